@@ -36,6 +36,12 @@ size_t group_members(const struct group *group, struct group_member members[GROU
 /** The name under which this node has joined, also before the start. @return false: it has none. */
 bool group_stored_name(const char *state_dir, char name[GROUP_NAME_SIZE]);
 
+/**
+ * During the step GROUP_ENTER: this node's address on the link where another member has `address`.
+ * @return Borrowed for the step; NULL if no other member has that address in the ring.
+ */
+const char *group_joiner_address(const struct group *group, const char *address);
+
 /** Refuse a change that makes a member use another member's address. @param group May be NULL. */
 enum outcome group_check_own_settings(const struct group *group, const struct change_set *changes,
                                       struct error *err);

@@ -155,3 +155,14 @@ enum outcome group_check_own_settings(const struct group *group, const struct ch
     json_decref(review.owners);
     return outcome;
 }
+
+const char *group_joiner_address(const struct group *group, const char *address)
+{
+    const struct roster *roster = &group->task.next.roster;
+    const struct roster_member *owner = roster_find_address(roster, address),
+                               *self = roster_find(roster, group->task.next.self);
+    for (size_t link = 0; self && owner && owner != self && link < roster->links; link++)
+        if (!strcmp(owner->addresses[link], address))
+            return self->addresses[link];
+    return NULL;
+}

@@ -18,6 +18,7 @@
 #define LINES_MAX 200
 
 #define DEVICE_GROUP "/noria-device-group:device-group"
+#define METRICS "/noria-metrics:metrics"
 #define USERS "/noria-agent:netconf-server/user"
 #define ACCESS "/ietf-netconf-acm:nacm"
 
@@ -424,6 +425,36 @@ enum outcome replica_differences_keep(const struct effective_view *view, const s
         *target = snapshot_with(group, comparison.puts, comparison.put_count, old, old_count);
     clear(&comparison);
     free((void *)old);
+    return *target ? DONE : fail_memory(err);
+}
+
+enum outcome replica_differences_own_address(const struct replica *replica,
+                                             struct snapshot **target, struct text *lines,
+                                             struct error *err)
+{
+    const struct effective_view *view = replica->view;
+    struct snapshot *before = *target;
+    const struct unit *unit = schema_unit_find(view->schema, METRICS);
+    const struct entry *shared = unit ? snapshot_find(before, unit, "") : NULL;
+    struct comparison comparison = {.view = view, .group = before, .lines = lines};
+    struct entry *own = NULL;
+    if (shared)
+        member_rows_apply(view->schema, before, shared, view->member, &own, NULL);
+    const struct lyd_node *service = own ? child_node(own->node, "openmetrics") : NULL;
+    const struct lyd_node *leaf = service ? child_node(service, "address") : NULL;
+    const char *address =
+        leaf ? group_joiner_address(replica->agent->group, lyd_get_value(leaf)) : NULL;
+    if (address) {
+        report(&comparison, leaf, "is another member's address: this node gets %s instead",
+               address);
+        add_row(&comparison, MEMBER_VALUES, leaf, address, false);
+        *target = comparison.failed
+                      ? NULL
+                      : snapshot_with(before, comparison.puts, comparison.put_count, NULL, 0);
+        snapshot_unref(before);
+    }
+    entry_unref(own);
+    clear(&comparison);
     return *target ? DONE : fail_memory(err);
 }
 

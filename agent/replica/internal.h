@@ -218,6 +218,14 @@ enum outcome replica_differences_keep(const struct effective_view *view, const s
                                       struct snapshot **target, struct text *lines,
                                       struct error *err);
 
+/**
+ * Give a joiner a member value if it would serve OpenMetrics at another member's address.
+ * @param[in,out] target Replaced then; NULL for want of memory.
+ */
+enum outcome replica_differences_own_address(const struct replica *replica,
+                                             struct snapshot **target, struct text *lines,
+                                             struct error *err);
+
 /** Describe how a sync changes a snapshot. @param member Whose entries the target has. */
 enum outcome replica_differences_list(const struct effective_view *view, const struct snapshot *own,
                                       const struct snapshot *target, const char *member,

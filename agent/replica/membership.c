@@ -300,6 +300,8 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
     if (outcome == DONE)
         outcome = replica_differences_keep(replica->view, run->request.base, group, step->take,
                                            &target, &step->lines, err);
+    if (outcome == DONE)
+        outcome = replica_differences_own_address(replica, &target, &step->lines, err);
     if (outcome == DONE &&
         (validate(run, target, &cause) != DONE ||
          (step->lines.length && check_rules(replica, run->request.target, &cause) != DONE)))

@@ -159,14 +159,25 @@ def test_group_shares_no_address_of_one_member(pair, words, address):
         assert (address in shown.split()) == (name == "alpha")
 
 
-def test_group_names_an_address_of_the_founder_that_a_join_brings(group_factory):
+@pytest.mark.parametrize("options", [[], ["--take-group"]])
+def test_group_join_brings_no_address_of_the_founder(group_factory, options):
     alpha, bravo = group_factory(2, joined=False)
     alpha.do("set", "metrics", "openmetrics", "enabled", "true", "address", alpha.address)
     alpha.do("commit")
-    bravo.join(alpha, "--take-group")
+    assert f"this node gets {bravo.address}" in bravo.join(alpha, *options)
     level(alpha, bravo)
-    follow(bravo, alarm(bravo, "group-foreign-address"))
-    no_alarm(bravo, "group-foreign-address")
+    for member in (alpha, bravo):
+        assert member.address in alpha.do("config", "--member", member.name, "metrics").split()
+
+
+def test_group_names_an_address_of_a_joiner_that_all_take(group_factory):
+    alpha, bravo = group_factory(2, joined=False)
+    bravo.do("set", "metrics", "openmetrics", "enabled", "true", "address", bravo.address)
+    bravo.do("commit")
+    bravo.join(alpha, "--take-node")
+    level(alpha, bravo)
+    follow(alpha, alarm(alpha, "group-foreign-address"))
+    no_alarm(alpha, "group-foreign-address")
 
 
 def test_group_member_serves_only_its_own_users(pair):
