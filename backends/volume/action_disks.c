@@ -12,6 +12,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/disk/content.h"
 #include "backends/volume/action.h"
+#include "backends/volume/owners.h"
 
 /* Metadata have 36 KiB, and a bit for each 4 KiB and peer; a slot of a shared meta-disk 128 MiB. */
 #define METADATA_HEAD (UINT64_C(36) << 10)
@@ -32,6 +33,7 @@ struct creation {
     struct action *action;
     struct drbd_place place;
     struct volume_disk disk; /* a copy */
+    struct volume_owners *owners;
     enum word word;
     unsigned peers;
     unsigned slots;     /* of the bitmap; 0: one for each peer */
@@ -203,7 +205,11 @@ static void run(struct volume_job *job)
     if (!look(creation, place->disk, &creation->data) ||
         (place->meta && !look(creation, place->meta, &creation->meta)))
         return;
-    const enum drbd_metadata found = drbd_metadata_look(place, &(uint64_t){0});
+    const enum drbd_metadata found = drbd_metadata_look(place, &creation->disk.found_uuid);
+    if (!volume_owners_search(creation->owners, place, &creation->disk)) {
+        volume_fail(creation->fault, "%s", creation->disk.why);
+        return;
+    }
     const bool other = found == DRBD_METADATA_OTHER;
     creation->valid = other || found == DRBD_METADATA_VALID;
     if (other && creation->word != OVERWRITE_DISK)
@@ -224,7 +230,7 @@ static void convert(struct volume_job *job)
     const struct drbd_place *place = &creation->place;
     struct volume_disk *disk = &creation->disk;
     creation->outcome = REFUSED;
-    if (!volume_disk_survey(place, disk) || place->version != DRBD_9)
+    if (!volume_disk_survey(creation->owners, place, disk) || place->version != DRBD_9)
         volume_fail(creation->fault, "%s",
                     disk->state != VOLUME_DISK_FINE
                         ? disk->why
@@ -242,8 +248,10 @@ static void on_reconciled(void *arg, const char *name, const char *fault)
 {
     struct action *action = arg;
     action_look(action);
-    const struct volume_disk *disk = volume_disk_find(action->runtime, action->number);
-    if (!fault && action->device && !strcmp(action->device->disk, "Diskless"))
+    struct volume_disk *disk = volume_disk_find(action->runtime, action->number);
+    if (disk)
+        disk->confirmed = false;
+    if (!fault && disk && action->device && !strcmp(action->device->disk, "Diskless"))
         fault = disk->state == VOLUME_DISK_FINE || disk->state == VOLUME_DISK_LOST
                     ? "DRBD has not taken the disk. 'dmesg' says why."
                     : disk->why;
@@ -287,6 +295,7 @@ static void on_created(struct volume_job *job)
             note_new_life(action, creation);
         action_run(action, command_queue_new(), reconcile);
     }
+    free(creation->owners);
     free(creation);
 }
 
@@ -375,6 +384,7 @@ static void begin_creation(struct action *action, void (*job)(struct volume_job 
         .action = action,
         .place = place,
         .disk = disk,
+        .owners = volume_owners_copy(action->volume),
         .word = !word                        ? NO_WORD
                 : !strcmp(word, "keep-data") ? KEEP_DATA
                                              : OVERWRITE_DISK,
@@ -425,7 +435,7 @@ void action_attach(struct action *action)
     if (action_input(action, "confirm")) { /* the monitor finds again whether it holds data */
         disk->identity = drbd_disk_identity(place.disk);
         disk->meta_identity = place.meta ? drbd_disk_identity(place.meta) : 0;
-        disk->uuid = 0;
+        disk->confirmed = true;
         disk->used = disk->used && !place.meta;
     }
     reconcile(action);

@@ -11,6 +11,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/disk/content.h"
+#include "backends/volume/owners.h"
 #include "backends/volume/volume.h"
 #include "base/array.h"
 
@@ -77,11 +78,7 @@ static bool check_device(struct volume *volume, const char *device, struct volum
             if (!had || (!is_missed(identity, had->identity, has.disk) &&
                          !is_missed(identity, had->meta_identity, has.meta)))
                 continue;
-            disk->state = VOLUME_DISK_FOREIGN;
-            snprintf(disk->why, sizeof(disk->why),
-                     "%s belongs to the volume %s/%u. The kernel may have renamed the disks: "
-                     "configure their names in /dev/disk/by-id.",
-                     device, owner->name, had->number);
+            volume_owners_refuse(disk, device, owner->name, had->number);
             return false;
         }
     }
@@ -98,7 +95,7 @@ bool volume_disk_check_owner(struct volume *volume, const struct drbd_place *pla
 static bool has_other_metadata(const struct drbd_place *place, const struct volume_disk *disk)
 {
     const uint64_t former = disk->meta_identity ? disk->meta_identity : disk->identity;
-    if (disk->uuid && disk->found_uuid)
+    if (disk->uuid && disk->found_uuid && !disk->confirmed)
         return disk->found_uuid != disk->uuid;
     return former && drbd_disk_identity(place->meta ? place->meta : place->disk) != former;
 }
@@ -131,10 +128,13 @@ const char *volume_disk_version_advice(const struct drbd_place *place)
                  "DRBD 9 for this kernel to use the data.";
 }
 
-static bool survey_metadata(const struct drbd_place *place, struct volume_disk *disk)
+static bool survey_metadata(const struct volume_owners *owners, const struct drbd_place *place,
+                            struct volume_disk *disk)
 {
     const enum drbd_metadata found = drbd_metadata_look(place, &disk->found_uuid);
     const char *doubt;
+    if (!volume_owners_check(owners, place, disk))
+        return false;
     if (found == DRBD_METADATA_NONE) {
         disk->state = VOLUME_DISK_BARE;
         snprintf(disk->why, sizeof(disk->why), NO_METADATA);
@@ -156,14 +156,15 @@ static bool survey_metadata(const struct drbd_place *place, struct volume_disk *
     return false;
 }
 
-bool volume_disk_survey(const struct drbd_place *place, struct volume_disk *disk)
+bool volume_disk_survey(const struct volume_owners *owners, const struct drbd_place *place,
+                        struct volume_disk *disk)
 {
     const char *missing = access(place->disk, F_OK)                  ? place->disk
                           : place->meta && access(place->meta, F_OK) ? place->meta
                                                                      : NULL;
     disk->state = VOLUME_DISK_FINE;
     if (!missing)
-        return survey_metadata(place, disk);
+        return survey_metadata(owners, place, disk);
     if (!disk->required) { /* else DRBD refuses it, and so the commit */
         disk->state = VOLUME_DISK_MISSING;
         snprintf(disk->why, sizeof(disk->why),

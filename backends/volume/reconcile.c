@@ -16,6 +16,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/disk/user.h"
 #include "backends/volume/drbd/script.h"
+#include "backends/volume/owners.h"
 #include "backends/volume/volume.h"
 
 /* Until a resource that DRBD has refused is tried again. */
@@ -44,7 +45,8 @@ struct task {
 };
 
 struct batch {
-    struct volume_job job; /* first */
+    struct volume_job job;        /* first */
+    struct volume_owners *owners; /* for the job */
     struct volume_waiter waiter;
     struct volume_callback callback;
     struct snapshot *running;
@@ -132,7 +134,7 @@ static void prepare(const struct batch *batch, struct task *task)
     for (size_t i = 0; i < task->count; i++) {
         struct candidate *candidate = &task->candidates[i];
         if (!candidate->barred)
-            volume_disk_survey(&candidate->place, &candidate->disk);
+            volume_disk_survey(batch->owners, &candidate->place, &candidate->disk);
         partly = partly || candidate->disk.state != VOLUME_DISK_FINE;
     }
     if (partly && !volume_tool_run(
@@ -381,6 +383,7 @@ static void on_fresh(struct volume_waiter *waiter)
         free(batch->tasks[i].script);
     }
     snapshot_unref(batch->running);
+    free(batch->owners);
     free(batch);
 }
 
@@ -500,6 +503,7 @@ void volume_reconcile(struct volume_turn *turn, const struct volume_callback *ca
         plan(volume, &batch->tasks[i], volume_runtime_find(volume, batch->tasks[i].name));
         job = job || needs_job(&batch->tasks[i]);
     }
+    batch->owners = job ? volume_owners_copy(volume) : NULL;
     if (job)
         volume_job_start(volume, &batch->job);
     else

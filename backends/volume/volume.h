@@ -83,6 +83,7 @@ struct volume_disk {
     bool inherited;      /**< It was fresh at the start, and no metadata were tried since. */
     bool changed;        /**< The kernel may still have the disk of the configuration before. */
     bool required;       /**< The commit that names it fails if the device is missing. */
+    bool confirmed;      /**< The running attach accepts metadata with another UUID. */
     bool noted;          /**< The identities belong to the attached devices. */
     bool probe;          /**< The disk may have been written since the last check for data. */
     uint64_t written;    /**< DRBD's count of writes at that check. */
@@ -276,6 +277,8 @@ bool volume_has_file_system(const struct lyd_node *node);
 
 /* disks.c */
 
+struct volume_owners;
+
 /** The state of a volume's disk, or NULL. */
 struct volume_disk *volume_disk_find(const struct volume_runtime *runtime, unsigned number);
 
@@ -296,7 +299,8 @@ bool volume_disk_check_owner(struct volume *volume, const struct drbd_place *pla
  * Find out whether a disk may be attached: sets its state and why. For the thread of a job.
  * @return Whether the version of its metadata is the only obstacle.
  */
-bool volume_disk_survey(const struct drbd_place *place, struct volume_disk *disk);
+bool volume_disk_survey(const struct volume_owners *owners, const struct drbd_place *place,
+                        struct volume_disk *disk);
 
 /** What to do about metadata of the other version, as sentences. Static; any thread. */
 const char *volume_disk_version_advice(const struct drbd_place *place);

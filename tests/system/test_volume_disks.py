@@ -320,11 +320,14 @@ def test_disks_that_swap_their_names_are_not_attached(host, known_by):
     host.start()
     host.alarm("volume-diskless", 60)
     assert host.has({"disk0": "Diskless"}) and host.has({"disk0": "Diskless"}, "r1")
+    before = checksum(first), checksum(second)
+    operations = ["<attach/>", CREATE, KEEP, OVERWRITE, "<convert-metadata/>"]
     if known_by == "metadata":
-        assert "it has other metadata" in host.call("<attach/>", "r0", 0)
-    else:
-        for operation in ("<attach/>", OVERWRITE):
-            assert f"{first} belongs to the volume r1/0" in host.call(operation, "r0", 0)
+        operations.insert(0, confirmed("attach", "same-data"))
+    for operation in operations:
+        assert f"{first} belongs to the volume r1/0" in host.call(operation, "r0", 0)
+    assert f"{second} belongs to the volume r0/0" in host.call(OVERWRITE, "r1", 0)
+    assert (checksum(first), checksum(second)) == before
     assert host.set(volumes("".join(
         f"<resource><name>{name}</name>{volume(0, f'<disk>{device}</disk>')}</resource>"
         for name, device in (("r0", second), ("r1", first))))) == ""
@@ -333,6 +336,23 @@ def test_disks_that_swap_their_names_are_not_attached(host, known_by):
             assert host.call(confirmed("attach", "same-data"), name, 0) == ""
     assert host.call(FORCE) == "" and host.files() == ["note"]
     host.no_alarm("volume-diskless")
+
+
+@pytest.mark.parametrize("place", ["internal", "external"])
+def test_swapped_disks_that_were_never_synchronised_are_kept(host, place):
+    first, second = host.disk("disk", SIZE), host.disk("other", SIZE)
+    meta = meta_disk(host.disk("meta", SIZE)) if place == "external" else ""
+    for name, resource in (("r0", alone(first, volume=meta)), ("r1", alone(second, "r1", 1))):
+        assert host.set(resource) == "" and host.call(CREATE, name, 0) == ""
+    assert host.call("<down/>", "r0") == "" and host.call("<down/>", "r1") == ""
+    contents = [pathlib.Path(device).read_bytes() for device in (first, second)]
+    put(first, 0, contents[1])
+    put(second, 0, contents[0])
+    refusal = f"{first} belongs to the volume r1/0"
+    assert refusal in host.call(OVERWRITE, "r0", 0)
+    if place == "internal":
+        assert refusal in host.call("<up/>", "r0")
+        assert host.has({"disk0": "Diskless"})
 
 
 def test_metadata_of_drbd_9_are_named_and_kept(host, disk):

@@ -65,6 +65,15 @@ enum drbd_metadata drbd_metadata_look(const struct drbd_place *place, uint64_t *
                                                           : DRBD_METADATA_NONE;
 }
 
+uint64_t drbd_metadata_uuid(const struct drbd_place *place)
+{
+    const struct drbd_place other = with_other_version(place);
+    uint64_t uuid;
+    if (read_uuid(place, &uuid) == DRBD_METADATA_NONE)
+        read_uuid(&other, &uuid);
+    return uuid;
+}
+
 /* After a crash, the activity log has to go into the bitmap while it has the old format. */
 bool drbd_metadata_convert(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE])
 {

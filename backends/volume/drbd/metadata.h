@@ -34,6 +34,9 @@ enum drbd_metadata {
  */
 enum drbd_metadata drbd_metadata_look(const struct drbd_place *place, uint64_t *uuid);
 
+/** The device UUID of metadata of either version; 0: none was read. It writes nothing. */
+uint64_t drbd_metadata_uuid(const struct drbd_place *place);
+
 /** Convert metadata of DRBD 8.4 for DRBD 9. Only for DRBD_METADATA_OTHER: it resets any others. */
 bool drbd_metadata_convert(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE]);
 
