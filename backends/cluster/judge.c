@@ -262,6 +262,22 @@ static void judge_fencings(const struct cluster_state *state, struct judgement *
 
 /* The whole cluster. */
 
+/* Only wait_for_all, which two_node turns on, withholds the quorum from enough votes. */
+static void judge_lost_quorum(const struct cluster_facts *facts, struct judgement *judgement)
+{
+    const struct cluster_state *state = facts->state;
+    const unsigned delay = facts->had_quorum || state->coordinator ? 0 : PASSING_S;
+    if (state->votes_needed && state->votes_total >= state->votes_needed)
+        judgement_add(judgement, KIND_QUORUM_LOST, CLUSTER_TOP,
+                      "The cluster waits for all nodes after its start. Start it on the others.")
+            ->delay = delay;
+    else
+        judgement_add(judgement, KIND_QUORUM_LOST, CLUSTER_TOP,
+                      "This part of the cluster has %u votes, and needs %u.", state->votes_total,
+                      state->votes_needed)
+            ->delay = delay;
+}
+
 static void judge_membership(const struct cluster_facts *facts, struct judgement *judgement)
 {
     const struct cluster_state *state = facts->state;
@@ -272,10 +288,7 @@ static void judge_membership(const struct cluster_facts *facts, struct judgement
                       "Two cluster managers run on this node: %s, which is shown, and %s.",
                       state->engine, facts->rival);
     if (state->quorate == CLUSTER_NO)
-        judgement_add(judgement, KIND_QUORUM_LOST, CLUSTER_TOP,
-                      "This part of the cluster has %u votes, and needs %u.", state->votes_total,
-                      state->votes_needed)
-            ->delay = facts->had_quorum || state->coordinator ? 0 : PASSING_S;
+        judge_lost_quorum(facts, judgement);
     if (device)
         judgement_saw(judgement, device);
     if (strcmp(vote, "voting") != 0)

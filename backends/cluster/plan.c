@@ -5,9 +5,12 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/replica/peers.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/founding.h"
 #include "backends/cluster/shared_storage.h"
+
+#define VOLUMES "/noria-volume:volumes/resource"
 
 bool cluster_is_for_manager(const struct change_set *changes)
 {
@@ -127,6 +130,45 @@ static enum outcome check_storage(struct backend_step *step, struct cluster_chan
                   running, running);
 }
 
+/* The volume that a resource of ocf:noria:volume names, if a configuration lacks it; else NULL. */
+static const char *find_missing_volume(const struct schema *schema, const struct snapshot *whole,
+                                       const struct lyd_node *resource)
+{
+    const char *name = NULL;
+    CHILDREN(resource, "parameter", parameter)
+        if (leaf_is(parameter, "name", "resource"))
+            name = leaf_value(parameter, "value");
+    if (!name || !leaf_is(resource, "provider", "noria") || !leaf_is(resource, "type", "volume"))
+        return NULL;
+    EACH_ENTRY(schema, whole, VOLUMES, entry)
+        if (leaf_is(entry->node, "name", name))
+            return NULL;
+    return name;
+}
+
+/* Only the entries that a new commit changes are checked. Other members' volumes count, too. */
+static enum outcome check_volumes(struct backend_step *step, const struct cluster_changes *plan)
+{
+    const struct schema *schema = step->backend->schema;
+    const struct snapshot *whole =
+        plan->peers.grouped ? replica_target(step->backend->agent) : step->changes->after;
+    if (!whole || step->rollback || step->ends_trial || step->keeps_data || plan->peers.catches_up)
+        return DONE;
+    for (size_t i = 0; i < plan->set.count; i++) {
+        const struct change *change = &plan->set.changes[i];
+        if (!change->after)
+            continue;
+        const char *name = find_missing_volume(schema, whole, change->after->node);
+        CHILDREN(change->after->node, "member", member)
+            name = name ? name : find_missing_volume(schema, whole, member);
+        if (name)
+            return refuse(&step->error, TAG_INVALID_VALUE, CLUSTER_TOP,
+                          "The cluster's resource %s needs the volume %s, which is not configured.",
+                          leaf_value(change->after->node, "name"), name);
+    }
+    return DONE;
+}
+
 enum outcome cluster_check_change(const struct cluster *cluster, const struct cluster_changes *plan,
                                   struct error *err)
 {
@@ -224,6 +266,8 @@ static void check_plan(struct backend_step *step, enum outcome outcome)
     }
     if (matters && outcome == DONE)
         outcome = cluster_check_change(cluster, changes, &step->error);
+    if (matters && outcome == DONE)
+        outcome = check_volumes(step, changes);
     if (matters && outcome == DONE)
         review(step, changes);
     else

@@ -183,6 +183,16 @@ static bool is_harmless(const struct asked *asked)
     return !asked->changes.set.count || (!shared && !cluster_manager_runs(cluster));
 }
 
+/* Whether the candidate has the first nodes of a cluster that does not run. */
+static bool starts_cluster(const struct asked *asked)
+{
+    const struct backend *backend = asked->call->backend;
+    const struct cluster *cluster = backend->data;
+    return !asked->elsewhere && cluster->state && !cluster->state->engine &&
+           !cluster_has_nodes(cluster, backend->agent->configured) &&
+           cluster_has_nodes(cluster, asked->changes.after);
+}
+
 static void ask(void *arg)
 {
     struct asked *asked = arg;
@@ -190,7 +200,11 @@ static void ask(void *arg)
     struct cluster *cluster = call->backend->data;
     const char *without = leaf_value(call->request, "without-node");
     struct error err = {0};
-    if (asked->for_commit && is_harmless(asked)) {
+    if (asked->for_commit ? is_harmless(asked) : starts_cluster(asked)) {
+        if (!asked->for_commit)
+            put(call->reply, "outcome",
+                "This commit starts the cluster. Only a running cluster can tell where resources "
+                "would run.");
         asked_free(asked);
         call_done(call, DONE);
         return;

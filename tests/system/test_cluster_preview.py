@@ -45,6 +45,20 @@ def test_a_cluster_refuses_wrong_parameters(node, agent, words, refusal):
     assert "<primitive" not in element(node, "wrong")
 
 
+def test_a_cluster_refuses_a_volume_that_is_not_configured(agent):
+    for entry in ("resource wrong", "clone copies member wrong"):
+        do(agent, f"set cluster {entry} provider noria type volume parameter resource value wbe")
+        done = noria(agent, "validate")
+        assert done.status and "needs the volume wbe" in " ".join(done.err.split()), done
+        do(agent, "discard")
+
+
+def test_the_preview_of_the_first_nodes_says_that_the_cluster_starts(daemon_factory):
+    assert "starts the cluster" in do(
+        daemon_factory(), "set cluster name first", "set cluster without-fencing true",
+        "set cluster node node-1 id 1 link 0 address 127.0.0.1", "call preview-changes")
+
+
 def test_a_new_clone_of_a_cluster_is_monitored_in_each_role(node, agent):
     do(agent, "set cluster clone data promotable true member db provider pacemaker type Stateful",
        "commit")

@@ -14,6 +14,8 @@
 #include "backends/cluster/pacemaker/status.h"
 #include "tests/unit/given_judgement.h"
 
+static char first_text[1024]; /* of the last judgement */
+
 #include <cmocka.h>
 
 #define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
@@ -61,6 +63,8 @@ static const char *judge(struct cluster_state *state, const char *configuration)
     struct judgement judgement = {.table = &cluster_conditions};
     cluster_judge(&facts, &judgement);
     assert_false(judgement.failed);
+    snprintf(first_text, sizeof(first_text), "%s",
+             judgement.count ? judgement.conditions[0].text : "");
     snprintf(kinds, sizeof(kinds), "%s", judgement_kinds(&judgement));
     for (char *prefix; (prefix = strstr(kinds, "cluster-"));)
         memmove(prefix, prefix + 8, strlen(prefix + 8) + 1);
@@ -191,6 +195,14 @@ static void judge_calls_only_a_running_manager_well(void **unused)
     state->manager = CLUSTER_SERVICE_UNKNOWN;
     state->quorate = CLUSTER_NO;
     assert_string_equal(judge(state, NULL), "quorum-lost unknown");
+    for (unsigned needed = 1; needed <= 2; needed++) {
+        state = state_of((struct scene){0});
+        state->quorate = CLUSTER_NO;
+        state->votes_total = 1;
+        state->votes_needed = needed;
+        assert_string_equal(judge(state, NULL), "quorum-lost");
+        assert_non_null(strstr(first_text, needed == 1 ? "waits for all nodes" : "and needs 2"));
+    }
     state = state_of((struct scene){0});
     state->membership = CLUSTER_SERVICE_UNKNOWN;
     assert_string_equal(judge(state, NULL), "unknown");
