@@ -256,7 +256,7 @@ static const struct reader {
     {'t', read_complaints}, /* keepalived -t */
     {'e', read_event},      /* drbdsetup events2 */
     {'c', read_failures},   /* drbdadm -v */
-    {'d', read_script},     /* drbdadm -d */
+    {'a', read_script},     /* drbdadm -d */
     {'l', read_report},     /* lvm fullreport, sanlock client status */
     {'m', read_mounts},     /* /proc/self/mountinfo */
     {'s', read_nodes},      /* scontrol show node, show partition */
