@@ -32,6 +32,14 @@ enum task_state task_state(pid_t task)
     return letter == 'R' ? TASK_RUNS : letter == 'T' ? TASK_STOPPED : TASK_SLEEPS;
 }
 
+unsigned long task_sleeps(pid_t task)
+{
+    static const char label[] = "\nvoluntary_ctxt_switches:\t";
+    char text[8192];
+    const char *line = read_start(task, "status", text, sizeof(text)) ? strstr(text, label) : NULL;
+    return line ? strtoul(line + strlen(label), NULL, 10) : 0;
+}
+
 bool task_any_runs(pid_t process)
 {
     char path[32];

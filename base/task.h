@@ -9,6 +9,9 @@
 #include <stddef.h>
 #include <sys/types.h>
 
+/** A child program that is watched by task_sleeps() wakes up at least this often. */
+#define TASK_WAKE_MS 2000
+
 /** What a task does. */
 enum task_state {
     TASK_UNKNOWN, /**< It is gone, or /proc cannot be read. */
@@ -19,6 +22,9 @@ enum task_state {
 
 /** The state of a thread. The number of a process means its first thread. */
 enum task_state task_state(pid_t task);
+
+/** How often a thread has gone to sleep; 0 if that is unknown. */
+unsigned long task_sleeps(pid_t task);
 
 /** Whether a thread of a process runs, other than the caller. */
 bool task_any_runs(pid_t process);

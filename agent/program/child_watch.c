@@ -27,6 +27,7 @@ struct child_watch {
     struct child_watch_options options;
     struct backlog backlog; /* at the last look */
     bool stopped;           /* likewise */
+    unsigned long sleeps;   /* likewise */
     int64_t used_ms;        /* of processor time, likewise */
     unsigned pause_ms, silent_ms;
 };
@@ -53,13 +54,25 @@ static bool leaves_messages(struct child_watch *watch)
     return false;
 }
 
-static enum task_state child_state(const struct child_watch *watch)
+/* @return 0 if there is no child. */
+static pid_t child_pid(const struct child_watch *watch)
 {
     const struct program *program = *watch->options.program;
-    if (!program)
-        return TASK_UNKNOWN;
-    const pid_t pid = program_pid(program);
-    return task_state(watch->options.grandchild ? task_first_child(pid) : pid);
+    const pid_t pid = program ? program_pid(program) : 0;
+    return pid && watch->options.grandchild ? task_first_child(pid) : pid;
+}
+
+static enum task_state child_state(const struct child_watch *watch)
+{
+    return task_state(child_pid(watch));
+}
+
+/* Whether the child has slept without a break since the last look. */
+static bool misses_wake_up(struct child_watch *watch)
+{
+    const unsigned long before = watch->sleeps;
+    watch->sleeps = task_sleeps(child_pid(watch));
+    return before && watch->sleeps == before && child_state(watch) != TASK_RUNS;
 }
 
 static bool stays_stopped(struct child_watch *watch)
@@ -83,7 +96,7 @@ static bool stands_still(struct child_watch *watch)
     if (watch->options.sockets)
         return leaves_messages(watch);
     const bool stopped = stays_stopped(watch);
-    return (watch->options.pipe && leaves_pipe(watch)) || stopped;
+    return (watch->options.pipe ? leaves_pipe(watch) : misses_wake_up(watch)) || stopped;
 }
 
 /* The milliseconds of processor time that the child has used since the last look. */
@@ -126,7 +139,7 @@ static void on_look(uv_timer_t *timer)
     const unsigned limit = options->urgent ? STALL_MS : REPLACE_MS;
     const int64_t used_ms = take_used_time(watch);
     watch->silent_ms = stands_still(watch) ? before + weigh_pause(watch, used_ms) : 0;
-    schedule(watch, watch->backlog.size || watch->stopped ? ALERT_MS : CALM_MS);
+    schedule(watch, watch->backlog.size || watch->stopped || watch->silent_ms ? ALERT_MS : CALM_MS);
     if (watch->silent_ms / limit > before / limit && *options->program)
         program_hasten(*options->program, 0);
     const bool silent = watch->silent_ms >= STALL_MS;

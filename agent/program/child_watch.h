@@ -1,10 +1,11 @@
 /*
  * The watch over a child program of the agent that runs for long.
  *
- * A child is silent if it takes nothing from its socket or pipe. A child without either is silent
- * while it is stopped. Silence is reported as a stall (base/stall.h) within ten seconds. After 30
- * seconds the child is ended, so that its owner starts another one. Time in which the child waits
- * for a processor counts a fifth. On the thread of the loop.
+ * A child is silent if it takes nothing from its socket or pipe. A child without either has to
+ * wake up every TASK_WAKE_MS (base/task.h), and is silent while it does not. Silence is reported as
+ * a stall (base/stall.h) within ten seconds. After 30 seconds the child is ended, so that its owner
+ * starts another one. Time in which the child waits for a processor counts a fifth. On the thread
+ * of the loop.
  */
 #ifndef NORIA_PROGRAM_CHILD_WATCH_H
 #define NORIA_PROGRAM_CHILD_WATCH_H

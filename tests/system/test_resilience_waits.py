@@ -288,6 +288,18 @@ def test_resilience_a_hanging_noria_checks_is_replaced_sooner_than_others(daemon
     wait_for(lambda: not status_of(process), "its end", 28)
 
 
+@AS_ROOT
+@pytest.mark.once
+def test_resilience_a_child_without_a_socket_is_silent_when_it_never_wakes_up(daemon_factory):
+    daemon = daemon_factory(null="all")
+    configure(daemon, "set metrics-history enabled true")
+    [process] = wait_for(lambda: children(daemon.process.pid, "noria-history"), "the program")
+    with daemon.session() as session:
+        hold(process)
+        wait_stall(session, "noria-history does not answer")
+        wait_for(lambda: not status_of(process) and not stalls(session), "its successor", 120, 1)
+
+
 @pytest.mark.once
 def test_resilience_a_kill_that_noria_root_has_missed_is_repeated(daemon_factory):
     daemon = daemon_factory(null="all")

@@ -16,6 +16,7 @@
 #include "agent/group/ring.h"
 #include "agent/group/roster.h"
 #include "base/file.h"
+#include "base/task.h"
 
 #define AGENT STDIN_FILENO
 
@@ -132,7 +133,8 @@ static _Noreturn void run(void)
     for (;;) {
         const unsigned client_ms = (unsigned)client_poll(&ready[2].fd);
         const unsigned corosync_ms = (unsigned)corosync_poll(); /* -1 becomes the longest wait */
-        if (poll(ready, 3, (int)(client_ms < corosync_ms ? client_ms : corosync_ms)) <= 0)
+        const unsigned due_ms = client_ms < corosync_ms ? client_ms : corosync_ms;
+        if (poll(ready, 3, due_ms < TASK_WAKE_MS ? (int)due_ms : TASK_WAKE_MS) <= 0)
             continue;
         if (ready[0].revents)
             hear_signal(ready[0].fd);

@@ -32,6 +32,7 @@
 #include "agent/metrics/noria-history/draw.h"
 #include "agent/metrics/noria-history/journal.h"
 #include "agent/metrics/noria-history/store.h"
+#include "base/task.h"
 #include "base/text.h"
 
 #define CLIENTS_MAX 64
@@ -266,7 +267,7 @@ static void serve(int listener)
             waits[i] = (struct pollfd){.fd = clients[i].fd, .events = POLLIN};
         waits[count] = (struct pollfd){.fd = count < CLIENTS_MAX ? listener : -1, .events = POLLIN};
         alarm(0);
-        if (poll(waits, count + 1, writing ? 0 : -1) < 0)
+        if (poll(waits, count + 1, writing ? 0 : TASK_WAKE_MS) < 0)
             continue;
         alarm(HANG_SECONDS);
         if (writing && !store_write(store)) {
