@@ -132,6 +132,15 @@ static bool is_secret(const struct lyd_node *node)
     return secret;
 }
 
+/* An identity is shown without its module, as a person types it. */
+static const char *shown_value(const struct lyd_node *leaf)
+{
+    if (!leaf)
+        return "not set";
+    const struct lyd_value *value = &((const struct lyd_node_term *)leaf)->value;
+    return value->realtype->basetype == LY_TYPE_IDENT ? value->ident->name : lyd_get_value(leaf);
+}
+
 static void compare_leaf(struct comparison *comparison, const struct lyd_node *own,
                          const struct lyd_node *theirs)
 {
@@ -145,8 +154,8 @@ static void compare_leaf(struct comparison *comparison, const struct lyd_node *o
         return;
     }
     const bool keeps = comparison->take == GROUP_TAKE_BOTH && !comparison->follows;
-    report(comparison, any, "is %s here and %s %s: %s", own ? lyd_get_value(own) : "not set",
-           edit_exists(theirs) ? lyd_get_value(theirs) : "not set", comparison->there,
+    report(comparison, any, "is %s here and %s %s: %s", shown_value(own),
+           shown_value(edit_exists(theirs) ? theirs : NULL), comparison->there,
            keeps ? "this node keeps its value" : comparison->result);
     if (keeps)
         add_row(comparison, MEMBER_VALUES, any, edit_exists(own) ? lyd_get_value(own) : NULL,

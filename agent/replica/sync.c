@@ -122,6 +122,12 @@ void replica_sync_ended(struct replica *replica, enum job_end end, const struct 
                    job->member);
         if (replica->orders && job->orders)
             replica->orders->take(replica->agent, job->orders, ORDERS_REPLACE, call->origin->user);
+    } else if (error->outcome != DONE &&
+               strstr(error_message(error), "Cannot store the configuration")) {
+        fail(&call->error, error->tag, NULL,
+             "This member cannot take the configuration of %s: %s Free space on that disk, or make "
+             "it writable, and try again.",
+             job->member, error_message(error));
     } else if (error->outcome != DONE) {
         fail(&call->error, error->tag, NULL,
              "This member cannot take the configuration of %s: %s Mend that, or go the other way: "

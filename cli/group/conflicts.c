@@ -3,6 +3,7 @@
  */
 #include <getopt.h>
 #include <inttypes.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,7 +44,8 @@ static void print_setting(const struct lyd_node *setting, const char *before)
     print_name(setting, false, before, ":");
     DATA_FOR(setting, "side", side)
         terminal_print(PLAIN, " %s %s%s%s", data_text(side, "member"), value_of(side),
-                       data_is(setting, "taken-from", data_text(side, "member")) ? " (taken)" : "",
+                       data_is(setting, "taken-from", data_text(side, "member")) ? " (planned)"
+                                                                                 : "",
                        data_next(side) ? ";" : "\n");
 }
 
@@ -65,7 +67,8 @@ static void print_merged(const struct lyd_node *status)
     const uint64_t total = data_number(status, "merged-settings");
     const uint64_t shown = data_count(status, "merged-setting");
     if (total)
-        terminal_print(STRONG, "The merge also brings these changes:\n");
+        terminal_print(STRONG,
+                       "The merge also brings these changes, if they are valid together:\n");
     DATA_FOR(status, "merged-setting", setting)
         print_setting(setting, "  ");
     if (total > shown)
@@ -75,14 +78,59 @@ static void print_merged(const struct lyd_node *status)
                               "may change more of each entry. Upgrade it to see all settings.\n");
 }
 
-static void print_advice(const struct lyd_node *status)
+static bool lists_side(const struct lyd_node *status, const char *member)
 {
+    DATA_FOR(data_find(status, "conflict"), "side", side)
+        if (data_is(side, "member", member))
+            return true;
+    return false;
+}
+
+/* Name the members in conflict that the list does not show. @return Whether there are any. */
+static bool print_further_members(struct session *session, const struct lyd_node *status)
+{
+    struct lyd_node *data = NULL;
+    bool any = false;
+    session_get(session, GROUP_FILTER, &data, NULL);
+    DATA_FOR(data_find(data_sibling(data, "device-group"), "status"), "member", member) {
+        const char *name = data_text(member, "name");
+        if (!data_is(member, "state", "conflict") || lists_side(status, name))
+            continue;
+        terminal_print(PLAIN, "%s%s", any ? ", " : "Also in conflict: ", name);
+        any = true;
+    }
+    if (any)
+        terminal_print(PLAIN, ". Sides are merged two at a time. A member that is on neither of "
+                              "these sides has its turn afterwards.\n");
+    lyd_free_all(data);
+    return any;
+}
+
+/* Say what a decision has done, when conflicts are left. A merge brings up the next two sides. */
+static void print_progress(const struct lyd_node *before, const struct lyd_node *status)
+{
+    const struct lyd_node *side = data_find(data_find(before, "conflict"), "side");
+    if (!side)
+        return;
+    const char *one = data_text(side, "member"), *other = data_text(data_next(side), "member");
+    if (lists_side(status, one) && lists_side(status, other))
+        terminal_print(PLAIN,
+                       "The decision is noted. It lapses if a side commits before the merge.\n");
+    else
+        terminal_print(PLAIN, "The sides of %s and %s are merged. Another side is left:\n", one,
+                       other);
+}
+
+static void print_advice(struct session *session, const struct lyd_node *status)
+{
+    const bool further = print_further_members(session, status);
     const struct lyd_node *first = data_find(status, "conflict");
     const char *advised = data_text(first, "advised");
     bool alike = true;
     DATA_FOR(status, "conflict", conflict)
         alike = alike && !strcmp(data_text(conflict, "advised"), advised);
-    terminal_print(PLAIN, "Nothing is merged yet. 'noria group resolve --take %s",
+    terminal_print(PLAIN, "%s 'noria group resolve --take %s",
+                   further ? "These two sides are not merged yet." : "Nothing is merged yet.",
                    *advised ? advised : data_text(first, "side/member"));
     if (alike)
         terminal_print(
@@ -92,8 +140,12 @@ static void print_advice(const struct lyd_node *status)
                    "' decides the first conflict in a way that all members accept.\n");
 }
 
-/* @return The status: critical while conflicts are left. */
-static enum status show_conflicts(struct session *session, const char *none)
+/*
+ * @param before The container status before a decision, or NULL.
+ * @return The status: critical while conflicts are left.
+ */
+static enum status show_conflicts(struct session *session, const struct lyd_node *before,
+                                  const char *none)
 {
     struct error err = {0};
     struct lyd_node *data = NULL;
@@ -106,6 +158,8 @@ static enum status show_conflicts(struct session *session, const char *none)
     if (terminal.json && data)
         lyd_print_file(stdout, data, LYD_JSON, 0);
     terminal.mute = terminal.json;
+    if (total)
+        print_progress(before, status);
     DATA_FOR(status, "conflict", conflict)
         print_conflict(conflict);
     if (total > shown)
@@ -116,7 +170,7 @@ static enum status show_conflicts(struct session *session, const char *none)
     if (cause && *cause)
         terminal_print(PLAIN, "The two sides are not valid together: %s\n", cause);
     if (total)
-        print_advice(status);
+        print_advice(session, status);
     else
         terminal_print(PLAIN, "%s\n", status ? none : "This node is in no device group.");
     free(cause);
@@ -128,7 +182,18 @@ enum status group_conflicts_command(struct session *session, int argc, char **ar
 {
     if (argc > 1)
         return command_usage(argv[0], "unexpected argument '%s'", argv[1]);
-    return show_conflicts(session, "There is no conflict.");
+    return show_conflicts(session, NULL, "There is no conflict.");
+}
+
+/* Write a word as 'conflicts' prints it: ADDRESS:PORT and [ADDRESS]:PORT become two words. */
+static void write_as_printed(FILE *out, const char *word)
+{
+    char address[INET6_ADDRSTRLEN], port[6], rest;
+    if (sscanf(word, "%45[0-9.]:%5[0-9]%c", address, port, &rest) == 2 ||
+        sscanf(word, "[%45[0-9a-f:.]]:%5[0-9]%c", address, port, &rest) == 2)
+        fprintf(out, "%s %s", address, port);
+    else
+        word_write(out, word);
 }
 
 /* Whether words are those of a path, as a shell passes them on from what 'conflicts' prints. */
@@ -142,7 +207,7 @@ static bool spells(const char *path, char *const *words, size_t count)
     FILE *out = open_memstream(&quoted, &size);
     for (size_t i = 0; out && i < count; i++) {
         fputs(i ? " " : "", out);
-        word_write(out, words[i]);
+        write_as_printed(out, words[i]);
     }
     whole = out && !fclose(out) && printed && !strcmp(printed, quoted);
     free(printed);
@@ -174,18 +239,15 @@ static char *join_words(char *const *words, size_t count)
     return text_take(&text);
 }
 
-static void write_entries(struct session *session, FILE *out, char *const *words, size_t count)
+static void write_entries(const struct lyd_node *status, FILE *out, char *const *words,
+                          size_t count)
 {
-    struct lyd_node *data = NULL;
-    if (count)
-        session_get(session, SYNC_STATUS, &data, NULL);
-    const char *entry = find_entry(data_find(data, "status"), words, count);
+    const char *entry = find_entry(status, words, count);
     char *typed = entry || !count || *words[0] == '/' ? NULL : join_words(words, count);
     format_element(out, "entry", entry ? entry : typed); /* the agent refuses what was typed */
     for (size_t i = 0; i < count && !entry && !typed; i++)
         format_element(out, "entry", words[i]);
     free(typed);
-    lyd_free_all(data);
 }
 
 enum status group_resolve_command(struct session *session, int argc, char **argv)
@@ -202,21 +264,26 @@ enum status group_resolve_command(struct session *session, int argc, char **argv
             return command_option(option, argv);
     if (!take)
         return command_usage(argv[0], "say whose side is taken: --take MEMBER");
+    struct lyd_node *data = NULL;
+    if (terminal.json && !session_schema(session, &err))
+        return command_failed(&err);
+    session_get(session, SYNC_STATUS, &data, NULL);
+    const struct lyd_node *before = data_find(data, "status");
     FILE *out = open_memstream(&xml, &size);
     if (out) {
         fputs("<resolve-conflicts xmlns=\"" GROUP_SYNC_NAMESPACE "\">", out);
         format_element(out, "take", take);
-        write_entries(session, out, argv + optind, (size_t)(argc - optind));
+        write_entries(before, out, argv + optind, (size_t)(argc - optind));
         fputs("</resolve-conflicts>", out);
     }
     const enum outcome outcome =
         !out || fclose(out) ? fail_memory(&err) : session_call(session, xml, NULL, &err);
     free(xml);
-    if (outcome == DONE && !terminal.json)
-        terminal_print(PLAIN,
-                       "The decision is noted. It lapses if a side commits before the merge.\n");
-    return outcome == DONE ? show_conflicts(session, "The two sides are merged.")
-                           : command_failed(&err);
+    const enum status result = outcome == DONE
+                                   ? show_conflicts(session, before, "The two sides are merged.")
+                                   : command_failed(&err);
+    lyd_free_all(data);
+    return result;
 }
 
 enum status group_accept_command(struct session *session, int argc, char **argv)

@@ -74,6 +74,7 @@ def test_an_entry_of_a_group_stays_or_goes_with_its_rows(pair):
                                for name in ("gone", "kept", f"part {FIRST}")]
     assert "virtual-server kept port on bravo: alpha (lacks it); bravo 8080" in shown
     assert f"the placement of virtual-server kept {FIRST}: alpha (lacks it); bravo bravo" in shown
+    assert re.findall(r"^  bravo: .* by \S+ on (\w+)", shown, re.MULTILINE) == 3 * ["bravo"]
     assert len(resolve(alpha, "alpha", "gone")) == 2
     assert not resolve(bravo, "bravo")
     assert servers(bravo)["kept"].findtext("port") == "8080"
@@ -97,9 +98,14 @@ def test_each_conflict_of_a_group_is_shown_and_decided_by_itself(pair):
     assert set(headings(shown)) == set(left)
     assert f"{web} {SECOND} weight: alpha 50; bravo (lacks it)" in shown
     assert f"{api} {SECOND}: alpha (lacks it); bravo (has it)" in shown
-    assert f"{web} description: alpha shop (taken); bravo (lacks it)" in shown
+    assert f"{web} description: alpha shop (planned); bravo (lacks it)" in shown
     assert "no conflict" in bravo.noria("group", "resolve", "--take", "alpha",
                                         *web.split(), "description").err
+    noted = bravo.noria("group", "resolve", "--take", left.pop(f"{web} {FIRST} weight"),
+                        *web.split(), "real-server", "198.51.100.11:80", "weight").out
+    assert "is noted" in noted and set(headings(noted)) == set(left)
+    assert "scheduler is lc here and rr on alpha" in bravo.do(
+        "group", "sync", "--from", "alpha", "--dry-run")
     while left:
         heading, take = left.popitem()
         assert set(resolve(bravo, take, heading)) == set(left)
@@ -123,7 +129,7 @@ def test_an_invalid_merge_of_a_group_costs_only_the_settings_at_fault(pair):
                    "set --member bravo virtual-server own port 90"])
     assert headings(shown) == [f"virtual-server {name}"
                                for name in ("moved address", "one", "two", "own port on bravo")]
-    assert "are merged" in follow_advice(bravo, shown)
+    assert follow_advice(bravo, shown) == "The two sides are merged.\n"
     assert servers(bravo)["moved"].findtext("address") == "203.0.113.7"
     assert weight(alpha, "moved") == "40"
 

@@ -1,5 +1,7 @@
 """Ways out of a device group's bad states. The tests run the commands that the product advises."""
 
+import re
+
 import pytest
 
 from daemon import AGENT, nacm
@@ -87,6 +89,32 @@ def test_group_sync_ends_a_conflict_and_the_own_side_follows(members):
     assert weight(alpha, "web") == "3"
 
 
+def test_three_sides_of_a_group_are_merged_two_at_a_time(members):
+    alpha = members[0]
+    assert "<ok/>" in edit(alpha, server("three", 33))
+    for member in members:
+        member.stop()
+    for number, member in enumerate(members):
+        assert "<ok/>" in commit(member.start(), server("three", 33, weight=11 + number),
+                                 f'<alone xmlns="{SYNC}"/>')
+        member.stop()
+    for member in members:
+        member.start()
+    for member in members:
+        wait_for(lambda member=member: set(member.states().values()) == {"conflict"},
+                 "three sides", pause=0.3)
+    third = re.search(r"Also in conflict: (\w+)\.", alpha.noria("group", "conflicts").out)[1]
+    refusal = alpha.noria("group", "resolve", "--take", third).err
+    assert "two at a time" in refusal
+    partial = alpha.noria(*re.search("'noria (.*)'", refusal)[1].split()).out
+    assert "Another side is left" in partial and "Nothing is merged" not in partial
+    # A decision lapses if it comes while a member still catches up with the first merge.
+    wait_for(lambda: alpha.noria("group", "resolve", "--take", third).status == 0
+             or "conflict" not in alpha.states().values(), "the second merge", pause=0.3)
+    level(*members)
+    assert weight(alpha, "three") == {"alpha": "11", "bravo": "12", "charlie": "13"}[third]
+
+
 def test_group_sync_needs_another_member(members):
     for name in ("alpha", "zulu"):
         assert "no other member" in members[0].noria("group", "sync", "--from", name).err
@@ -168,6 +196,9 @@ def test_group_member_without_room_for_a_commit_votes_no(group_factory):
             assert not servers(alpha) and not servers(bravo)
         assert "not on bravo" in obey(alpha, refusal)
         assert "its disk takes writes" in alarm(alpha, "group-member-held")
+        advice = wait_for(lambda: re.search("cannot take .*", bravo.noria(
+            "group", "sync", "--from", "alpha", "--yes").err), "the failure", pause=0.3)[0]
+        assert "Free space" in advice and "group sync" not in advice
         disk.mend()
         level(alpha, bravo)
         assert len(servers(bravo)) == 199

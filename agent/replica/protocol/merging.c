@@ -146,10 +146,12 @@ enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const 
     const struct peer *opponent = any_member(protocol, finder->status.opponent);
     const bool ours = on_one_side(any_member(protocol, winner), finder);
     if (!ours && !on_one_side(any_member(protocol, winner), opponent))
-        return refuse(err, TAG_INVALID_VALUE, NULL,
-                      "%s is on neither side of the conflict: take %s or %s.",
-                      protocol_name(protocol, winner), finder->member.name,
-                      protocol_name(protocol, finder->status.opponent));
+        return refuse(
+            err, TAG_INVALID_VALUE, NULL,
+            "%s is on neither side of this conflict. Sides are merged two at a time: first decide "
+            "between %s and %s, for example by 'noria group resolve --take %s'.",
+            protocol_name(protocol, winner), finder->member.name,
+            protocol_name(protocol, finder->status.opponent), finder->member.name);
     struct text out = protocol_message(MESSAGE_RESOLVE);
     wire_add_number(&out, finder->member.id);
     wire_add_number(&out, finder->status.edition);

@@ -203,6 +203,22 @@ static bool copy_settings(struct shown_settings *to, const struct shown_settings
     return true;
 }
 
+/* A note ends with its time in UTC, which sorts as text. */
+static const char *time_of_note(const char *note)
+{
+    const char *time = note ? strrchr(note, ' ') : NULL;
+    return time ? time : "";
+}
+
+/* An entry, its member values and its placements each have a note. A conflict shows the latest. */
+static void keep_later_note(char **kept, const char *note, bool *failed)
+{
+    if (*kept && strcmp(time_of_note(note), time_of_note(*kept)) <= 0)
+        return;
+    free(*kept);
+    *kept = wire_copy(note, failed);
+}
+
 static bool show_difference(const struct merge_plan *plan, const struct planned_entry *entry,
                             const struct difference *difference, struct conflicts *conflicts)
 {
@@ -225,8 +241,7 @@ static bool show_difference(const struct merge_plan *plan, const struct planned_
     if (!conflict->name)
         conflict->name = wire_copy(entry->owner ? entry->owner : entry->name, &failed);
     for (size_t side = 0; side < 2; side++)
-        if (!conflict->notes[side])
-            conflict->notes[side] = wire_copy(entry->notes[side], &failed);
+        keep_later_note(&conflict->notes[side], entry->notes[side], &failed);
     return !failed &&
            copy_settings(&conflict->settings, &difference->settings, SIDE_BOTH, SIZE_MAX) &&
            conflict->settings.count;
