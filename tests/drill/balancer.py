@@ -214,7 +214,8 @@ class Balancer:
         if self.node.off_duty == "maintenance":
             yield "the member is in maintenance", "", {"member-in-maintenance"}
         elif not self.can_be_master:
-            yield "VRRP cannot be master", "", {"vrrp-fault", "vrrp-handed-over"}
+            yield "VRRP cannot be master", "", {"vrrp-fault", "vrrp-handed-over",
+                                                "vrrp-successor-lost"}
         if self.drained:
             yield "the director is drained", "", {"drained"}
         for server in PORTS:
