@@ -140,6 +140,8 @@ def test_announce_leads_to_the_sorry_server_only_as_the_last_resort(site):
     set_reachable(bravo, False)
     site.wait_for_hops(alpha)
     set_reachable(alpha, False)
+    wait_for(lambda: all("192.0.2.109" in shell(one.node, "ipvsadm -Ln") for one in site.directors),
+             "the sorry server", pause=1)
     site.wait_for_hops(alpha, bravo)
     assert count_lost(site.connect(10)) == 0
     set_reachable(bravo, True)
