@@ -50,6 +50,7 @@ class Promotable(Engine):
         self.states = {node: "" for node in world.nodes}  # as 'drbdsetup events2' prints them
         self.cut = False
         self.behind: Optional[Node] = None  # its peer has acknowledged records without it
+        self.fenceable_until: dict[Node, float] = {}  # a node may boot before its fencing is due
         self.harms: list[str] = []
 
     def prepare(self, node: Node) -> None:
@@ -147,11 +148,14 @@ class Promotable(Engine):
         """Be the power switch that the fence agent asks."""
         for node in self.world.nodes:
             request = self.traces.fence_request(node)
+            if not node.on:
+                self.fenceable_until[node] = time.monotonic() + PATIENCE
             if not request.exists():
                 continue
             if node.on and node.peer.on:
                 node.note("(it is fenced)")
-                if not self.world.separated:
+                was_off = time.monotonic() < self.fenceable_until.get(node, 0)
+                if not (self.world.separated or was_off):
                     self.harms.append(f"{node.name} was fenced without a cause")
                 node.managed = False
                 node.machine.switch_off()
