@@ -28,6 +28,9 @@ def fixture_site(tmp_path_factory):
         alpha.do("configure", text=site.configuration())
         site.wait_for_hops(alpha, bravo)
         yield site
+        for one in site.directors:  # a namespace may linger, and would keep ip_vs loaded
+            one.stop()
+            shell(one.node, "ipvsadm -C")
 
 
 def test_announce_lets_connections_outlive_a_hand_over(site):

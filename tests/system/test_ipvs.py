@@ -231,7 +231,9 @@ def test_without_ip_vs_the_backend_waits_for_it(daemon_factory):
         helper.seek(0)
         helper.write("/bin/false\n")
     try:
-        subprocess.run(["modprobe", "-r", *sorted(modules, reverse=True)], check=True)
+        # The namespace of an earlier test keeps its services until its last socket has ended.
+        wait_for(lambda: not subprocess.run(["modprobe", "-r", *sorted(modules, reverse=True)],
+                                            check=False).returncode, "the modules to go", 180, 2)
         daemon = daemon_factory()
         with daemon.session() as session:
             assert session.get("agent/backend[name='ipvs']/oper-status") == ["down"]
