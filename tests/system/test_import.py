@@ -112,7 +112,7 @@ virtual_server ${NET}.1 80 {
     persistence_granularity 255.255.255.0
     virtualhost www.example.com
     alpha
-    quorum 3
+    quorum 2
     hysteresis 1
     retry 2
     sorry_server 10.0.0.99 80
