@@ -158,9 +158,12 @@ def test_a_file_system_that_is_read_only(daemon_factory, tmp_path):
         daemon.state = disk / "state"
         daemon.start()
         wait_for(lambda: f"{disk}/state: Read-only file system" in daemon.log(), "the alarm")
-        wait_for(lambda: "outlasts a remount, restart noriad" in daemon.log(), "the advice")
+        wait_for(lambda: "remount, run 'systemctl restart noriad'" in daemon.log(), "the advice")
         with daemon.session() as session:
             assert session.get("null/item/held") == ["old"]
+            subprocess.run(["mount", "-o", "remount,rw", disk], check=True)
+            wait_for(lambda: "storage-failed on agent cleared" in daemon.log(), "the alarm's end")
+            session.set(items(item("a", "<value>new</value>")))
         daemon.stop()
     finally:
         subprocess.run(["umount", disk], check=True)

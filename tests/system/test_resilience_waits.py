@@ -283,6 +283,8 @@ def test_resilience_a_stopped_noria_checks_is_replaced_at_once(daemon_factory):
 def test_resilience_a_hanging_noria_checks_is_replaced_sooner_than_others(daemon_factory):
     daemon = daemon_factory(null="all")
     configure(daemon, *server_with(0, "http"))
+    with daemon.session() as session:
+        wait_for(lambda: result_of(session, 0)[0] == "down", "a first result")
     [process] = children(daemon.process.pid, "noria-checks")
     hold(process)
     wait_for(lambda: not status_of(process), "its end", 28)
