@@ -81,7 +81,7 @@ static bool watch_end(int fd)
 /*
  * systemd gives the unit a mount of its own for the state folder. If the file system is read-only
  * then, so is that mount, and it would stay so after the operator's remount. Clear the mount's own
- * flag, so that it follows the file system.
+ * flag, so that the mount follows the file system.
  */
 static void follow_remounts(const char *folder)
 {

@@ -153,7 +153,7 @@ static struct shortage_level read_live_neighbours(int family)
 /* The sockets of one protocol whose port is in ip_local_port_range. */
 struct ports {
     unsigned long first, last;
-    uint32_t exclusive;           /* that share their port with no other socket */
+    uint32_t exclusive;           /* sockets that do not share their port */
     uint32_t peers[PEER_BUCKETS]; /* connections of TCP, by a hash of the peer */
     uint32_t busiest;             /* the largest of those */
 };

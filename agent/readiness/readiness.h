@@ -4,7 +4,7 @@
  * The conditions decide it (condition_kind.readiness). A condition counts for the VRRP instance,
  * virtual server or replicated resource at or above its resource. That of a director counts for all
  * its virtual servers. An instance includes the virtual servers on its addresses, the volumes and
- * bound addresses that follow it, and its sync group.
+ * bound addresses that follow the instance, and the sync group.
  *
  * A helper thread assesses all services each second, and less often on a large node. The functions
  * here only look the last result up. Core thread. Without the part (unit tests), all is unknown.

@@ -45,7 +45,7 @@ static void add_held(void *arg, const char *target)
         add(listing, target, &order);
 }
 
-/* Orders that hold, and those on real servers that only other members have. */
+/* List active orders, and orders on real servers that only other members have. */
 static void list_own(struct listing *listing)
 {
     const struct order_book *book = shared_orders_book(listing->steering);

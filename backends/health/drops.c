@@ -39,7 +39,7 @@ static struct health_drops *find_table(struct health_drops **at, int family, con
 
 /*
  * Neither number is enough alone. A full conntrack makes room during a SYN flood, and drops
- * nothing. Its counter also has drops of other causes.
+ * nothing. The drop counter of conntrack also counts other causes.
  */
 static void read_table(struct health_drops *table, uint64_t now)
 {

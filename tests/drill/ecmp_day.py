@@ -49,7 +49,7 @@ class Director:
         return not self.faults.keys() & {"agent", "machine"}
 
     def signal_all(self, number: int) -> None:
-        """Signal the processes in its network namespace, except the one that holds it."""
+        """Signal the processes in the director's network namespace, except its holder."""
         holder = self.member.node.holder.pid
         network = os.readlink(f"/proc/{holder}/ns/net")
         for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):

@@ -212,7 +212,7 @@ class Draw(random.Random):
                 + "};").replace("@N", str(number))
 
     def server(self, number):
-        """Its checks never end, so that the table stays as it begins."""
+        """A virtual server whose checks never end, so the kernel's table does not change."""
         net, mask, family = self.choice([("198.51.100.", "255.255.255.0", "inet")] * 3
                                         + [("2001:db8::", "64", "inet6")])
         group = f"virtual_server_group g{number} {{;@NET{number} 80;@NET{number} 443;}};"

@@ -1,6 +1,6 @@
 /*
  * Checksums of the history's files, from the end of noria-history to its next start. RRDtool
- * changes its files in place, so they have none while they are in use. One thread.
+ * changes its files in place, so a file in use has no checksum. One thread.
  */
 #ifndef NORIA_HISTORY_CHECKSUMS_H
 #define NORIA_HISTORY_CHECKSUMS_H

@@ -14,7 +14,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** What one network namespace needs and has; {0}: nothing. */
+/** The NAT hooks that one network namespace needs and has. Zero-initialise it. */
 struct filter_nat_hooks {
     size_t users;   /**< Virtual servers with source-nat. */
     bool used;      /**< Translated connections may be open. */
