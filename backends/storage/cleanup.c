@@ -3,8 +3,8 @@
  * rollback or an undo that meets a busy file system leaves a cleanup. The agent retries until the
  * node matches its configuration, and then clears the alarm rollback-failed.
  *
- * A pending confirmed commit has a dormant cleanup, too. A restart rolls that commit back without a
- * transaction, and the cleanup then names the volumes to unmount.
+ * A commit that is being applied, or waits to be confirmed, has a dormant cleanup. A restart takes
+ * such a commit back without a transaction, and the cleanup then names the volumes to unmount.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,8 +19,8 @@
 struct storage_cleanup {
     struct storage_cleanup *next;
     struct storage_group *group; /* owned */
-    bool on_trial;               /* it rests */
-    bool held;                   /* by a job of the worker */
+    enum storage_cleanup_state state;
+    bool held; /* by a job of the worker */
     size_t disk_room, volume_room;
 };
 
@@ -28,7 +28,7 @@ static void note_change(struct storage *storage)
 {
     unsigned count = 0;
     for (const struct storage_cleanup *at = storage->cleanups; at; at = at->next)
-        count += !at->on_trial;
+        count += at->state == STORAGE_CLEANUP_DUE;
     atomic_store(&storage->cleanups_due, count);
     if (storage->cleanups_file)
         state_file_changed(storage->cleanups_file);
@@ -55,12 +55,13 @@ static void drop(struct storage_cleanup **link)
     free(cleanup);
 }
 
-void storage_cleanup_add(struct storage *storage, const struct storage_group *group, bool on_trial)
+void storage_cleanup_add(struct storage *storage, const struct storage_group *group,
+                         enum storage_cleanup_state state)
 {
     struct storage_cleanup *cleanup = add(storage, storage_group_copy(group));
     if (!cleanup)
         return;
-    cleanup->on_trial = on_trial;
+    cleanup->state = state;
     note_change(storage);
 }
 
@@ -76,12 +77,17 @@ void storage_cleanups_recall(const struct storage *storage, struct storage_group
         }
 }
 
-void storage_cleanups_end_trial(struct storage *storage)
+void storage_cleanups_store(struct storage *storage, struct state_file_waiter *waiter)
+{
+    state_file_store(storage->cleanups_file, waiter);
+}
+
+void storage_cleanups_forget(struct storage *storage, enum storage_cleanup_state state)
 {
     bool some = false;
     for (struct storage_cleanup **link = &storage->cleanups; *link;) {
-        some = some || (*link)->on_trial;
-        if ((*link)->on_trial)
+        some = some || (*link)->state == state;
+        if ((*link)->state == state)
             drop(link);
         else
             link = &(*link)->next;
@@ -156,7 +162,8 @@ static void on_done(struct storage_job *job)
 void storage_cleanups_retry(struct storage *storage)
 {
     for (struct storage_cleanup *at = storage->cleanups; at; at = at->next) {
-        struct attempt *attempt = at->held || at->on_trial ? NULL : calloc(1, sizeof(*attempt));
+        const bool due = !at->held && at->state == STORAGE_CLEANUP_DUE;
+        struct attempt *attempt = due ? calloc(1, sizeof(*attempt)) : NULL;
         if (!attempt)
             continue;
         *attempt = (struct attempt){.job = {.run = run, .done = on_done}, .cleanup = at};

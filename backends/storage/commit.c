@@ -20,8 +20,9 @@ struct plan {
     struct storage_part *parts;
     size_t count;
     enum outcome outcome;
-    unsigned turn; /* the worker's job count at planning */
-    bool outdated; /* another member of the device group has a part in the change */
+    unsigned turn;     /* the worker's job count at planning */
+    bool outdated;     /* another member of the device group has a part in the change */
+    bool mounts_noted; /* it has dormant cleanups */
     bool applied;
 };
 
@@ -221,7 +222,8 @@ static void keep_cleanups(struct storage *storage, const struct plan *plan)
     for (size_t i = 0; i < plan->count; i++) {
         const struct storage_part *part = &plan->parts[i];
         if (storage_part_can_recover(part))
-            storage_cleanup_add(storage, part->after ? part->after : part->before, false);
+            storage_cleanup_add(storage, part->after ? part->after : part->before,
+                                STORAGE_CLEANUP_DUE);
     }
 }
 
@@ -270,7 +272,8 @@ static void report_rollback(struct storage *storage, struct plan *plan)
         if (!step->rollback || !*part->fault)
             continue;
         storage_text_append(&faults, " ", part->fault);
-        storage_cleanup_add(storage, part->before ? part->before : part->after, false);
+        storage_cleanup_add(storage, part->before ? part->before : part->after,
+                            STORAGE_CLEANUP_DUE);
     }
     if (faults)
         fail(&step->error, TAG_ROLLBACK_FAILED, STORAGE_TOP, "%s", faults);
@@ -293,13 +296,35 @@ static void on_applied(struct storage_job *job)
     end_job(job);
 }
 
-/* The pending removals are stored now, so they survive a crash of the agent. */
+/* Give each group that gets a mount a dormant cleanup. @return Whether there is such a group. */
+static bool note_mounts(struct storage *storage, struct plan *plan)
+{
+    for (size_t i = 0; i < plan->count && !plan->step->rollback; i++) {
+        if (!storage_plan_has(&plan->parts[i].plan, STORAGE_MOUNT))
+            continue;
+        storage_cleanup_add(storage, plan->parts[i].after, STORAGE_CLEANUP_APPLYING);
+        plan->mounts_noted = true;
+    }
+    return plan->mounts_noted;
+}
+
+/* The steps run when the removals and then the cleanups are stored, for the case of a crash. */
+static void store_or_run(struct storage *storage, struct plan *plan)
+{
+    if (storage_removals_store(storage, &plan->waiter))
+        return;
+    if (!plan->mounts_noted && note_mounts(storage, plan))
+        storage_cleanups_store(storage, &plan->waiter);
+    else
+        begin_job(plan, run_parts, on_applied);
+}
+
 static void on_noted(struct state_file_waiter *waiter, enum outcome outcome, struct error *err)
 {
     struct plan *plan = (struct plan *)((char *)waiter - offsetof(struct plan, waiter));
     struct storage *storage = plan->step->backend->data;
     if (outcome == DONE) {
-        begin_job(plan, run_parts, on_applied);
+        store_or_run(storage, plan);
         return;
     }
     error_move(&plan->step->error, err);
@@ -336,8 +361,7 @@ void storage_apply(struct backend *backend, struct backend_step *step)
     storage_fencing_set(backend->data, step->changes->after);
     plan->waiter.stored = on_noted;
     if (plan->count) {
-        if (!storage_removals_store(backend->data, &plan->waiter))
-            begin_job(plan, run_parts, on_applied);
+        store_or_run(backend->data, plan);
         return;
     }
     storage_applied_set(backend->data, step->changes->after);
@@ -398,9 +422,11 @@ void storage_release(struct backend *backend, void *data)
         storage_removal_leave(storage, part->removal);
         part->removal = NULL;
         if (part->terms.on_trial)
-            storage_cleanup_add(storage, part->after, true);
+            storage_cleanup_add(storage, part->after, STORAGE_CLEANUP_ON_TRIAL);
         storage->trial = storage->trial || part->terms.on_trial;
     }
+    if (plan && plan->mounts_noted)
+        storage_cleanups_forget(storage, STORAGE_CLEANUP_APPLYING);
     free_plan(storage, plan);
     if (applied)
         storage_cleanups_report(storage);
@@ -417,6 +443,6 @@ void storage_transaction_ended(void *arg, const struct change_set *changes)
         return;
     storage->trial = false;
     storage_removals_end_trial(storage, !confirmed_was_taken_back(agent->confirmed));
-    storage_cleanups_end_trial(storage);
+    storage_cleanups_forget(storage, STORAGE_CLEANUP_ON_TRIAL);
     agent_post(agent, tidy_up, storage->backend);
 }

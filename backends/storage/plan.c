@@ -38,6 +38,14 @@ void storage_plan_free(struct storage_plan *plan)
     *plan = (struct storage_plan){0};
 }
 
+bool storage_plan_has(const struct storage_plan *plan, enum storage_verb verb)
+{
+    for (size_t i = 0; i < plan->count; i++)
+        if (plan->steps[i].verb == verb)
+            return true;
+    return false;
+}
+
 /* One volume while its steps are planned. */
 struct way {
     const struct storage_case *of;

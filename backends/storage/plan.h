@@ -103,6 +103,9 @@ void storage_plan_make(const struct storage_case *of, struct storage_plan *plan,
 /** The data that a rollback keeps or makes anew, a line each. @return To be freed, or NULL. */
 char *storage_plan_notes(const struct storage_case *of, const struct storage_plan *plan);
 
+/** Whether a plan has a step with this verb. */
+bool storage_plan_has(const struct storage_plan *plan, enum storage_verb verb);
+
 /** Free what a plan owns, and empty it. */
 void storage_plan_free(struct storage_plan *plan);
 

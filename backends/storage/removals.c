@@ -71,14 +71,6 @@ static void note_volumes(struct storage_pending_removal *removal, const struct s
     }
 }
 
-static bool destroys(const struct storage_part *part, enum storage_verb verb)
-{
-    for (size_t i = 0; i < part->plan.count; i++)
-        if (part->plan.steps[i].verb == verb)
-            return true;
-    return false;
-}
-
 static struct storage_pending_removal *new_removal(size_t disks, size_t volumes)
 {
     struct storage_pending_removal *removal = calloc(1, sizeof(*removal));
@@ -102,8 +94,8 @@ static void add(struct storage *storage, struct storage_pending_removal *removal
 enum outcome storage_removal_note(struct storage *storage, struct storage_part *part,
                                   struct error *err)
 {
-    const bool whole = destroys(part, STORAGE_DESTROY_GROUP);
-    if (!whole && !destroys(part, STORAGE_DESTROY_VOLUME))
+    const bool whole = storage_plan_has(&part->plan, STORAGE_DESTROY_GROUP);
+    if (!whole && !storage_plan_has(&part->plan, STORAGE_DESTROY_VOLUME))
         return DONE;
     const struct lvm_group *there = lvm_group_find(part->report, part->wide.name);
     struct storage_pending_removal *removal =

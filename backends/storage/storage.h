@@ -411,6 +411,13 @@ void storage_removals_end_trial(struct storage *storage, bool confirmed);
 
 /* cleanup.c: on the core thread */
 
+/** When a cleanup runs. After a restart, all are due. */
+enum storage_cleanup_state {
+    STORAGE_CLEANUP_DUE,
+    STORAGE_CLEANUP_APPLYING, /**< Dormant: its commit is not stored yet. */
+    STORAGE_CLEANUP_ON_TRIAL, /**< Dormant: its commit waits to be confirmed. */
+};
+
 /** Read the stored cleanups. @return false for want of memory. */
 bool storage_cleanups_open(struct storage *storage);
 
@@ -418,13 +425,17 @@ bool storage_cleanups_open(struct storage *storage);
 void storage_cleanups_close(struct storage *storage);
 
 /** Note a configuration that was given up, or may be. @param group Copied; NULL is legal. */
-void storage_cleanup_add(struct storage *storage, const struct storage_group *group, bool on_trial);
+void storage_cleanup_add(struct storage *storage, const struct storage_group *group,
+                         enum storage_cleanup_state state);
+
+/** Put the cleanups on stable storage, and then call the waiter. */
+void storage_cleanups_store(struct storage *storage, struct state_file_waiter *waiter);
 
 /** Mark the volumes of a group that were in use before a commit took them over. NULL is legal. */
 void storage_cleanups_recall(const struct storage *storage, struct storage_group *group);
 
-/** Forget the cleanups of a confirmed commit that has ended. */
-void storage_cleanups_end_trial(struct storage *storage);
+/** Forget the dormant cleanups of a commit that has ended. */
+void storage_cleanups_forget(struct storage *storage, enum storage_cleanup_state state);
 
 /** Clear the alarm rollback-failed unless a cleanup is due. */
 void storage_cleanups_report(struct storage *storage);

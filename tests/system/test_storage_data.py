@@ -1,5 +1,6 @@
 """Volume groups: no commit, rollback or undo costs data, and none leaves the node stuck."""
 
+import concurrent.futures
 import contextlib
 import fcntl
 import os
@@ -11,7 +12,7 @@ import threading
 import pytest
 
 from cli import noria
-from netconf import RpcError, wait_for
+from netconf import RpcError, items, wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
 from volume import REMOVAL, resource, run, volumes
 
@@ -204,6 +205,23 @@ def test_a_rollback_that_meets_a_busy_mount_is_told_and_finished_later(node, dis
     wait_for(lambda: not node.mounted("/mnt/data"), "the file system to be unmounted")
     wait_for(lambda: not has_rollback_alarm(node), "the alarm to clear")
     assert names() == ["data"]
+
+
+def test_a_restart_unmounts_what_an_interrupted_commit_has_mounted(node, disk, monkeypatch):
+    commit(node, ext4("old"), disks=[disk])
+    node.stop()
+    with monkeypatch.context() as patch, concurrent.futures.ThreadPoolExecutor() as pool:
+        patch.setattr(node.daemon, "null", True)  # it applies after storage, and takes its time
+        node.start()
+        client = pool.submit(node.set, storage(group([], ext4(more=DESTROY))) + items(
+            "<item><name>slow</name><delay>5000</delay></item>"))
+        wait_for(lambda: node.mounted("/mnt/data"), "the mount", pause=0.05)
+        node.kill()
+        assert client.exception()
+    node.start()
+    wait_for(lambda: not node.mounted("/mnt/data"), "the file system to be unmounted")
+    assert node.look("logical-volume/name") == ["old"] and node.mounted("/mnt/old")
+    assert names() == ["data", "old"]
 
 
 def test_a_restart_unmounts_what_a_trial_has_mounted(node, disk):
