@@ -51,10 +51,10 @@ void action_look(struct action *action)
                          : NULL;
 }
 
-uint64_t action_read_size(const struct action *action)
+uint64_t action_read_size(const struct lyd_node *place)
 {
     char device[32];
-    snprintf(device, sizeof(device), "/dev/drbd%s", leaf_value(action->place, "minor"));
+    snprintf(device, sizeof(device), "/dev/drbd%s", leaf_value(place, "minor"));
     return drbd_disk_size(device);
 }
 

@@ -57,8 +57,8 @@ void action_refuse(struct action *action, enum error_tag tag, const char *format
 /** Whether its resource, and its volume, are up. If not, the action has ended with a refusal. */
 bool action_is_up(struct action *action);
 
-/** The present size of its volume in octets, or 0. The table's figure may be old. */
-uint64_t action_read_size(const struct action *action);
+/** The present size of a volume in octets, or 0. The table's figure may be old. */
+uint64_t action_read_size(const struct lyd_node *place);
 
 /** A leaf of the action's input, or NULL. */
 const char *action_input(const struct action *action, const char *leaf);
@@ -100,6 +100,14 @@ void action_resize(struct action *action);
 void action_resume_io(struct action *action);
 
 /* action_disks.c */
+
+/**
+ * The bitmap slots for new metadata of a volume, so that nodes can be added later.
+ * @param node The configuration of the volume.
+ * @param is_new The volume has no size yet that its disk must keep room for.
+ * @return 0 if there is no room to spare: DRBD then makes one slot for each peer.
+ */
+unsigned action_spare_slots(const struct action *action, const struct lyd_node *node, bool is_new);
 
 void action_create_metadata(struct action *action);
 void action_convert_metadata(struct action *action);

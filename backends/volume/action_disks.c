@@ -344,23 +344,30 @@ static bool is_detached(struct action *action, const struct drbd_place *place, c
 }
 
 /* Spare slots must not make a disk too small for a volume that exists already. */
-static bool has_room_to_spare(const struct creation *creation)
+static bool has_room_to_spare(const struct drbd_place *place, uint64_t size, bool is_new)
 {
-    const struct drbd_place *place = &creation->place;
     const uint64_t disk = drbd_disk_size(place->disk), needed = metadata_size(disk, SPARE_PEERS);
-    const uint64_t size = action_read_size(creation->action);
     if (place->meta)
         return (place->index ? SLOT : drbd_disk_size(place->meta)) >= needed;
-    return size ? size + needed <= disk : !creation->disk.identity && !creation->peer_has_data;
+    return size ? size + needed <= disk : is_new;
+}
+
+unsigned action_spare_slots(const struct action *action, const struct lyd_node *node, bool is_new)
+{
+    const struct drbd_place place = volume_disk_place(action->volume, node);
+    const bool spares = place.disk && place.version == DRBD_9 &&
+                        lookup_count(action->node, "node") <= SPARE_PEERS &&
+                        has_room_to_spare(&place, action_read_size(node), is_new);
+    return spares ? SPARE_PEERS : 0;
 }
 
 static void choose_slots(struct creation *creation)
 {
-    creation->slots = leaf_number(creation->action->call->request, "max-peers");
-    creation->spare = !creation->slots && creation->place.version == DRBD_9 &&
-                      creation->peers < SPARE_PEERS && has_room_to_spare(creation);
-    if (creation->spare)
-        creation->slots = SPARE_PEERS;
+    const struct action *action = creation->action;
+    const unsigned wanted = leaf_number(action->call->request, "max-peers");
+    const bool is_new = !creation->disk.identity && !creation->peer_has_data;
+    creation->slots = wanted ? wanted : action_spare_slots(action, action->place, is_new);
+    creation->spare = creation->slots && !wanted;
 }
 
 static void begin_creation(struct action *action, void (*job)(struct volume_job *job))

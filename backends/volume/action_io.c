@@ -35,7 +35,7 @@ void action_resume_io(struct action *action)
 static bool has_grown(struct action *action)
 {
     atomic_store(&action->volume->wanted, true);
-    const uint64_t size = action_read_size(action);
+    const uint64_t size = action_read_size(action->place);
     if (size <= action->former_size)
         return volume_fail(action->fault,
                            "The volume keeps its %" PRIu64 " KiB: that is all that fits on its "
@@ -68,6 +68,6 @@ void action_resize(struct action *action)
             name, action->target, name);
         return;
     }
-    action->former_size = action_read_size(action);
+    action->former_size = action_read_size(action->place);
     run_one(action, "resize", on_resized);
 }

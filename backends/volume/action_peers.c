@@ -156,6 +156,19 @@ static void refuse_discard(struct action *action, const struct peer *winner, boo
                       amount);
 }
 
+static void add_create_md(const struct action *action, struct command_queue *commands,
+                          unsigned number, const char *target)
+{
+    const struct lyd_node *place = volume_place_of(action->node, number);
+    const unsigned slots = place ? action_spare_slots(action, place, false) : 0;
+    char file[PATH_MAX], option[32];
+    snprintf(file, sizeof(file), "%s/" VOLUME_FILE, action->volume->folder);
+    snprintf(option, sizeof(option), "--max-peers=%u", slots);
+    command_queue_add(commands, target,
+                      ARGUMENTS("drbdadm", "-c", file, "create-md", "--force",
+                                slots ? option : target, slots ? target : NULL));
+}
+
 /* Unrelated data have no common past that DRBD could go back to: the metadata are made anew. */
 static void add_new_metadata(const struct action *action, struct command_queue *commands)
 {
@@ -169,7 +182,7 @@ static void add_new_metadata(const struct action *action, struct command_queue *
         disk->changed = true;
         snprintf(target, sizeof(target), "%s/%u", action->name, disk->number);
         volume_drbdadm(action->volume, commands, "detach", NULL, target);
-        volume_drbdadm(action->volume, commands, "create-md", "--force", target);
+        add_create_md(action, commands, disk->number, target);
     }
 }
 

@@ -5,19 +5,21 @@ would run. test_volume_readiness.py has the tests with the real module.
 """
 
 import os
+import pathlib
 import re
 
 import pytest
 
 from volume import confirmed, resource, run, volumes
-from volume_host import OWN, REMOVE, SIZE, change, eventually, file_system, new_host, volume
+from volume_host import (DEVICE, OWN, REMOVE, SIZE, change, eventually, file_system, new_host,
+                         volume)
 
 pytestmark = pytest.mark.kernel
 
 NODES = ((OWN, "127.0.0.1"), ("bravo", "127.0.0.2"), ("charlie", "127.0.0.3"))
 PEER_IDS = {"bravo": 1, "charlie": 2}
-VERSIONS = {"/sys/module/drbd/version": "9.2.8\n",
-            "/proc/drbd": "version: 9.2.8 (api:2/proto:86-122)\n"}
+VERSIONS = {"/sys/module/drbd/version": "9.3.3\n",
+            "/proc/drbd": "version: 9.3.3 (api:2/proto:118-124)\n"}
 DRBDSETUP = """#!/bin/sh
 cd "$(dirname "$0")"
 case "$*" in
@@ -77,8 +79,8 @@ def objects(role="Primary", quorum="yes", suspended="no", bravo=None, charlie=No
     lines = [f"resource name:r0 role:{role} suspended:{suspended} force-io-failures:no may_promote:"
              f"{'yes' if free else 'no'} promotion_score:{score if quorum == 'yes' else 0}"]
     devices = [f"device name:r0 volume:0 minor:0 backing_dev:/dev/loop0 disk:{disk} client:no "
-               f"open:no quorum:{quorum} size:8000"]
-    for name, peer in peers.items():
+               f"quorum:{quorum} size:8000"]
+    for name, peer in reversed(peers.items()):  # DRBD's order is not that of the ids
         who = f"name:r0 peer-node-id:{PEER_IDS[name]} conn-name:{name}"
         lines += [f"connection {who} connection:{peer['connection']} role:{peer['role']}"]
         devices += [f"peer-device {who} volume:0 replication:{peer['replication']} peer-disk:"
@@ -116,13 +118,17 @@ class Kernel:
         with open(self.folder / "events", "a", encoding="ascii") as events:
             events.write("".join(f"{line}\n" for line in lines))
 
-    def become(self, **state):
-        """Change the state, wait until the agent shows it, and forget the calls so far."""
+    def change(self, **state):
+        """Change the state, and tell the events."""
         former = (self.folder / "state").read_text(encoding="ascii").splitlines()
         self.tell(*[change_line(before, after)
                     for before, after in zip(former, self.store(objects(**state)))
                     if before != after])
-        peers = [state.get(name, CONNECTED) for name in PEER_IDS]
+
+    def become(self, **state):
+        """Change the state, wait until the agent shows it, and forget the calls so far."""
+        self.change(**state)
+        peers = [state.get(name, CONNECTED) for name in reversed(PEER_IDS)]
         wanted = {"role": [state.get("role", "Primary")],
                   "volume/disk-state": [state.get("disk", "UpToDate")],
                   "volume/quorum": [str(state.get("quorum", "yes") == "yes").lower()],
@@ -170,6 +176,10 @@ def fixture_kernel(tmp_path, monkeypatch):
     finally:
         run("umount", *VERSIONS)
         host.clear()
+
+
+def helper(name, keys):
+    return [f"call helper {keys} helper:{name}", f"response helper {keys} helper:{name} status:0"]
 
 
 def of_peer(operation, peer, more=""):
@@ -244,6 +254,45 @@ def test_a_frozen_primary_is_demoted_by_force(kernel):
     kernel.become(quorum="no", suspended="quorum", bravo=LOST, charlie=LOST)
     assert kernel.host.call("<secondary/>") == ""
     assert kernel.calls()[0] == "secondary r0 --force"
+
+
+def test_a_replaced_primary_is_demoted_without_an_order(kernel):
+    """A frozen primary meets peers that have gone on, and DRBD outdates it."""
+    frozen = {"quorum": "no", "suspended": "quorum", "bravo": LOST}
+    kernel.become(**frozen, charlie=LOST)
+    kernel.tell(*helper("quorum-lost", "name:r0 volume:0 minor:0"), *REFUSAL)
+    kernel.change(**frozen, charlie=ALONE, disk="Outdated")
+    kernel.tell(*helper("pri-on-incon-degr", f"{CHARLIE} volume:0 minor:0"))
+    calls = kernel.folder / "calls"  # the stand-in's plain demotion reads this file, too
+    eventually(lambda: calls.exists() and "secondary r0 --force" in calls.read_text(), "the force")
+    kernel.change(**frozen, role="Secondary", charlie=ALONE, disk="Outdated")
+    eventually(lambda: kernel.host.active().get("volume-no-quorum", "").startswith("major"),
+               "the alarm of a secondary")
+
+
+def test_a_secondary_with_quorum_may_replace_a_lost_primary(kernel):
+    """Its disk is Consistent for a moment."""
+    kernel.become(role="Secondary", bravo={**CONNECTED, "role": "Primary"})
+    kernel.become(role="Secondary", disk="Consistent", charlie={**CONNECTED, "disk": "Diskless"},
+                  bravo={**ALONE, "connection": "NetworkFailure"})
+    kernel.become(role="Secondary", charlie={**CONNECTED, "disk": "Diskless"}, bravo=LOST)
+    assert kernel.host.call("<primary/>") == ""
+    assert "primary r0" in kernel.calls()
+
+
+@pytest.mark.parametrize("size, slots", [(SIZE - 1, 3), (SIZE, 2)])
+def test_unrelated_data_are_discarded_with_spare_slots_if_there_is_room(kernel, size, slots):
+    host, device = kernel.host, pathlib.Path(DEVICE)
+    kernel.become(role="Secondary", charlie=ALONE)
+    kernel.tell(*REFUSAL)
+    (kernel.folder / "refusal").write_text("\n".join(REFUSAL) + "\n", encoding="ascii")
+    eventually(lambda: host.condition("volume-refused"), "the refusal")
+    device.symlink_to(host.disk("device", size))  # the agent reads the volume's size from it
+    try:
+        assert host.call(confirmed("discard-my-data", "discard-local-changes")) == ""
+    finally:
+        device.unlink()
+    assert re.findall(r"create-md (\d+)", (kernel.folder / "calls").read_text()) == [str(slots)]
 
 
 def test_a_new_volume_of_a_primary_is_declared_current_by_a_uuid(kernel):
@@ -321,11 +370,15 @@ def test_a_node_is_replaced_and_keeps_its_id(kernel):
     host = kernel.host
     delta = ("<node><name>delta</name><node-id>3</node-id><address>127.0.0.4</address>"
              "<port>7800</port></node>")
-    assert "cannot change" in host.set(
-        change("<node><name>bravo</name><node-id>5</node-id></node>"))
+    for name in (OWN, "bravo"):
+        assert "cannot change" in host.set(
+            change(f"<node><name>{name}</name><node-id>5</node-id></node>"))
     (kernel.folder / "adjust").write_text(NO_SLOT, encoding="ascii")
     assert "max-peers" in host.set(change(delta))
     assert not kernel.peers_of("forget-peer", kernel.calls())
     assert host.set(change(f"<node {REMOVE}><name>charlie</name></node>{delta}")) == ""
     assert kernel.calls()[:2] == ["del-peer r0 2", "forget-peer r0 2"]
     assert "delta" in (host.daemon.run / "volumes/drbd.conf").read_text()
+    kernel.store([line for line in objects() if CHARLIE not in line])
+    kernel.tell(f"destroy connection {CHARLIE}")  # no event destroys its peer device
+    host.until("volume/peer/name", "bravo")

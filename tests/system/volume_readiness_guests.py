@@ -455,6 +455,7 @@ def cut_off_secondary_is_outdated(client, alpha, bravo, _charlie):
 
 @scene
 def unrelated_data_are_refused(client, alpha, bravo, _charlie):
+    """The node that gives its data up keeps its spare bitmap slots."""
     found_group(alpha, bravo)
     alpha.cut(True)
     assert alpha.set(described((alpha, bravo), volume=file_system())) == ""
@@ -471,6 +472,9 @@ def unrelated_data_are_refused(client, alpha, bravo, _charlie):
     bravo.reaches({"disk0": "UpToDate"}, LONG)
     assert alpha.call("<secondary/>") == "" and bravo.call("<primary/>") == ""
     client.served_by(2, "10.99.0.2")
+    assert (error := bravo.set(change(
+        "<node><name>absent</name><node-id>2</node-id><address>10.98.0.9</address>"
+        "<port>7800</port></node>"))) == "", error
 
 
 def play(name, nodes):
