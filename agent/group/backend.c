@@ -66,9 +66,10 @@ static void load(struct group *group)
     char fault[sizeof(group->fault)];
     if (membership_load(group->agent->options.state_dir, &group->membership, &err) == DONE)
         return;
+    group->unreadable = true;
     snprintf(fault, sizeof(fault),
-             "%.400s The node runs without its group: restore that file, or remove this node on a "
-             "member, and run 'noria group invite' there.",
+             "%.400s Restore that file and restart the agent, or run 'noria group leave' here and "
+             "join anew.",
              error_message(&err));
     group_set_fault(group, fault);
     error_clear(&err);

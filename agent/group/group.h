@@ -61,6 +61,9 @@ unsigned group_member_down_ms(const struct group *group);
 /** The node's own id. Any thread. @return 0: the node is in no group. */
 uint32_t group_self(const struct group *group);
 
+/** Whether the stored membership cannot be read. No member is listed then. Core thread. */
+bool group_is_unreadable(const struct group *group);
+
 /**
  * Say how a member's configuration compares with this node's, for the view of the group.
  * @param state "level", "joining", "behind", "held" or "conflict". Copied.

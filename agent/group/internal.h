@@ -109,8 +109,10 @@ struct group {
     struct ring_listener listeners[RING_CHANNELS];
     unsigned timeout_ms;  /**< failure-timeout, or 0. */
     bool unstored;        /**< The membership could not be written yet. */
+    bool unreadable;      /**< See group_is_unreadable(). */
     json_int_t serial;    /**< Of the last roster that was sent. */
     int64_t other_key_ms; /**< When a member that is alone tries its other key; 0: not planned. */
+    int64_t offered_ms;   /**< When this member last offered a new key. */
 
     unsigned away_seconds; /**< away-alarm-delay. */
     bool has_met;          /**< Another member has been present since the agent's start. */

@@ -224,7 +224,8 @@ static void judge_name(const struct group_observation *seen, const struct group_
         judgement_add(
             judgement, RENAMED, path,
             "The host name is %s, and the node stays the member %s. Volumes and clusters go by the "
-            "host name. Run 'hostnamectl set-hostname %s', or 'noria group leave' and join anew.",
+            "host name. Run 'hostnamectl set-hostname %s', or run 'noria group leave', restart the "
+            "agent and join anew.",
             seen->host_name, self->name, self->name);
 }
 

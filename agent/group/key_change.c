@@ -21,13 +21,18 @@
 /* A member that is alone tries the other key after once or twice this time. */
 #define ALONE_MS 10000
 
+/* An offer that a member could not store is repeated after this time. */
+#define OFFER_MS 10000
+
 /* So much of a key tells one offer from another. */
 #define TAG_LENGTH 8
 
-static bool all_and_only_members(const struct group *group)
+/* The ring has all members and no other node, and is not about to restart. */
+static bool may_change(const struct group *group)
 {
     return group->up && !group_is_leaving(group) && group->in_ring_count == group->peer_count &&
-           group_present_count(group) == group->peer_count;
+           group_present_count(group) == group->peer_count &&
+           !uv_is_active((const uv_handle_t *)&group->restart);
 }
 
 static bool is_due(const struct membership *membership)
@@ -41,21 +46,28 @@ static void forget_answers(struct group *group)
         group->peers[i].has_offer = false;
 }
 
+static void offer_key(struct group *group)
+{
+    const struct membership *membership = &group->membership;
+    struct group_key offer;
+    group->offered_ms = milliseconds_now();
+    if (is_due(membership) && group->peers[0].id == membership->self &&
+        group_key_make(&offer, membership->roster.removals))
+        group_send_json(group, RING_MEMBERS, json_pack("{so}", "offer", group_key_to_json(&offer)));
+}
+
 void group_key_review(struct group *group)
 {
     struct membership next = group->membership;
-    struct group_key offer;
     forget_answers(group);
-    if (!all_and_only_members(group) || uv_is_active((uv_handle_t *)&group->restart))
+    if (!may_change(group))
         return;
     if (!is_due(&next) && *next.spare.text) {
         next.spare = (struct group_key){0};
         group_keep(group, &next);
         log_notice(AREA_GROUP, "all members use the new key");
     }
-    if (is_due(&next) && group->peers[0].id == next.self &&
-        group_key_make(&offer, next.roster.removals))
-        group_send_json(group, RING_MEMBERS, json_pack("{so}", "offer", group_key_to_json(&offer)));
+    offer_key(group);
 }
 
 static void swap_keys(struct group *group)
@@ -76,7 +88,7 @@ static void take_offer(struct group *group, const struct group_key *offer)
     if (group_store(group, &next, &err) == DONE)
         group_send_json(group, RING_MEMBERS, json_pack("{ss#}", "stored", offer->text, TAG_LENGTH));
     else
-        log_error(AREA_GROUP, "the group keeps its old key: %s", error_message(&err));
+        log_error(AREA_GROUP, "the group keeps its old key for now: %s", error_message(&err));
     error_clear(&err);
 }
 
@@ -95,7 +107,7 @@ void group_key_message(struct group *group, uint32_t sender, json_t *message)
     const char *tag = json_string_value(json_object_get(message, "stored"));
     const char *spare = group->membership.spare.text;
     struct group_key offer;
-    if (!all_and_only_members(group) || uv_is_active((uv_handle_t *)&group->restart))
+    if (!may_change(group))
         return;
     if (group_key_from_json(json_object_get(message, "offer"), &offer) && *offer.text)
         take_offer(group, &offer);
@@ -106,6 +118,9 @@ void group_key_message(struct group *group, uint32_t sender, json_t *message)
 void group_key_tick(struct group *group)
 {
     uint16_t random = 0;
+    /* The answers so far stay: each member forgets them at the same place in the ring's order. */
+    if (may_change(group) && milliseconds_now() - group->offered_ms >= OFFER_MS)
+        offer_key(group);
     if (!*group->membership.spare.text || !group->up || group->in_ring_count > 1 ||
         group_is_leaving(group)) {
         group->other_key_ms = 0;

@@ -6,23 +6,32 @@
 #include <string.h>
 
 #include "agent/group/internal.h"
+#include "agent/transaction/gate.h"
+
+static void end_leaving(struct group *group)
+{
+    group->stability = (struct group_stability){0};
+    group->unreadable = false;
+    group_set_fault(group, "");
+    log_notice(AREA_GROUP, "the node has left its device group");
+    group_notify_listeners(group);
+    group_observe(group);
+    group_task_end(group, DONE);
+}
 
 static void on_left(struct group *group, enum outcome outcome)
 {
     struct error *err = group_task_error(group);
-    char fault[sizeof(group->fault)] = "";
+    char fault[sizeof(group->fault)];
     if (outcome == DONE)
         outcome = group_store(group, &(struct membership){0}, err);
-    if (outcome != DONE)
-        snprintf(fault, sizeof(fault),
-                 "The node is no member any more, and cannot leave yet. %.500s",
-                 error_message(err));
-    group_set_fault(group, fault);
     if (outcome == DONE) {
-        group->stability = (struct group_stability){0};
-        log_notice(AREA_GROUP, "the node has left its device group");
-        group_notify_listeners(group);
+        end_leaving(group);
+        return;
     }
+    snprintf(fault, sizeof(fault), "The node is no member any more, and cannot leave yet. %.500s",
+             error_message(err));
+    group_set_fault(group, fault);
     group_task_end(group, outcome);
 }
 
@@ -70,6 +79,21 @@ static void on_allowed(struct group *group, enum outcome outcome)
     group_announce(group, wait_for_end);
 }
 
+static void on_left_unreadable(struct group *group, enum outcome outcome)
+{
+    struct text *lines = &group->task.step.lines;
+    if (outcome == DONE)
+        outcome = group_store(group, &(struct membership){0}, group_task_error(group));
+    if (outcome != DONE) {
+        group_task_end(group, outcome);
+        return;
+    }
+    text_add_string(lines, "The other members do not learn this. Run 'noria group remove ");
+    text_add_string(lines, group->task.step.name);
+    text_add_string(lines, "' on a member.\n");
+    end_leaving(group);
+}
+
 static enum outcome refuse_without_group(struct backend_call *call)
 {
     return refuse(&call->error, TAG_DATA_MISSING, NULL,
@@ -82,6 +106,11 @@ void group_leave(struct backend *backend, struct backend_call *call)
     const struct membership *next = &group->task.next;
     if (!group_task_begin(group, call))
         return;
+    if (group->unreadable) {
+        group_task_step(group, GROUP_LEAVE, transactions_view(group->agent->transactions)->member,
+                        on_left_unreadable);
+        return;
+    }
     if (!group->membership.self) {
         group_task_end(group, refuse_without_group(call));
         return;

@@ -60,6 +60,11 @@ uint32_t group_self(const struct group *group)
     return self;
 }
 
+bool group_is_unreadable(const struct group *group)
+{
+    return group->unreadable;
+}
+
 void group_set_level(struct group *group, uint32_t member, const char *state, const char *reason)
 {
     struct group_peer *peer = group_peer(group, member);

@@ -17,6 +17,10 @@ bool group_task_begin(struct group *group, struct backend_call *call)
                                    "in a moment."));
         return false;
     }
+    if (call && group->unreadable && strcmp(LYD_NAME(call->request), "leave") != 0) {
+        call_done(call, refuse(&call->error, TAG_OPERATION_FAILED, NULL, "%s", group->fault));
+        return false;
+    }
     group->task = (struct group_task){.busy = true, .call = call, .next = group->membership};
     return true;
 }

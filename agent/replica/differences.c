@@ -138,7 +138,9 @@ static const char *shown_value(const struct lyd_node *leaf)
     if (!leaf)
         return "not set";
     const struct lyd_value *value = &((const struct lyd_node_term *)leaf)->value;
-    return value->realtype->basetype == LY_TYPE_IDENT ? value->ident->name : lyd_get_value(leaf);
+    if (value->realtype->basetype == LY_TYPE_IDENT)
+        return value->ident->name;
+    return *lyd_get_value(leaf) ? lyd_get_value(leaf) : edit_exists(leaf) ? "''" : "not set";
 }
 
 static void compare_leaf(struct comparison *comparison, const struct lyd_node *own,
@@ -167,10 +169,12 @@ static void compare_group_only(struct comparison *comparison, const struct lyd_n
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
     if (comparison->take == GROUP_TAKE_NODE)
         report(comparison, node, "is only in the group: all members lose it");
-    else if (!path || comparison->syncs ||
-             !member_is_left_out(comparison->view->schema, comparison->group, path,
-                                 comparison->view->member))
+    else if (!path || !member_is_left_out(comparison->view->schema, comparison->group, path,
+                                          comparison->view->member))
         report(comparison, node, "is only %s: this node gets it", comparison->there);
+    else if (comparison->syncs)
+        report(comparison, node, "is only %s: this node gets it for other members",
+               comparison->there);
     free(path);
 }
 
@@ -268,35 +272,61 @@ static void add_word(struct words *words, const char *word)
     snprintf(words->text + length, sizeof(words->text) - length, "%s%s", length ? ", " : "", word);
 }
 
+/* @param[out] tree A copy of the entry with that node, to be freed. @return The node, or NULL. */
+static struct lyd_node *find_node(const struct schema *schema, const struct snapshot *snapshot,
+                                  const char *path, struct lyd_node **tree)
+{
+    const struct entry *entry = entry_at_path(schema, snapshot, path);
+    struct lyd_node *node = NULL;
+    *tree = NULL;
+    return entry && !lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE, tree) &&
+                   !lyd_find_path(*tree, path, 0, &node)
+               ? node
+               : NULL;
+}
+
 /* @param row May be NULL. */
-static struct words describe_row(const struct entry *row, bool places)
+static struct words describe_placement(const struct schema *schema, const struct snapshot *side,
+                                       const char *path, const struct entry *row)
 {
     struct words words = {""};
+    struct lyd_node *tree = NULL;
     if (!row)
-        add_word(&words, places ? "all members" : "the shared value");
-    else if (!places && !leaf_value(row->node, "value"))
-        add_word(&words, "not set");
-    CHILDREN(row ? row->node : NULL, places ? "member" : "value", leaf)
+        add_word(&words, find_node(schema, side, path, &tree) ? "all members" : "no member");
+    lyd_free_all(tree);
+    CHILDREN(row ? row->node : NULL, "member", leaf)
         add_word(&words, lyd_get_value(leaf));
     return words;
+}
+
+/* A row has an identity as text, with its module. @param row May be NULL. */
+static const char *describe_value(const struct entry *row)
+{
+    const char *value = row ? leaf_value(row->node, "value") : "the shared value";
+    if (!value)
+        return "not set";
+    if (!strncmp(value, "noria-", strlen("noria-")) && strchr(value, ':'))
+        return strchr(value, ':') + 1;
+    return *value ? value : "''";
 }
 
 /* The group's rows stay in a join, unless the node's configuration replaces them. */
 static void compare_rows(struct comparison *comparison, const struct change *change)
 {
     const struct entry *any = change->after ? change->after : change->before;
-    const bool places = !strcmp(change->unit->path, PLACEMENTS);
-    const struct words own = describe_row(change->before, places),
-                       theirs = describe_row(change->after, places);
+    const struct schema *schema = comparison->view->schema;
     if (!any || (!comparison->syncs && comparison->take != GROUP_TAKE_NODE))
         return;
-    if (places)
-        report(comparison, any->node, "is for %s here and for %s %s: %s", own.text, theirs.text,
+    const char *path = leaf_value(any->node, "path");
+    if (!strcmp(change->unit->path, PLACEMENTS))
+        report(comparison, any->node, "is for %s here and for %s %s: %s",
+               describe_placement(schema, comparison->own, path, change->before).text,
+               describe_placement(schema, comparison->group, path, change->after).text,
                comparison->there, comparison->result);
     else
-        report(comparison, any->node, "of the member %s is %s here and %s %s: %s",
-               leaf_value(any->node, "member"), own.text, theirs.text, comparison->there,
-               comparison->result);
+        report(comparison, any->node, "of the member %s is %.150s here and %.150s %s: %s",
+               leaf_value(any->node, "member"), describe_value(change->before),
+               describe_value(change->after), comparison->there, comparison->result);
 }
 
 /* A user of only one side gains power over the other side. */
@@ -344,13 +374,23 @@ static void join_placements(struct comparison *comparison, const struct snapshot
         snapshot_range(comparison->group, schema_unit_find(schema, PLACEMENTS), &count);
     for (size_t i = first; i < first + count; i++) {
         const char *path = leaf_value(comparison->group->entries[i]->node, "path");
-        const struct entry *entry = entry_at_path(schema, own, path);
-        struct lyd_node *tree = NULL, *node = NULL;
-        if (entry && !lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE, &tree) &&
-            !lyd_find_path(tree, path, 0, &node))
+        struct lyd_node *tree;
+        const struct lyd_node *node = find_node(schema, own, path, &tree);
+        if (node)
             add_row(comparison, PLACEMENTS, node, NULL, true);
         lyd_free_all(tree);
     }
+}
+
+/* Whether the join makes the same row anew. */
+static bool is_made_anew(const struct comparison *comparison, const struct entry *row)
+{
+    for (size_t i = 0; i < comparison->put_count; i++) {
+        const struct entry *made = comparison->puts[i];
+        if (made->unit == row->unit && !strcmp(made->key, row->key))
+            return wire_same(leaf_value(made->node, "value"), leaf_value(row->node, "value"));
+    }
+    return false;
 }
 
 /*
@@ -370,7 +410,8 @@ static size_t find_old_values(struct comparison *comparison, const struct snapsh
         const char *path = leaf_value(row, "path");
         const struct entry *entry = entry_at_path(schema, own, path);
         const char *text = entry && comparison->take == GROUP_TAKE_BOTH ? entry_text(entry) : NULL;
-        if (!leaf_is(row, "member", comparison->view->member))
+        if (!leaf_is(row, "member", comparison->view->member) ||
+            is_made_anew(comparison, group->entries[i]))
             continue;
         if (text && *text)
             (*rows)[found++] = group->entries[i];

@@ -120,6 +120,7 @@ struct replica {
     uint64_t membership_retry; /**< When a founding or leaving that failed is tried again. */
     struct backend_call *call; /**< An operation that waits for its effect, or NULL. */
     uint64_t call_mark, call_deadline;
+    uint32_t held_before[PROTOCOL_MEMBERS_MAX]; /**< Members that were held at that call; or 0. */
     struct sync_call sync;
     const struct replica_orders *orders; /**< Or NULL. */
     int64_t stale_until; /**< See replica_may_be_stale(); by milliseconds_now(), or 0. */

@@ -27,22 +27,19 @@ bool replica_is_writable(const struct replica_observation *seen)
     return (seen->needs_all ? seen->side : 2 * seen->side) >= seen->members;
 }
 
-static const char *or_unknown(const char *note)
-{
-    return note ? note : "an earlier commit";
-}
-
 static void judge_conflicts(const struct open_conflicts *open, struct judgement *judgement)
 {
     const struct conflict *first = open->conflicts->list;
     char *name = strdup(first->settings.list->path);
+    const char *ours = first->notes[SIDE_OURS], *theirs = first->notes[SIDE_THEIRS];
     secret_keys_remove(name);
     judgement_add(judgement, CONFLICT, GROUP_SYNC,
-                  "%s and %s have changes that cannot be merged, in %zu %s; the first is %s, "
-                  "changed by %s and by %s.",
+                  "%s and %s have changes that cannot be merged, in %zu %s; the first is "
+                  "%s%s%s%s%s.",
                   open->members[0], open->members[1], open->total,
                   open->total == 1 ? "place" : "places", name ? name : "unknown",
-                  or_unknown(first->notes[0]), or_unknown(first->notes[1]));
+                  ours || theirs ? ", changed by " : "", ours ? ours : "",
+                  ours && theirs ? " and by " : "", theirs ? theirs : "");
     free(name);
 }
 

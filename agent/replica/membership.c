@@ -177,27 +177,34 @@ static void found(struct replica *replica)
     submit(run, DONE, &error);
 }
 
+/* What the engines hold, without rows. @return One reference; NULL for want of memory. */
+static struct snapshot *held_by_engines(const struct replica *replica)
+{
+    const struct snapshot *effective = replica->agent->running;
+    struct entry **rows;
+    const size_t count = pick(effective, NULL, &rows);
+    struct snapshot *held =
+        rows ? snapshot_with(effective, NULL, 0, (const struct entry **)rows, count) : NULL;
+    free((void *)rows);
+    return held;
+}
+
 /* What the engines hold becomes the node's own configuration. */
 static void leave(struct replica *replica)
 {
     struct membership_run *run = &replica->membership;
-    const struct snapshot *effective = replica->agent->running;
     struct error error = {0};
-    struct entry **rows;
     begin_run(replica, MEMBERSHIP_ENDS, "the node leaves its group");
-    const size_t count = pick(effective, NULL, &rows);
     delta_of_log(&run->deltas, &(struct version_log){0}, NULL);
-    struct snapshot *target =
-        rows ? snapshot_with(effective, NULL, 0, (const struct entry **)rows, count) : NULL;
-    free((void *)rows);
-    submit(run, validate(run, target, &error), &error);
+    submit(run, validate(run, held_by_engines(replica), &error), &error);
 }
 
 void replica_membership_advance(struct replica *replica)
 {
     const struct agent *agent = replica->agent;
     const bool founds = replica->member_count == 1 && !replica->view->grouped && !replica->left;
-    const bool leaves = !replica->member_count && replica->view->grouped;
+    const bool leaves =
+        !replica->member_count && replica->view->grouped && !group_is_unreadable(agent->group);
     if (replica->rehearsal.until && uv_now(&agent->loop) >= replica->rehearsal.until)
         replica_forget_rehearsal(replica);
     if (!founds && !leaves)
@@ -282,24 +289,34 @@ static enum outcome check_rules(const struct replica *replica, const struct snap
     return outcome;
 }
 
+/* A node without a group has rows after it has loaded or rolled back to a member's configuration.
+ */
+static struct snapshot *joiner_configuration(const struct replica *replica, enum group_take take)
+{
+    struct snapshot *running = replica->membership.request.base;
+    return take != GROUP_TAKE_NODE && member_rows_exist(replica->view->schema, running)
+               ? held_by_engines(replica)
+               : snapshot_ref(running);
+}
+
 /* Fill the run's target and deltas, and the step's lines. */
 static enum outcome plan_entry(struct replica *replica, struct group_step *step, struct error *err)
 {
     struct membership_run *run = &replica->membership;
-    struct snapshot *group = NULL, *target = NULL;
+    struct snapshot *own = joiner_configuration(replica, step->take), *group = NULL, *target = NULL;
     struct error cause = {0};
     struct package package;
-    enum outcome outcome = DONE;
+    enum outcome outcome = own ? DONE : fail_memory(err);
     if (!package_open(&package, step->configuration, step->size) || !package.whole ||
         !package.log.vector.count)
         outcome = refuse(err, TAG_INVALID_VALUE, NULL,
                          "The group's configuration cannot be read: its members may run a newer "
                          "version of Noria, to which this node is to be upgraded.");
     if (outcome == DONE)
-        outcome = take_package(replica, &package, run->request.base, &group, err);
+        outcome = take_package(replica, &package, own, &group, err);
     if (outcome == DONE)
-        outcome = replica_differences_keep(replica->view, run->request.base, group, step->take,
-                                           &target, &step->lines, err);
+        outcome = replica_differences_keep(replica->view, own, group, step->take, &target,
+                                           &step->lines, err);
     if (outcome == DONE)
         outcome = replica_differences_own_address(replica, &target, &step->lines, err);
     if (outcome == DONE &&
@@ -316,6 +333,7 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
     if (outcome == DONE && !run->orders)
         outcome = fail_memory(err);
     error_clear(&cause);
+    snapshot_unref(own);
     snapshot_unref(group);
     package_close(&package);
     return outcome;

@@ -28,6 +28,12 @@ static void wait_for_effect(struct replica *replica, struct backend_call *call, 
     replica->call = call;
     replica->call_mark = mark;
     replica->call_deadline = uv_now(&replica->agent->loop) + EFFECT_MS;
+    for (size_t i = 0; i < PROTOCOL_MEMBERS_MAX; i++) {
+        const uint32_t id = i < replica->member_count ? replica->members[i].id : 0;
+        const char *reason;
+        replica->held_before[i] =
+            id && protocol_level(replica->protocol, id, &reason) == LEVEL_HELD ? id : 0;
+    }
     replica_wake(replica);
 }
 
@@ -69,18 +75,21 @@ static void accept_changes(struct backend *backend, struct backend_call *call)
     protocol_retry(replica->protocol);
 }
 
-/* @param[out] reason Why the first held member is held, or NULL. */
-static bool all_are_settled(const struct replica *replica, const char **member, const char **reason)
+/* @param[out] reason Why the decision has left a member held, or NULL. */
+static bool is_carried_out(const struct replica *replica, const char **member, const char **reason)
 {
-    bool settled = true;
-    *reason = NULL;
+    const uint64_t edition = protocol_conflicts(replica->protocol).edition;
+    bool behind = false;
+    if (edition == replica->call_mark)
+        return false;
     for (size_t i = 0; i < replica->member_count && !*reason; i++) {
+        const uint32_t id = replica->members[i].id;
+        if (id == replica->held_before[i])
+            continue;
         *member = replica->members[i].name;
-        settled =
-            protocol_level(replica->protocol, replica->members[i].id, reason) != LEVEL_BEHIND &&
-            settled;
+        behind = protocol_level(replica->protocol, id, reason) == LEVEL_BEHIND || behind;
     }
-    return settled || *reason;
+    return *reason || !(edition ? protocol_conflicts_are_outdated(replica->protocol) : behind);
 }
 
 void replica_operations_advance(struct replica *replica)
@@ -94,9 +103,7 @@ void replica_operations_advance(struct replica *replica)
         ended = protocol_level(replica->protocol, replica->self, &reason) != LEVEL_HELD ||
                 replica->catch_ups > replica->call_mark;
     } else {
-        const uint64_t mark = protocol_conflicts(replica->protocol).edition;
-        const bool settled = all_are_settled(replica, &member, &reason);
-        ended = reason || (mark != replica->call_mark && (mark || settled));
+        ended = is_carried_out(replica, &member, &reason);
     }
     if (!ended && replica->started && uv_now(&replica->agent->loop) < replica->call_deadline)
         return;

@@ -40,6 +40,13 @@ static enum outcome judge(const struct replica *replica, const struct transactio
     *concerns = shared || (part->locks && !pending) || (part->terms && replica->shared_trial);
     if (!found)
         return fail_memory(err);
+    if (group_is_unreadable(replica->agent->group)) {
+        *concerns = false;
+        if (shared)
+            return fail(err, TAG_RESOURCE_DENIED, NULL,
+                        "This member cannot read its list of members, and commits no shared "
+                        "entries: 'noria group' shows the ways out.");
+    }
     if (shared && pending && !replica->shared_trial)
         return refuse(err, TAG_IN_USE, NULL,
                       "A confirmed commit of this member's local entries is pending: it has to be "

@@ -9,6 +9,7 @@
 #include "agent/replica/internal.h"
 #include "agent/replica/visibility.h"
 #include "agent/transaction/locks.h"
+#include "base/hash_table.h"
 #include "base/log.h"
 
 /* So long the other member's package may take, in milliseconds. */
@@ -60,15 +61,27 @@ static void output(struct backend_call *call, const char *name, const char *valu
         fail_memory(&call->error);
 }
 
-static void output_lines(struct replica *replica, const struct shared_changes *changes)
+/* The order of the lines does not count. */
+static uint64_t digest_of_lines(const struct text *lines)
+{
+    uint64_t digest = 0;
+    for (size_t at = 0, length; at < lines->length; at += length + 1) {
+        length = strcspn(lines->data + at, "\n");
+        digest += hash_bytes(0, lines->data + at, length);
+    }
+    return digest;
+}
+
+/* @param orders The lines about orders. */
+static void output_lines(struct replica *replica, const struct shared_changes *changes,
+                         const struct text *orders)
 {
     const struct run *run = &replica->run;
     struct backend_call *call = replica->sync.call;
     struct text lines = {0};
     replica_differences_list(replica->view, run->job_request.base, run->job_request.target,
                              run->job->member, &lines, &call->error);
-    if (replica->orders && run->job->orders)
-        replica->orders->compare(replica->agent, run->job->orders, ORDERS_REPLACE, &lines);
+    text_add_string(&lines, orders->length ? orders->data : "");
     replica_hide_differences(replica->agent, call->origin, &lines);
     if (changes->destroy)
         text_add_string(&lines, "These changes remove volumes or destroy data on this node.\n");
@@ -89,20 +102,26 @@ bool replica_sync_approve(struct replica *replica)
     const char *expected = leaf_value(call->request, "digest");
     const bool dry_run = leaf_is(call->request, "dry-run", "true");
     struct shared_changes changes;
+    struct text orders = {0};
     char digest[17];
-    if (!shared_changes_find(replica->view, request->base, request->target, &changes))
+    if (replica->orders && replica->run.job->orders)
+        replica->orders->compare(replica->agent, replica->run.job->orders, ORDERS_REPLACE, &orders);
+    if (!shared_changes_find(replica->view, request->base, request->target, &changes) ||
+        orders.failed)
         fail_memory(&call->error);
-    snprintf(digest, sizeof(digest), "%016" PRIx64, shared_changes_digest(&changes));
-    if (expected && changes.count && strcmp(expected, digest) != 0)
+    snprintf(digest, sizeof(digest), "%016" PRIx64,
+             shared_changes_digest(&changes) + digest_of_lines(&orders));
+    if (expected && (changes.count || orders.length) && strcmp(expected, digest) != 0)
         refuse(&call->error, TAG_IN_USE, NULL,
-               "A commit has changed the differences, and nothing was done: 'noria group sync "
-               "--from %s' shows them anew.",
+               "A commit or an order has changed the differences, and nothing was done: 'noria "
+               "group sync --from %s' shows them anew.",
                replica->run.job->member);
     if (dry_run) {
-        output_lines(replica, &changes);
+        output_lines(replica, &changes, &orders);
         output(call, "digest", digest);
     }
     shared_changes_clear(&changes);
+    text_free(&orders);
     return !dry_run && call->error.outcome == DONE;
 }
 

@@ -16,6 +16,7 @@
 #include "view/data.h"
 
 #define SYNC_STATUS "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><status/></group-sync>"
+#define PLACEMENT_ROW "/noria-group-sync:group-sync/placement["
 
 static const char *path_of(const struct lyd_node *setting)
 {
@@ -39,11 +40,21 @@ static const char *value_of(const struct lyd_node *side)
     return *value ? value : data_find(side, "value") ? "(has it)" : "(lacks it)";
 }
 
+/* The value of a placement is a list of members, and follows the member of its side. */
+static const char *before_value(const struct lyd_node *setting, const struct lyd_node *side)
+{
+    return !strncmp(data_text(setting, "row"), PLACEMENT_ROW, strlen(PLACEMENT_ROW)) &&
+                   data_find(side, "value")
+               ? "puts it on "
+               : "";
+}
+
 static void print_setting(const struct lyd_node *setting, const char *before)
 {
     print_name(setting, false, before, ":");
     DATA_FOR(setting, "side", side)
-        terminal_print(PLAIN, " %s %s%s%s", data_text(side, "member"), value_of(side),
+        terminal_print(PLAIN, " %s %s%s%s%s", data_text(side, "member"),
+                       before_value(setting, side), value_of(side),
                        data_is(setting, "taken-from", data_text(side, "member")) ? " (planned)"
                                                                                  : "",
                        data_next(side) ? ";" : "\n");
@@ -54,7 +65,8 @@ static void print_conflict(const struct lyd_node *conflict)
     print_name(conflict, true, "", "\n");
     DATA_FOR(conflict, "side", side) {
         const char *by = data_text(side, "changed-by");
-        terminal_print(PLAIN, "  %s: %s%s%s\n", data_text(side, "member"), value_of(side),
+        terminal_print(PLAIN, "  %s: %s%s%s%s\n", data_text(side, "member"),
+                       before_value(conflict, side), value_of(side),
                        *by ? "; last change of this entry by " : "", by);
     }
     DATA_FOR(conflict, "setting", setting)
@@ -104,6 +116,17 @@ static bool print_further_members(struct session *session, const struct lyd_node
                               "these sides has its turn afterwards.\n");
     lyd_free_all(data);
     return any;
+}
+
+static void print_held_members(struct session *session)
+{
+    struct lyd_node *data = NULL;
+    session_get(session, GROUP_FILTER, &data, NULL);
+    DATA_FOR(data_find(data_sibling(data, "device-group"), "status"), "member", member)
+        if (data_is(member, "state", "held"))
+            terminal_print(PLAIN, "%s is held, and may lack the merge: 'noria group' says why.\n",
+                           data_text(member, "name"));
+    lyd_free_all(data);
 }
 
 /* Say what a decision has done, when conflicts are left. A merge brings up the next two sides. */
@@ -173,6 +196,8 @@ static enum status show_conflicts(struct session *session, const struct lyd_node
         print_advice(session, status);
     else
         terminal_print(PLAIN, "%s\n", status ? none : "This node is in no device group.");
+    if (before && !total)
+        print_held_members(session);
     free(cause);
     lyd_free_all(data);
     return total ? STATUS_CRITICAL : STATUS_WELL;

@@ -74,6 +74,13 @@ enum outcome group_set_for_member(struct session *session, const char *member,
 void group_warn_of_rows(struct session *session, const struct lyd_node *edit, const char *member);
 
 /**
+ * A line for each entry that no member gets when one has gone. Call it before that member goes.
+ * @param gone NULL: this node.
+ * @return To be freed; NULL for want of memory.
+ */
+char *group_describe_orphans(struct session *session, const char *gone);
+
+/**
  * Delete a member's own values at or below the place that words name, and its placements there.
  * @param[out] old, new The candidate's rows before and after; to be freed.
  */

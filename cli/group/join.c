@@ -179,6 +179,44 @@ bool group_is_agreed(const char *verb, const char *question)
     return false;
 }
 
+static bool has_line(const struct lyd_node *reply, const struct lyd_node *wanted)
+{
+    DATA_FOR(reply, "line", line)
+        if (!strcmp(lyd_get_value(line), lyd_get_value(wanted)))
+            return true;
+    return false;
+}
+
+/* Either side may have got commits or orders while the person has read the differences. */
+static enum outcome check_shown(struct join *join, const struct lyd_node *shown, struct error *err)
+{
+    struct lyd_node *reply = NULL;
+    enum outcome outcome = run_round(join, true, &reply, err);
+    DATA_FOR(reply, "line", line)
+        if (outcome == DONE && !has_line(shown, line))
+            outcome = refuse(err, TAG_IN_USE, NULL,
+                             "A commit or an order has changed the differences, and nothing was "
+                             "done. Repeat the command: the token is still good.");
+    lyd_free_all(reply);
+    return outcome;
+}
+
+/* Show the differences, and ask. @param[out] status If the result is false. */
+static bool may_join(struct join *join, enum status *status)
+{
+    struct lyd_node *reply = NULL;
+    struct error err = {0};
+    enum outcome outcome = run_round(join, true, &reply, &err);
+    const bool asks = data_find(reply, "line") && !join->yes && !join->dry_run;
+    group_print_lines(reply);
+    const bool agreed = !asks || group_is_agreed("join", "Join the group?");
+    if (asks && agreed)
+        outcome = check_shown(join, reply, &err);
+    lyd_free_all(reply);
+    *status = outcome == DONE ? STATUS_WARNING : command_failed(&err);
+    return agreed && outcome == DONE;
+}
+
 static enum status print_end(const struct join *join)
 {
     struct lyd_node *data = NULL;
@@ -199,24 +237,21 @@ static enum status print_end(const struct join *join)
 enum status group_join_command(struct session *session, int argc, char **argv)
 {
     struct join join = {.session = session};
-    struct lyd_node *reply = NULL;
     struct error err = {0};
+    enum status status;
     if (!read_options(&join, argc, argv))
         return STATUS_UNKNOWN;
-    if (read_node(&join, &err) != DONE || run_round(&join, true, &reply, &err) != DONE)
+    if (read_node(&join, &err) != DONE)
         return command_failed(&err);
-    const bool differs = data_find(reply, "line");
-    group_print_lines(reply);
-    lyd_free_all(reply);
+    if (!may_join(&join, &status))
+        return status;
     if (join.dry_run) {
         terminal_print(PLAIN, "%s can join. Nothing was changed.\n", join.name);
         return STATUS_WELL;
     }
-    if (differs && !join.yes && !group_is_agreed("join", "Join the group?"))
-        return STATUS_WARNING;
     if (run_round(&join, false, NULL, &err) == DONE)
         return print_end(&join);
-    const enum status status = command_failed(&err);
+    status = command_failed(&err);
     if (join.admitted)
         terminal_error(
             "The group lists this node already. Before another attempt, run 'noria group "

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/configure/configure.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/member_line.h"
@@ -91,6 +92,18 @@ enum outcome group_set_for_member(struct session *session, const char *member,
     return outcome;
 }
 
+static void warn_of_placement(const struct lyd_node *row, const char *words)
+{
+    struct text members = {0};
+    DATA_FOR(row, "member", name) {
+        text_add_string(&members, members.length ? ", " : "");
+        text_add_string(&members, lyd_get_value(name));
+    }
+    terminal_error("%s is placed on %s: the other members do not get it", words,
+                   members.length ? members.data : "");
+    text_free(&members);
+}
+
 void group_warn_of_rows(struct session *session, const struct lyd_node *edit, const char *member)
 {
     struct lyd_node *data = NULL;
@@ -100,15 +113,66 @@ void group_warn_of_rows(struct session *session, const struct lyd_node *edit, co
         const char *path = data_text(row, "path");
         char *words = *path && has_node(edit, path) ? wording_of_path(path) : NULL;
         if (words && !strcmp(LYD_NAME(row), "placement"))
-            terminal_error("%s is placed on %s%s: the other members do not get it", words,
-                           data_text(row, "member"),
-                           data_count(row, "member") > 1 ? " and more" : "");
+            warn_of_placement(row, words);
         else if (words && !member)
             terminal_error("%s keeps its own value of %s; 'noria set --member %s' changes that",
                            data_text(row, "member"), words, data_text(row, "member"));
         free(words);
     }
     lyd_free_all(data);
+}
+
+static bool lists_member(const struct lyd_node *placement, const char *member)
+{
+    DATA_FOR(placement, "member", name)
+        if (!strcmp(lyd_get_value(name), member))
+            return true;
+    return false;
+}
+
+/* @return A member that stays, if the placement names the one that goes and none that stays. */
+static const char *find_heir(const struct lyd_node *status, const struct lyd_node *placement,
+                             const char *gone)
+{
+    const char *heir = NULL;
+    DATA_FOR(lists_member(placement, gone) ? status : NULL, "member", member) {
+        const char *name = data_text(member, "name");
+        if (!strcmp(name, gone))
+            continue;
+        if (lists_member(placement, name))
+            return NULL;
+        heir = heir ? heir : name;
+    }
+    return heir;
+}
+
+char *group_describe_orphans(struct session *session, const char *gone)
+{
+    struct lyd_node *rows = NULL, *data = NULL;
+    struct text text = {0};
+    session_get_config(session, NC_DATASTORE_RUNNING,
+                       "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><placement/></group-sync>",
+                       &rows, NULL);
+    session_get(session, GROUP_FILTER, &data, NULL);
+    const struct lyd_node *status = data_find(data_sibling(data, "device-group"), "status");
+    DATA_FOR(status, "member", member)
+        if (!gone && data_is(member, "local", "true"))
+            gone = data_text(member, "name");
+    DATA_FOR(gone ? rows : NULL, "placement", row) {
+        const char *heir = find_heir(status, row, gone);
+        char *words = heir ? wording_of_path(data_text(row, "path")) : NULL, *line;
+        if (words && asprintf(&line,
+                              "No member has %s now, as it is placed on %s. To move it, run 'noria "
+                              "set --member %s %s' and 'noria commit' on a member.\n",
+                              words, gone, heir, words) >= 0) {
+            text_add_string(&text, line);
+            free(line);
+        }
+        free(words);
+    }
+    lyd_free_all(rows);
+    lyd_free_all(data);
+    return text_take(&text);
 }
 
 /* What the member has at the place of a line, before and after the line has deleted from it. */

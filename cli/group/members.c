@@ -116,17 +116,36 @@ enum status group_invite_command(struct session *session, int argc, char **argv)
     return STATUS_WELL;
 }
 
-enum status group_leave_command(struct session *session, int argc, char **argv)
+/* Let a member go, and name the entries that go with it. @param gone NULL: this node. */
+static enum outcome end_membership(struct session *session, const char *xml, const char *gone,
+                                   struct error *err)
 {
     struct lyd_node *reply = NULL;
+    char *orphans = group_describe_orphans(session, gone);
+    const enum outcome outcome = session_call(session, xml, &reply, err);
+    if (outcome == DONE && gone)
+        terminal_print(PLAIN, "%s is no member any more. %s\n", gone,
+                       group_wait_until_whole(session, true)
+                           ? "The group has a new key."
+                           : "The group gets a new key when all of its members are present, and "
+                             "can store it.");
+    else if (outcome == DONE)
+        terminal_print(PLAIN, "This node has left the group.\n");
+    group_print_lines(reply);
+    if (outcome == DONE && orphans)
+        terminal_print(PLAIN, "%s", orphans);
+    free(orphans);
+    lyd_free_all(reply);
+    return outcome;
+}
+
+enum status group_leave_command(struct session *session, int argc, char **argv)
+{
     struct error err = {0};
     if (argc > 1)
         return command_usage(argv[0], "unexpected argument '%s'", argv[1]);
-    if (session_call(session, "<leave xmlns=\"" GROUP_NAMESPACE "\"/>", &reply, &err) != DONE)
+    if (end_membership(session, "<leave xmlns=\"" GROUP_NAMESPACE "\"/>", NULL, &err) != DONE)
         return command_failed(&err);
-    terminal_print(PLAIN, "This node has left the group.\n");
-    group_print_lines(reply);
-    lyd_free_all(reply);
     return STATUS_WELL;
 }
 
@@ -151,14 +170,9 @@ enum status group_remove_command(struct session *session, int argc, char **argv)
                  "<remove-member xmlns=\"" GROUP_NAMESPACE "\"><name>%s</name>%s</remove-member>",
                  name, alone) < 0)
         xml = NULL;
-    const enum outcome outcome = xml ? session_call(session, xml, NULL, &err) : fail_memory(&err);
+    const enum outcome outcome =
+        xml ? end_membership(session, xml, member, &err) : fail_memory(&err);
     free(name);
     free(xml);
-    if (outcome != DONE)
-        return command_failed(&err);
-    terminal_print(PLAIN, "%s is no member any more. %s\n", member,
-                   group_wait_until_whole(session, true)
-                       ? "The group has a new key."
-                       : "The group gets a new key when all of its members are present.");
-    return STATUS_WELL;
+    return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }

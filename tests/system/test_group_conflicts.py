@@ -73,7 +73,8 @@ def test_an_entry_of_a_group_stays_or_goes_with_its_rows(pair):
     assert headings(shown) == [f"virtual-server {name}"
                                for name in ("gone", "kept", f"part {FIRST}")]
     assert "virtual-server kept port on bravo: alpha (lacks it); bravo 8080" in shown
-    assert f"the placement of virtual-server kept {FIRST}: alpha (lacks it); bravo bravo" in shown
+    assert (f"the placement of virtual-server kept {FIRST}: alpha (lacks it); bravo puts it on "
+            "bravo") in shown
     assert re.findall(r"^  bravo: .* by \S+ on (\w+)", shown, re.MULTILINE) == 3 * ["bravo"]
     assert len(resolve(alpha, "alpha", "gone")) == 2
     assert not resolve(bravo, "bravo")
@@ -172,6 +173,8 @@ def test_a_merge_of_a_group_keeps_the_rules_of_vrrp_within_and_between_members(p
     assert headings(shown) == [f"vrrp instance {name}" for name in (
         "mail", "shop", "both priority on alpha", "both priority on bravo")]
     assert set(alpha.states().values()) == {"conflict"}
+    assert re.search(r"'mail'\], changed by root on bravo at \S+ 'noria",
+                     wait_for(lambda: alpha.alarms().get("group-conflict"), "the alarm"))
     assert "are merged" in follow_advice(bravo, shown)
     level(*pair)
     assert "<name>mail<" not in running(bravo) and running(bravo).count(">255<") == 1

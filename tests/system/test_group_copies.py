@@ -7,7 +7,7 @@ import shutil
 import pytest
 
 from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
-from group_sync import level, servers
+from group_sync import level, running, servers
 from netconf import wait_for
 from test_group_members import refusal
 from test_group_orders import WEB
@@ -72,6 +72,67 @@ def test_group_member_from_before_a_join_meets_the_others(group_factory, tmp_pat
     shutil.rmtree(bravo.state)
     shutil.copytree(tmp_path / "snapshot", bravo.state)
     level(alpha, bravo.start(), charlie)
+
+
+def damage_list_of_members(member):
+    """Start the member with a damaged file. Returns the file, and what it held."""
+    member.stop()
+    file = member.state / "group" / "members"
+    held = file.read_bytes()
+    file.write_bytes(held[:-1])
+    member.start()
+    return file, held
+
+
+def test_group_member_with_a_damaged_list_of_members_waits_for_a_word(group_factory):
+    alpha, bravo = group_factory(2, configuration=WEB)
+    alpha.do("configure", text="set --member bravo virtual-server web scheduler lc\ncommit\n")
+    before = running(bravo)
+    file, held = damage_list_of_members(bravo)
+    text = alarm(bravo, "group-transport-down")
+    bravo.do("set", "virtual-server", "web", "description", "lost")
+    assert "cannot read its list of members" in refusal(bravo, "commit")
+    assert "is damaged" in refusal(bravo, "group", "invite")
+    bravo.do("discard")
+    bravo.do("configure", text="set snmp-agent listen own address 127.0.0.1 port 161\ncommit\n"
+                               "delete snmp-agent listen own\ncommit\n")
+    with bravo.session() as session:
+        session.rpc("<lock><target><running/></target></lock>")
+    assert running(bravo) == before
+    file.write_bytes(held)
+    level(alpha, bravo.restart())
+
+    damage_list_of_members(bravo)
+    follow(alpha, follow(bravo, text))
+    no_alarm(bravo, "group-transport-down")
+    assert "earlier membership" not in bravo.join(alpha)
+    level(alpha, bravo)
+    assert servers(bravo)["web"].findtext("scheduler").endswith(":lc")
+
+
+def test_group_member_is_replaced_by_a_node_with_its_saved_configuration(group_factory):
+    alpha, bravo = group_factory(2, configuration=WEB)
+    alpha.do("configure", text="""set --member bravo virtual-server web scheduler lc
+        set virtual-server left address 203.0.113.8:80
+        set --member alpha virtual-server left
+        set virtual-server right address 203.0.113.9:80
+        set --member bravo virtual-server right
+        commit
+        """)
+    saved = bravo.do("config")
+    bravo.stop()
+    alpha.wait_for_present()
+    removal = alpha.do("group", "remove", "bravo")
+    assert re.findall("No member has (.*) now", removal) == ["virtual-server right"]
+    [new] = group_factory(1, name="bravo")
+    new.do("load", "--replace", "-", text=saved)
+    new.do("commit")
+    new.join(alpha)
+    level(alpha, new)
+    assert set(servers(new)) == {"web", "right"}
+    assert servers(new)["web"].findtext("scheduler").endswith(":lc")
+    follow(alpha, new.do("group", "leave"))
+    assert set(servers(alpha)) == {"web", "left", "right"}
 
 
 @pytest.fixture(name="network", scope="module")

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+import cli
 from daemon import AGENT, nacm
 from group import GROUP, Network, fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import (SYNC, bare, call, commit, edit, item, items, level, lose_journal, no_server,
@@ -75,6 +76,11 @@ def test_group_sync_ends_a_conflict_and_the_own_side_follows(members):
     assert "has changed the differences" in call(
         bravo, f'<sync-from xmlns="{SYNC}"><member>alpha</member><digest>{16 * "0"}</digest>'
         "</sync-from>")
+    sync = f'<sync-from xmlns="{SYNC}"><member>alpha</member>{{}}</sync-from>'.format
+    digest = re.search(r">(\w{16})</digest>", call(bravo, sync("<dry-run>true</dry-run>")))[1]
+    alpha.do("resume", "shop", HOST)
+    assert "has changed the differences" in call(bravo, sync(f"<digest>{digest}</digest>"))
+    alpha.do("drain", "shop", HOST)
     assert weight(bravo, "web") == "3"
 
     bravo.do("group", "sync", "--from", "alpha", "--yes")
@@ -108,11 +114,35 @@ def test_three_sides_of_a_group_are_merged_two_at_a_time(members):
     assert "two at a time" in refusal
     partial = alpha.noria(*re.search("'noria (.*)'", refusal)[1].split()).out
     assert "Another side is left" in partial and "Nothing is merged" not in partial
+    weights = {"alpha": "11", "bravo": "12", "charlie": "13"}
+    assert set(re.findall(r"^  \w+: (\d+)", partial, re.MULTILINE)) == {
+        weights[third], weights[re.search(r"--take (\w+)", refusal)[1]]}
     # A decision lapses if it comes while a member still catches up with the first merge.
     wait_for(lambda: alpha.noria("group", "resolve", "--take", third).status == 0
              or "conflict" not in alpha.states().values(), "the second merge", pause=0.3)
     level(*members)
-    assert weight(alpha, "three") == {"alpha": "11", "bravo": "12", "charlie": "13"}[third]
+    assert weight(alpha, "three") == weights[third]
+
+
+def test_group_resolves_a_conflict_beside_a_held_member(members):
+    alpha, bravo, charlie = members
+    assert "<ok/>" in commit(alpha, item("picky") + row("picky", "prepare", "charlie", "refuse"),
+                             f'<without xmlns="{SYNC}">charlie</without>')
+    for member in (alpha, bravo):
+        member.stop()
+    for member in (alpha, bravo):
+        assert "<ok/>" in commit(member.start(), item("torn", f"<value>{member.name}</value>"),
+                                 f'<alone xmlns="{SYNC}"/>')
+        member.stop()
+    for member in (alpha, bravo):
+        member.start()
+    wait_for(lambda: alpha.states() == {"alpha": "conflict", "bravo": "conflict", "charlie": "held"}
+             and "--take" in alpha.noria("group", "conflicts").out, "the conflict", pause=0.3)
+    said = alpha.do("group", "resolve", "--take", "bravo")
+    assert "are merged" in said and "charlie is held" in said
+    assert "value bravo" in alpha.do("config", "null", "item", "torn")
+    alpha.do("configure", text="delete null item picky\ncommit\n")
+    level(*members)
 
 
 def test_group_sync_needs_another_member(members):
@@ -204,6 +234,19 @@ def test_group_member_without_room_for_a_commit_votes_no(group_factory):
         assert len(servers(bravo)) == 199
 
 
+@pytest.mark.once
+def test_group_changes_its_key_when_the_disk_has_room_again(group_factory):
+    alpha, bravo = group_factory(2)
+    with Disk(alpha) as disk:
+        level(alpha, bravo)
+        disk.fail("full")
+        assert "<ok/>" in call(alpha, f'<remove-member xmlns="{GROUP}"><name>bravo</name>'
+                                      "</remove-member>")
+        wait_for(lambda: "keeps its old key" in alpha.log(), "the failure")
+        disk.mend()
+        wait_for(lambda: "all members use the new key" in alpha.log(), "the new key", pause=0.3)
+
+
 @pytest.mark.parametrize("side", ["group", "node"])
 def test_group_join_shows_orders_and_rights_and_takes_either_side(group_factory, side):
     alpha, bravo = pair = group_factory(2, joined=False)
@@ -226,6 +269,27 @@ def test_group_join_shows_orders_and_rights_and_takes_either_side(group_factory,
     for member in pair:
         assert items(member) == [side] and weight(member, "web") == "25"[side == "group"]
         assert "member-value" not in running(member)
+
+
+def test_group_join_applies_only_what_it_has_shown(group_factory):
+    alpha, bravo = group_factory(2, joined=False)
+    assert "<ok/>" in edit(alpha, server("web", 1, more="<description>shop</description>"))
+    assert "<ok/>" in edit(bravo, server("web", 1))
+    words = ["group", "join", alpha.invite(), "--take-node"]
+    terminal = cli.Terminal(bravo, *words,
+                            program=[*bravo.node.prefix, cli.NORIA, "--socket", bravo.socket])
+    terminal.wait_for("[y/N]")
+    for line in ("set virtual-server late address 203.0.113.2:80",
+                 "set --member alpha virtual-server late scheduler rr",
+                 "set --member alpha virtual-server late", "commit"):
+        alpha.do(*line.split())
+    terminal.type("y\n")
+    assert "has changed the differences" in terminal.end().out and not bravo.states()
+    shown = bravo.do(*words, "--dry-run")
+    for line in ("web description is not set here and shop in the group",
+                 "late scheduler of the member alpha is the shared value here and rr in the group",
+                 "late is for no member here and for alpha in the group"):
+        assert line in shown
 
 
 def test_group_join_gives_an_empty_node_the_groups_settings(group_factory):

@@ -81,14 +81,6 @@ static bool merges_with(const struct protocol *protocol, const struct peer *peer
     return ours_older != theirs_older ? ours_older : protocol->self.member.id < peer->member.id;
 }
 
-/* Tells one attempt to merge from the next. Never 0. */
-static uint64_t state_of_sides(const struct protocol *protocol, const struct peer *peer)
-{
-    return (protocol->self.token + 3 * peer->token + 5 * protocol->self.status.local.digest +
-            7 * peer->status.local.digest) |
-           1;
-}
-
 /* The peer to pull from: one that is ahead, or else one to merge with. */
 static const struct peer *choose_source(const struct protocol *protocol, bool *lacks)
 {
@@ -168,7 +160,8 @@ static void begin_job(struct protocol *protocol, const struct peer *source,
 static void pull_or_merge(struct protocol *protocol, const struct peer *source)
 {
     struct merging *merging = &protocol->merging;
-    if (merging->source != source->member.id || merging->sides != state_of_sides(protocol, source))
+    if (merging->source != source->member.id ||
+        merging->sides != status_of_sides(&protocol->self, source))
         pull(protocol, source);
     else if (merging_advance(protocol, source))
         begin_job(protocol, source, &merging->package, &merging->plan);
@@ -234,7 +227,8 @@ static void reconcile_package(struct protocol *protocol, const struct peer *sour
 {
     if (protocol->catch_up.unrelated ||
         !vector_covers(&package->log.vector, &protocol->log->vector))
-        merging_begin(protocol, source->member.id, state_of_sides(protocol, source), package);
+        merging_begin(protocol, source->member.id, status_of_sides(&protocol->self, source),
+                      package);
     else
         begin_job(protocol, source, package, NULL);
 }

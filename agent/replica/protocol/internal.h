@@ -45,7 +45,8 @@ struct member_status {
     size_t conflict_total;
     uint64_t edition; /**< Tells one list of conflicts from the next. */
     uint32_t opponent;
-    char *cause; /**< Why that merge is invalid, or NULL. Owned. */
+    uint64_t sides; /**< The status_of_sides() that the list was made for; 0: it is not told. */
+    char *cause;    /**< Why that merge is invalid, or NULL. Owned. */
 };
 
 /** A member, and what is known of it. */
@@ -185,6 +186,9 @@ uint64_t protocol_now(const struct protocol *protocol);
 /** Another member, or NULL. */
 struct peer *protocol_peer(const struct protocol *protocol, uint32_t id);
 
+/** Any member, this one too; or NULL. */
+const struct peer *protocol_any_member(const struct protocol *protocol, uint32_t id);
+
 /** The name of any member. Never NULL. */
 const char *protocol_name(const struct protocol *protocol, uint32_t id);
 
@@ -201,6 +205,9 @@ void protocol_take_deltas(struct protocol *protocol, const char *deltas);
 
 /** Whether a peer is present, and holds the group's configuration at some state. */
 bool status_is_known(const struct peer *peer);
+
+/** Stands for what a member that merges and its opponent hold. Never 0. */
+uint64_t status_of_sides(const struct peer *merger, const struct peer *opponent);
 
 /** Work out the own token anew, and have the status sent. */
 void status_changed(struct protocol *protocol);

@@ -36,6 +36,7 @@ static void show_conflicts(struct protocol *protocol)
     status->cause = wire_copy(merging->cause, &merging->plan.failed);
     status->edition = edition.author + edition.counter;
     status->opponent = merging->source;
+    status->sides = merging->sides;
     merging->stage = MERGING_SHOWN;
     status_changed(protocol);
 }
@@ -125,11 +126,6 @@ void merging_clear(struct protocol *protocol)
 
 /* Decisions. */
 
-static const struct peer *any_member(const struct protocol *protocol, uint32_t id)
-{
-    return id == protocol->self.member.id ? &protocol->self : protocol_peer(protocol, id);
-}
-
 static bool on_one_side(const struct peer *one, const struct peer *other)
 {
     return one && other && one->member.present && one->token == other->token &&
@@ -143,9 +139,9 @@ enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const 
     if (!finder)
         return refuse(err, TAG_DATA_MISSING, NULL,
                       "The members that are present have no conflict.");
-    const struct peer *opponent = any_member(protocol, finder->status.opponent);
-    const bool ours = on_one_side(any_member(protocol, winner), finder);
-    if (!ours && !on_one_side(any_member(protocol, winner), opponent))
+    const struct peer *opponent = protocol_any_member(protocol, finder->status.opponent);
+    const bool ours = on_one_side(protocol_any_member(protocol, winner), finder);
+    if (!ours && !on_one_side(protocol_any_member(protocol, winner), opponent))
         return refuse(
             err, TAG_INVALID_VALUE, NULL,
             "%s is on neither side of this conflict. Sides are merged two at a time: first decide "

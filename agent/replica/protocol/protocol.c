@@ -22,10 +22,14 @@ struct peer *protocol_peer(const struct protocol *protocol, uint32_t id)
     return NULL;
 }
 
+const struct peer *protocol_any_member(const struct protocol *protocol, uint32_t id)
+{
+    return id == protocol->self.member.id ? &protocol->self : protocol_peer(protocol, id);
+}
+
 const char *protocol_name(const struct protocol *protocol, uint32_t id)
 {
-    const struct peer *peer =
-        id == protocol->self.member.id ? &protocol->self : protocol_peer(protocol, id);
+    const struct peer *peer = protocol_any_member(protocol, id);
     return peer ? peer->member.name : "a former member";
 }
 

@@ -226,6 +226,9 @@ struct open_conflicts {
 /** The conflicts that a present member has found. */
 struct open_conflicts protocol_conflicts(const struct protocol *protocol);
 
+/** Whether another list is about to replace those conflicts: a side has changed, or is changing. */
+bool protocol_conflicts_are_outdated(const struct protocol *protocol);
+
 /** Whether a member takes part in the commit under way, or is going to when it is proposed. */
 bool protocol_takes_part(const struct protocol *protocol, uint32_t member);
 

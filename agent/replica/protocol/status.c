@@ -16,6 +16,13 @@ bool status_is_known(const struct peer *peer)
     return peer->member.present && peer->known && peer->status.vector.count;
 }
 
+uint64_t status_of_sides(const struct peer *merger, const struct peer *opponent)
+{
+    return (merger->token + 3 * opponent->token + 5 * merger->status.local.digest +
+            7 * opponent->status.local.digest) |
+           1;
+}
+
 void status_changed(struct protocol *protocol)
 {
     const uint64_t token = token_of(&protocol->log->vector, &protocol->self.status.trial);
@@ -73,6 +80,7 @@ void status_send(struct protocol *protocol, struct commit_id round, enum stage s
     wire_add_string(&out, error->app_tag);
     wire_add_string(&out, error->message);
     conflicts_write_details(&out, &status->conflicts);
+    wire_add_number(&out, status->sides);
     protocol_send(protocol, &out);
 }
 
@@ -100,6 +108,8 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
     error.app_tag = (char *)wire_string(reader);
     error.message = (char *)wire_string(reader);
     conflicts_read_details(reader, &status.conflicts);
+    if (reader->at < reader->end)
+        status.sides = wire_number(reader);
     if (reader->bad || failed) {
         status_clear(&status);
         return;
@@ -157,6 +167,39 @@ static const struct vector *vector_of(const struct protocol *protocol, const str
     return peer == &protocol->self ? &protocol->log->vector : &peer->status.vector;
 }
 
+static bool answers(const struct protocol *protocol, const struct peer *peer)
+{
+    return peer == &protocol->self || (status_is_known(peer) && !peer->silent);
+}
+
+/* Whether a member has nothing but a catch-up ahead of it, and nothing keeps it from that. */
+static bool is_catching_up(const struct protocol *protocol, const struct peer *peer)
+{
+    const struct member_status *status = &peer->status;
+    if (!answers(protocol, peer) || status->held || status->local.locked || status->local.on_trial)
+        return false;
+    for (size_t i = 0; i <= protocol->peer_count; i++) {
+        const struct peer *other = i ? &protocol->peers[i - 1] : &protocol->self;
+        const struct vector *own = vector_of(protocol, peer), *theirs = vector_of(protocol, other);
+        if (answers(protocol, other) && vector_covers(theirs, own) && !vector_covers(own, theirs))
+            return true;
+    }
+    return false;
+}
+
+bool protocol_conflicts_are_outdated(const struct protocol *protocol)
+{
+    const struct peer *finder = status_with_conflicts(protocol);
+    if (!finder)
+        return false;
+    for (size_t i = 0; i <= protocol->peer_count; i++)
+        if (is_catching_up(protocol, i ? &protocol->peers[i - 1] : &protocol->self))
+            return true;
+    const struct peer *opponent = protocol_any_member(protocol, finder->status.opponent);
+    return opponent && finder->status.sides &&
+           finder->status.sides != status_of_sides(finder, opponent);
+}
+
 /* Whether a present member has a commit that this peer lacks, also one that is on trial. */
 static bool differs_from_any(const struct protocol *protocol, const struct peer *peer, bool *forked)
 {
@@ -182,8 +225,7 @@ static bool differs_from_any(const struct protocol *protocol, const struct peer 
 enum member_level protocol_level(const struct protocol *protocol, uint32_t member,
                                  const char **reason)
 {
-    const struct peer *peer =
-        member == protocol->self.member.id ? &protocol->self : protocol_peer(protocol, member);
+    const struct peer *peer = protocol_any_member(protocol, member);
     bool forked = false;
     *reason = NULL;
     if (!peer || !peer->member.present)
@@ -213,8 +255,7 @@ size_t protocol_side_size(const struct protocol *protocol)
 
 const char *protocol_sync_source(const struct protocol *protocol, uint32_t member)
 {
-    const struct peer *peer =
-        member == protocol->self.member.id ? &protocol->self : protocol_peer(protocol, member);
+    const struct peer *peer = protocol_any_member(protocol, member);
     for (size_t i = 0; peer && i <= protocol->peer_count; i++) {
         const struct peer *other = i ? &protocol->peers[i - 1] : &protocol->self;
         if (other == peer || (i && (!status_is_known(other) || other->silent)))
