@@ -42,6 +42,7 @@ struct creation {
     bool shared;        /* another volume has its metadata there, too */
     bool peer_has_data; /* a connected peer, which would refuse other data */
     bool up;            /* the kernel has the device */
+    bool apart;         /* the disk is to be attached while the peers are disconnected */
     char file[PATH_MAX];
 
     struct disk_content data, meta;
@@ -193,6 +194,8 @@ static bool write_metadata(struct creation *creation)
                                  "Enlarge the disk, or give the volume a meta-disk. DRBD says: %s",
                                  creation->place.disk, creation->data.text, tool.text)
                    : volume_fail(creation->fault, "%s", tool.text);
+    if (!creation->keeps && creation->apart) /* after a failure, the attach still has its chance */
+        renew_device(creation);
     return !creation->keeps || (drbd_metadata_declare(&creation->place, creation->fault) &&
                                 (!creation->up || renew_device(creation)));
 }
@@ -370,6 +373,20 @@ static void choose_slots(struct creation *creation)
     creation->spare = creation->slots && !wanted;
 }
 
+/*
+ * DRBD 9 can stay Negotiating for ever if a node attaches a disk while it is connected. A secondary
+ * that is new to a volume, and has no other data, can do without its peers for a moment.
+ */
+static bool attaches_apart(const struct action *action, const struct volume_disk *disk)
+{
+    bool apart = action->volume->version == DRBD_9 && action->device && disk->fresh &&
+                 !drbd_is_primary(action->resource);
+    for (size_t i = 0; apart && i < action->resource->device_count; i++)
+        apart = !strcmp(action->resource->devices[i].disk, "Diskless") ||
+                !strcmp(action->resource->devices[i].disk, "Inconsistent");
+    return apart;
+}
+
 static void begin_creation(struct action *action, void (*job)(struct volume_job *job))
 {
     const struct drbd_place place = volume_disk_place(action->volume, action->place);
@@ -398,7 +415,8 @@ static void begin_creation(struct action *action, void (*job)(struct volume_job 
         .ours = place.meta && disk.meta_identity == drbd_disk_identity(place.meta),
         .shared = place.meta && place.index && shares_meta_disk(action, place.meta),
         .peer_has_data = peer_has_data(action),
-        .up = action->device};
+        .up = action->device,
+        .apart = attaches_apart(action, &disk)};
     CHILDREN(action->node, "node", node)
         creation->peers += strcmp(leaf_value(node, "name"), action->volume->node) != 0;
     choose_slots(creation);
