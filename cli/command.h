@@ -44,8 +44,9 @@ struct command {
      * takes words without end, has ANY_WORDS.
      */
     unsigned char least, most;
-    bool gives_orders; /**< A warning follows if orders are not stored. */
-    const char *help;  /**< More for "noria COMMAND --help": options, examples; NULL: nothing. */
+    bool may_be_private; /**< It edits and commits in one session, and so takes --private. */
+    bool gives_orders;   /**< A warning follows if orders are not stored. */
+    const char *help;    /**< More for "noria COMMAND --help": options, examples; NULL: nothing. */
 };
 
 /** For command.most. */

@@ -14,7 +14,7 @@
 
 struct options {
     const char *host, *socket, *member;
-    bool help;
+    bool help, with_private;
 };
 
 static void print_help(void)
@@ -37,6 +37,7 @@ static void print_help(void)
            "  -H, --host [USER@]HOST    an agent elsewhere, through ssh\n"
            "      --socket FILE         the socket of an agent here\n"
            "      --member NAME         another member of that agent's device group\n"
+           "      --private             configure or edit in a candidate of your own\n"
            "      --json                write data as JSON (RFC 7951)\n"
            "      --show-secrets        also write passwords, keys and communities\n"
            "  -h, --help                this text; after a command, more about it\n"
@@ -50,7 +51,7 @@ static void print_help(void)
 static bool explain_words(const struct options *options, char **words)
 {
     struct session *session;
-    if (session_open(options->host, options->socket, &session, NULL) != DONE)
+    if (session_open(options->host, options->socket, false, &session, NULL) != DONE)
         return false;
     bool explained = complete_explain(session, words);
     session_close(session);
@@ -61,10 +62,15 @@ static bool explain_words(const struct options *options, char **words)
 static int read_options(int argc, char **argv, struct options *options)
 {
     static const struct option names[] = {
-        {"host", required_argument, NULL, 'H'},   {"socket", required_argument, NULL, 's'},
-        {"member", required_argument, NULL, 'm'}, {"json", no_argument, NULL, 'j'},
-        {"help", no_argument, NULL, 'h'},         {"version", no_argument, NULL, 'V'},
-        {"show-secrets", no_argument, NULL, 'S'}, {NULL, 0, NULL, 0},
+        {"host", required_argument, NULL, 'H'},
+        {"socket", required_argument, NULL, 's'},
+        {"member", required_argument, NULL, 'm'},
+        {"json", no_argument, NULL, 'j'},
+        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},
+        {"show-secrets", no_argument, NULL, 'S'},
+        {"private", no_argument, NULL, 'p'},
+        {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long(argc, argv, "+H:hV", names, NULL)) != -1) {
@@ -78,6 +84,8 @@ static int read_options(int argc, char **argv, struct options *options)
             options->socket = optarg;
         else if (option == 'm')
             options->member = optarg;
+        else if (option == 'p')
+            options->with_private = true;
         else if (option == 'j')
             terminal.json = true;
         else if (option == 'S')
@@ -99,6 +107,8 @@ static int take_common(int argc, char **argv, struct options *options)
             terminal.json = true;
         else if (!words && !strcmp(argv[i], "--show-secrets"))
             terminal.secrets = true;
+        else if (!words && !strcmp(argv[i], "--private"))
+            options->with_private = true;
         else if (!words && (!strcmp(argv[i], "--help") || (i == 1 && !strcmp(argv[i], "-h"))))
             options->help = true;
         else
@@ -145,8 +155,13 @@ static int run(int argc, char **argv)
     }
     if (!command_check(command, count, words))
         return STATUS_UNKNOWN;
+    if (options.with_private && !command->may_be_private) {
+        terminal_error("a private candidate ends with its command, so --private is for 'configure' "
+                       "and 'edit': give 'noria --private configure' the lines, with 'commit'");
+        return STATUS_UNKNOWN;
+    }
     if (command->need != NEEDS_NOTHING &&
-        session_open(options.host, options.socket, &session, &err) != DONE) {
+        session_open(options.host, options.socket, options.with_private, &session, &err) != DONE) {
         if (command->need == NEEDS_AGENT) {
             command_failed(&err);
             return STATUS_UNKNOWN;

@@ -1,5 +1,6 @@
 #include "cli/session.h"
 
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -9,6 +10,7 @@
 
 #include "agent/schema/sample.h"
 #include "agent/schema/schema.h"
+#include "base/file.h"
 #include "cli/libnetconf2.h"
 #include "cli/modules.h"
 #include "cli/reach.h"
@@ -16,6 +18,8 @@
 #include "view/format.h"
 
 #define SILENCE_MS 15000
+
+#define CAPABILITY_PRIVATE "urn:ietf:params:netconf:capability:private-candidate:1.0"
 
 /* libnetconf2 blocks all signals while it waits: ^C counts once it has returned. */
 #define WAIT_MS 200
@@ -30,6 +34,7 @@ struct session {
     struct nc_session *netconf;
     struct module_list modules; /* texts stay as long as the context */
     bool has_schema;
+    bool has_private; /* a private candidate */
 };
 
 /* What libnetconf2 said last; the functions that fail do not return it. */
@@ -73,6 +78,29 @@ static bool is_silent(int fd)
     return poll(&input, 1, SILENCE_MS) == 0;
 }
 
+/* libnetconf2's hello cannot have another capability: ours is sent in its place. */
+static struct nc_session *connect_private(struct session *session)
+{
+    static const char hello[] =
+        "<hello xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\"><capabilities>"
+        "<capability>urn:ietf:params:netconf:base:1.0</capability>"
+        "<capability>urn:ietf:params:netconf:base:1.1</capability>"
+        "<capability>" CAPABILITY_PRIVATE "</capability></capabilities></hello>]]>]]>";
+    const int out = session->reach.out, server = fcntl(out, F_DUPFD_CLOEXEC, 0);
+    const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    struct nc_session *netconf = NULL;
+    if (server >= 0 && nowhere >= 0 && file_write(out, hello, strlen(hello)) &&
+        dup3(nowhere, out, O_CLOEXEC) == out) {
+        netconf = libnetconf2_connect(session->reach.in, out, session->ctx);
+        dup3(server, out, O_CLOEXEC);
+    }
+    if (server >= 0)
+        close(server);
+    if (nowhere >= 0)
+        close(nowhere);
+    return netconf;
+}
+
 static enum outcome greet(struct session *session, bool remote, struct error *err)
 {
     if (!remote && is_silent(session->reach.in))
@@ -83,7 +111,13 @@ static enum outcome greet(struct session *session, bool remote, struct error *er
     signal(SIGPIPE, SIG_IGN); /* an agent that goes away is an error, not the end */
     nc_client_init();
     nc_set_print_clb_session(hear);
-    session->netconf = libnetconf2_connect(session->reach.in, session->reach.out, session->ctx);
+    session->netconf = session->has_private ? connect_private(session)
+                                            : libnetconf2_connect(session->reach.in,
+                                                                  session->reach.out, session->ctx);
+    if (session->netconf && session->has_private &&
+        !nc_session_cpblt(session->netconf, CAPABILITY_PRIVATE))
+        return fail(err, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                    "The agent has no private candidates: upgrade it, or leave out --private.");
     if (session->netconf)
         return DONE;
     if (remote)
@@ -96,8 +130,8 @@ static enum outcome greet(struct session *session, bool remote, struct error *er
                 "'journalctl -u noriad'.");
 }
 
-enum outcome session_open(const char *host, const char *socket, struct session **result,
-                          struct error *err)
+enum outcome session_open(const char *host, const char *socket, bool with_private,
+                          struct session **result, struct error *err)
 {
     struct session *session = calloc(1, sizeof(*session));
     *result = NULL;
@@ -110,6 +144,7 @@ enum outcome session_open(const char *host, const char *socket, struct session *
         session_close(session);
         return fail_memory(err);
     }
+    session->has_private = with_private;
     enum outcome outcome =
         host ? reach_host(host, &session->reach, err)
              : reach_local(socket ? socket : NORIA_RUN_DIR "/netconf.sock", &session->reach, err);
@@ -395,12 +430,17 @@ enum outcome session_forward(struct session *session, const char *member, struct
 enum outcome session_open_member(const struct session *like, const char *member,
                                  struct session **session, struct error *err)
 {
-    enum outcome outcome = session_open(like->host, like->socket, session, err);
+    enum outcome outcome = session_open(like->host, like->socket, false, session, err);
     if (*session && member && (outcome = session_forward(*session, member, err)) != DONE) {
         session_close(*session);
         *session = NULL;
     }
     return outcome;
+}
+
+bool session_has_private(const struct session *session)
+{
+    return session->has_private;
 }
 
 const char *session_member(const struct session *session)

@@ -27,11 +27,12 @@ struct session;
  * words of the environment variable NORIA_SSH, if it is there, are the command in place of "ssh".
  * NULL: the agent of this node.
  * @param socket The local agent's socket; NULL: the usual one. Ignored with a host.
+ * @param with_private The session's candidate is a private one.
  * @param[out] session To be ended with session_close().
  * @param[out] err Why there is none, and what to do: start the agent, become root.
  */
-enum outcome session_open(const char *host, const char *socket, struct session **session,
-                          struct error *err);
+enum outcome session_open(const char *host, const char *socket, bool with_private,
+                          struct session **session, struct error *err);
 
 /** Have a member of the agent's device group serve the rest of a session. Loads the schema. */
 enum outcome session_forward(struct session *session, const char *member, struct error *err);
@@ -40,6 +41,9 @@ enum outcome session_forward(struct session *session, const char *member, struct
  * after a failure. */
 enum outcome session_open_member(const struct session *like, const char *member,
                                  struct session **session, struct error *err);
+
+/** Whether the session's candidate is a private one. */
+bool session_has_private(const struct session *session);
 
 /** The member that a session is forwarded to, or NULL. Belongs to the session. */
 const char *session_member(const struct session *session);

@@ -9,6 +9,7 @@
 
 #include "agent/event/notices.h"
 #include "agent/netconf/internal.h"
+#include "agent/netconf/wire/elements.h"
 #include "agent/netconf/wire/libnetconf2.h"
 #include "base/array.h"
 #include "base/log.h"
@@ -143,4 +144,31 @@ void capabilities_compare(struct agent *agent)
     state_file_close(file);
     set_free(&runs.past);
     set_free(&runs.present);
+}
+
+static bool names(const struct lyd_node *element, const char *capability)
+{
+    static const char spaces[] = " \t\r\n";
+    const char *value = lyd_get_value(element);
+    if (!value || strcmp(LYD_NAME(element), "capability") != 0)
+        return false;
+    value += strspn(value, spaces);
+    const size_t length = strcspn(value, "? \t\r\n");
+    return length == strlen(capability) && !memcmp(value, capability, length);
+}
+
+bool capabilities_have(const struct netconf_server *server, const char *hello,
+                       const char *capability)
+{
+    struct lyd_node *tree = NULL;
+    bool has = false;
+    if (!strstr(hello, capability)) /* most sessions are spared the parser */
+        return false;
+    elements_read(server->bare, hello, &tree);
+    for (const struct lyd_node *list = lyd_child(tree); list; list = list->next)
+        for (const struct lyd_node *at = lyd_child(list); at; at = at->next)
+            has = has || names(at, capability);
+    lyd_free_all(tree);
+    ly_err_clean(server->bare, NULL);
+    return has;
 }

@@ -25,6 +25,9 @@
 #include "agent/program/companion.h"
 #include "agent/transaction/operations.h"
 
+/** In both hello messages, it gives the session a private candidate. */
+#define CAPABILITY_PRIVATE "urn:ietf:params:netconf:capability:private-candidate:1.0"
+
 /** What clients may take, from /noria-agent:netconf-server. */
 struct netconf_limits {
     size_t connections;   /**< At a time. */
@@ -82,6 +85,7 @@ struct session {
     uint32_t counts[COUNTERS];         /**< Server's lock. */
     uint32_t killer;                   /**< Session that did it. Server's lock. */
     bool chunked;                      /**< It speaks base:1.1. Own thread. */
+    bool has_private;                  /**< It has a private candidate. Own thread. */
     bool closed;                       /**< By close-session. Own thread. */
     bool idle;                         /**< It ends for having asked nothing. Own thread. */
     struct subscription *subscription; /**< To events, or NULL. Own thread. */
@@ -250,6 +254,10 @@ void library_register(struct agent *agent);
 
 /** Tell subscribers if the server can do other things than when it last ran. Before sessions. */
 void capabilities_compare(struct agent *agent);
+
+/** Whether a hello message has a capability, with whatever parameters. Any thread. */
+bool capabilities_have(const struct netconf_server *server, const char *hello,
+                       const char *capability);
 
 /* group_server.c */
 

@@ -164,6 +164,7 @@ static enum outcome begin_library(struct netconf_server *server, struct error *e
     /* Beside what it finds in the modules (RFC 5277, 3.1.3 and 6.4). */
     nc_server_set_capability("urn:ietf:params:netconf:capability:notification:1.0");
     nc_server_set_capability("urn:ietf:params:netconf:capability:interleave:1.0");
+    nc_server_set_capability(CAPABILITY_PRIVATE);
     capabilities_compare(server->agent);
     return DONE;
 }

@@ -20,6 +20,7 @@ static const struct yang_module core_modules[] = {
     {.name = "ietf-netconf-monitoring"},
     {.name = "ietf-netconf-with-defaults"},
     {.name = "noria-default-tag"},
+    {.name = "noria-private-candidate"},
     {.name = "ietf-datastores"},
     {.name = "ietf-origin"},
     {.name = "ietf-netconf-nmda", .features = {"origin", "with-defaults"}},

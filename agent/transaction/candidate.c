@@ -4,12 +4,14 @@
 #include <string.h>
 
 #include "agent/transaction/conflicts.h"
+#include "agent/transaction/private_candidates.h"
 #include "agent/transaction/transaction.h"
 #include "base/array.h"
 #include "base/clock.h"
 
 struct candidate {
     struct agent *agent;
+    struct private_candidates *privates; /* owned by the shared one; NULL in a private one */
     struct transactions_follower follower;
     uv_mutex_t committing; /* held from begin to end of a commit; taken before the others */
     uv_mutex_t editing;    /* held from begin to end of an edit; guards the next four */
@@ -21,6 +23,8 @@ struct candidate {
     size_t saved_editors;
     uv_mutex_t lock; /* guards the rest; edits change only with both mutexes */
     struct candidate_edits edits;
+    struct snapshot *pin; /* what it takes for running; one reference, or NULL */
+    bool taken_back;      /* candidate_has_taken_back() */
     struct conflict_log log;
     struct candidate_editor *editors; /* since it was running */
     size_t editor_count;
@@ -37,13 +41,16 @@ void candidate_edits_clear(struct candidate_edits *edits)
 static void on_transaction(void *arg, const struct change_set *changes)
 {
     struct candidate *candidate = arg;
+    if (!changes)
+        return;
+    private_candidates_note(candidate->privates, changes);
     uv_mutex_lock(&candidate->lock);
-    if (changes && candidate->edits.edited)
+    if (candidate->edits.edited)
         conflict_log_add(&candidate->log, changes, candidate->edits.base, candidate->edits.edited);
     uv_mutex_unlock(&candidate->lock);
 }
 
-struct candidate *candidate_new(struct agent *agent)
+struct candidate *candidate_new_private(struct agent *agent)
 {
     struct candidate *candidate = calloc(1, sizeof(*candidate));
     if (!candidate || uv_mutex_init(&candidate->committing) || uv_mutex_init(&candidate->editing) ||
@@ -52,10 +59,30 @@ struct candidate *candidate_new(struct agent *agent)
         return NULL;
     }
     candidate->agent = agent;
+    return candidate;
+}
+
+struct candidate *candidate_new(struct agent *agent)
+{
+    struct candidate *candidate = candidate_new_private(agent);
+    if (!candidate || !(candidate->privates = private_candidates_new())) {
+        candidate_free(candidate);
+        return NULL;
+    }
     candidate->follower = (struct transactions_follower){
         .ended = on_transaction, .arg = candidate, .of_running = true};
     transactions_follow(agent->transactions, &candidate->follower);
     return candidate;
+}
+
+struct private_candidates *candidate_privates(const struct candidate *shared)
+{
+    return shared->privates;
+}
+
+bool candidate_is_private(const struct candidate *candidate)
+{
+    return !candidate->privates;
 }
 
 static void keep_editors(struct candidate *candidate, size_t count)
@@ -68,13 +95,57 @@ void candidate_free(struct candidate *candidate)
 {
     if (!candidate)
         return;
-    transactions_unfollow(candidate->agent->transactions, &candidate->follower);
+    if (candidate->privates)
+        transactions_unfollow(candidate->agent->transactions, &candidate->follower);
+    private_candidates_free(candidate->privates);
     candidate_discard(candidate);
+    snapshot_unref(candidate->pin);
     free(candidate->editors);
     uv_mutex_destroy(&candidate->committing);
     uv_mutex_destroy(&candidate->editing);
     uv_mutex_destroy(&candidate->lock);
     free(candidate);
+}
+
+/* The pin. */
+
+/* @param pin Taken; may be NULL. */
+static void set_pin(struct candidate *candidate, struct snapshot *pin)
+{
+    uv_mutex_lock(&candidate->lock);
+    struct snapshot *before = candidate->pin;
+    candidate->pin = pin;
+    uv_mutex_unlock(&candidate->lock);
+    snapshot_unref(before);
+}
+
+void candidate_pin(struct candidate *candidate)
+{
+    set_pin(candidate, agent_configured(candidate->agent));
+}
+
+void candidate_move_pin(struct candidate *candidate)
+{
+    uv_mutex_lock(&candidate->lock);
+    struct snapshot *before = candidate->pin;
+    if (before)
+        candidate->pin = agent_configured(candidate->agent);
+    uv_mutex_unlock(&candidate->lock);
+    snapshot_unref(before);
+}
+
+void candidate_unpin(struct candidate *candidate)
+{
+    set_pin(candidate, NULL);
+}
+
+/* What the candidate takes for running. @return One reference. */
+static struct snapshot *running_of(struct candidate *candidate)
+{
+    uv_mutex_lock(&candidate->lock);
+    struct snapshot *pin = candidate->pin ? snapshot_ref(candidate->pin) : NULL;
+    uv_mutex_unlock(&candidate->lock);
+    return pin ? pin : agent_configured(candidate->agent);
 }
 
 /* Reading. */
@@ -106,13 +177,36 @@ static struct snapshot *show(const struct candidate_edits *edits, const struct s
     return merged ? merged : snapshot_ref(edits->edited);
 }
 
+struct snapshot *candidate_edits_on_running(struct agent *agent,
+                                            const struct candidate_edits *edits)
+{
+    bool clean;
+    struct snapshot *running = agent_configured(agent), *shown = show(edits, running, &clean);
+    snapshot_unref(running);
+    return shown;
+}
+
+void candidate_edits_append(struct candidate_edits *edits, const struct candidate_edits *later)
+{
+    bool clean;
+    if (!later->edited || !merge_snapshots_differ(later->base, later->edited))
+        return;
+    struct candidate_edits both = {.rollback = later->rollback};
+    both.base = snapshot_ref(edits->edited ? edits->base : later->base);
+    both.edited = show(later, edits->edited ? edits->edited : later->base, &clean);
+    if (edits->edited && (edits->rollback || later->rollback))
+        both.rollback = ROLLBACK_EDITED;
+    candidate_edits_clear(edits);
+    *edits = both;
+}
+
 /* @param[out] running What the result was made from, with one reference. */
 static struct snapshot *read_beside(struct candidate *candidate, struct snapshot **running)
 {
     struct candidate_edits edits;
     bool clean;
     candidate_get(candidate, &edits);
-    *running = agent_configured(candidate->agent);
+    *running = running_of(candidate);
     struct snapshot *shown = show(&edits, *running, &clean);
     candidate_edits_clear(&edits);
     return shown;
@@ -195,6 +289,7 @@ static void replace(struct candidate *candidate, struct candidate_edits edits, c
     uv_mutex_lock(&candidate->lock);
     struct candidate_edits before = candidate->edits;
     candidate->edits = edits;
+    candidate->taken_back = candidate->taken_back && edits.edited;
     if (user && candidate->whole && !candidate->saved.edited) /* the edits of others are gone */
         keep_editors(candidate, 0);
     if (edits.edited && user)
@@ -215,8 +310,9 @@ void candidate_begin(struct candidate *candidate, bool whole, struct candidate_e
     candidate->whole = whole;
     if (candidate->in_commit && !whole)
         return;
-    struct candidate_edits fresh = {.base = agent_configured(candidate->agent),
-                                    .rollback = begun->rollback};
+    if (whole && !candidate_is_private(candidate))
+        candidate_move_pin(candidate);
+    struct candidate_edits fresh = {.base = running_of(candidate), .rollback = begun->rollback};
     fresh.edited = show(begun, fresh.base, &clean);
     if (!clean && !whole) { /* a new base would hide the conflict */
         candidate_edits_clear(&fresh);
@@ -243,6 +339,37 @@ void candidate_end(struct candidate *candidate, struct candidate_edits *begun,
     uv_mutex_unlock(&candidate->editing);
     snapshot_unref(edited);
     candidate_edits_clear(begun);
+}
+
+void candidate_rebase(struct candidate *candidate, const struct snapshot *running,
+                      const struct snapshot *shown)
+{
+    struct candidate_edits next = {0};
+    uv_mutex_lock(&candidate->editing);
+    if (merge_snapshots_differ(running, shown))
+        next = (struct candidate_edits){snapshot_ref(running), snapshot_ref(shown),
+                                        candidate->edits.rollback};
+    set_pin(candidate, snapshot_ref(running));
+    replace(candidate, next, NULL);
+    uv_mutex_unlock(&candidate->editing);
+}
+
+void candidate_take_back(struct candidate *candidate, const struct candidate_edits *tried,
+                         const char *user)
+{
+    struct candidate_edits next = {snapshot_ref(tried->base), snapshot_ref(tried->edited),
+                                   tried->rollback};
+    uv_mutex_lock(&candidate->editing);
+    candidate_edits_append(&next, &candidate->edits);
+    set_pin(candidate, snapshot_ref(tried->base));
+    candidate->taken_back = true;
+    replace(candidate, next, user);
+    uv_mutex_unlock(&candidate->editing);
+}
+
+bool candidate_has_taken_back(const struct candidate *candidate)
+{
+    return candidate->taken_back;
 }
 
 static void forget_commit(struct candidate *candidate)
@@ -318,9 +445,11 @@ enum outcome candidate_merge(struct candidate *candidate, const struct candidate
     struct merge_conflict found = {0};
     enum outcome outcome =
         merge_snapshots(edits->base, edits->edited, running, merged, &found, err);
-    if (outcome == DONE && found.entry) {
+    if (outcome == DONE && found.entry && candidate_is_private(candidate)) {
+        private_candidates_refuse(candidate->agent->candidate->privates, &found, conflict);
+    } else if (outcome == DONE && found.entry) {
         uv_mutex_lock(&candidate->lock);
-        conflict_refuse(&candidate->log, &found, conflict);
+        conflict_refuse(&candidate->log, &found, false, conflict);
         uv_mutex_unlock(&candidate->lock);
     }
     free(found.path);

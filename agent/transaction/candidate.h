@@ -3,6 +3,7 @@
  *
  * The candidate follows running in every node that it has not changed itself. Where both have
  * changed a node, the candidate shows its own value, and its commit is refused (datastore/merge.h).
+ * A pinned candidate shows running as it was then; only its commit sees the present one.
  */
 #ifndef NORIA_TRANSACTION_CANDIDATE_H
 #define NORIA_TRANSACTION_CANDIDATE_H
@@ -10,6 +11,7 @@
 #include "agent/transaction/operations.h"
 
 struct candidate;
+struct private_candidates;
 
 /** The edits of a candidate at one moment. End with candidate_edits_clear(). */
 struct candidate_edits {
@@ -21,23 +23,61 @@ struct candidate_edits {
 /** Give the references back. */
 void candidate_edits_clear(struct candidate_edits *edits);
 
-/** Make a candidate without edits. Core thread. @return NULL for want of memory. */
+/** The present running configuration with edits. @return One reference; never NULL. */
+struct snapshot *candidate_edits_on_running(struct agent *agent,
+                                            const struct candidate_edits *edits);
+
+/** Make later edits on top of earlier ones. Where they conflict, the later ones win. */
+void candidate_edits_append(struct candidate_edits *edits, const struct candidate_edits *later);
+
+/** Make the shared candidate, without edits. Core thread. @return NULL for want of memory. */
 struct candidate *candidate_new(struct agent *agent);
 
-/** Free it, before the queue of transactions; NULL is legal. Core thread. */
+/** Make a private one (private_candidates.h). @return NULL for want of memory. */
+struct candidate *candidate_new_private(struct agent *agent);
+
+/** Free it; NULL is legal. The shared one: on the core thread, before the queue of transactions. */
 void candidate_free(struct candidate *candidate);
+
+/** The private candidates beside the shared one. Borrowed. */
+struct private_candidates *candidate_privates(const struct candidate *shared);
+
+/** Whether it is a private one. */
+bool candidate_is_private(const struct candidate *candidate);
 
 /** What the candidate shows: running with the edits. @return One reference; never NULL. */
 struct snapshot *candidate_show(struct candidate *candidate);
 
-/** Whether a commit would change running. */
+/** Whether the edits change what it shows. */
 bool candidate_differs(struct candidate *candidate);
+
+/** Stop following running, from its present revision on. */
+void candidate_pin(struct candidate *candidate);
+
+/** Move the pin to the present revision of running, if there is a pin. */
+void candidate_move_pin(struct candidate *candidate);
+
+/** Follow running again. */
+void candidate_unpin(struct candidate *candidate);
+
+/* A private candidate; the thread of its session. */
+
+/** Pin it to a revision of running, and replace its edits by what it is to show. Both borrowed. */
+void candidate_rebase(struct candidate *candidate, const struct snapshot *running,
+                      const struct snapshot *shown);
+
+/** Put the edits of a commit that was taken back below its own, and pin it to their base. */
+void candidate_take_back(struct candidate *candidate, const struct candidate_edits *tried,
+                         const char *user);
+
+/** Whether it has edits from candidate_take_back(), and has not been without edits since. */
+bool candidate_has_taken_back(const struct candidate *candidate);
 
 /* Edits. */
 
 /**
  * Begin an edit; other edits wait until candidate_end().
- * @param whole The edit replaces all, and so ends every conflict.
+ * @param whole The edit replaces all. That ends every conflict of the shared candidate.
  * @param[out] begun Its member edited is what is to be edited, and never NULL.
  */
 void candidate_begin(struct candidate *candidate, bool whole, struct candidate_edits *begun);

@@ -1,24 +1,62 @@
 #include "agent/transaction/candidate_change.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/access/access.h"
-#include "agent/transaction/candidate.h"
 #include "agent/transaction/locks.h"
+#include "agent/transaction/private_candidates.h"
 
 enum outcome candidate_change(struct agent *agent, const struct change_maker *maker,
                               const struct origin *origin, bool whole, struct error *err)
 {
+    struct datastore_locks *locks = locks_of(agent, DATASTORE_CANDIDATE, origin->session);
+    struct candidate *candidate;
     struct candidate_edits begun;
     struct snapshot *edited = NULL;
-    enum outcome outcome =
-        locks_begin_change(agent->locks, DATASTORE_CANDIDATE, origin->session, err);
+    enum outcome outcome = candidate_enter(agent, origin->session, &candidate, err);
+    if (outcome == DONE)
+        outcome = locks_begin_change(locks, DATASTORE_CANDIDATE, origin->session, err);
     if (outcome != DONE)
         return outcome;
-    candidate_begin(agent->candidate, whole, &begun);
+    candidate_begin(candidate, whole, &begun);
     outcome = running_make_target(agent, maker, origin, begun.edited, &edited, err);
-    candidate_end(agent->candidate, &begun, edited, origin);
-    locks_end_change(agent->locks, DATASTORE_CANDIDATE);
+    if (outcome == DONE && candidate_is_private(candidate))
+        outcome = private_candidate_check_size(agent, &begun, edited, err);
+    if (outcome != DONE) {
+        snapshot_unref(edited);
+        edited = NULL;
+    }
+    candidate_end(candidate, &begun, edited, origin);
+    locks_end_change(locks, DATASTORE_CANDIDATE);
+    return outcome;
+}
+
+enum outcome candidate_check_change(struct agent *agent, const struct change_maker *maker,
+                                    const struct origin *origin, struct error *err)
+{
+    struct candidate *candidate;
+    struct candidate_edits change = {0}, all;
+    enum outcome outcome = candidate_enter(agent, origin->session, &candidate, err);
+    if (outcome != DONE)
+        return outcome;
+    change.base = candidate_show(candidate);
+    outcome = running_make_target(agent, maker, origin, change.base, &change.edited, err);
+    if (outcome == DONE) {
+        /* The edit is allowed; what others have edited before is not this one's. */
+        struct origin allowed = *origin;
+        allowed.recovery = true;
+        candidate_get(candidate, &all);
+        candidate_edits_append(&all, &change);
+        struct snapshot *target = candidate_is_private(candidate)
+                                      ? candidate_edits_on_running(agent, &all)
+                                      : snapshot_ref(change.edited);
+        outcome =
+            running_check(agent, &(struct change_maker){make_given, target, NULL}, &allowed, err);
+        snapshot_unref(target);
+        candidate_edits_clear(&all);
+    }
+    candidate_edits_clear(&change);
     return outcome;
 }
 
@@ -50,6 +88,7 @@ enum outcome candidate_check_discard(struct agent *agent, const struct origin *o
 /* A commit of the candidate, or a check of one. */
 struct commit {
     struct agent *agent;
+    struct candidate *candidate;
     struct origin origin;
     struct candidate_edits edits;
 };
@@ -80,18 +119,19 @@ static enum outcome make_merged(const struct schema *schema, const struct snapsh
     if (!commit->edits.edited)
         return make_same(schema, base, NULL, target, err);
     enum outcome outcome =
-        candidate_merge(commit->agent->candidate, &commit->edits, base, target, &conflict, err);
+        candidate_merge(commit->candidate, &commit->edits, base, target, &conflict, err);
     if (outcome == DONE && conflict.outcome != DONE)
         outcome = refuse_conflict(commit, base, *target, &conflict, err);
     error_clear(&conflict);
     return outcome;
 }
 
-enum outcome candidate_check(struct agent *agent, const struct origin *origin, struct error *err)
+enum outcome candidate_check(struct agent *agent, struct candidate *candidate,
+                             const struct origin *origin, struct error *err)
 {
-    struct commit commit = {.agent = agent, .origin = *origin};
+    struct commit commit = {.agent = agent, .candidate = candidate, .origin = *origin};
     const struct change_maker maker = {make_merged, &commit, NULL};
-    candidate_get(agent->candidate, &commit.edits);
+    candidate_get(candidate, &commit.edits);
     commit.origin.rollback = commit.edits.rollback;
     enum outcome outcome = running_check(agent, &maker, &commit.origin, err);
     candidate_edits_clear(&commit.edits);
@@ -101,21 +141,72 @@ enum outcome candidate_check(struct agent *agent, const struct origin *origin, s
 enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
                               const struct commit_terms *terms, struct error *err)
 {
-    struct commit commit = {.agent = agent, .origin = *origin};
+    const uint32_t session = origin->session;
+    struct candidate *candidate = candidate_of(agent, session);
+    struct commit commit = {.agent = agent, .candidate = candidate, .origin = *origin};
     const struct change_maker maker = {make_merged, &commit, NULL};
-    enum outcome outcome = locks_check(agent->locks, DATASTORE_RUNNING, origin->session, err);
-    if (outcome == DONE)
-        outcome = locks_check(agent->locks, DATASTORE_CANDIDATE, origin->session, err);
+    enum outcome outcome = locks_check(agent->locks, DATASTORE_RUNNING, session, err);
+    if (outcome == DONE && candidate_is_private(candidate))
+        outcome = private_candidate_check_aware(agent, session, err);
+    else if (outcome == DONE)
+        outcome = locks_check(agent->locks, DATASTORE_CANDIDATE, session, err);
     if (outcome != DONE)
         return outcome;
     /* A candidate without edits is running; to commit it may still be to confirm. */
-    candidate_begin_commit(agent->candidate, &commit.edits);
+    candidate_begin_commit(candidate, &commit.edits);
     commit.origin.rollback = commit.edits.rollback;
-    const bool nothing_new =
-        !commit.edits.edited || !candidate_has_editor(agent->candidate, origin->user);
+    const bool nothing_new = !commit.edits.edited || !candidate_has_editor(candidate, origin->user);
     outcome = running_change(agent, &maker, &commit.origin, terms, nothing_new, err);
     const bool behind = err && err->app_tag && !strcmp(err->app_tag, TRANSACTION_ENGINE_BEHIND);
-    candidate_end_commit(agent->candidate, outcome == DONE || behind);
+    candidate_end_commit(candidate, outcome == DONE || behind);
+    if (outcome == DONE || behind)
+        private_candidate_release(agent, session);
+    candidate_edits_clear(&commit.edits);
+    return outcome;
+}
+
+/* What a private candidate is to show after an update. */
+static enum outcome resolve(const struct commit *commit, const struct snapshot *running,
+                            enum resolution_mode mode, struct snapshot **shown, struct error *err)
+{
+    const struct candidate_edits *edits = &commit->edits;
+    struct merge_conflict conflict = {0};
+    if (!edits->edited || mode == REVERT_ON_CONFLICT)
+        return make_merged(commit->agent->schema, running, commit, shown, err);
+    const struct snapshot *winner = mode == PREFER_RUNNING ? running : edits->edited,
+                          *loser = mode == PREFER_RUNNING ? edits->edited : running;
+    const enum outcome outcome = merge_snapshots(edits->base, winner, loser, shown, &conflict, err);
+    free(conflict.path);
+    return outcome;
+}
+
+static enum outcome update_shared(struct agent *agent, uint32_t session, enum resolution_mode mode,
+                                  struct error *err)
+{
+    if (mode != REVERT_ON_CONFLICT || !locks_held_by(agent->locks, DATASTORE_CANDIDATE, session))
+        return refuse(err, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                      "This session has no private candidate: ask for one by the capability "
+                      ":private-candidate in the hello, or by 'noria --private configure'.");
+    candidate_move_pin(agent->candidate);
+    return DONE;
+}
+
+enum outcome datastore_update(struct agent *agent, const struct origin *origin,
+                              enum resolution_mode mode, struct error *err)
+{
+    struct commit commit = {.agent = agent, .origin = *origin};
+    enum outcome outcome = candidate_enter(agent, origin->session, &commit.candidate, err);
+    if (outcome != DONE)
+        return outcome;
+    if (!candidate_is_private(commit.candidate))
+        return update_shared(agent, origin->session, mode, err);
+    struct snapshot *running = agent_configured(agent), *shown = NULL;
+    candidate_get(commit.candidate, &commit.edits);
+    outcome = resolve(&commit, running, mode, &shown, err);
+    if (outcome == DONE)
+        candidate_rebase(commit.candidate, running, shown);
+    snapshot_unref(shown);
+    snapshot_unref(running);
     candidate_edits_clear(&commit.edits);
     return outcome;
 }

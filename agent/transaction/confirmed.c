@@ -12,6 +12,7 @@
 #include "agent/datastore/journal.h"
 #include "agent/datastore/stored.h"
 #include "agent/transaction/locks.h"
+#include "agent/transaction/private_candidates.h"
 #include "agent/transaction/rollback_alarm.h"
 #include "agent/transaction/unconfirmed.h"
 #include "base/log.h"
@@ -110,6 +111,8 @@ static void set_terms(struct confirmed *confirmed, const struct transaction_requ
         confirmed->persist = part->persist;
         part->persist = NULL;
     }
+    if (!part->member)
+        private_candidates_on_trial(confirmed->agent, request);
     confirmed->pending = true;
     confirmed->in_time = false; /* who cancelled was told that it was too late */
     confirmed->session = part->session;
@@ -440,6 +443,7 @@ static void ended(struct transaction_request *request, enum outcome outcome)
     } else if (part->role == ROLE_CONFIRM) {
         tell(confirmed, request, CONFIRMED_COMMIT_COMPLETE, 0);
         confirmed->taken_back = false;
+        private_candidates_trial_ended(confirmed->agent, false, 0);
         forget(confirmed);
         log_notice(AREA_COMMIT, "a confirmed commit was confirmed by session %" PRIu32,
                    part->session);
@@ -450,6 +454,9 @@ static void ended(struct transaction_request *request, enum outcome outcome)
         if (!confirmed->in_time)
             note_lapsed(confirmed);
         confirmed->taken_back = true;
+        private_candidates_trial_ended(confirmed->agent, true,
+                                       confirmed->cancel ? confirmed->cancel->session : 0);
+        candidate_move_pin(confirmed->agent->candidate); /* or an edit could not repeat the trial */
         forget(confirmed);
         log_notice(AREA_COMMIT, "a confirmed commit was taken back");
     }

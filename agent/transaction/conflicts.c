@@ -30,7 +30,8 @@ void conflict_log_add(struct conflict_log *log, const struct change_set *changes
     for (size_t i = 0, added = 0; i < changes->count && added < CONFLICT_LOG_SIZE; i++) {
         const struct change *change = &changes->changes[i];
         const char *key = (change->after ? change->after : change->before)->key;
-        if (snapshot_find(base, change->unit, key) == snapshot_find(edited, change->unit, key))
+        if (base &&
+            snapshot_find(base, change->unit, key) == snapshot_find(edited, change->unit, key))
             continue;
         struct conflict_change *noted = &log->changes[log->count++ % CONFLICT_LOG_SIZE];
         forget(noted);
@@ -66,14 +67,18 @@ static const char *find_author(const struct conflict_log *log,
 }
 
 void conflict_refuse(const struct conflict_log *log, const struct merge_conflict *conflict,
-                     struct error *err)
+                     bool is_private, struct error *err)
 {
     const char *author = find_author(log, conflict);
     char *hidden = lysc_path(conflict->node, LYSC_PATH_DATA, NULL, 0);
     const bool secret = schema_is_marked(conflict->node, "default-deny-all");
     refuse(err, TAG_OPERATION_FAILED, secret ? hidden : conflict->path,
-           "This %s was changed by %s after the candidate was edited, and the candidate changes it "
-           "in another way. Discard the candidate and edit again, or give it the running value.",
+           is_private
+               ? "This %s was changed by %s, and the private candidate changes it in another way. "
+                 "Call update with the resolution-mode prefer-candidate or prefer-running."
+               : "This %s was changed by %s after the candidate was edited, and the candidate "
+                 "changes it in another way. Discard the candidate and edit again, or give it the "
+                 "running value.",
            conflict->node->name, author ? author : "another client");
     error_set_app_tag(err, CONFLICT_APP_TAG);
     free(hidden);

@@ -22,7 +22,10 @@ struct conflict_log {
     size_t count;                     /**< Of all that were added. */
 };
 
-/** Note the changes of running that concern an entry in which base and edited differ. */
+/**
+ * Note the changes of running that concern an entry in which base and edited differ.
+ * @param base NULL: note all changes.
+ */
 void conflict_log_add(struct conflict_log *log, const struct change_set *changes,
                       const struct snapshot *base, const struct snapshot *edited);
 
@@ -31,6 +34,6 @@ void conflict_log_clear(struct conflict_log *log);
 
 /** Refuse a commit for a conflict. The path has no keys that are secrets. */
 void conflict_refuse(const struct conflict_log *log, const struct merge_conflict *conflict,
-                     struct error *err);
+                     bool is_private, struct error *err);
 
 #endif

@@ -133,6 +133,13 @@ bool locks_holder(struct datastore_locks *locks, enum datastore datastore, uint3
     return held;
 }
 
+bool locks_held_by(struct datastore_locks *locks, enum datastore datastore, uint32_t session)
+{
+    uint32_t holder;
+    int64_t since;
+    return locks_holder(locks, datastore, &holder, &since) && holder == session;
+}
+
 void locks_follow(struct datastore_locks *locks, void (*released)(void *arg), void *arg)
 {
     uv_mutex_lock(&locks->lock);

@@ -51,6 +51,9 @@ enum outcome locks_release(struct datastore_locks *locks, enum datastore datasto
 bool locks_holder(struct datastore_locks *locks, enum datastore datastore, uint32_t *session,
                   int64_t *since);
 
+/** Whether a session holds the lock. */
+bool locks_held_by(struct datastore_locks *locks, enum datastore datastore, uint32_t session);
+
 /** Be told when running is unlocked. @param released Any thread; may not use locks. Or NULL. */
 void locks_follow(struct datastore_locks *locks, void (*released)(void *arg), void *arg);
 

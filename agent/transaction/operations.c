@@ -7,10 +7,10 @@
 
 #include "agent/datastore/edit.h"
 #include "agent/datastore/member_rows.h"
-#include "agent/transaction/candidate.h"
 #include "agent/transaction/candidate_change.h"
 #include "agent/transaction/gate.h"
 #include "agent/transaction/locks.h"
+#include "agent/transaction/private_candidates.h"
 #include "agent/transaction/running.h"
 
 struct edit_arguments {
@@ -34,29 +34,18 @@ static enum outcome change_datastore(struct agent *agent, enum datastore datasto
                                      const struct edit_arguments *arguments, bool test_only,
                                      struct error *err)
 {
-    struct change_maker maker = {make_edited, arguments, arguments->edit};
-    enum outcome outcome = locks_check(agent->locks, datastore, origin->session, err);
+    const struct change_maker maker = {make_edited, arguments, arguments->edit};
+    const enum outcome outcome =
+        locks_check(locks_of(agent, datastore, origin->session), datastore, origin->session, err);
     if (outcome != DONE)
         return outcome;
     if (datastore == DATASTORE_RUNNING && test_only)
         return running_check(agent, &maker, origin, err);
     if (datastore == DATASTORE_RUNNING)
         return running_change(agent, &maker, origin, NULL, false, err);
-    if (!test_only)
-        return candidate_change(agent, &maker, origin, arguments->operation == EDIT_REPLACE, err);
-
-    struct snapshot *base = datastore_read(agent, datastore), *edited = NULL;
-    outcome = running_make_target(agent, &maker, origin, base, &edited, err);
-    if (outcome == DONE) {
-        /* The edit is allowed; what others have edited before is not this one's. */
-        struct origin allowed = *origin;
-        allowed.recovery = true;
-        maker = (struct change_maker){make_given, edited, NULL};
-        outcome = running_check(agent, &maker, &allowed, err);
-    }
-    snapshot_unref(edited);
-    snapshot_unref(base);
-    return outcome;
+    if (test_only)
+        return candidate_check_change(agent, &maker, origin, err);
+    return candidate_change(agent, &maker, origin, arguments->operation == EDIT_REPLACE, err);
 }
 
 /* A manager reads the member's value and would set the shared one: nothing would change for it. */
@@ -146,15 +135,34 @@ enum outcome datastore_cancel_commit(struct agent *agent, const struct origin *o
 
 enum outcome datastore_discard(struct agent *agent, const struct origin *origin, struct error *err)
 {
+    struct candidate *candidate = candidate_of(agent, origin->session);
+    if (candidate_is_private(candidate)) {
+        candidate_discard(candidate);
+        return DONE;
+    }
     enum outcome outcome =
         locks_begin_change(agent->locks, DATASTORE_CANDIDATE, origin->session, err);
     if (outcome != DONE)
         return outcome;
     outcome = candidate_check_discard(agent, origin, err);
-    if (outcome == DONE)
-        candidate_discard(agent->candidate);
+    if (outcome == DONE) {
+        candidate_discard(candidate);
+        candidate_move_pin(candidate);
+    }
     locks_end_change(agent->locks, DATASTORE_CANDIDATE);
     return outcome;
+}
+
+enum outcome datastore_delete_candidate(struct agent *agent, const struct origin *origin,
+                                        struct error *err)
+{
+    struct candidate *candidate = candidate_of(agent, origin->session);
+    if (!candidate_is_private(candidate))
+        return refuse(err, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                      "The shared candidate cannot be deleted: use discard-changes.");
+    candidate_discard(candidate);
+    private_candidate_release(agent, origin->session);
+    return DONE;
 }
 
 enum outcome datastore_lock(struct agent *agent, enum datastore datastore,
@@ -162,11 +170,14 @@ enum outcome datastore_lock(struct agent *agent, enum datastore datastore,
 {
     if (datastore == DATASTORE_RUNNING)
         return running_lock(agent, origin, err);
-    enum outcome outcome = locks_take(agent->locks, datastore, origin->session, err);
-    if (outcome != DONE || datastore != DATASTORE_CANDIDATE)
+    struct datastore_locks *locks = locks_of(agent, datastore, origin->session);
+    enum outcome outcome = locks_take(locks, datastore, origin->session, err);
+    /* The lock of a private candidate keeps nobody out, and so has no effect on its edits. */
+    if (outcome != DONE || datastore != DATASTORE_CANDIDATE || locks != agent->locks)
         return outcome;
     if (!candidate_differs(agent->candidate)) {
         candidate_discard(agent->candidate); /* running may have got the same edits */
+        candidate_pin(agent->candidate);
         return DONE;
     }
     locks_drop(agent->locks, datastore, origin->session);
@@ -178,19 +189,22 @@ enum outcome datastore_lock(struct agent *agent, enum datastore datastore,
 enum outcome datastore_lock_with_changes(struct agent *agent, const struct origin *origin,
                                          struct error *err)
 {
-    enum outcome outcome = locks_take(agent->locks, DATASTORE_CANDIDATE, origin->session, err);
-    if (outcome == DONE)
+    struct datastore_locks *locks = locks_of(agent, DATASTORE_CANDIDATE, origin->session);
+    enum outcome outcome = locks_take(locks, DATASTORE_CANDIDATE, origin->session, err);
+    if (outcome == DONE && locks == agent->locks) {
         candidate_save(agent->candidate);
+        candidate_pin(agent->candidate);
+    }
     return outcome;
 }
 
 /* With the lock go changes of the candidate that were not committed (RFC 6241, 8.3.5.3). */
 static void discard_locked(struct agent *agent, uint32_t session)
 {
-    uint32_t holder;
-    int64_t since;
-    if (locks_holder(agent->locks, DATASTORE_CANDIDATE, &holder, &since) && holder == session)
-        candidate_revert(agent->candidate);
+    if (!locks_held_by(agent->locks, DATASTORE_CANDIDATE, session))
+        return;
+    candidate_revert(agent->candidate);
+    candidate_unpin(agent->candidate);
 }
 
 enum outcome datastore_unlock(struct agent *agent, enum datastore datastore,
@@ -198,7 +212,8 @@ enum outcome datastore_unlock(struct agent *agent, enum datastore datastore,
 {
     if (datastore == DATASTORE_CANDIDATE)
         discard_locked(agent, origin->session);
-    return locks_release(agent->locks, datastore, origin->session, err);
+    return locks_release(locks_of(agent, datastore, origin->session), datastore, origin->session,
+                         err);
 }
 
 struct ended_session {
@@ -221,13 +236,8 @@ void datastore_session_ended(struct agent *agent, uint32_t session)
     /* If the agent is stopping, the next start takes an unconfirmed commit back. */
     if (ended && !agent_post(agent, session_ended_on_core, ended))
         free(ended);
+    private_candidate_close(agent, session);
     discard_locked(agent, session);
     for (int i = 0; i < DATASTORE_COUNT; i++)
         locks_drop(agent->locks, i, session);
-}
-
-struct snapshot *datastore_read(struct agent *agent, enum datastore datastore)
-{
-    return datastore == DATASTORE_CANDIDATE ? candidate_show(agent->candidate)
-                                            : agent_configured(agent);
 }

@@ -3,7 +3,8 @@
  *
  * NETCONF and SNMP are two clients of this header. Every function may be called on any thread but
  * the core's, and those that commit wait until the outcome is known; none waits for a lock that a
- * session holds: that is refused at once.
+ * session holds: that is refused at once. The candidate is the session's private one if it has
+ * one (private_candidates.h), and else the shared one.
  */
 #ifndef NORIA_TRANSACTION_OPERATIONS_H
 #define NORIA_TRANSACTION_OPERATIONS_H
@@ -22,14 +23,14 @@ enum datastore { DATASTORE_RUNNING, DATASTORE_CANDIDATE, DATASTORE_STARTUP, DATA
 /** What an edit does to nodes that carry no operation (RFC 6241, 7.2). */
 enum default_operation { DEFAULT_MERGE, DEFAULT_REPLACE, DEFAULT_NONE };
 
-/**
- * The present content of running or candidate.
- * @return One reference, to be given back; never NULL.
- */
-struct snapshot *datastore_read(struct agent *agent, enum datastore datastore);
+/** What an update does with a node that both sides have changed in different ways. */
+enum resolution_mode { REVERT_ON_CONFLICT, PREFER_CANDIDATE, PREFER_RUNNING };
 
-/** The present content of any datastore; that of startup is read from its file. */
-enum outcome datastore_fetch(struct agent *agent, enum datastore datastore,
+/**
+ * The present content of a datastore for a session; that of startup is read from its file.
+ * @param[out] snapshot With one reference.
+ */
+enum outcome datastore_fetch(struct agent *agent, enum datastore datastore, uint32_t session,
                              struct snapshot **snapshot, struct error *err);
 
 /** datastore_fetch() of what the asker can read. */
@@ -80,7 +81,8 @@ enum outcome datastore_replace(struct agent *agent, enum datastore target,
 
 /** Whether a datastore's content is valid and could be applied as far as is known without doing it.
  */
-enum outcome datastore_validate(struct agent *agent, enum datastore datastore, struct error *err);
+enum outcome datastore_validate(struct agent *agent, enum datastore datastore, uint32_t session,
+                                struct error *err);
 
 /** Whether a given configuration is valid (validate with an inline <config>). */
 enum outcome datastore_validate_config(struct agent *agent, const struct lyd_node *config,
@@ -104,7 +106,15 @@ enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
 enum outcome datastore_cancel_commit(struct agent *agent, const struct origin *origin,
                                      const char *persist_id, bool force, struct error *err);
 
-/** Make candidate equal to running again. */
+/** Bring the commits of others into a pinned candidate (update). On a refusal it stays as it is. */
+enum outcome datastore_update(struct agent *agent, const struct origin *origin,
+                              enum resolution_mode mode, struct error *err);
+
+/** Delete a private candidate (delete-config); the shared one is refused. */
+enum outcome datastore_delete_candidate(struct agent *agent, const struct origin *origin,
+                                        struct error *err);
+
+/** Drop the candidate's edits. A private one stays at its revision of running. */
 enum outcome datastore_discard(struct agent *agent, const struct origin *origin, struct error *err);
 
 /**
@@ -114,7 +124,7 @@ enum outcome datastore_discard(struct agent *agent, const struct origin *origin,
 enum outcome datastore_roll_back(struct agent *agent, enum datastore target, uint64_t revision,
                                  const struct origin *origin, struct error *err);
 
-/** Lock a datastore for a session (RFC 6241, 7.5). */
+/** Lock a datastore for a session (RFC 6241, 7.5). A lock pins the shared candidate. */
 enum outcome datastore_lock(struct agent *agent, enum datastore datastore,
                             const struct origin *origin, struct error *err);
 
@@ -130,7 +140,7 @@ enum outcome datastore_unlock(struct agent *agent, enum datastore datastore,
                               const struct origin *origin, struct error *err);
 
 /**
- * A session is gone: its locks are released, a candidate that it had locked is discarded, and a
+ * A session is gone: its locks are released, a private or locked candidate is discarded, and a
  * confirmed commit that it alone could confirm is taken back, soon.
  */
 void datastore_session_ended(struct agent *agent, uint32_t session);

@@ -7,6 +7,7 @@
 
 #include "agent/access/access.h"
 #include "agent/datastore/member_rows.h"
+#include "agent/transaction/candidate.h"
 #include "agent/transaction/locks.h"
 
 /* A worker that waits for its transaction. */
@@ -161,6 +162,9 @@ enum outcome running_change(struct agent *agent, const struct change_maker *make
                                   .nothing_new = nothing_new};
     enum outcome outcome = change_until_fresh(agent, maker, origin, &part, err);
     confirmed_part_clear(&part);
+    /* The lock of the candidate keeps out only the changes of other sessions. */
+    if (locks_held_by(agent->locks, DATASTORE_CANDIDATE, origin->session))
+        candidate_move_pin(agent->candidate);
     return outcome;
 }
 

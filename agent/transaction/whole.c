@@ -9,6 +9,7 @@
 #include "agent/transaction/candidate_change.h"
 #include "agent/transaction/gate.h"
 #include "agent/transaction/locks.h"
+#include "agent/transaction/private_candidates.h"
 #include "agent/transaction/running.h"
 #include "base/memory.h"
 
@@ -22,12 +23,16 @@ static enum outcome fetch_startup(struct agent *agent, struct snapshot **snapsho
     return outcome;
 }
 
-enum outcome datastore_fetch(struct agent *agent, enum datastore datastore,
+enum outcome datastore_fetch(struct agent *agent, enum datastore datastore, uint32_t session,
                              struct snapshot **snapshot, struct error *err)
 {
+    struct candidate *candidate = NULL;
     if (datastore == DATASTORE_STARTUP)
         return fetch_startup(agent, snapshot, err);
-    *snapshot = datastore_read(agent, datastore);
+    if (datastore == DATASTORE_CANDIDATE &&
+        candidate_enter(agent, session, &candidate, err) != DONE)
+        return REFUSED;
+    *snapshot = candidate ? candidate_show(candidate) : agent_configured(agent);
     return DONE;
 }
 
@@ -75,13 +80,15 @@ static enum outcome validate_snapshot(struct agent *agent, const struct snapshot
     return only_refusals(running_check(agent, &maker, &validator, &own), &own, err);
 }
 
-enum outcome datastore_validate(struct agent *agent, enum datastore datastore, struct error *err)
+enum outcome datastore_validate(struct agent *agent, enum datastore datastore, uint32_t session,
+                                struct error *err)
 {
     struct error own = {0};
     struct snapshot *snapshot = NULL;
     if (datastore == DATASTORE_CANDIDATE)
-        return only_refusals(candidate_check(agent, &validator, &own), &own, err);
-    enum outcome outcome = datastore_fetch(agent, datastore, &snapshot, err);
+        return only_refusals(candidate_check(agent, candidate_of(agent, session), &validator, &own),
+                             &own, err);
+    enum outcome outcome = datastore_fetch(agent, datastore, session, &snapshot, err);
     if (outcome == DONE)
         outcome = validate_snapshot(agent, snapshot, err);
     snapshot_unref(snapshot);
@@ -167,7 +174,8 @@ static enum outcome store_snapshot(struct agent *agent, enum datastore target,
                                    struct error *err)
 {
     struct change_maker maker = {make_given, snapshot, NULL};
-    enum outcome outcome = locks_check(agent->locks, target, origin->session, err);
+    enum outcome outcome =
+        locks_check(locks_of(agent, target, origin->session), target, origin->session, err);
     if (outcome != DONE)
         return outcome;
     if (target == DATASTORE_RUNNING)
@@ -186,7 +194,7 @@ enum outcome datastore_fetch_visible(struct agent *agent, enum datastore datasto
     struct snapshot *whole = NULL;
     enum outcome outcome = access_begin(agent, origin->user, origin->recovery, &access, err);
     if (outcome == DONE)
-        outcome = datastore_fetch(agent, datastore, &whole, err);
+        outcome = datastore_fetch(agent, datastore, origin->session, &whole, err);
     if (outcome == DONE)
         outcome = access_visible(&access, whole, snapshot, err);
     snapshot_unref(whole);

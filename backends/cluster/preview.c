@@ -8,9 +8,9 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/replica/peers.h"
-#include "agent/transaction/candidate.h"
 #include "agent/transaction/effective.h"
 #include "agent/transaction/gate.h"
+#include "agent/transaction/private_candidates.h"
 #include "agent/transaction/transaction.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/shared_storage.h"
@@ -111,12 +111,11 @@ static enum outcome find_changes(struct asked *asked, const struct change_set *a
 static enum outcome compare(struct asked *asked, struct error *err)
 {
     struct agent *agent = asked->call->backend->agent;
-    struct snapshot *candidate = candidate_show(agent->candidate), *valid = NULL;
+    enum rollback_kind rollback;
+    struct snapshot *candidate = candidate_preview(agent, asked->call->origin->session, &rollback);
+    struct snapshot *valid = NULL;
     struct change_set all = {0};
-    struct candidate_edits edits;
-    candidate_get(agent->candidate, &edits);
-    asked->restores = edits.rollback != ROLLBACK_NONE;
-    candidate_edits_clear(&edits);
+    asked->restores = rollback != ROLLBACK_NONE;
     enum outcome outcome =
         transaction_validate(agent->schema, agent->configured, candidate, &valid, err);
     if (outcome == DONE)

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/transaction/candidate.h"
+#include "agent/transaction/private_candidates.h"
 #include "agent/transaction/transaction.h"
 #include "backends/compute/change.h"
 
@@ -300,7 +300,7 @@ void compute_preview(struct backend *backend, struct backend_call *call)
         call_done(call, fail_memory(&call->error));
         return;
     }
-    struct snapshot *candidate = candidate_show(agent->candidate);
+    struct snapshot *candidate = candidate_preview(agent, call->origin->session, NULL);
     *preview =
         (struct preview){.compute = backend->data, .call = call, .running = agent_running(agent)};
     enum outcome outcome = transaction_validate(agent->schema, preview->running, candidate,

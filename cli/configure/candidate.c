@@ -136,6 +136,13 @@ enum outcome candidate_read(struct session *session, NC_DATASTORE source,
     return outcome;
 }
 
+enum outcome candidate_update(struct session *session, struct error *err)
+{
+    return session_call(
+        session, "<update xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-private-candidate\"/>",
+        NULL, err);
+}
+
 enum outcome candidate_edit(struct session *session, const struct lyd_node *edit, struct error *err)
 {
     if (!edit)

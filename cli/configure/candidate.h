@@ -41,6 +41,12 @@ char *candidate_xml(const struct lyd_node *tree);
 enum outcome candidate_read(struct session *session, NC_DATASTORE source,
                             const struct lyd_node *path, struct lyd_node **tree, struct error *err);
 
+/**
+ * Bring the commits of others into a candidate that is private, or that this session has locked.
+ * @return REFUSED for a conflict, and if the candidate is neither.
+ */
+enum outcome candidate_update(struct session *session, struct error *err);
+
 /** Send an edit: all of it is made, or nothing. @param edit NULL: there is nothing to do. */
 enum outcome candidate_edit(struct session *session, const struct lyd_node *edit,
                             struct error *err);

@@ -34,6 +34,10 @@ static const char load_help[] =
     "  --replace  FILE is the whole configuration: what it lacks is deleted, apart\n"
     "             from passwords and keys\n";
 
+static const char configure_help[] =
+    "  --private  use a candidate of your own: it neither shows nor commits the\n"
+    "             edits of others, locks nobody out, and ends with the prompt\n";
+
 const struct command configure_commands[] = {
     {.name = "set",
      .usage = "NAME [KEY|VALUE] ...",
@@ -93,17 +97,24 @@ const struct command configure_commands[] = {
      .usage = "[NAME [KEY] ...]",
      .most = ANY_WORDS,
      .summary = "Change the configuration in $EDITOR, and commit it",
-     .run = configure_edit},
+     .run = configure_edit,
+     .may_be_private = true},
     {.name = "configure",
      .usage = "",
      .summary = "A prompt with completion, '?' and history",
-     .run = configure_shell},
+     .run = configure_shell,
+     .may_be_private = true,
+     .help = configure_help},
     {.name = NULL},
 };
 
 /* Other names, and what only programs call: --help does not show them. */
 const struct command hidden_commands[] = {
-    {.name = "shell", .usage = "", .summary = "The same as configure", .run = configure_shell},
+    {.name = "shell",
+     .usage = "",
+     .summary = "The same as configure",
+     .run = configure_shell,
+     .may_be_private = true},
     {.name = "complete",
      .usage = "WORD ...",
      .most = ANY_WORDS,

@@ -164,7 +164,10 @@ static enum outcome check_meanwhile(struct editing *editing, const struct lyd_no
     struct lyd_node *now = NULL;
     char *path = NULL;
     enum outcome outcome =
-        candidate_read(editing->session, NC_DATASTORE_CANDIDATE, editing->path, &now, err);
+        session_has_private(editing->session) ? candidate_update(editing->session, err) : DONE;
+    if (outcome == DONE)
+        outcome =
+            candidate_read(editing->session, NC_DATASTORE_CANDIDATE, editing->path, &now, err);
     change_drop_secrets(&now);
     if (outcome == DONE)
         outcome = change_find_conflict(editing->old, tree, now, &path, err);
@@ -185,12 +188,21 @@ static enum status commit_edit(struct editing *editing, const struct lyd_node *t
     static char *commit[] = {"commit", NULL};
     struct session *session = editing->session;
     struct error err = {0};
-    char answer = ask("Commit, keep in the candidate, or give up? [c/k/g]", "ckg");
+    const bool is_private = session_has_private(session);
+    char answer = ask(is_private ? "Commit, or give up? [c/g]"
+                                 : "Commit, keep in the candidate, or give up? [c/k/g]",
+                      is_private ? "cg" : "ckg");
     if (answer == 'g')
         return STATUS_WARNING;
     enum status status =
         configure_finish(session, check_meanwhile(editing, tree, &err), edit, &err);
-    return status == STATUS_WELL && answer == 'c' ? configure_commit(session, 1, commit) : status;
+    if (status == STATUS_WELL && answer == 'c')
+        status = configure_commit(session, 1, commit);
+    if (status != STATUS_WELL && is_private && !editing->keep) {
+        editing->keep = true;
+        terminal_error("the private candidate ends now; your text is in %s", editing->file);
+    }
+    return status;
 }
 
 static enum status edit_tree(struct editing *editing)

@@ -1,5 +1,6 @@
 /*
- * configure: all commands at a prompt, in one session that has locked the candidate.
+ * configure: all commands at a prompt, in one session that has locked the candidate, or has a
+ * private one.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,6 +41,9 @@ static enum outcome lock_with_changes(struct shell *shell, struct error *err)
 static enum outcome lock(struct shell *shell, struct error *err)
 {
     struct company company = {0};
+    shell->locked = session_has_private(shell->session);
+    if (shell->locked) /* a limit is met now, and not after some typing */
+        return candidate_update(shell->session, err);
     enum outcome outcome =
         session_send(shell->session, nc_rpc_lock(NC_DATASTORE_CANDIDATE), NULL, err);
     shell->locked = outcome == DONE;
@@ -132,6 +136,8 @@ static enum status run(struct shell *shell, struct line *line)
         return STATUS_UNKNOWN;
     memcpy(copy, words, (size_t)count * sizeof(*copy));
     shell->warned = false;
+    if (shell->locked) /* a conflict is told by the commit */
+        candidate_update(shell->session, NULL);
     const enum status status = command_check(command, count, copy)
                                    ? command->run(shell->session, count, copy)
                                    : STATUS_UNKNOWN;

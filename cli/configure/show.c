@@ -72,8 +72,9 @@ enum status configure_compare(struct session *session, int argc, char **argv)
     if (argc > 1)
         return configure_compare_revision(session, argv[1]);
     company_read(session, &company);
-    enum outcome outcome = DONE;
-    if (!company.known || company.edited) {
+    /* A private candidate with a conflict would seem to undo all later commits. */
+    enum outcome outcome = session_has_private(session) ? candidate_update(session, &err) : DONE;
+    if (outcome == DONE && (!company.known || company.edited)) {
         outcome = candidate_read(session, NC_DATASTORE_RUNNING, NULL, &running, &err);
         if (outcome == DONE)
             outcome = candidate_read(session, NC_DATASTORE_CANDIDATE, NULL, &candidate, &err);

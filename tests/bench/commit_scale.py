@@ -40,11 +40,11 @@ class Client:
     Over a pair of descriptors: the local socket, or the pipes of OpenSSH's client.
     """
 
-    def __init__(self, put, take):
+    def __init__(self, put, take, capabilities=""):
         self.put, self.take = put, take
         self.receive(END)
         hello = (f'<hello xmlns="{BASE}"><capabilities><capability>urn:ietf:params:netconf:'
-                 "base:1.1</capability></capabilities></hello>").encode()
+                 f"base:1.1</capability>{capabilities}</capabilities></hello>").encode()
         os.write(self.put, hello + END)
 
     def receive(self, mark=b"\n##\n"):
@@ -72,11 +72,11 @@ class Client:
         return reply
 
 
-def local(daemon):
+def local(daemon, capabilities=""):
     """A client over the local socket."""
     connection = socket.socket(socket.AF_UNIX)
     connection.connect(daemon.socket)
-    client = Client(connection.fileno(), connection.fileno())
+    client = Client(connection.fileno(), connection.fileno(), capabilities)
     client.socket = connection
     return client
 

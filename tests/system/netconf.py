@@ -36,7 +36,7 @@ class RpcError(Exception):
 class Session:
     """One session. Use it as a context manager."""
 
-    def __init__(self, path, versions=("1.0", "1.1"), timeout=60):
+    def __init__(self, path, versions=("1.0", "1.1"), timeout=60, capabilities=()):
         self.socket = self.connect(path, timeout)
         self.buffer = b""
         self.chunked = False
@@ -46,6 +46,7 @@ class Session:
         self.id = int(re.search(r"session-id>(\d+)<", hello).group(1))
         wanted = "".join(f"<capability>urn:ietf:params:netconf:base:{v}</capability>"
                          for v in versions)
+        wanted += "".join(f"<capability>{each}</capability>" for each in capabilities)
         self.send(f'<hello xmlns="{BASE}"><capabilities>{wanted}</capabilities></hello>')
         self.chunked = "1.1" in versions
 

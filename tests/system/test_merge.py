@@ -1,5 +1,7 @@
 """A commit makes the candidate's edits, and undoes nothing that others have done meanwhile."""
 
+import re
+
 import pytest
 
 from cli import advice_of, follow_advice, noria
@@ -10,6 +12,7 @@ from users import Users
 
 SET_WEIGHT = "set virtual-server web real-server 10.0.0.1 80 weight"
 LOCK = "<lock><target><candidate/></target></lock>"
+UPDATE = '<update xmlns="urn:ietf:params:xml:ns:yang:ietf-netconf-private-candidate"/>'
 
 
 @pytest.fixture(name="users")
@@ -144,3 +147,23 @@ def test_cli_tells_that_edits_made_during_a_trial_are_all_that_holds(daemon_fact
     for words in ("set snmp-agent location roof", "commit --confirm 600", "commit --cancel",
                   "set snmp-agent contact bob", "commit"):
         assert not noria(daemon, *words.split()).err
+
+
+def test_a_locked_candidate_shows_only_the_changes_of_its_holder(daemon, session):
+    def names(datastore="candidate"):
+        return re.findall(r"<name>(\w)<", session.data(datastore, f"<filter>{items('')}</filter>"))
+    session.rpc(LOCK)
+    with daemon.session() as other:
+        other.edit(items(item("a")), target="running")
+        session.edit(items(item("b")))
+        assert names() == ["b"]
+        session.rpc("<commit><confirmed/></commit>")
+        assert names() == names("running") == ["a", "b"]
+        session.rpc("<cancel-commit/>")
+        assert names() == ["a"]
+        for name, operation in (("c", "<discard-changes/>"), ("d", UPDATE),
+                                ("e", LOCK.replace("lock", "unlock"))):
+            other.edit(items(item(name)), target="running")
+            assert name not in names()
+            session.rpc(operation)
+            assert names() == names("running")

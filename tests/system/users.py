@@ -49,7 +49,7 @@ class Users:
         assert done.status == 1, f"{line}: {done.out} {done.err}"
         return done.err
 
-    def connect(self, user):
+    def connect(self, user, **options):
         return manager.connect(host="127.0.0.1", port=self.daemon.ssh_port, hostkey_verify=False,
                                timeout=120, username=user, key_filename=str(self.key),
-                               allow_agent=False, look_for_keys=False)
+                               allow_agent=False, look_for_keys=False, **options)

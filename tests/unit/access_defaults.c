@@ -25,6 +25,7 @@ static const char *const open_operations[] = {
     "read-metrics-history",
     "rollback",
     "unlock",
+    "update",
     "validate",
     "wait-until-settled",
     NULL};

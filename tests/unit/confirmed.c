@@ -4,6 +4,7 @@
  */
 #include "tests/unit/given.h"
 
+#include "agent/transaction/candidate.h"
 #include "agent/transaction/confirmed.h"
 #include "agent/transaction/locks.h"
 
@@ -75,6 +76,8 @@ static int begin(void **state)
     agent.schema = schema;
     agent.locks = locks_new();
     return snapshot_new_empty(schema, &agent.running, &error) ||
+           transactions_new(&agent, agent.running, &agent.transactions, &error) ||
+           !(agent.candidate = candidate_new(&agent)) ||
            confirmed_new(&agent, &agent.confirmed, &error);
 }
 
@@ -83,6 +86,8 @@ static int end(void **state)
     confirmed_close(agent.confirmed);
     uv_run(&agent.loop, UV_RUN_DEFAULT);
     confirmed_free(agent.confirmed);
+    candidate_free(agent.candidate);
+    transactions_free(agent.transactions);
     locks_free(agent.locks);
     snapshot_unref(agent.running);
     return uv_loop_close(&agent.loop) || forget_schema(state);

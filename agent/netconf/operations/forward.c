@@ -19,9 +19,12 @@
 #define ID "<session-id>"
 #define HELLO_MS 10000
 
-static const char hello[] =
-    "<hello xmlns=\"" NETCONF_BASE "\"><capabilities><capability>"
-    "urn:ietf:params:netconf:base:1.0</capability></capabilities></hello>" END;
+#define HELLO(MORE)                                                                                \
+    "<hello xmlns=\"" NETCONF_BASE "\"><capabilities><capability>"                                 \
+    "urn:ietf:params:netconf:base:1.0</capability>" MORE "</capabilities></hello>" END
+
+/* Why a member opens no session. */
+enum obstacle { SILENT, UNKNOWN_USER, NO_PRIVATE_CANDIDATE };
 
 /* @return false: the tunnel has ended. */
 static bool take_input(int tunnel, struct frame_reader *reader)
@@ -34,8 +37,10 @@ static bool take_input(int tunnel, struct frame_reader *reader)
 }
 
 /* The member says nothing behind its hello before it is asked. @return Its session's id, or 0. */
-static unsigned long greet(const struct session *session, int tunnel, bool *unknown_user)
+static unsigned long greet(const struct session *session, int tunnel, enum obstacle *obstacle)
 {
+    const char *hello =
+        session->has_private ? HELLO("<capability>" CAPABILITY_PRIVATE "</capability>") : HELLO("");
     struct pollfd ready[] = {{.fd = tunnel, .events = POLLIN}, {.fd = session->link->far}};
     struct frame_reader reader = {.limit = RING_MESSAGE_MAX};
     struct text message = {0};
@@ -44,8 +49,14 @@ static unsigned long greet(const struct session *session, int tunnel, bool *unkn
            take_input(tunnel, &reader))
         result = frame_next(&reader, false, &message);
     const char *mark = result == FRAME_MESSAGE && message.length ? strstr(message.data, ID) : NULL;
-    const unsigned long id = mark ? strtoul(mark + strlen(ID), NULL, 10) : 0;
-    *unknown_user = message.length && !strcmp(message.data, GROUP_UNKNOWN_USER);
+    unsigned long id = mark ? strtoul(mark + strlen(ID), NULL, 10) : 0;
+    if (message.length && !strcmp(message.data, GROUP_UNKNOWN_USER))
+        *obstacle = UNKNOWN_USER;
+    if (id && session->has_private &&
+        !capabilities_have(session->server, message.data, CAPABILITY_PRIVATE)) {
+        *obstacle = NO_PRIVATE_CANDIDATE;
+        id = 0;
+    }
     text_free(&message);
     text_free(&reader.received);
     return id && file_write(tunnel, hello, strlen(hello)) ? id : 0;
@@ -79,8 +90,8 @@ enum outcome rpc_forward_session(struct rpc *rpc)
     if (!member->present)
         return fail(&rpc->error, TAG_OPERATION_FAILED, NULL, "The member %s is away.", name);
     const int tunnel = group_open_tunnel(rpc->agent, member->id, session->user, session->local);
-    bool unknown_user = false;
-    const unsigned long id = tunnel < 0 ? 0 : greet(session, tunnel, &unknown_user);
+    enum obstacle obstacle = SILENT;
+    const unsigned long id = tunnel < 0 ? 0 : greet(session, tunnel, &obstacle);
     if (id && output_id(rpc, id)) {
         log_info(AREA_NETCONF, "session %u: goes on at the member %s", session->id, name);
         session->forwarded = true;
@@ -89,7 +100,12 @@ enum outcome rpc_forward_session(struct rpc *rpc)
     }
     if (tunnel >= 0)
         close(tunnel);
-    if (unknown_user)
+    if (obstacle == NO_PRIVATE_CANDIDATE)
+        return refuse(&rpc->error, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                      "The member %s has no private candidates: upgrade it, or use the shared "
+                      "candidate.",
+                      name);
+    if (obstacle == UNKNOWN_USER)
         return refuse(&rpc->error, TAG_ACCESS_DENIED, NULL,
                       "The member %s has no user %s. To add the user there, run 'noria set "
                       "--member %s netconf-server user %s', then 'noria commit'.",

@@ -8,8 +8,8 @@
 
 #include "agent/netconf/operations/reading.h"
 #include "agent/netconf/wire/libnetconf2.h"
-#include "agent/transaction/candidate.h"
 #include "agent/transaction/locks.h"
+#include "agent/transaction/private_candidates.h"
 #include "base/clock.h"
 
 /* The names are those of the model. */
@@ -81,7 +81,7 @@ static bool add_editors(struct rpc *rpc, struct lyd_node *datastore)
     struct candidate_editor *editors;
     struct lyd_node *node;
     bool good = true;
-    size_t count = candidate_editors(rpc->agent->candidate, &editors);
+    size_t count = candidate_editors(candidate_of(rpc->agent, rpc->origin.session), &editors);
     for (size_t i = 0; i < count; i++) {
         good = good && !lyd_new_list(datastore, module, "editor", 0, &node, editors[i].user) &&
                add_time(node, "last-edit", editors[i].last);
@@ -101,7 +101,8 @@ static bool add_datastore(struct rpc *rpc, struct lyd_node *parent, enum datasto
         return false;
     if (datastore == DATASTORE_CANDIDATE && !add_editors(rpc, node))
         return false;
-    if (!locks_holder(rpc->agent->locks, datastore, &holder, &since))
+    if (!locks_holder(locks_of(rpc->agent, datastore, rpc->origin.session), datastore, &holder,
+                      &since))
         return true;
     return add_inner(node, "locks", &lock) && add_inner(lock, "global-lock", &lock) &&
            add_number(lock, "locked-by-session", holder) && add_time(lock, "locked-time", since);
@@ -186,7 +187,8 @@ static bool add_sessions(struct netconf_server *server, struct lyd_node *state)
 }
 
 /* What is used of the limits. The names are those of noria-agent. */
-static bool add_usage(struct netconf_server *server, struct lyd_node *state)
+static bool add_usage(struct netconf_server *server, uint32_t private_candidates,
+                      struct lyd_node *state)
 {
     struct lyd_node *usage, *node;
     uint32_t sessions = 0;
@@ -207,7 +209,8 @@ static bool add_usage(struct netconf_server *server, struct lyd_node *state)
     }
     good = good && add_number(usage, "connections", (uint32_t)server->connection_count) &&
            add_number(usage, "logins", (uint32_t)server->login_count) &&
-           add_number(usage, "sessions", sessions);
+           add_number(usage, "sessions", sessions) &&
+           add_number(usage, "private-candidates", private_candidates);
     pthread_mutex_unlock(&server->lock);
     return good;
 }
@@ -223,7 +226,11 @@ enum outcome monitoring_limits(struct netconf_server *server, struct lyd_node *s
         [LIMIT_MESSAGE] = "max-message-size",
     };
     struct lyd_node *met;
-    bool good = add_usage(server, state) && add_inner(state, "limits-met", &met);
+    const struct private_usage usage = private_candidates_usage(server->agent);
+    bool good = add_usage(server, usage.count, state) && add_inner(state, "limits-met", &met) &&
+                add_number(met, "max-private-candidates", usage.too_many) &&
+                add_number(met, "max-private-candidates-per-user", usage.too_many_of_user) &&
+                add_number(met, "max-private-candidate-size", usage.too_big);
     for (size_t i = 0; i < LIMITS && good; i++)
         good = add_number(met, names[i], atomic_load(&server->hits[i]));
     return good ? DONE : fail_memory(err);

@@ -46,6 +46,7 @@ static const struct operation operations[] = {
     {"noria-history", "get-revision", rpc_get_revision},
     {"noria-history", "compare-revision", rpc_compare_revision},
     {"noria-history", "rollback", rpc_rollback},
+    {"noria-private-candidate", "update", rpc_update},
 };
 
 static enum outcome run(struct rpc *rpc)

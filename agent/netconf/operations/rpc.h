@@ -67,6 +67,8 @@ enum outcome rpc_commit(struct rpc *rpc);
 enum outcome rpc_cancel_commit(struct rpc *rpc);
 /** discard-changes (RFC 6241, 8.3.4.2). */
 enum outcome rpc_discard_changes(struct rpc *rpc);
+/** update (draft-ietf-netconf-privcand). */
+enum outcome rpc_update(struct rpc *rpc);
 /** validate (RFC 6241, 8.6.4.1). */
 enum outcome rpc_validate(struct rpc *rpc);
 /** get-schema (RFC 6022, 3.1). */

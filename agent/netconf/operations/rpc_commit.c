@@ -1,5 +1,6 @@
 /*
- * commit, cancel-commit, discard-changes and validate (RFC 6241, 8.3.4, 8.4 and 8.6.4).
+ * commit, cancel-commit, discard-changes and validate (RFC 6241, 8.3.4, 8.4 and 8.6.4), and
+ * update (draft-ietf-netconf-privcand).
  */
 #include <stdlib.h>
 
@@ -48,6 +49,15 @@ enum outcome rpc_discard_changes(struct rpc *rpc)
     return datastore_discard(rpc->agent, &rpc->origin, &rpc->error);
 }
 
+enum outcome rpc_update(struct rpc *rpc)
+{
+    const enum resolution_mode mode =
+        leaf_is(rpc->request, "resolution-mode", "prefer-candidate") ? PREFER_CANDIDATE
+        : leaf_is(rpc->request, "resolution-mode", "prefer-running") ? PREFER_RUNNING
+                                                                     : REVERT_ON_CONFLICT;
+    return datastore_update(rpc->agent, &rpc->origin, mode, &rpc->error);
+}
+
 enum outcome rpc_validate(struct rpc *rpc)
 {
     struct rpc_place source;
@@ -56,7 +66,7 @@ enum outcome rpc_validate(struct rpc *rpc)
     if (outcome != DONE)
         return outcome;
     if (source.is_datastore)
-        return datastore_validate(rpc->agent, source.datastore, &rpc->error);
+        return datastore_validate(rpc->agent, source.datastore, rpc->origin.session, &rpc->error);
     outcome = rpc_place_config(rpc, &source, &owner, &config);
     if (outcome == DONE)
         outcome = datastore_validate_config(rpc->agent, config, &rpc->error);

@@ -146,6 +146,8 @@ enum outcome rpc_delete_config(struct rpc *rpc)
         return url_delete(rpc->agent, target.url, &rpc->error);
     if (target.is_datastore && target.datastore == DATASTORE_STARTUP)
         return datastore_delete_startup(rpc->agent, &rpc->origin, &rpc->error);
+    if (target.is_datastore && target.datastore == DATASTORE_CANDIDATE)
+        return datastore_delete_candidate(rpc->agent, &rpc->origin, &rpc->error);
     return rpc_refuse(rpc, TAG_OPERATION_NOT_SUPPORTED, "target",
                       "Only startup and files can be deleted.");
 }

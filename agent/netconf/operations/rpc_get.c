@@ -357,7 +357,8 @@ enum outcome reading_config(struct rpc *rpc, const struct reading *reading,
 {
     struct snapshot *snapshot = NULL;
     const char *member = rpc_value(rpc, "member", NULL);
-    enum outcome outcome = datastore_fetch(rpc->agent, datastore, &snapshot, &rpc->error);
+    enum outcome outcome =
+        datastore_fetch(rpc->agent, datastore, rpc->origin.session, &snapshot, &rpc->error);
     if (outcome == DONE && member)
         outcome = datastore_for_member(rpc->agent, member, &snapshot, &rpc->error);
     if (outcome == DONE)

@@ -14,12 +14,14 @@
 /* Longer requests are edits, which are not worth another reading. */
 #define MESSAGE_MAX 65536
 
-enum depth { AT_RPC, AT_OPERATION, AT_PARAMETER };
+#define PRIVATE_CANDIDATE "urn:ietf:params:xml:ns:yang:ietf-netconf-private-candidate"
+
+enum depth { AT_RPC, AT_OPERATION, AT_PARAMETER, AT_DATASTORE };
 
 struct correction {
     const struct lyd_node *element;    /* Of the operation, without a schema. */
     const struct lysc_node *operation; /* What it means. */
-    bool moved[AT_PARAMETER + 1];      /* Whether the open element of each depth is corrected. */
+    bool moved[AT_DATASTORE + 1];      /* Whether the open element of each depth is corrected. */
     bool any;
     struct text text;
 };
@@ -76,6 +78,15 @@ static bool is_bare_format(const struct correction *correction, const struct lyd
            !strcmp(LYD_NAME(element), "format") && value && *value && !strchr(value, ':');
 }
 
+/* RFC 6241 has no such target: clients name it as they do in other operations. */
+static bool is_deleted_candidate(const struct correction *correction, size_t depth, const char *tag,
+                                 const char *end)
+{
+    const struct lyd_node *target = lyd_child(lyd_child(correction->element));
+    return depth == AT_DATASTORE && !strcmp(correction->operation->name, "delete-config") &&
+           xml_is_named(tag, end, "candidate") && target && is_in_base(target);
+}
+
 /* Add a tag's name with our prefix. @return What follows the name. */
 static const char *add_name(struct correction *correction, const char *name)
 {
@@ -95,7 +106,11 @@ static void add_start_tag(struct correction *correction, size_t depth, const cha
     const struct lyd_node *element = element_of(correction, depth, tag, end);
     bool format = element && !empty && is_bare_format(correction, element);
     bool moved = format || (element && is_in_base(element) && strcmp(space, NETCONF_BASE) != 0);
-    if (depth <= AT_PARAMETER)
+    if (is_deleted_candidate(correction, depth, tag, end)) {
+        moved = true;
+        space = PRIVATE_CANDIDATE;
+    }
+    if (depth <= AT_DATASTORE)
         correction->moved[depth] = moved;
     if (moved) {
         correction->any = true;
@@ -113,7 +128,7 @@ static void add_start_tag(struct correction *correction, size_t depth, const cha
 static void add_end_tag(struct correction *correction, size_t depth, const char *tag,
                         const char *end)
 {
-    if (depth <= AT_PARAMETER && correction->moved[depth]) {
+    if (depth <= AT_DATASTORE && correction->moved[depth]) {
         text_add_string(&correction->text, "</");
         tag = add_name(correction, tag + 2);
     }

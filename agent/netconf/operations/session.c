@@ -11,6 +11,7 @@
 #include "agent/netconf/operations/rpc.h"
 #include "agent/netconf/operations/subscription.h"
 #include "agent/netconf/wire/libnetconf2.h"
+#include "agent/transaction/private_candidates.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/memory.h"
@@ -104,6 +105,17 @@ static void tell_end(struct session *session)
     event_session_end(session->server->agent, &origin, reason, killer);
 }
 
+/* @return false: there is no memory for the private candidate that the client asks for. */
+static bool choose_candidate(struct session *session)
+{
+    bool without_id;
+    const struct text *hello = link_message(session->link, &without_id);
+    session->has_private =
+        hello->length && capabilities_have(session->server, hello->data, CAPABILITY_PRIVATE);
+    return !session->has_private ||
+           private_candidate_open(session->server->agent, session->id, session->user);
+}
+
 static void run_greeted(struct session *session, struct nc_session *nc)
 {
     struct netconf_server *server = session->server;
@@ -116,8 +128,9 @@ static void run_greeted(struct session *session, struct nc_session *nc)
              session->user, session->host ? session->host : "the local socket", session->chunked);
     struct origin origin = session_origin(session);
     event_session_start(server->agent, &origin);
+    const bool ready = choose_candidate(session);
     link_greeted(session->link, session->chunked);
-    while (!session->forwarded && wait_for_request(session) && serve_request(session)) {
+    while (ready && !session->forwarded && wait_for_request(session) && serve_request(session)) {
     }
     subscription_end(session);
     if (session->forwarded)
