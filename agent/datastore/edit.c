@@ -14,6 +14,13 @@
 /* From so many new entries in one edit on it is worth to look for what they have in common. */
 #define FORMS_FROM 8
 
+/* An instance that the edit deletes or removes by its name, whether it is there or not. */
+struct removal {
+    const struct lyd_node *node;
+    const struct unit *unit;
+    char *key; /* owned */
+};
+
 /* An edit in progress. */
 struct edit {
     const struct schema *schema;
@@ -23,6 +30,8 @@ struct edit {
     size_t put_count, put_room;
     const struct entry **dels; /* borrowed from base */
     size_t del_count, del_room;
+    struct removal *removals;
+    size_t removal_count, removal_room;
     bool takes;          /* instances may be taken out of the edit */
     size_t new_count;    /* entries that were not there */
     struct forms *forms; /* of those; NULL while there are few */
@@ -43,6 +52,19 @@ static enum outcome del_entry(struct edit *edit, const struct entry *entry, stru
     if (!array_grow(&edit->dels, edit->del_count, &edit->del_room, sizeof(*edit->dels)))
         return fail_memory(err);
     edit->dels[edit->del_count++] = entry;
+    return DONE;
+}
+
+/* @param key Taken. */
+static enum outcome note_removal(struct edit *edit, const struct lyd_node *node,
+                                 const struct unit *unit, char *key, struct error *err)
+{
+    if (!array_grow(&edit->removals, edit->removal_count, &edit->removal_room,
+                    sizeof(*edit->removals))) {
+        free(key);
+        return fail_memory(err);
+    }
+    edit->removals[edit->removal_count++] = (struct removal){node, unit, key};
     return DONE;
 }
 
@@ -156,12 +178,16 @@ static enum outcome edit_instance(struct edit *edit, const struct lyd_node *node
         return fail_memory(err);
     const struct entry *known = snapshot_find(edit->original, unit, key);
     const struct entry *present = snapshot_find(edit->base, unit, key);
-    free(key);
+    const bool removes = operation == EDIT_DELETE || operation == EDIT_REMOVE;
+    if (!removes)
+        free(key);
+    else if (note_removal(edit, node, unit, key, err) != DONE)
+        return FAILED;
 
     enum outcome outcome = refuse_presence(node, operation, present, err);
     if (outcome != DONE)
         return outcome;
-    if (operation == EDIT_DELETE || operation == EDIT_REMOVE)
+    if (removes)
         return present ? del_entry(edit, present, err) : DONE;
 
     bool is_new = (!present || operation == EDIT_REPLACE) && operation != EDIT_NONE;
@@ -322,18 +348,36 @@ static enum outcome edit_top(struct edit *edit, const struct lyd_node *node,
     return outcome == DONE ? edit_instances(edit, node, operation, clear, err) : outcome;
 }
 
-/* One entry given twice in one edit has no clear meaning. */
+static int compare_removals(const void *a, const void *b)
+{
+    const struct removal *one = a, *other = b;
+    if (one->unit != other->unit)
+        return one->unit->rank < other->unit->rank ? -1 : 1;
+    return strcmp(one->key, other->key);
+}
+
+/* One entry given twice in one edit has no clear meaning, whatever the two operations are. */
 static enum outcome refuse_twice(struct edit *edit, struct error *err)
 {
+    const size_t removals = edit->removal_count;
+    const struct lyd_node *twice = NULL;
     if (edit->put_count)
         qsort(edit->puts, edit->put_count, sizeof(*edit->puts), entry_compare_pointed);
-    for (size_t i = 1; i < edit->put_count; i++) {
+    if (removals)
+        qsort(edit->removals, removals, sizeof(*edit->removals), compare_removals);
+    for (size_t i = 1; i < removals && !twice; i++)
+        if (!compare_removals(&edit->removals[i - 1], &edit->removals[i]))
+            twice = edit->removals[i].node;
+    for (size_t i = 0; i < edit->put_count && !twice; i++) {
         const struct entry *entry = edit->puts[i];
-        if (!entry_compare(edit->puts[i - 1], entry))
-            return edit_refuse(entry->node, TAG_BAD_ELEMENT, err,
-                               "This %s is given twice in one edit.", LYD_NAME(entry->node));
+        const struct removal same = {.unit = entry->unit, .key = entry->key};
+        if ((i && !entry_compare(edit->puts[i - 1], entry)) ||
+            (removals && bsearch(&same, edit->removals, removals, sizeof(same), compare_removals)))
+            twice = entry->node;
     }
-    return DONE;
+    return twice ? edit_refuse(twice, TAG_BAD_ELEMENT, err, "This %s is given twice in one edit.",
+                               LYD_NAME(twice))
+                 : DONE;
 }
 
 static void edit_free(struct edit *edit)
@@ -342,6 +386,9 @@ static void edit_free(struct edit *edit)
         entry_unref(edit->puts[i]);
     free(edit->puts);
     free(edit->dels);
+    for (size_t i = 0; i < edit->removal_count; i++)
+        free(edit->removals[i].key);
+    free(edit->removals);
     forms_free(edit->forms);
 }
 

@@ -156,6 +156,28 @@ def test_what_is_refused_is_told_with_what_is_not(session, case):
     assert words in str(refused.value)
 
 
+@pytest.mark.parametrize("others", [0, 600])  # so many take the way of large edits
+def test_two_operations_on_one_entry_are_refused(daemon_factory, others):
+    def given(name, operation=None):
+        return server(name, real("10.0.0.2", 80), "192.0.2.2", 80, operation=operation)
+    many = "".join(server(f"s{i}", real("10.0.0.2", 80), f"10.1.{i >> 8}.{i & 255}", 80)
+                   for i in range(others))
+    delete, remove = server("a", operation="delete"), server("a", operation="remove")
+    absent = server("b", operation="remove")
+    with daemon_factory(null="all").session() as session:
+        session.set(servers(server("a", real("10.0.0.1", 80), "192.0.2.1", 80)))
+        before = session.data("running")
+        for pair in ((delete, given("a")), (remove, given("a", "replace")), (delete, delete),
+                     (absent, given("b")), (absent, given("b", "create"))):
+            for (first, second), target in ((pair, "running"), (pair[::-1], "candidate")):
+                with pytest.raises(RpcError, match="given twice in one edit") as refused:
+                    session.edit(servers(first + many + second), target)
+                assert refused.value.path.endswith(("[name='a']", "[name='b']"))
+        assert session.data("running") == session.data("candidate") == before
+        session.set(servers(many + given("a")).replace(" xmlns=", ' nc:operation="replace" xmlns='))
+        assert "10.0.0.1<" not in session.data("running")
+
+
 def test_test_only_says_without_doing(session):
     session.edit(items(item("a")), extra="<test-option>test-only</test-option>")
     assert "<item>" not in session.data("candidate")
