@@ -4,6 +4,7 @@ import os
 import subprocess
 import time
 
+import paramiko
 import pytest
 from ncclient import manager
 from ncclient.operations import RPCError
@@ -142,7 +143,8 @@ def test_errors_reach_ncclient_whole(daemon):
         assert client.get_config("candidate").ok, "the session goes on"
 
 
-def test_nothing_but_ssh(daemon, keys):
+@pytest.mark.parametrize("terminal", ["-T", "-tt"])  # scrapli forces one
+def test_nothing_but_ssh(daemon, keys, terminal):
     hello = (f'<hello xmlns="{BASE}"><capabilities><capability>urn:ietf:params:netconf:base:1.0'
              "</capability></capabilities></hello>]]>]]>")
     rpcs = (f'<rpc xmlns="{BASE}" message-id="1"><get-config><source><running/></source>'
@@ -151,10 +153,30 @@ def test_nothing_but_ssh(daemon, keys):
     done = subprocess.run(
         ["ssh", "-i", keys["ed25519"][0], "-p", str(daemon.ssh_port), "-o",
          "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-o", "BatchMode=yes",
-         "-s", "admin@127.0.0.1", "netconf"],
+         terminal, "-s", "admin@127.0.0.1", "netconf"],
         input=hello + rpcs, capture_output=True, text=True, timeout=120, check=False)
     assert done.stdout.count(END.decode()) == 3, done.stderr
     assert "<snmp-agent" in done.stdout and "<ok/>" in done.stdout
+
+
+def test_a_terminal_is_granted_and_gives_no_shell(daemon):
+    with paramiko.Transport(("127.0.0.1", daemon.ssh_port)) as transport:
+        transport.connect(username="admin", password=PASSWORD)
+
+        def channel():
+            made = transport.open_session()
+            made.get_pty()
+            made.set_environment_variable("LANG", "C")
+            made.resize_pty(100, 50)
+            return made
+        for request in (paramiko.Channel.invoke_shell, lambda made: made.exec_command("id"),
+                        lambda made: made.invoke_subsystem("sftp")):
+            made = channel()
+            with pytest.raises(paramiko.SSHException):
+                request(made)
+        made = channel()
+        made.invoke_subsystem("netconf")
+        assert made.makefile().read(6) == b"<hello"
 
 
 def test_a_new_user_may_log_in_at_once_and_a_deleted_one_no_more(daemon):

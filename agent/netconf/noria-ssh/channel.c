@@ -180,6 +180,27 @@ static int on_subsystem(ssh_session ssh, ssh_channel ssh_channel, const char *su
     return channel->session >= 0 ? SSH_OK : SSH_ERROR;
 }
 
+/* Clients ask for a terminal and for variables out of habit, and some give up at a refusal. These
+ * requests are granted, and have no effect. */
+
+static int on_terminal(ssh_session ssh, ssh_channel ssh_channel, const char *kind, int columns,
+                       int rows, int width, int height, void *arg)
+{
+    return SSH_OK;
+}
+
+static int on_window(ssh_session ssh, ssh_channel ssh_channel, int columns, int rows, int width,
+                     int height, void *arg)
+{
+    return SSH_OK;
+}
+
+static int on_variable(ssh_session ssh, ssh_channel ssh_channel, const char *name,
+                       const char *value, void *arg)
+{
+    return SSH_OK;
+}
+
 ssh_channel channel_open(ssh_session ssh, void *arg)
 {
     struct client *client = arg;
@@ -198,6 +219,9 @@ ssh_channel channel_open(ssh_session ssh, void *arg)
         .channel_data_function = on_data,
         .channel_eof_function = on_eof,
         .channel_close_function = on_close,
+        .channel_pty_request_function = on_terminal,
+        .channel_pty_window_change_function = on_window,
+        .channel_env_request_function = on_variable,
         .channel_subsystem_request_function = on_subsystem,
     };
     ssh_callbacks_init(&channel->callbacks);
