@@ -83,7 +83,8 @@ def test_a_bad_xpath_is_refused(session):
 
 
 @pytest.mark.parametrize("select", ["/n:null/n:item[1 mod 0 = 1]", "*modtype", ".mod 0", "1mod(0)",
-                                    "/n:null[n:item]mod 0", "'x'mod 0", "(1) mod -1"])
+                                    "/n:null[n:item]mod 0", "'x'mod 0", "(1) mod -1",
+                                    "/n:null[1 or1mod 0]", "/n:null[*mod 0]", "/n:null[1*1.mod 0]"])
 def test_a_remainder_in_a_filter_is_refused(session, select):
     """Integer division by zero would end the agent, not the session."""
     session.set(items(item("a")))

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/netconf/selection/filter.h"
+#include "agent/netconf/selection/xpath_scan.h"
 
 /* One step with its key predicates, "/module:name[key='value']...". */
 struct step {
@@ -52,7 +53,7 @@ static const char *read_predicate(const char *at, struct step *step)
 /* Read a step. Returns what follows, or NULL if it is no plain one. */
 static const char *read_step(const char *at, struct step *step)
 {
-    if (*at != '/' || !name_length(at + 1))
+    if (*at != '/' || at[1] == '.' || !name_length(at + 1))
         return NULL;
     step->name = at + 1;
     step->length = name_length(step->name);
@@ -147,36 +148,30 @@ static void want_within(struct filter *filter, const struct step *top, const str
     }
 }
 
-/*
- * Whether there may be the operator mod: libyang takes it for one before any characters, and
- * divides whole numbers, so that a remainder by zero would end the process. A name follows a
- * prefix.
- */
-static bool has_mod(const char *expression)
+/* Check the expression, and let libyang find what RFC 6241, 8.9.1, means by it. */
+static enum outcome prepare(struct filter *filter, struct error *err)
 {
-    char quote = 0, before = ' ';
-    for (const char *at = expression; *at; before = *at++) {
-        if (quote)
-            quote = *at == quote ? 0 : quote;
-        else if (*at == '\'' || *at == '"')
-            quote = *at;
-        else if (!strncmp(at, "mod", 3) && !isalpha((unsigned char)before) &&
-                 !strchr("_-:/", before))
-            return true;
-    }
-    return false;
+    struct text plain = {0};
+    const struct xpath_facts facts = xpath_scan(filter->xpath, &plain);
+    char *expression = text_take(&plain);
+    text_free(&plain);
+    if (!expression)
+        return fail_memory(err);
+    free(filter->xpath);
+    filter->xpath = expression;
+    /* libyang divides whole numbers: a remainder by zero would end the process. */
+    return facts.has_mod
+               ? refuse(err, TAG_INVALID_VALUE, NULL, "A filter cannot use the operator mod.")
+               : DONE;
 }
 
 enum outcome filter_xpath_units(struct filter *filter, struct error *err)
 {
+    const enum outcome outcome = prepare(filter, err);
+    if (outcome != DONE)
+        return outcome;
     struct step top = {0}, list = {0};
     const char *rest = read_step(filter->xpath, &top), *below = NULL;
-    if (has_mod(filter->xpath)) {
-        free(top.keys);
-        return refuse(err, TAG_INVALID_VALUE, NULL,
-                      "A filter cannot use the operator mod, and a name that begins so needs its "
-                      "prefix.");
-    }
     bool plain = rest && !*top.keys && stays_below(rest[0] == '/' ? "" : rest);
     if (plain)
         below = read_step(rest, &list);
@@ -243,6 +238,25 @@ static void hide_defaults(const struct filter *filter, struct lyd_node *node)
     }
 }
 
+/* libyang returns only elements: the root is asked for apart, and stands for its children. */
+static LY_ERR find_selected(const struct filter *filter, const struct lyd_node *tree,
+                            struct ly_set **set)
+{
+    struct ly_set *tops = NULL;
+    char *of_root;
+    LY_ERR result = lyd_find_xpath(tree, filter->xpath, set);
+    if (result || !xpath_scan(filter->xpath, NULL).may_give_root)
+        return result;
+    if (asprintf(&of_root, "(%s)[not(..)]/*", filter->xpath) < 0)
+        return LY_EMEM;
+    result = lyd_find_xpath(tree, of_root, &tops);
+    if (!result)
+        result = ly_set_merge(*set, tops, 1, NULL);
+    ly_set_free(tops, NULL);
+    free(of_root);
+    return result;
+}
+
 enum outcome filter_xpath_prune(const struct filter *filter, struct lyd_node **tree,
                                 struct error *err)
 {
@@ -254,8 +268,10 @@ enum outcome filter_xpath_prune(const struct filter *filter, struct lyd_node **t
     {
         hide_defaults(filter, node);
     }
-    if (lyd_find_xpath(*tree, filter->xpath, &set))
+    if (find_selected(filter, *tree, &set)) {
+        ly_set_free(set, NULL);
         return schema_refuse(filter->schema, NULL, err, "The XPath expression is wrong.");
+    }
     for (uint32_t i = 0; i < set->count; i++)
         filter_name(set->dnodes[i]);
     qsort(set->dnodes, set->count, sizeof(*set->dnodes), compare_nodes);
