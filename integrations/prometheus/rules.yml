@@ -68,12 +68,16 @@ groups:
           summary: "{{ $labels.instance }} cannot take part in the VRRP instance {{ $labels.exported_instance }}"
           description: "Its interface or a script that it tracks has failed."
       - alert: NoriaVrrpMasters
-        expr: sum by (site, exported_instance) (noria_vrrp_instance_master) != 1
+        # keepalived goes on without its agent: a silent node of the site may be the master.
+        expr: >-
+          sum by (site, exported_instance) (noria_vrrp_instance_master) > 1
+          or (sum by (site, exported_instance) (noria_vrrp_instance_master) == 0
+              unless on (site) (up{job="noria"} == 0 or noria_backend_up{backend="vrrp"} == 0))
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "The VRRP instance {{ $labels.exported_instance }} has {{ $value }} masters"
-          description: "Two masters do not see each other's advertisements: look at the network between them."
+          description: "Two masters do not see each other's advertisements: look at the network between them. Without a master, 'noria vrrp' says why."
 
   - name: noria-storage-and-cluster
     rules:

@@ -139,6 +139,79 @@ def test_rules_hold_with_alarms_of_two_severities_and_with_two_pairs(tmp_path):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+def evaluate(folder, series, expected):
+    """Have promtool hold expressions against constant series. None: there is no result."""
+    (folder / "test.yml").write_text(json.dumps({"rule_files": [str(RULES)], "tests": [{
+        "interval": "1m",
+        "input_series": [{"series": name, "values": f"{value}x5"}
+                         for name, value in series.items()],
+        "promql_expr_test": [{
+            "expr": expression, "eval_time": "3m",
+            "exp_samples": [] if value is None else [{"labels": "{}", "value": value}]}
+            for expression, value in expected.items()]}]}))
+    done = subprocess.run(["promtool", "test", "rules", folder / "test.yml"],
+                          capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def node_series(name, master=0, lost=0, quorate=1, engines=1):
+    """The series of a node that answers."""
+    own = f'job="noria",instance="{name}"'
+    always = {f"up{{{own}}}": 1, f"noria_verdict_status{{{own}}}": 2 * lost if engines else 1,
+              f'noria_alarms_active{{{own},severity="major"}}': lost,
+              **{f'noria_backend_up{{{own},backend="{backend}"}}': engines
+                 for backend in ("ipvs", "vrrp", "cluster")}}
+    of_engines = {f'noria_vrrp_instance_master{{{own},exported_instance="web"}}': master,
+                  f'noria_virtual_server_quorum_met{{{own},virtual_server="web"}}': 1 - lost,
+                  f'noria_virtual_server_servers_down{{{own},virtual_server="web"}}': 3 * lost,
+                  **({} if quorate is None else {f"noria_cluster_quorate{{{own}}}": quorate})}
+    return always | (of_engines if engines else {})
+
+
+def silent(name):
+    return {f'up{{job="noria",instance="{name}"}}': 0}
+
+
+TILES = ["Verdict", "Silent nodes", "Alarms", "Services without quorum", "Real servers down",
+         "Backends down", "Cluster has quorum"]
+# The series, what the tiles show, and whether NoriaVrrpMasters fires.
+PAIRS = {
+    "well": (node_series("a", 1) | node_series("b"), [0, 0, 0, 0, 0, 0, 1], None),
+    "no cluster, no master": (node_series("a", quorate=None), [0, 0, 0, 0, 0, 0, 2], 1),
+    "a lost service, two masters": (node_series("a", 1, 1) | node_series("b", 1, 1),
+                                    [2, 0, 2, 1, 3, 0, 1], 1),
+    "a silent master": (silent("a") | node_series("b"), [None, 1, *[None] * 5], None),
+    "faults beside silence": (silent("a") | node_series("b", 0, 1, 0),
+                              [2, 1, 1, 1, 3, None, 0], None),
+    "all silent": (silent("a") | silent("b"), [None, 2, *[None] * 5], None),
+    "silent engines": (node_series("a", engines=0) | node_series("b"),
+                       [1, 0, 0, None, None, 3, None], None),
+    "no targets": ({"other": 1}, [None] * 7, None),
+}
+
+
+@pytest.mark.once
+@pytest.mark.parametrize("case", PAIRS)
+def test_tiles_and_alerts_take_silence_for_no_fact(tmp_path, case):
+    series, shown, fires = PAIRS[case]
+    tiles = {panel["title"]: panel["targets"][0]["expr"].replace("$instance", ".*")
+             for panel in json.loads(DASHBOARD.read_text())["panels"] if panel["type"] == "stat"}
+    assert list(tiles) == TILES
+    evaluate(tmp_path, series, {
+        **dict(zip(tiles.values(), shown)),
+        'count(ALERTS{alertstate="firing",alertname="NoriaVrrpMasters"})': fires})
+
+
+def test_tiles_keep_no_old_value_and_lines_name_their_node():
+    for panel in json.loads(DASHBOARD.read_text())["panels"]:
+        for target in panel.get("targets", []):
+            if panel["type"] == "stat":
+                assert target["instant"]
+                assert panel["fieldConfig"]["defaults"]["noValue"] == "unknown"
+            else:
+                assert "{{instance}}" in target["legendFormat"], panel["title"]
+
+
 class Munin:
     """munin-node with our plugin for each kind of resource that it suggests."""
 
