@@ -560,6 +560,8 @@ void confirmed_cancel(struct confirmed_cancel *cancel)
     if (outcome == DONE && !confirmed->pending)
         outcome = refuse(&error, TAG_OPERATION_FAILED, NULL,
                          "There is no pending confirmed commit to cancel.");
+    if (outcome == DONE && !cancel->force)
+        outcome = locks_check(confirmed->agent->locks, DATASTORE_RUNNING, cancel->session, &error);
     if (outcome == DONE) {
         confirmed->in_time = true;
         confirmed->cancel = cancel;

@@ -436,3 +436,17 @@ def test_with_ncclient(daemon_factory, tmp_path):
         assert "<name>a</name>" in client.get_config("startup").data_xml.replace("ns0:", "")
         client.delete_config(target="startup")
     assert held(daemon) == ["new"]
+
+
+def test_a_lock_of_running_keeps_others_from_cancelling(daemon, session):
+    cancel = "<cancel-commit><persist-id>p</persist-id></cancel-commit>"
+    session.rpc("<lock><target><running/></target></lock>")
+    session.edit(items(item("tried")))
+    session.rpc("<commit><confirmed/><persist>p</persist></commit>")
+    with daemon.session() as other:
+        with pytest.raises(RpcError, match="has locked running") as refused:
+            other.rpc(cancel)
+        assert refused.value.tag == "in-use" and "tried" in other.data("running")
+        session.rpc("<unlock><target><running/></target></unlock>")
+        other.rpc(cancel)
+        assert "tried" not in other.data("running")
