@@ -1,7 +1,7 @@
 """What a commit by a private candidate costs, beside 10,000 virtual servers and without the disk.
 
-The last line is 'ratio R': the median edit-config and commit of one leaf by a private candidate, over
-that by the shared one, as commit_scale.py makes it. Other private candidates have edits meanwhile.
+The last line is 'ratio R': the median edit-config and commit of one leaf by a private candidate,
+over that by the shared one, as in commit_scale.py. Other private candidates have edits meanwhile.
 """
 
 import statistics
@@ -25,7 +25,8 @@ def block(changer):
 
 
 def compare(kind, daemon):
-    changers = {"private": kind(local(daemon, PRIVATE), LARGE), "shared": kind(local(daemon), LARGE)}
+    changers = {"private": kind(local(daemon, PRIVATE), LARGE),
+                "shared": kind(local(daemon), LARGE)}
     changers["private"].round = LARGE // 2  # other virtual servers than the shared one's
     took = in_turn({name: lambda changer=changer: block(changer)
                     for name, changer in changers.items()}, ROUNDS // BLOCK, warm_up=1)

@@ -40,7 +40,8 @@ def values(**given):
 
 def held(session, datastore="candidate"):
     text = session.data(datastore, f"<filter>{items('')}</filter>")
-    return {name: int(value) for name, value in re.findall(r"<name>(\w+)</name><value>(\d+)<", text)}
+    found = re.findall(r"<name>(\w+)</name><value>(\d+)<", text)
+    return {name: int(value) for name, value in found}
 
 
 def refusal(call, *arguments):
@@ -141,7 +142,8 @@ def test_a_check_sees_the_present_running_and_no_draft(daemon_factory):
 def test_copies_and_rollbacks_go_to_the_private_candidate(session, own):
     revision = max(map(int, session.get("history/revision/number")))
     session.set(values(a=2))
-    own.rpc(f'<rollback xmlns="urn:noria:yang:noria-history"><number>{revision}</number></rollback>')
+    own.rpc(f'<rollback xmlns="urn:noria:yang:noria-history">'
+            f'<number>{revision}</number></rollback>')
     own.rpc("<copy-config><target><startup/></target><source><candidate/></source></copy-config>")
     assert held(own) == held(own, "startup") == {"a": 1, "b": 1}
     own.rpc("<copy-config><target><candidate/></target><source><running/></source></copy-config>")
@@ -285,7 +287,8 @@ def test_in_a_device_group(tmp_path):
 
     def names(member, datastore="running"):
         with member.session() as session:
-            return re.findall(r"<name>(\w+)<", session.data(datastore, f"<filter>{servers('')}</filter>"))
+            text = session.data(datastore, f"<filter>{servers('')}</filter>")
+        return re.findall(r"<name>(\w+)<", text)
 
     with Network(tmp_path) as network:
         alpha, bravo = network(2)
