@@ -10,11 +10,12 @@
 #include "cli/command.h"
 #include "cli/configure/complete.h"
 #include "cli/look/look.h"
+#include "cli/subsystem.h"
 #include "cli/terminal.h"
 
 struct options {
     const char *host, *socket, *member;
-    bool help, with_private;
+    bool help, with_private, subsystem;
 };
 
 static void print_help(void)
@@ -40,6 +41,7 @@ static void print_help(void)
            "      --private             configure or edit in a candidate of your own\n"
            "      --json                write data as JSON (RFC 7951)\n"
            "      --show-secrets        also write passwords, keys and communities\n"
+           "      --subsystem           be the subsystem 'netconf' of sshd\n"
            "  -h, --help                this text; after a command, more about it\n"
            "  -V, --version             name and version\n"
            "\n"
@@ -62,15 +64,11 @@ static bool explain_words(const struct options *options, char **words)
 static int read_options(int argc, char **argv, struct options *options)
 {
     static const struct option names[] = {
-        {"host", required_argument, NULL, 'H'},
-        {"socket", required_argument, NULL, 's'},
-        {"member", required_argument, NULL, 'm'},
-        {"json", no_argument, NULL, 'j'},
-        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},
-        {"show-secrets", no_argument, NULL, 'S'},
-        {"private", no_argument, NULL, 'p'},
-        {NULL, 0, NULL, 0},
+        {"host", required_argument, NULL, 'H'},   {"socket", required_argument, NULL, 's'},
+        {"member", required_argument, NULL, 'm'}, {"json", no_argument, NULL, 'j'},
+        {"help", no_argument, NULL, 'h'},         {"version", no_argument, NULL, 'V'},
+        {"show-secrets", no_argument, NULL, 'S'}, {"private", no_argument, NULL, 'p'},
+        {"subsystem", no_argument, NULL, 'u'},    {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long(argc, argv, "+H:hV", names, NULL)) != -1) {
@@ -86,6 +84,8 @@ static int read_options(int argc, char **argv, struct options *options)
             options->member = optarg;
         else if (option == 'p')
             options->with_private = true;
+        else if (option == 'u')
+            options->subsystem = true;
         else if (option == 'j')
             terminal.json = true;
         else if (option == 'S')
@@ -137,6 +137,13 @@ static int run(int argc, char **argv)
     int status = read_options(argc, argv, &options);
     if (status >= 0)
         return status;
+    if (options.subsystem &&
+        (optind < argc || options.host || options.member || options.with_private)) {
+        terminal_error("--subsystem takes no command, and no other option than --socket");
+        return STATUS_UNKNOWN;
+    }
+    if (options.subsystem)
+        return (int)subsystem_run(options.socket);
     char **words = optind < argc ? argv + optind : status_alone;
     int count = optind < argc ? take_common(argc - optind, words, &options) : 1;
     if (!strcmp(words[0], "help")) { /* "help COMMAND" is "COMMAND --help" */

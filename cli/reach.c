@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
@@ -13,6 +14,16 @@
 #include <unistd.h>
 
 #define WORDS_MOST 64
+
+/* Beside root's socket. */
+#define USERS_SOCKET "users.sock"
+
+/* The agent may wait 10 s for the name service. */
+#define ADMISSION_MS 15000
+
+#define NO_RIGHT                                                                                   \
+    "No right to use %s, which is root's: use sudo, or log in as a user of the agent, with -H "    \
+    "USER@localhost."
 
 extern char **environ;
 
@@ -29,10 +40,7 @@ static enum outcome explain_failure(const char *path, int number, struct error *
                     "noriad'; 'journalctl -u noriad' says why it ended.",
                     path);
     if (number == EACCES || number == EPERM)
-        return fail(err, TAG_ACCESS_DENIED, NULL,
-                    "No right to use %s, which is root's: use sudo, or log in as a user of the "
-                    "agent, with -H USER@localhost.",
-                    path);
+        return fail(err, TAG_ACCESS_DENIED, NULL, NO_RIGHT, path);
     return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot connect to %s: %s", path,
                 strerror(number));
 }
@@ -47,20 +55,51 @@ static enum outcome take_socket(int fd, struct reach *reach, struct error *err)
     return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot talk to the agent: %s", strerror(errno));
 }
 
-enum outcome reach_local(const char *path, struct reach *reach, struct error *err)
+/* @param folder With its slash, not terminated. @return A socket, or -1 with errno. */
+static int connect_to(const char *folder, int length, const char *name)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
-    if (strlen(path) >= sizeof(address.sun_path))
-        return explain_failure(path, ENAMETOOLONG, err);
-    memcpy(address.sun_path, path, strlen(path) + 1);
-    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd < 0 || connect(fd, (struct sockaddr *)&address, sizeof(address)) < 0) {
-        int number = errno;
-        if (fd >= 0)
-            close(fd);
-        return explain_failure(path, number, err);
+    if (snprintf(address.sun_path, sizeof(address.sun_path), "%.*s%s", length, folder, name) >=
+        (int)sizeof(address.sun_path)) {
+        errno = ENAMETOOLONG;
+        return -1;
     }
-    return take_socket(fd, reach, err);
+    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0 || !connect(fd, (struct sockaddr *)&address, sizeof(address)))
+        return fd;
+    const int number = errno;
+    close(fd);
+    errno = number;
+    return -1;
+}
+
+/* The agent begins with its hello, or else with the reason for its refusal. */
+static enum outcome reach_as_user(const char *path, struct reach *reach, struct error *err)
+{
+    const char *slash = strrchr(path, '/');
+    const int fd = connect_to(path, slash ? (int)(slash + 1 - path) : 0, USERS_SOCKET);
+    if (fd < 0)
+        return explain_failure(path, errno == ECONNREFUSED ? errno : EACCES, err);
+    struct pollfd input = {.fd = fd, .events = POLLIN};
+    char reason[512] = "";
+    if (poll(&input, 1, ADMISSION_MS) != 1)
+        snprintf(reason, sizeof(reason), "The agent does not answer.");
+    else if (recv(fd, reason, sizeof(reason) - 1, MSG_PEEK) <= 0)
+        snprintf(reason, sizeof(reason), "The agent has closed the connection: see its log.");
+    if (*reason == '<')
+        return take_socket(fd, reach, err);
+    close(fd);
+    return fail(err, TAG_ACCESS_DENIED, NULL, "%s\n" NO_RIGHT, reason, path);
+}
+
+enum outcome reach_local(const char *path, struct reach *reach, struct error *err)
+{
+    if (!path)
+        path = NORIA_RUN_DIR "/netconf.sock";
+    const int fd = connect_to("", 0, path);
+    if (fd >= 0)
+        return take_socket(fd, reach, err);
+    return errno == EACCES ? reach_as_user(path, reach, err) : explain_failure(path, errno, err);
 }
 
 /* Cut "host:port" and "[address]:port". Returns the port. */

@@ -14,7 +14,11 @@ struct reach {
     pid_t child; /**< The ssh that is between; 0: none. */
 };
 
-/** Connect to a socket. The error says what is missing: an agent, rights. */
+/**
+ * Connect to root's socket, or else to that of the system's users beside it. The error says what is
+ * missing: an agent, rights.
+ * @param path NULL: the usual one.
+ */
 enum outcome reach_local(const char *path, struct reach *reach, struct error *err);
 
 /** Start ssh(1). @param host "[USER@]HOST[:PORT]"; an IPv6 address with a port is in brackets. */

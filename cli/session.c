@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "agent/schema/sample.h"
@@ -18,6 +19,9 @@
 #include "view/format.h"
 
 #define SILENCE_MS 15000
+
+/* ssh may ask for a password. */
+#define LOGIN_MS 120000
 
 #define CAPABILITY_PRIVATE "urn:ietf:params:netconf:capability:private-candidate:1.0"
 
@@ -101,6 +105,22 @@ static struct nc_session *connect_private(struct session *session)
     return netconf;
 }
 
+/* Through sshd, a refusal comes as text in place of the hello; so does a login script's output. */
+static enum outcome await_remote(struct session *session, struct error *err)
+{
+    struct pollfd input = {.fd = session->reach.in, .events = POLLIN};
+    char text[512] = "";
+    if (poll(&input, 1, LOGIN_MS) == 0)
+        return fail(err, TAG_OPERATION_FAILED, NULL, "%s does not answer for %d s.", session->peer,
+                    LOGIN_MS / 1000);
+    recv(input.fd, text, sizeof(text) - 1, MSG_PEEK | MSG_DONTWAIT);
+    const char *first = text + strspn(text, " \t\r\n");
+    if (!*first || *first == '<')
+        return DONE;
+    return fail(err, TAG_OPERATION_FAILED, NULL, "No NETCONF session with %s, which says: %.*s",
+                session->peer, (int)strcspn(first, "\r\n"), first);
+}
+
 static enum outcome greet(struct session *session, bool remote, struct error *err)
 {
     if (!remote && is_silent(session->reach.in))
@@ -108,6 +128,8 @@ static enum outcome greet(struct session *session, bool remote, struct error *er
                     "The agent does not answer for %d s: it hangs, or was stopped. See "
                     "'systemctl status noriad'.",
                     SILENCE_MS / 1000);
+    if (remote && await_remote(session, err) != DONE)
+        return FAILED;
     signal(SIGPIPE, SIG_IGN); /* an agent that goes away is an error, not the end */
     nc_client_init();
     nc_set_print_clb_session(hear);
@@ -146,8 +168,7 @@ enum outcome session_open(const char *host, const char *socket, bool with_privat
     }
     session->has_private = with_private;
     enum outcome outcome =
-        host ? reach_host(host, &session->reach, err)
-             : reach_local(socket ? socket : NORIA_RUN_DIR "/netconf.sock", &session->reach, err);
+        host ? reach_host(host, &session->reach, err) : reach_local(socket, &session->reach, err);
     if (outcome == DONE)
         outcome = make_context(session, err);
     if (outcome == DONE)

@@ -22,8 +22,12 @@ static bool is_member(const struct rule_group *group, const char *user)
 }
 
 /* Whether a list is for a user who is in some group. */
-static bool is_for(const struct rule_list *list, const struct access_rules *rules, const char *user)
+static bool is_for(const struct rule_list *list, const struct access_rules *rules, const char *user,
+                   char *const *external)
 {
+    for (; external && *external; external++)
+        if (is_among(*external, list->groups, list->group_count))
+            return true;
     for (size_t i = 0; i < rules->group_count && !list->any_group; i++)
         if (is_member(&rules->groups[i], user) &&
             is_among(rules->groups[i].name, list->groups, list->group_count))
@@ -39,12 +43,12 @@ static bool is_in_a_group(const struct access_rules *rules, const char *user)
     return false;
 }
 
-static enum outcome pick_rules(struct access *access, struct error *err)
+static enum outcome pick_rules(struct access *access, char *const *external, struct error *err)
 {
     const struct access_rules *rules = access->rules;
     size_t room = 1;
     /* Who is in no group has no rules, also none of those for all groups (3.4.4, step 5). */
-    if (!is_in_a_group(rules, access->user))
+    if (!is_in_a_group(rules, access->user) && !(external && *external))
         return DONE;
     for (size_t i = 0; i < rules->list_count; i++)
         room += rules->lists[i].rule_count;
@@ -53,7 +57,7 @@ static enum outcome pick_rules(struct access *access, struct error *err)
         return fail_memory(err);
     for (size_t i = 0; i < rules->list_count; i++) {
         const struct rule_list *list = &rules->lists[i];
-        if (!is_for(list, rules, access->user))
+        if (!is_for(list, rules, access->user, external))
             continue;
         for (size_t r = 0; r < list->rule_count; r++)
             access->own[access->own_count++] = &list->rules[r];
@@ -72,7 +76,17 @@ enum outcome access_begin_with(struct access_rules *rules, size_t unit_count, co
     access->covered = calloc(unit_count + 1, 1);
     if (!access->known || !access->covered)
         return fail_memory(err);
-    return pick_rules(access, err);
+    return pick_rules(access, NULL, err);
+}
+
+enum outcome access_take_groups(struct access *access, char *const *external, struct error *err)
+{
+    if (access->all || !access->rules->external_groups)
+        return DONE;
+    free(access->own);
+    access->own = NULL;
+    access->own_count = 0;
+    return pick_rules(access, external, err);
 }
 
 void access_end(struct access *access)

@@ -16,6 +16,7 @@
 
 struct agent;
 struct access_control;
+struct origin;
 
 /** The user of a node that has logged in by a token of the device group. It may only join. */
 #define ACCESS_INVITED_USER "(invited node)"
@@ -46,6 +47,24 @@ struct access {
 enum outcome access_begin(struct agent *agent, const char *user, bool recovery,
                           struct access *access, struct error *err);
 
+/** access_begin() for who asks, with the external groups of that session. Any thread. */
+enum outcome access_begin_for(struct agent *agent, const struct origin *origin,
+                              struct access *access, struct error *err);
+
+/** The groups that the transport reports for a session (RFC 8341, 3.3.2). The session owns it. */
+struct external_groups {
+    uint32_t session;
+    char **names;                 /**< Ended by NULL. */
+    struct external_groups *next; /**< Access control's. */
+};
+
+/** Let groups count for their session. Any thread. @param groups Borrowed until they are removed.
+ */
+void access_add_groups(struct agent *agent, struct external_groups *groups);
+
+/** Let them count no more. Any thread. */
+void access_remove_groups(struct agent *agent, struct external_groups *groups);
+
 /** Count a denial, and log it. @param what What was denied; no secrets. Any thread. */
 void access_denied(const struct access *access, enum access_counter counter, const char *what);
 
@@ -54,6 +73,9 @@ void access_denied(const struct access *access, enum access_counter counter, con
 /** access_begin() for given rules; unit_count is the schema's. */
 enum outcome access_begin_with(struct access_rules *rules, size_t unit_count, const char *user,
                                bool recovery, struct access *access, struct error *err);
+
+/** Pick the rules of an access anew, for a user who is also in some external groups. */
+enum outcome access_take_groups(struct access *access, char *const *external, struct error *err);
 
 /** Free what an access owns, and empty it. */
 void access_end(struct access *access);

@@ -7,14 +7,16 @@
 
 #include "agent/access/access.h"
 #include "agent/core/agent.h"
+#include "agent/core/origin.h"
 #include "agent/datastore/lookup.h"
 #include "base/log.h"
 
 #define NACM "/ietf-netconf-acm:nacm"
 
 struct access_control {
-    uv_mutex_t lock;            /* guards the pointer that follows */
-    struct access_rules *rules; /* One reference. */
+    uv_mutex_t lock;                /* guards the two pointers that follow */
+    struct access_rules *rules;     /* One reference. */
+    struct external_groups *groups; /* of sessions; borrowed */
     atomic_uint denied[DENIED_COUNT];
 };
 
@@ -47,6 +49,47 @@ enum outcome access_begin(struct agent *agent, const char *user, bool recovery,
     access->control = control;
     access_rules_unref(rules);
     return outcome;
+}
+
+enum outcome access_begin_for(struct agent *agent, const struct origin *origin,
+                              struct access *access, struct error *err)
+{
+    enum outcome outcome = access_begin(agent, origin->user, origin->recovery, access, err);
+    if (outcome != DONE || access->all)
+        return outcome;
+    uv_mutex_lock(&access->control->lock);
+    const struct external_groups *groups = access->control->groups;
+    while (groups && groups->session != origin->session)
+        groups = groups->next;
+    if (groups)
+        outcome = access_take_groups(access, groups->names, err);
+    uv_mutex_unlock(&access->control->lock);
+    return outcome;
+}
+
+void access_add_groups(struct agent *agent, struct external_groups *groups)
+{
+    struct access_control *control = control_of(agent);
+    if (!control) /* then every request fails */
+        return;
+    uv_mutex_lock(&control->lock);
+    groups->next = control->groups;
+    control->groups = groups;
+    uv_mutex_unlock(&control->lock);
+}
+
+void access_remove_groups(struct agent *agent, struct external_groups *groups)
+{
+    struct access_control *control = control_of(agent);
+    if (!control)
+        return;
+    uv_mutex_lock(&control->lock);
+    struct external_groups **place = &control->groups;
+    while (*place && *place != groups)
+        place = &(*place)->next;
+    if (*place)
+        *place = groups->next;
+    uv_mutex_unlock(&control->lock);
 }
 
 void access_denied(const struct access *access, enum access_counter counter, const char *what)

@@ -204,6 +204,7 @@ enum outcome access_rules_new(const struct lyd_node *nacm, struct access_rules *
         return fail_memory(err);
     atomic_init(&rules->refs, 1);
     rules->enabled = leaf_flag(nacm, "enable-nacm");
+    rules->external_groups = leaf_flag(nacm, "enable-external-groups");
     rules->read_default = permits(nacm, "read-default");
     rules->write_default = permits(nacm, "write-default");
     rules->exec_default = permits(nacm, "exec-default");

@@ -61,6 +61,7 @@ struct access_rules {
     bool read_default; /**< Whether it is permitted; as those that follow. */
     bool write_default;
     bool exec_default;
+    bool external_groups;      /**< Groups that a transport reports count, too. */
     struct rule_group *groups; /**< Owned. */
     size_t group_count;
     struct rule_list *lists; /**< In the order of the user. Owned. */

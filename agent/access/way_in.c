@@ -9,6 +9,7 @@
 #include "agent/access/access.h"
 #include "agent/datastore/lookup.h"
 
+#define SERVER "/noria-agent:netconf-server"
 #define LISTEN "/noria-agent:netconf-server/listen"
 #define USERS "/noria-agent:netconf-server/user"
 #define RULES "/ietf-netconf-acm:nacm"
@@ -26,51 +27,50 @@ static bool is_same(const struct schema *schema, const char *path, const struct 
 
 /* Whether a user may change the rules, and so get every other right. */
 static enum outcome rules_change(struct access_rules *rules, const struct schema *schema,
-                                 const struct lyd_node *nacm, const char *user, bool *may,
-                                 struct error *err)
+                                 const struct lyd_node *nacm, const char *user, const char *group,
+                                 bool *may, struct error *err)
 {
     struct access access;
     enum outcome outcome = access_begin_with(rules, schema->unit_count, user, false, &access, err);
+    if (outcome == DONE && group)
+        outcome = access_take_groups(&access, (char *[]){(char *)group, NULL}, err);
     *may = outcome == DONE && access_allows(&access, nacm, ACCESS_CREATE) &&
            access_allows(&access, nacm, ACCESS_UPDATE);
     access_end(&access);
     return outcome;
 }
 
-/* Whether a user of the configuration can log in and change the rules. */
-static enum outcome has_administrator(const struct schema *schema, const struct snapshot *snapshot,
-                                      bool *has, struct error *err)
+/* Whether a user of the configuration, or a group of the system, can log in and change the rules.
+ */
+static enum outcome has_way_in(const struct schema *schema, const struct snapshot *snapshot,
+                               bool *has, struct error *err)
 {
     const struct lyd_node *nacm = lookup_container(schema, snapshot, RULES);
-    size_t count, first = snapshot_range(snapshot, schema_unit_find(schema, USERS), &count);
+    const bool listens = lookup_list(schema, snapshot, LISTEN).count;
     struct access_rules *rules = NULL;
     *has = false;
     enum outcome outcome = access_rules_new(nacm, &rules, err);
-    for (size_t i = first; i < first + count && outcome == DONE && !*has; i++) {
-        const struct lyd_node *user = snapshot->entries[i]->node;
-        if (leaf_value(user, "password") || leaf_value(user, "authorized-key"))
-            outcome = rules_change(rules, schema, nacm, leaf_value(user, "name"), has, err);
+    EACH_ENTRY(schema, snapshot, USERS, entry) {
+        const struct lyd_node *user = entry->node;
+        if (outcome == DONE && !*has && listens &&
+            (leaf_value(user, "password") || leaf_value(user, "authorized-key")))
+            outcome = rules_change(rules, schema, nacm, leaf_value(user, "name"), NULL, has, err);
+    }
+    CHILDREN(lookup_container(schema, snapshot, SERVER), "system-group", group) {
+        if (outcome == DONE && !*has)
+            outcome = rules_change(rules, schema, nacm, "", lyd_get_value(group), has, err);
     }
     access_rules_unref(rules);
     return outcome;
 }
 
-static enum outcome has_way_in(const struct schema *schema, const struct snapshot *snapshot,
-                               bool *has, struct error *err)
-{
-    size_t listeners;
-    snapshot_range(snapshot, schema_unit_find(schema, LISTEN), &listeners);
-    *has = false;
-    return listeners ? has_administrator(schema, snapshot, has, err) : DONE;
-}
-
 enum outcome access_check_way_in(const struct schema *schema, const struct snapshot *before,
                                  const struct snapshot *after, struct error *err)
 {
-    static const char *const paths[] = {LISTEN, USERS, RULES};
+    static const char *const paths[] = {LISTEN, USERS, RULES, SERVER};
     const char *changed = NULL;
     bool had, has;
-    for (size_t i = 0; i < 3 && !changed; i++)
+    for (size_t i = 0; i < sizeof(paths) / sizeof(*paths) && !changed; i++)
         if (!is_same(schema, paths[i], before, after))
             changed = paths[i];
     if (!changed)
@@ -85,5 +85,5 @@ enum outcome access_check_way_in(const struct schema *schema, const struct snaps
         err, TAG_OPERATION_FAILED, changed,
         "This would leave no administrator a way in over SSH: keep a listener, and a user "
         "with a password or a key who may change " RULES
-        "; or make this change as root over the local socket.");
+        ", or such a system-group; or make this change as root over the local socket.");
 }

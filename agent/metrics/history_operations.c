@@ -61,8 +61,7 @@ static enum outcome check_access(struct agent *agent, const struct backend_call 
     struct access access = {0};
     const struct lyd_node *top =
         lookup_container(agent->schema, call->running, "/noria-metrics:metrics");
-    enum outcome outcome =
-        access_begin(agent, call->origin->user, call->origin->recovery, &access, err);
+    enum outcome outcome = access_begin_for(agent, call->origin, &access, err);
     if (outcome == DONE && top && !access_reads(&access, top))
         outcome = refuse(err, TAG_ACCESS_DENIED, NULL, "You may not read the metrics.");
     access_end(&access);

@@ -51,6 +51,7 @@ void server_connection_ended(struct connection *connection)
     server->login_count -= !connection->logged_in;
     close(connection->socket);
     free(connection->host);
+    free(connection->user);
     free(connection);
     pthread_cond_broadcast(&server->ended);
     pthread_mutex_unlock(&server->lock);

@@ -1,6 +1,8 @@
 /*
  * What the NETCONF server does for the device group.
  */
+#include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -17,11 +19,29 @@ static bool find_door(struct agent *agent, struct group_door *door)
            hostkeys_fingerprint(settings_hostkeys(settings), &door->algorithm, door->fingerprint);
 }
 
+/* The name service may be slow, so the user is looked up by the connection's own thread. */
+static void serve_system_user(struct agent *agent, int socket, const char *user, const char *host)
+{
+    char *own_host = strdup(host), *own_user = strdup(user);
+    if (own_host && own_user) {
+        server_begin_connection(agent->netconf, socket, own_host, own_user, system_user_run);
+        return;
+    }
+    free(own_host);
+    free(own_user);
+    close(socket);
+}
+
 static void serve(struct agent *agent, int socket, const char *user, const char *host,
                   bool recovery)
 {
     static const char refusal[] = GROUP_UNKNOWN_USER "]]>]]>";
-    if (!recovery && !login_find_user(agent->schema, agent->running, user)) {
+    const bool known = recovery || login_find_user(agent->schema, agent->running, user);
+    if (!known && system_users_enabled(agent, agent->running)) {
+        serve_system_user(agent, socket, user, host);
+        return;
+    }
+    if (!known) {
         log_warning(AREA_NETCONF, "refused a session from %s: this member has no user %s", host,
                     user);
         send(socket, refusal, sizeof(refusal) - 1, MSG_DONTWAIT | MSG_NOSIGNAL);

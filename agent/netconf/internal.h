@@ -20,6 +20,7 @@
 #include <libssh/server.h>
 #include <nc_server.h>
 
+#include "agent/access/access.h"
 #include "agent/netconf/server.h"
 #include "agent/netconf/wire/link.h"
 #include "agent/program/companion.h"
@@ -88,6 +89,7 @@ struct session {
     bool has_private;                  /**< It has a private candidate. Own thread. */
     bool closed;                       /**< By close-session. Own thread. */
     bool idle;                         /**< It ends for having asked nothing. Own thread. */
+    struct external_groups groups;     /**< Of a user of the system; else without names. Owned. */
     struct subscription *subscription; /**< To events, or NULL. Own thread. */
     bool forwarded;                    /**< Another member serves it (forward.c). Own thread. */
     int tunnel;                        /**< The socket to that member, then. Owned. */
@@ -101,8 +103,16 @@ struct connection {
     char *host;        /**< Address of the client, or NULL for the local socket. Owned. */
     bool logged_in;    /**< It does not count as one on the way to a login. Server's lock. */
     struct link *link; /**< Of a session over SSH, which is no connection of its own; or NULL. */
+    char *user;        /**< The user of the system for whom another member asks, or NULL. Owned. */
+    char **groups;     /**< Those of a user of the system, ended by NULL; or NULL. Borrowed. */
     struct netconf_limits limits; /**< As they were when it began. */
     struct connection *next;
+};
+
+/** A UNIX socket at which the server listens. */
+struct local_socket {
+    int socket;
+    char *path;
 };
 
 /** The server. */
@@ -111,8 +121,8 @@ struct netconf_server {
     struct settings *settings;
     struct listeners *listeners; /**< The settings' own. */
     struct companion *ssh;       /**< noria-ssh, which speaks SSH with clients. */
-    int local;                   /**< The local socket. */
-    char *local_path;
+    struct local_socket root;    /**< The local socket, which is root's. */
+    struct local_socket users;   /**< That of the system's users. */
     int wake; /**< Tells the acceptor that a session begins, or the server ends. */
     pthread_t acceptor;
     bool accepting; /**< The acceptor runs. */
@@ -132,6 +142,16 @@ struct netconf_server {
     uint32_t dropped_sessions;
     uint32_t counts[COUNTERS];
 };
+
+/* server.c */
+
+/**
+ * Give a connection a thread, if there are not too many. Any thread.
+ * @param socket, host, user As in struct connection; taken.
+ * @param run ssh_run(), local_run() or system_user_run().
+ */
+void server_begin_connection(struct netconf_server *server, int socket, char *host, char *user,
+                             void *(*run)(void *arg));
 
 /* connection.c */
 
@@ -186,6 +206,17 @@ void *ssh_run(void *arg);
 
 /** A connection's thread: carry bytes of the local socket. @param arg The connection. */
 void *local_run(void *arg);
+
+/* system_users.c */
+
+/** Whether a configuration lets any group of the system in. Any thread. */
+bool system_users_enabled(const struct agent *agent, const struct snapshot *running);
+
+/**
+ * A connection's thread: serve a user of the system, whom the socket or another member names, if
+ * the user is in a group that may log in. @param arg The connection.
+ */
+void *system_user_run(void *arg);
 
 /** A client met a limit. Any thread. */
 static inline void server_limit_met(struct netconf_server *server, enum limit limit)

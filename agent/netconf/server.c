@@ -22,7 +22,7 @@
 #include "base/log.h"
 
 /* What epoll says beside the numbers of listeners. */
-enum { EVENT_WAKE = 0, EVENT_LOCAL = 1 };
+enum { EVENT_WAKE = 0, EVENT_LOCAL = 1, EVENT_USERS = 2 };
 
 /* Connections over the local socket that may be had beyond the limit. */
 #define LOCAL_RESERVE 16
@@ -30,26 +30,26 @@ enum { EVENT_WAKE = 0, EVENT_LOCAL = 1 };
 /* How long the end of sessions is waited for, in seconds. */
 #define STOP_TIME 5
 
-/* Give a connection a thread, if there are not too many. Takes socket and host. */
-static void begin_connection(struct netconf_server *server, int socket, char *host)
+void server_begin_connection(struct netconf_server *server, int socket, char *host, char *user,
+                             void *(*run)(void *arg))
 {
+    const bool logs_in = run == ssh_run; /* the user of a UNIX socket is known */
     struct connection *connection = calloc(1, sizeof(*connection));
     struct netconf_limits limits = settings_limits(server->settings);
     /* Root gets in even if others have taken all there is. */
-    limits.connections += host ? 0 : LOCAL_RESERVE;
+    limits.connections += run == local_run ? LOCAL_RESERVE : 0;
     pthread_mutex_lock(&server->lock);
     bool room = connection && server->connection_count < limits.connections;
-    if (host && server->login_count >= limits.logins)
+    if (logs_in && server->login_count >= limits.logins)
         logins_make_room(server);
     if (room) {
-        *connection =
-            (struct connection){.server = server, .socket = socket, .host = host, .limits = limits};
-        /* The local socket is root's alone: there is no login to wait for. */
-        connection->logged_in = !host;
+        *connection = (struct connection){
+            .server = server, .socket = socket, .host = host, .user = user, .limits = limits};
+        connection->logged_in = !logs_in;
         connection->next = server->connections;
         server->connections = connection;
         server->connection_count++;
-        server->login_count += host != NULL;
+        server->login_count += logs_in;
     }
     pthread_mutex_unlock(&server->lock);
     if (!room) {
@@ -59,7 +59,8 @@ static void begin_connection(struct netconf_server *server, int socket, char *ho
         free(connection);
         close(socket);
         free(host);
-    } else if (!server_thread(host ? ssh_run : local_run, connection)) {
+        free(user);
+    } else if (!server_thread(run, connection)) {
         log_error(AREA_NETCONF, "cannot start a thread for a connection");
         server_connection_ended(connection);
     }
@@ -77,12 +78,18 @@ static void rest_if_short(int reason)
 static void accept_one(struct netconf_server *server, uint64_t from)
 {
     char *host = NULL;
-    int socket = from == EVENT_LOCAL ? accept4(server->local, NULL, NULL, SOCK_CLOEXEC)
-                                     : listeners_accept(server->listeners, from, &host);
+    const struct local_socket *local = from == EVENT_LOCAL   ? &server->root
+                                       : from == EVENT_USERS ? &server->users
+                                                             : NULL;
+    int socket = local ? accept4(local->socket, NULL, NULL, SOCK_CLOEXEC)
+                       : listeners_accept(server->listeners, from, &host);
     if (socket < 0)
         rest_if_short(errno);
+    else if (!local)
+        server_begin_connection(server, socket, host, NULL, ssh_run);
     else
-        begin_connection(server, socket, host);
+        server_begin_connection(server, socket, NULL, NULL,
+                                from == EVENT_LOCAL ? local_run : system_user_run);
 }
 
 /* The acceptor is woken by the server's end, and by sessions that begin. */
@@ -111,29 +118,39 @@ static void *accept_all(void *arg)
     }
 }
 
-/* The mode is given before the name, so that nobody else can ever open the socket. */
-static enum outcome open_local(struct netconf_server *server, struct error *err)
+/* The mode is given before the name, so that nobody else can ever open root's socket. */
+static enum outcome open_local(const char *folder, const char *name, mode_t mode,
+                               struct local_socket *local, struct error *err)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
-    if (asprintf(&server->local_path, "%s/netconf.sock", server->agent->options.run_dir) < 0) {
-        server->local_path = NULL;
+    if (asprintf(&local->path, "%s/%s", folder, name) < 0) {
+        local->path = NULL;
         return fail_memory(err);
     }
-    if (strlen(server->local_path) >= sizeof(address.sun_path))
+    if (strlen(local->path) >= sizeof(address.sun_path))
         return fail(err, TAG_OPERATION_FAILED, NULL, "The path %s is too long for a socket.",
-                    server->local_path);
-    strcpy(address.sun_path, server->local_path);
-    if (mkdir(server->agent->options.run_dir, 0755) && errno != EEXIST)
-        return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot make the folder %s: %s.",
-                    server->agent->options.run_dir, strerror(errno));
-    server->local = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    unlink(server->local_path);
-    if (server->local < 0 || fchmod(server->local, 0600) ||
-        bind(server->local, (struct sockaddr *)&address, sizeof(address)) ||
-        chmod(server->local_path, 0600) || listen(server->local, SOMAXCONN))
+                    local->path);
+    strcpy(address.sun_path, local->path);
+    if (mkdir(folder, 0755) && errno != EEXIST)
+        return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot make the folder %s: %s.", folder,
+                    strerror(errno));
+    local->socket = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    unlink(local->path);
+    if (local->socket < 0 || fchmod(local->socket, mode) ||
+        bind(local->socket, (struct sockaddr *)&address, sizeof(address)) ||
+        chmod(local->path, mode) || listen(local->socket, SOMAXCONN))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot make the local socket %s: %s.",
-                    server->local_path, strerror(errno));
+                    local->path, strerror(errno));
     return DONE;
+}
+
+static void close_local(struct local_socket *local)
+{
+    if (local->socket >= 0)
+        close(local->socket);
+    if (local->path)
+        unlink(local->path);
+    free(local->path);
 }
 
 static void log_library(const struct nc_session *session, NC_VERB_LEVEL level, const char *message)
@@ -177,9 +194,11 @@ static enum outcome begin_accepting(struct netconf_server *server, struct error 
     int descriptor = listeners_descriptor(server->listeners);
     struct epoll_event wake = {.events = EPOLLIN, .data.u64 = EVENT_WAKE};
     struct epoll_event local = {.events = EPOLLIN, .data.u64 = EVENT_LOCAL};
+    struct epoll_event users = {.events = EPOLLIN, .data.u64 = EVENT_USERS};
     sigset_t all, before;
     if (server->wake < 0 || epoll_ctl(descriptor, EPOLL_CTL_ADD, server->wake, &wake) ||
-        epoll_ctl(descriptor, EPOLL_CTL_ADD, server->local, &local))
+        epoll_ctl(descriptor, EPOLL_CTL_ADD, server->root.socket, &local) ||
+        epoll_ctl(descriptor, EPOLL_CTL_ADD, server->users.socket, &users))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot wait for connections: %s.",
                     strerror(errno));
     sigfillset(&all);
@@ -203,13 +222,16 @@ enum outcome netconf_server_start(struct agent *agent, struct error *err)
     pthread_condattr_setclock(&clock, CLOCK_MONOTONIC);
     server->agent = agent;
     server->started = clock_now();
-    server->local = server->wake = -1;
+    server->root.socket = server->users.socket = server->wake = -1;
     pthread_mutex_init(&server->lock, NULL);
     pthread_cond_init(&server->ended, &clock);
     pthread_condattr_destroy(&clock);
     agent->netconf = server;
     group_set_server(agent->group, &netconf_group_server);
-    enum outcome outcome = open_local(server, err);
+    const char *folder = agent->options.run_dir;
+    enum outcome outcome = open_local(folder, "netconf.sock", 0600, &server->root, err);
+    if (outcome == DONE)
+        outcome = open_local(folder, "users.sock", 0666, &server->users, err);
     if (outcome == DONE)
         outcome = begin_library(server, err);
     if (outcome == DONE)
@@ -217,7 +239,7 @@ enum outcome netconf_server_start(struct agent *agent, struct error *err)
     if (outcome == DONE)
         outcome = begin_accepting(server, err);
     if (outcome == DONE)
-        log_info(AREA_NETCONF, "the local socket is %s", server->local_path);
+        log_info(AREA_NETCONF, "the local socket is %s", server->root.path);
     return outcome;
 }
 
@@ -251,10 +273,8 @@ void netconf_server_stop(struct agent *agent)
     pthread_mutex_unlock(&server->lock);
     if (server->accepting && server_wake(server))
         pthread_join(server->acceptor, NULL);
-    if (server->local >= 0)
-        close(server->local);
-    if (server->local_path)
-        unlink(server->local_path);
+    close_local(&server->root);
+    close_local(&server->users);
     if (!end_connections(server)) {
         log_error(AREA_NETCONF,
                   "a NETCONF session did not end within %d s; the agent stops without it",
@@ -267,7 +287,6 @@ void netconf_server_stop(struct agent *agent)
     if (server->initialised)
         nc_server_destroy();
     ly_ctx_destroy(server->bare);
-    free(server->local_path);
     pthread_mutex_destroy(&server->lock);
     pthread_cond_destroy(&server->ended);
     free(server);

@@ -74,6 +74,9 @@ void session_free(struct session *session)
     link_unref(session->link);
     free(session->user);
     free(session->host);
+    for (char **name = session->groups.names; name && *name; name++)
+        free(*name);
+    free(session->groups.names);
     free(session);
 }
 

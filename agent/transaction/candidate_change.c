@@ -69,7 +69,7 @@ enum outcome candidate_check_discard(struct agent *agent, const struct origin *o
     if (origin->recovery || !candidate_has_other_editor(agent->candidate, origin->user))
         return DONE;
     candidate_get(agent->candidate, &edits);
-    enum outcome outcome = access_begin(agent, origin->user, false, &access, err);
+    enum outcome outcome = access_begin_for(agent, origin, &access, err);
     if (outcome == DONE && edits.edited)
         outcome = access_check_changes(&access, edits.base, edits.edited, &cause);
     if (outcome == REFUSED)
@@ -99,8 +99,7 @@ static enum outcome refuse_conflict(const struct commit *commit, const struct sn
                                     struct error *err)
 {
     struct access access;
-    enum outcome outcome =
-        access_begin(commit->agent, commit->origin.user, commit->origin.recovery, &access, err);
+    enum outcome outcome = access_begin_for(commit->agent, &commit->origin, &access, err);
     if (outcome == DONE)
         outcome = access_check_changes(&access, running, merged, err);
     access_end(&access);

@@ -83,7 +83,7 @@ enum outcome running_make_target(struct agent *agent, const struct change_maker 
                                  struct snapshot **target, struct error *err)
 {
     struct access access;
-    enum outcome outcome = access_begin(agent, origin->user, origin->recovery, &access, err);
+    enum outcome outcome = access_begin_for(agent, origin, &access, err);
     *target = NULL;
     if (outcome == DONE)
         outcome = access_check_secrets(&access, maker->edit, err);

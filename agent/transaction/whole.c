@@ -192,7 +192,7 @@ enum outcome datastore_fetch_visible(struct agent *agent, enum datastore datasto
 {
     struct access access;
     struct snapshot *whole = NULL;
-    enum outcome outcome = access_begin(agent, origin->user, origin->recovery, &access, err);
+    enum outcome outcome = access_begin_for(agent, origin, &access, err);
     if (outcome == DONE)
         outcome = datastore_fetch(agent, datastore, origin->session, &whole, err);
     if (outcome == DONE)

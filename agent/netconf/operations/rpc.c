@@ -65,8 +65,7 @@ static enum outcome check_access(struct rpc *rpc)
     const struct lysc_node *operation = rpc->request->schema;
     const char *module = operation->module->name;
     char *what;
-    if (access_begin(rpc->agent, session->user, rpc->origin.recovery, &rpc->access, &rpc->error) !=
-        DONE)
+    if (access_begin_for(rpc->agent, &rpc->origin, &rpc->access, &rpc->error) != DONE)
         return FAILED;
     if (access_executes(&rpc->access, rpc->request))
         return DONE;

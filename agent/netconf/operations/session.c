@@ -128,6 +128,9 @@ static void run_greeted(struct session *session, struct nc_session *nc)
              session->user, session->host ? session->host : "the local socket", session->chunked);
     struct origin origin = session_origin(session);
     event_session_start(server->agent, &origin);
+    session->groups.session = session->id;
+    if (session->groups.names)
+        access_add_groups(server->agent, &session->groups);
     const bool ready = choose_candidate(session);
     link_greeted(session->link, session->chunked);
     while (ready && !session->forwarded && wait_for_request(session) && serve_request(session)) {
@@ -136,6 +139,8 @@ static void run_greeted(struct session *session, struct nc_session *nc)
     if (session->forwarded)
         rpc_run_forwarded(session);
     datastore_session_ended(server->agent, session->id);
+    if (session->groups.names)
+        access_remove_groups(server->agent, &session->groups);
     tell_end(session);
     nc_session_free(nc, NULL);
 }
@@ -180,6 +185,21 @@ static void *run_session(void *arg)
     return NULL;
 }
 
+/* @param names Ended by NULL; may be NULL. @return false for want of memory. */
+static bool copy_groups(char *const *names, struct external_groups *groups)
+{
+    size_t count = 0;
+    if (!names)
+        return true;
+    while (names[count])
+        count++;
+    groups->names = calloc(count + 1, sizeof(*groups->names));
+    for (size_t i = 0; groups->names && i < count; i++)
+        if (!(groups->names[i] = strdup(names[i])))
+            return false;
+    return groups->names;
+}
+
 /* A session with its link, which has two references then; NULL for want of resources. */
 static struct session *make_session(const struct connection *connection, const char *user,
                                     bool local)
@@ -192,7 +212,8 @@ static struct session *make_session(const struct connection *connection, const c
     *session = (struct session){.server = server, .local = local, .user = strdup(user)};
     session->host = host ? strdup(host) : NULL;
     session->link = link_new(connection->limits.message, &server->hits[LIMIT_MESSAGE]);
-    if (session->user && session->link && (session->host || !host))
+    if (session->user && session->link && (session->host || !host) &&
+        copy_groups(connection->groups, &session->groups))
         return session;
     link_unref(session->link);
     session_free(session);
@@ -206,7 +227,7 @@ struct link *session_begin(const struct connection *connection, const char *user
     enum limit met = session ? session_register(session) : LIMITS;
     if (met != LIMITS) {
         log_warning(AREA_NETCONF, "no session for user %s from %s: there are %s already", user,
-                    connection->host,
+                    connection->host ? connection->host : "the local socket",
                     met == LIMIT_USER_SESSIONS ? "max-sessions-per-user" : "max-sessions");
         server_limit_met(connection->server, met);
         session_free(session);

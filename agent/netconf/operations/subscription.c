@@ -116,8 +116,8 @@ static bool may_receive(const struct session *session, const struct event *event
 {
     struct access access;
     struct error error = {0};
-    bool may = access_begin(session->server->agent, session->user, session->local, &access,
-                            &error) == DONE &&
+    const struct origin origin = session_origin(session);
+    bool may = access_begin_for(session->server->agent, &origin, &access, &error) == DONE &&
                access_receives(&access, event->node);
     if (!may)
         access_denied(&access, DENIED_NOTIFICATIONS, event->node->schema->name);

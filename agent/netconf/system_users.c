@@ -1,0 +1,202 @@
+/*
+ * Sessions of the system's users. sshd has logged them in, or they are on the node; the kernel says
+ * who has connected, and in which groups that process is. Nothing is read from a client before it
+ * is admitted. A refusal is a line of text in place of the hello.
+ */
+#include <errno.h>
+#include <grp.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/group/group.h"
+#include "agent/netconf/internal.h"
+#include "base/log.h"
+#include "base/offload.h"
+
+#define SERVER "/noria-agent:netconf-server"
+
+#define GROUPS_MAX 1024
+#define NAME_SIZE 256
+
+/* The entry of a group lists all its members. */
+#define ENTRY_SIZE ((size_t)4 << 20)
+
+/* A directory server may have to be asked. */
+#define LOOKUP_MS 10000
+
+/* A question to the name service, with its answer. */
+struct account {
+    bool by_name; /* else by the numbers */
+    uid_t uid;
+    int count;
+    gid_t gids[GROUPS_MAX];
+    char name[NAME_SIZE];
+    char groups[GROUPS_MAX][NAME_SIZE]; /* "" for a number without a name */
+    int error;                          /* ENOENT: there is no such user */
+};
+
+/* Some name services report a missing entry as an error. */
+static bool is_failure(int error)
+{
+    return error && error != ENOENT && error != ESRCH;
+}
+
+static int find_user(struct account *account, char *room)
+{
+    struct passwd entry, *found = NULL;
+    const int error = account->by_name ? getpwnam_r(account->name, &entry, room, ENTRY_SIZE, &found)
+                                       : getpwuid_r(account->uid, &entry, room, ENTRY_SIZE, &found);
+    if (!found)
+        return is_failure(error) ? error : ENOENT;
+    if (snprintf(account->name, NAME_SIZE, "%s", found->pw_name) >= NAME_SIZE)
+        return ENAMETOOLONG;
+    if (!account->by_name)
+        return 0;
+    account->count = GROUPS_MAX;
+    return getgrouplist(account->name, found->pw_gid, account->gids, &account->count) < 0 ? E2BIG
+                                                                                          : 0;
+}
+
+/* A group that cannot be looked up is a failure: a rule for it may deny something. */
+static void look_up(const char *subject, void *data)
+{
+    struct account *account = data;
+    char *room = malloc(ENTRY_SIZE);
+    account->error = room ? find_user(account, room) : ENOMEM;
+    for (int i = 0; !account->error && i < account->count; i++) {
+        struct group entry, *found = NULL;
+        const int error = getgrgid_r(account->gids[i], &entry, room, ENTRY_SIZE, &found);
+        if (found && strlen(found->gr_name) < NAME_SIZE)
+            snprintf(account->groups[i], NAME_SIZE, "%s", found->gr_name);
+        else if (is_failure(error))
+            account->error = error;
+    }
+    free(room);
+}
+
+/* The groups are those of the process, so those that PAM has added count. @return 0, or errno. */
+static int read_peer(int socket, struct account *account)
+{
+    struct ucred peer;
+    socklen_t length = sizeof(peer), size = sizeof(account->gids) - sizeof(*account->gids);
+    if (getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &length) ||
+        getsockopt(socket, SOL_SOCKET, SO_PEERGROUPS, account->gids + 1, &size))
+        return errno == ERANGE ? E2BIG : errno;
+    account->uid = peer.uid;
+    account->gids[0] = peer.gid;
+    account->count = 1 + (int)(size / sizeof(*account->gids));
+    return 0;
+}
+
+/* @return 0, or errno. */
+static int identify(const struct connection *connection, struct account *account)
+{
+    const struct offload_call call = {"the name service, for a login", look_up, account,
+                                      sizeof(*account)};
+    int error = 0;
+    account->by_name = connection->user;
+    if (!account->by_name)
+        error = read_peer(connection->socket, account);
+    else if (snprintf(account->name, NAME_SIZE, "%s", connection->user) >= NAME_SIZE)
+        error = ENOENT;
+    if (error)
+        return error;
+    return offload_wait(&call, LOOKUP_MS, NULL) ? account->error : errno;
+}
+
+bool system_users_enabled(const struct agent *agent, const struct snapshot *running)
+{
+    return child_node(lookup_container(agent->schema, running, SERVER), "system-group");
+}
+
+static bool is_admitted(const struct agent *agent, const struct snapshot *running,
+                        const struct account *account)
+{
+    CHILDREN(lookup_container(agent->schema, running, SERVER), "system-group", group)
+        for (int i = 0; i < account->count; i++)
+            if (!strcmp(account->groups[i], lyd_get_value(group)))
+                return true;
+    return false;
+}
+
+static enum outcome admit(const struct connection *connection, struct account *account,
+                          struct error *err)
+{
+    struct agent *agent = connection->server->agent;
+    struct snapshot *running = agent_running(agent);
+    const bool enabled = system_users_enabled(agent, running);
+    const int error = enabled ? identify(connection, account) : 0;
+    const bool admitted = enabled && !error && is_admitted(agent, running, account);
+    snapshot_unref(running);
+    if (admitted)
+        return DONE;
+    if (!enabled)
+        return refuse(err, TAG_ACCESS_DENIED, NULL,
+                      "The agent admits no users of the system: root can admit a group by 'noria "
+                      "set netconf-server system-group GROUP'.");
+    if (error == ENOENT)
+        return refuse(err, TAG_ACCESS_DENIED, NULL, "The system does not know this user.");
+    if (error == E2BIG)
+        return refuse(err, TAG_ACCESS_DENIED, NULL, "The user is in more than %d groups.",
+                      GROUPS_MAX - 1);
+    if (error)
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "The name service does not tell the user and the groups: %s.", strerror(error));
+    return refuse(err, TAG_ACCESS_DENIED, NULL,
+                  "The user %s is in no group that 'netconf-server system-group' names.",
+                  account->name);
+}
+
+static struct link *begin(const struct connection *connection, struct account *account,
+                          struct error *err)
+{
+    char *names[GROUPS_MAX + 1] = {NULL};
+    size_t count = 0;
+    for (int i = 0; i < account->count; i++)
+        if (*account->groups[i])
+            names[count++] = account->groups[i];
+    const struct connection client = {.server = connection->server,
+                                      .host = connection->host,
+                                      .groups = names,
+                                      .limits = connection->limits};
+    struct link *link = session_begin(&client, account->name, false);
+    if (!link)
+        fail(err, TAG_RESOURCE_DENIED, NULL,
+             "The agent has no room for another session: its log names the limit.");
+    return link;
+}
+
+/* Another member expects the answer of an agent that lacks the user. */
+static void send_refusal(const struct connection *connection, const struct error *err)
+{
+    const char *text = !connection->user         ? error_message(err)
+                       : err->outcome == REFUSED ? GROUP_UNKNOWN_USER "]]>]]>"
+                                                 : "";
+    log_warning(AREA_NETCONF, "refused a session from %s: %s",
+                connection->host ? connection->host : "the users' socket", error_message(err));
+    send(connection->socket, text, strlen(text), MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+void *system_user_run(void *arg)
+{
+    struct connection *connection = arg;
+    struct account *account = calloc(1, sizeof(*account));
+    struct error error = {0};
+    struct link *link = NULL;
+    if (!account)
+        fail_memory(&error);
+    else if (admit(connection, account, &error) == DONE)
+        link = begin(connection, account, &error);
+    free(account);
+    if (link)
+        stream_carry(connection->socket, link, connection->user != NULL);
+    else
+        send_refusal(connection, &error);
+    error_clear(&error);
+    server_connection_ended(connection);
+    return NULL;
+}

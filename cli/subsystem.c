@@ -1,0 +1,67 @@
+#include "cli/subsystem.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <termios.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "cli/reach.h"
+
+static void copy(int from, int to)
+{
+    char bytes[65536];
+    ssize_t count;
+    do
+        count = read(from, bytes, sizeof(bytes));
+    while (count > 0 ? file_write(to, bytes, (size_t)count) : count < 0 && errno == EINTR);
+}
+
+/* A process for each direction: neither end can hold up the other one. */
+static bool carry(const struct reach *reach)
+{
+    const pid_t child = fork();
+    if (child < 0)
+        return false;
+    if (!child) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        copy(STDIN_FILENO, reach->out);
+        shutdown(reach->out, SHUT_WR); /* the agent answers what it was asked, and ends */
+        _exit(0);
+    }
+    copy(reach->in, STDOUT_FILENO);
+    kill(child, SIGKILL);
+    waitpid(child, NULL, 0);
+    return true;
+}
+
+enum status subsystem_run(const char *socket)
+{
+    struct reach reach = {0};
+    struct error err = {0};
+    struct termios before;
+    /* Some clients ask for a terminal, which would echo their requests and cut long lines. */
+    const bool has_terminal = !tcgetattr(STDIN_FILENO, &before);
+    if (has_terminal) {
+        struct termios raw = before;
+        cfmakeraw(&raw);
+        tcsetattr(STDIN_FILENO, TCSANOW, &raw);
+    }
+    signal(SIGPIPE, SIG_IGN);
+    enum outcome outcome = reach_local(socket, &reach, &err);
+    if (outcome == DONE && !carry(&reach))
+        outcome =
+            fail(&err, TAG_OPERATION_FAILED, NULL, "Cannot start a process: %s.", strerror(errno));
+    reach_end(&reach);
+    if (outcome != DONE) /* sshd drops the standard error of a subsystem */
+        printf("%.*s\n", (int)strcspn(error_message(&err), "\n"), error_message(&err));
+    if (has_terminal)
+        tcsetattr(STDIN_FILENO, TCSANOW, &before);
+    error_clear(&err);
+    return outcome == DONE ? STATUS_WELL : STATUS_UNKNOWN;
+}
