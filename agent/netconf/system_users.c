@@ -170,14 +170,18 @@ static struct link *begin(const struct connection *connection, struct account *a
     return link;
 }
 
-/* Another member expects the answer of an agent that lacks the user. */
-static void send_refusal(const struct connection *connection, const struct error *err)
+/*
+ * Another member expects the answer of an agent that lacks the user.
+ * @param named The user is known; else this is mostly a call of noria that lacks its sudo.
+ */
+static void send_refusal(const struct connection *connection, bool named, const struct error *err)
 {
     const char *text = !connection->user         ? error_message(err)
                        : err->outcome == REFUSED ? GROUP_UNKNOWN_USER "]]>]]>"
                                                  : "";
-    log_warning(AREA_NETCONF, "refused a session from %s: %s",
-                connection->host ? connection->host : "the users' socket", error_message(err));
+    log_line(named || err->outcome == FAILED ? LOG_LEVEL_WARNING : LOG_LEVEL_INFO, AREA_NETCONF,
+             "refused a session from %s: %s",
+             connection->host ? connection->host : "the users' socket", error_message(err));
     send(connection->socket, text, strlen(text), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
@@ -191,11 +195,12 @@ void *system_user_run(void *arg)
         fail_memory(&error);
     else if (admit(connection, account, &error) == DONE)
         link = begin(connection, account, &error);
+    const bool named = account && *account->name;
     free(account);
     if (link)
         stream_carry(connection->socket, link, connection->user != NULL);
     else
-        send_refusal(connection, &error);
+        send_refusal(connection, named, &error);
     error_clear(&error);
     server_connection_ended(connection);
     return NULL;
