@@ -7,7 +7,7 @@ import pytest
 from lxml import etree
 
 from daemon import NACM, PERMIT_ADMIN, Daemon
-from netconf import SERVERS, real, server, servers
+from netconf import SERVERS, RpcError, real, server, servers
 
 SPACES = {"n": NACM, "v": SERVERS}
 KEYS = {"rule-list": ["name"], "rule": ["name"], "group": ["name"], "virtual-server": ["name"],
@@ -72,3 +72,13 @@ def test_a_filter_selects_what_lxml_does(session, select):
     assert found or "other" in select
     assert leaves(read(session, select)) == leaves(
         node.getparent() if isinstance(node, str) else node for node in found)
+
+
+@pytest.mark.parametrize("select", [
+    "deref(//v:name)", "/*[deref (.)]", "/*[enum-value(..)]", "/*[bit-is-set(/ | v:name, 'a')]",
+    "/*[enum-value(v:name/../..)]", "/*[enum-value(parent::node())]"])
+def test_functions_that_would_end_the_agent_are_refused(session, select):
+    with pytest.raises(RpcError) as refused:
+        read(session, select)
+    assert refused.value.tag == "invalid-value" and "filter" in refused.value.message
+    assert leaves(read(session, "//n:rule[enum-value(n:action) = 0]/n:name"))

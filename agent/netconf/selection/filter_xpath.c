@@ -159,10 +159,7 @@ static enum outcome prepare(struct filter *filter, struct error *err)
         return fail_memory(err);
     free(filter->xpath);
     filter->xpath = expression;
-    /* libyang divides whole numbers: a remainder by zero would end the process. */
-    return facts.has_mod
-               ? refuse(err, TAG_INVALID_VALUE, NULL, "A filter cannot use the operator mod.")
-               : DONE;
+    return facts.refusal ? refuse(err, TAG_INVALID_VALUE, NULL, "%s", facts.refusal) : DONE;
 }
 
 enum outcome filter_xpath_units(struct filter *filter, struct error *err)

@@ -46,11 +46,51 @@ static struct token read_token(const char *at, bool after_operand)
     return (struct token){NAME, length};
 }
 
+static bool is_word(const char *at, size_t length, const char *word)
+{
+    return length == strlen(word) && begins(at, word);
+}
+
+/* Whether a first argument is a path without predicates that ends in a name, so gives no root. */
+static bool names_element(const char *at)
+{
+    bool named = false;
+    for (at += strspn(at, SPACES); *at != ')' && *at != ','; at += strspn(at, SPACES)) {
+        if (!*at)
+            return false;
+        const struct token token = read_token(at, false);
+        if (token.kind != NAME && token.kind != DOTS && *at != '/' && *at != ':')
+            return false;
+        named = token.kind == NAME && *at != '*';
+        at += token.length;
+    }
+    return named;
+}
+
+/*
+ * What would end the process in libyang 2.1: a remainder by zero, deref() of a leaf that is no
+ * reference, and the value of the root. @param next What follows the token.
+ */
+static const char *find_refusal(const char *at, struct token token, const char *next)
+{
+    if (token.kind == OPERATOR && *at == 'm')
+        return "A filter cannot use the operator mod.";
+    if (token.kind != NAME || *next != '(')
+        return NULL;
+    if (is_word(at, token.length, "deref"))
+        return "A filter cannot use deref(): compare the leaf with the key that it refers to.";
+    if ((is_word(at, token.length, "enum-value") || is_word(at, token.length, "bit-is-set")) &&
+        !names_element(next + 1))
+        return "In a filter, enum-value() and bit-is-set() take a path without predicates that "
+               "ends in the name of the leaf.";
+    return NULL;
+}
+
 /* Whether a step is text() on the child axis, and no other step follows. @param next Its '('. */
 static bool ends_with_text(const char *at, size_t length, const char *next, char before)
 {
     const char *end = next + 1 + strspn(next + 1, SPACES);
-    return length == strlen("text") && begins(at, "text") && before == '/' && *end == ')' &&
+    return is_word(at, length, "text") && before == '/' && *end == ')' &&
            end[1 + strspn(end + 1, SPACES)] != '/';
 }
 
@@ -66,7 +106,8 @@ struct xpath_facts xpath_scan(const char *expression, struct text *plain)
         const bool calls = token.kind == NAME && *next == '(';
         const bool steps = token.kind == DOTS || (token.kind == NAME && !calls);
         const bool text = !depth && calls && ends_with_text(at, token.length, next, before);
-        facts.has_mod |= token.kind == OPERATOR && *at == 'm';
+        if (!facts.refusal)
+            facts.refusal = find_refusal(at, token, next);
         facts.may_give_root |=
             !depth && (token.kind == DOTS || (calls && !text) || begins(at, "::") ||
                        (*at == '/' && (!*next || *next == '|' || *next == ')')));

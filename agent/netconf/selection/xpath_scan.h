@@ -10,8 +10,8 @@
 
 /** Facts about an expression. */
 struct xpath_facts {
-    bool has_mod;       /**< libyang would find the operator mod in it. */
-    bool may_give_root; /**< The root may be among its results. */
+    const char *refusal; /**< Why libyang must not evaluate it, or NULL. Static. */
+    bool may_give_root;  /**< The root may be among its results. */
 };
 
 /**
