@@ -1,0 +1,49 @@
+"""The options of all modules that commit."""
+
+
+class ModuleDocFragment:
+    DOCUMENTATION = """
+options:
+  comment:
+    description: What the change is for, in the node's history.
+    type: str
+  confirm:
+    description:
+      - Make a confirmed commit with this time limit in seconds; 0 makes a plain commit.
+      - The task confirms it if a new login works and the verdict of each member stays good.
+        Otherwise the task takes it back, and fails. If Ansible dies, the node takes it back.
+    type: int
+    default: 0
+  watch:
+    description:
+      - With I(confirm), for how many seconds the verdict has to stay good. Give health checks the
+        time to fail.
+      - While a start is under way, the task watches for up to half of I(confirm).
+    type: int
+    default: 10
+  verdict:
+    description: With I(confirm), the worst verdict that is good. C(critical) watches nothing.
+    type: str
+    choices: [well, warning, critical]
+    default: well
+  backends_up:
+    description: With I(confirm), all backends have to be up, too.
+    type: bool
+    default: false
+  url:
+    description: With I(confirm), a URL that the controller has to fetch, too.
+    type: str
+  lock_timeout:
+    description: For how many seconds to wait for the lock or the confirmed commit of others.
+    type: int
+    default: 60
+  backup:
+    description:
+      - Before a change, save all of the configuration in this file, as M(noria.noria.backup) does.
+      - A task that changes nothing leaves the file alone.
+    type: path
+  save:
+    description: Also save the running configuration as startup.
+    type: bool
+    default: false
+"""

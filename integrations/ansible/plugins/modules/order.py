@@ -1,0 +1,101 @@
+"""The manual of the module 'order'. Its code is in ../action."""
+
+DOCUMENTATION = r"""
+module: order
+author: Noria maintainers
+version_added: 1.0.0
+short_description: Drain, force or resume real servers
+description:
+  - Gives an order on a real server, on all of a virtual server, or on a host in all virtual
+    servers. The configuration stays, so C(resume) brings back the former weight.
+  - In a device group the order holds on all members, and the task waits for all that are present.
+options:
+  order:
+    description: The order. A host takes only C(drain) and C(resume).
+    type: str
+    choices: [drain, resume, force-down, force-up, override-weight]
+    required: true
+  virtual_server:
+    description: The virtual server. Without it, the order is for the host with I(address).
+    type: str
+  address:
+    description: The real server's address, or C(ADDRESS:PORT). Without it, all real servers.
+    type: str
+  port:
+    description: The real server's port, if the virtual server has the address more than once.
+    type: str
+  reason:
+    description: Why, for others to read.
+    type: str
+    default: by Ansible
+  wait:
+    description: Whether C(drain) waits until no connection is left.
+    type: bool
+    default: true
+  wait_for:
+    description: Whether C(drain) also waits for idle clients that persistence ties to the server.
+    type: str
+    choices: [connections, persistence]
+    default: connections
+  timeout:
+    description: Seconds after which a wait fails. The order that holds then stays.
+    type: int
+    default: 300
+  cut:
+    description: Have the node cut off the connections that C(drain) has left after I(timeout).
+    type: bool
+    default: false
+  keep_serving:
+    description: Refuse to take out the last real server that serves in a virtual server.
+    type: bool
+    default: false
+  wait_for_health:
+    description: Before C(resume), wait until each health check of the server has passed anew.
+    type: bool
+    default: false
+  weight:
+    description: The weight for C(override-weight).
+    type: int
+  duration:
+    description: Seconds after which C(force-down), C(force-up) or C(override-weight) ends.
+    type: int
+"""
+
+EXAMPLES = r"""
+- name: Drain a host in all virtual servers, and wait ten minutes at most
+  noria.noria.order:
+    order: drain
+    address: 198.51.100.11
+    reason: new kernel
+    timeout: 600
+
+- name: Bring it back when it passes its checks
+  noria.noria.order:
+    order: resume
+    address: 198.51.100.11
+    wait_for_health: true
+
+- name: Give one real server few clients for an hour
+  noria.noria.order:
+    order: override-weight
+    virtual_server: web
+    address: 198.51.100.12:80
+    weight: 1
+    duration: 3600
+"""
+
+RETURN = r"""
+real_servers:
+  description: The real servers on each member, with the orders that hold now.
+  returned: success
+  type: list
+  elements: dict
+  sample:
+    - {member: lb1, virtual_server: web, address: 10.0.0.1, port: 80, status: withdrawn,
+       order: drain, owner: ansible, reason: new kernel}
+lacking_members:
+  description: Members that have not got the order. They get it when they return.
+  returned: success
+  type: list
+  elements: str
+"""

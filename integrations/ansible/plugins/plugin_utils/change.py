@@ -1,0 +1,191 @@
+"""One change of the configuration: tried in a candidate, compared, and committed.
+
+The agent compares nothing for clients, but it gives each value its canonical form. So the change is
+what the candidate shows before and after the edit.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from typing import Any
+
+from . import files, group
+from .session import (BASE, PRIVATE, Failure, Refusal, Session, leaves, noria, parse, patiently,
+                      ticks)
+from .tree import Tree, difference, find, from_xml, to_data, unreadable
+from .yang import Node, descend
+
+PREVIEWS = {"cluster": ("preview-changes", "<for-commit>true</for-commit>"),
+            "compute": ("preview-pool", "")}
+
+
+@dataclass
+class Terms:
+    """How to commit; the options of the fragment 'commit'."""
+
+    check: bool = False
+    comment: str | None = None
+    confirm: int = 0
+    watch: int = 10
+    verdict: str = "well"
+    backends_up: bool = False
+    probe: Callable[[], None] | None = None  # raises Failure to take the commit back
+    lock_timeout: int = 60
+    backup: str | None = None
+    save: bool = False
+
+
+class Change:
+    """'make' gives the element 'config' for what the filter 'subtree' selects now."""
+
+    def __init__(self, session: Session, root: Node, subtree: str | None,
+                 make: Callable[[Tree], str], terms: Terms, operation: str = "merge") -> None:
+        self.session, self.root, self.subtree, self.make = session, root, subtree, make
+        self.terms, self.operation = terms, operation
+        self.beside_draft = False  # the shared candidate has changes of others
+        self.config = ""
+        self.lines: list[str] = []
+
+    def lock(self, target: str, option: str = "") -> None:
+        self.session.call(f"<lock><target><{target}/></target>{option}</lock>")
+
+    def lock_shared(self) -> None:
+        """The end of a lock with keep-changes brings back the draft that the candidate had."""
+        try:
+            self.lock("candidate")
+        except Refusal as refusal:
+            if refusal.tag != "lock-denied" or refusal.holder != "0":
+                raise
+            if self.terms.confirm or "keep-changes" not in self.history():
+                raise Failure(f"{refusal} This agent has no private candidates.") from None
+            self.lock("candidate", noria("history", "keep-changes"))
+            self.beside_draft = True
+
+    def history(self) -> str:
+        return self.session.text('<get-schema xmlns="urn:ietf:params:xml:ns:yang:ietf-netconf-'
+                                 'monitoring"><identifier>noria-history</identifier></get-schema>')
+
+    @contextmanager
+    def candidate(self) -> Iterator[None]:
+        """A candidate that equals running, and that nobody else edits."""
+        if any(each.startswith(PRIVATE) for each in self.session.capabilities):
+            yield
+            return
+        patiently(self.lock_shared, self.terms.lock_timeout)
+        with self.session.unlocking("candidate"):
+            if self.beside_draft:
+                self.session.copy("running", "candidate")
+            yield
+
+    def edit(self, target: str, test: str = "") -> None:
+        self.session.call(f'<edit-config xmlns:nc="{BASE}"><target><{target}/></target>'
+                          f"<default-operation>{self.operation}</default-operation>{test}"
+                          f"{self.config}</edit-config>")
+
+    def prepare(self) -> bool:
+        """Edit the candidate. Returns whether that has changed it."""
+        before = self.session.configuration("candidate", self.subtree)
+        old = from_xml(self.root, parse(before)[0])
+        self.config = self.make(old)
+        self.edit("candidate")
+        after = self.session.configuration("candidate", self.subtree)
+        new = old if after == before else from_xml(self.root, parse(after)[0])
+        self.lines = list(difference(old, new)) or list(unreadable(
+            from_xml(self.root, parse(f'<edit xmlns:nc="{BASE}">{self.config}</edit>')[0]), new))
+        return bool(self.lines)
+
+    def preview(self) -> dict[str, Any]:
+        """What the engines would stop or move."""
+        found: dict[str, Any] = {}
+        tops = {line.split()[1] for line in self.lines}
+        for name, (rpc, content) in PREVIEWS.items():
+            if name not in tops or not find(self.root, rpc):
+                continue
+            try:
+                reply = self.session.call(noria(name, rpc, content))
+                found[name] = to_data(from_xml(self.root, reply,
+                                               descend(self.root, f"{rpc}/output")))
+            except Refusal as refusal:  # the validation or the commit has the last word
+                found[name] = {"unknown": str(refusal)}
+        return found
+
+    def run(self) -> dict[str, Any]:
+        """The task's result."""
+        terms, preview = self.terms, {}
+        with self.candidate():
+            if self.prepare() and terms.check:
+                patiently(lambda: self.edit("running", "<test-option>test-only</test-option>"),
+                          terms.lock_timeout)
+                preview = self.preview()
+        if self.lines and not terms.check:
+            with self.session.another() as fresh:  # its private candidate begins under the lock
+                second = Change(fresh, self.root, self.subtree, self.make, terms, self.operation)
+                preview = second.run_locked()
+                self.lines = second.lines
+        if terms.save and not terms.check:
+            self.session.copy("running", "startup")
+        return {"changed": bool(self.lines), "changes": self.lines, "preview": preview}
+
+    def run_locked(self) -> dict[str, Any]:
+        """Commit what is still to change. Returns the preview.
+
+        The lock holds for a whole group. Of the members that a play names, the first one commits,
+        and the others then find nothing to change.
+        """
+        patiently(lambda: self.lock("running"), self.terms.lock_timeout + self.terms.confirm)
+        with self.session.unlocking("running"), self.candidate():
+            if not self.prepare():
+                return {}
+            preview = self.preview()
+            if self.terms.backup:
+                files.save(self.session, self.terms.backup)
+            self.commit()
+        return preview
+
+    def commit(self) -> None:
+        terms = self.terms
+        if self.beside_draft:
+            return self.edit("running")
+        comment = leaves({"comment": terms.comment}).replace(
+            "<comment>", '<comment xmlns="urn:noria:yang:noria-history">')
+        if not terms.confirm:
+            self.session.call(f"<commit>{comment}</commit>")
+            return None
+        self.session.call(f"<commit><confirmed/><confirm-timeout>{terms.confirm}</confirm-timeout>"
+                          f"{comment}</commit>")
+        try:
+            self.judge()
+            self.session.call("<commit/>")
+        except Failure as failure:
+            outcome = f"goes back within {terms.confirm} s"
+            with suppress(Failure):
+                self.session.call("<cancel-commit/>")
+                outcome = "was taken back"
+            raise Failure(f"{self.session.name} does not keep the change, which {outcome}: "
+                          f"{failure}", changes=self.lines) from None
+        return None
+
+    def judge(self) -> None:
+        """Raise Failure unless a commit on trial is to stay."""
+        terms, began = self.terms, time.monotonic()
+        limit = terms.confirm / 2
+        with self.session.another() as fresh, group.everybody(fresh) as members:
+            for _ in ticks(limit if terms.verdict != "critical" else 0):
+                verdict = group.verdict(members)
+                good = verdict.is_within(terms.verdict)
+                if not good and not verdict.only_unknown:  # a new object is unknown at first
+                    break
+                if good and not verdict.pending and time.monotonic() - began >= terms.watch:
+                    break
+            if not good:
+                raise Failure(str(verdict))
+            for member in members if terms.backends_up else []:
+                data = member.get(noria("agent", "agent", "<backend/>"))
+                states = {each.text for each in data.iterfind("agent/backend/oper-status")}
+                if "up" not in states or "down" in states:
+                    raise Failure(f"Not all backends of {member.name} are up.")
+        if terms.probe:
+            terms.probe()

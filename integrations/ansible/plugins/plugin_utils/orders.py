@@ -1,0 +1,187 @@
+"""Orders on real servers, and the waits around them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+from xml.etree.ElementTree import Element
+
+from . import group, schema, settings
+from .session import Failure, Session, action, leaves, noria, ticks
+from .tree import Tree
+from .values import read
+from .yang import descend
+
+ORDER = noria("operations", "order")
+CHECKS = noria("health", "health", "<status><state/><check><runs/><failures/></check></status>")
+
+
+@dataclass
+class Target:
+    """Real servers: one, all of a virtual server, or all with an address."""
+
+    server: str | None
+    address: str | None
+    port: str | None
+
+    def __str__(self) -> str:
+        return " ".join(filter(None, (self.address, self.port and f"port {self.port}",
+                                      self.server and f"in {self.server}")))
+
+    def around(self, content: str, real: bool = True) -> str:
+        if real:
+            keys = leaves({"address": self.address, "port": self.port})
+            content = f"<real-server>{keys}{content}</real-server>"
+        return noria("virtual-server", "virtual-servers",
+                     f"<virtual-server>{leaves({'name': self.server})}{content}</virtual-server>")
+
+    def look(self, members: list[Session], content: str) -> dict[tuple[str, ...], Element]:
+        """The real servers by member, virtual server, address and port."""
+        return {(member.name, server.findtext("name", ""), real.findtext("address", ""),
+                 real.findtext("port", "")): real for member in members
+                for server in member.get(self.around(content)).iter("virtual-server")
+                for real in server.iterfind("real-server")}
+
+
+def read_target(session: Session, server: str | None, address: str | None,
+                port: str | None) -> Target:
+    """Take the spellings of 'noria set'."""
+    if address is None:
+        return Target(server, None, None)
+    root = schema.load(session)
+    real = descend(root, "virtual-servers/virtual-server/real-server") or {}
+    given = Tree(real)
+    settings.Reader(False).put_leaf(given, descend(real, "address") or {}, address)
+    port = port and (read(descend(real, "port") or {}, port) or port) or given.text("port")
+    if port and not server:
+        raise Failure("A port needs its virtual_server. Without both, the order is for the host.")
+    return Target(server, given.text("address"), port)
+
+
+def check_others_serve(members: list[Session], reals: dict[tuple[str, ...], Element]) -> None:
+    for member in members:
+        for name in {key[1] for key, real in reals.items()
+                     if key[0] == member.name and real.findtext("oper-status") == "active"}:
+            everyone = Target(name, None, None).look([member], "<oper-status/>")
+            if not any(real.findtext("oper-status") == "active" and key not in reals
+                       for key, real in everyone.items()):
+                raise Failure(f"No other real server of {name} serves on {member.name}. "
+                              "Nothing was ordered.")
+
+
+def wait_until_drained(members: list[Session], target: Target, seconds: int) -> None:
+    for _ in ticks(seconds):
+        reals = list(target.look(members, ORDER).values())
+        if not reals or any(real.findtext("order/kind") not in ("drain", "force-down")
+                            for real in reals):
+            raise Failure(f"The drain of {target} has ended: another order has taken its place, "
+                          "or the real server is gone.")
+        if all(real.findtext("order/drained") == "true"
+               or real.findtext("order/kind") == "force-down" for real in reals):
+            return
+    counts = [int(count.text or 0) for real in reals
+              for count in real.iterfind("order/connections-left")]
+    left = f"{sum(counts)} connections" if counts else "an unknown number of connections"
+    raise Failure(f"{target} still has {left} after {seconds} s. The drain goes on until "
+                  "'resume'.")
+
+
+def wait_until_healthy(members: list[Session], target: Target, seconds: int) -> None:
+    """A result from before the call does not count: the server may have been stopped since."""
+    def successes(real: Element) -> list[int]:
+        return [int(check.findtext("runs", "0")) - int(check.findtext("failures", "0"))
+                for check in real.iterfind("health/status/check")]
+
+    def is_suspended(member: Session, name: str) -> bool:
+        return member.get(Target(name, None, None).around(noria(
+            "health", "health", "<status><suspended/></status>"), False)).findtext(
+                ".//suspended") == "true"
+
+    by_name = {member.name: member for member in members}
+    first = {key: successes(real) for key, real in target.look(members, CHECKS).items()
+             if successes(real) and not is_suspended(by_name[key[0]], key[1])}
+    for _ in ticks(seconds):
+        waiting = [key for key, real in target.look(members, CHECKS).items() if key in first and (
+            real.findtext("health/status/state") != "up"
+            or any(now == then for now, then in zip(successes(real), first[key])))]
+        if not waiting:
+            return
+    raise Failure(f"{target} has not passed its health checks within {seconds} s, in "
+                  f"{waiting[0][1]} on {waiting[0][0]}. Its order stays.")
+
+
+def is_needed(real: Element, options: dict[str, Any]) -> bool:
+    kind, held = options["order"], real.findtext("order/kind", "none")
+    if kind == "resume":
+        return held != "none" and real.findtext("order/configured") != "true"
+    if kind == "override-weight" and real.findtext("order/weight") != str(options["weight"]):
+        return True
+    return bool(held != kind or options["duration"]
+                or options["cut"] and real.findtext("order/drained") != "true")
+
+
+def request(target: Target, options: dict[str, Any]) -> str:
+    kind, given = options["order"], {}
+    if kind == "drain":
+        given = {"wait-for": options["wait_for"],
+                 "timeout": max(options["timeout"], 1) if options["cut"] else 0}
+    elif kind != "resume":
+        given = {"weight": options["weight"] if kind == "override-weight" else None,
+                 "duration": options["duration"]}
+    content = leaves({**given, "reason": None if kind == "resume" else options["reason"]})
+    if not target.server:
+        return noria("operations", f"{kind}-host", leaves({"address": target.address}) + content)
+    return action(target.around(noria("operations", kind, content), real=bool(target.address)))
+
+
+def host_order(session: Session, target: Target) -> Element | None:
+    return session.get(noria("operations", "host-orders",
+                             f"<host>{leaves({'address': target.address})}</host>")).find("*/host")
+
+
+def describe(reals: dict[tuple[str, ...], Element]) -> list[dict[str, Any]]:
+    return [{"member": member, "virtual_server": server, "address": address, "port": int(port),
+             "status": real.findtext("oper-status"), "order": real.findtext("order/kind", "none"),
+             "owner": real.findtext("order/owner"), "reason": real.findtext("order/reason")}
+            for (member, server, address, port), real in reals.items()]
+
+
+def give(session: Session, options: dict[str, Any], check: bool) -> dict[str, Any]:
+    """Carry out the options of the module 'order'. Returns the task's result."""
+    kind, seconds = options["order"], options["timeout"]
+    target = read_target(session, options["virtual_server"], options["address"], options["port"])
+    if not target.server and kind not in ("drain", "resume"):
+        raise Failure(f"The order {kind} needs a virtual_server.")
+    with group.everybody(session) as members:
+        reals = target.look(members, f"<oper-status/>{ORDER}")
+        held = None if target.server else host_order(session, target)
+        if not reals and (held is None or kind != "resume"):
+            raise Failure(f"There is no real server {target}.")
+        ports = {key[3] for key in reals}
+        if target.server and target.address and not target.port:
+            if len(ports) > 1:
+                raise Failure(f"{target} is {len(ports)} real servers: name the port, too.")
+            target.port = ports.pop()
+        if target.server:
+            changed = any(is_needed(real, options) for real in reals.values())
+        else:
+            changed = (held is None) == (kind == "drain") or bool(
+                held is not None and options["cut"] and held.findtext("drained") != "true")
+        if changed and options["keep_serving"] and kind in ("drain", "force-down"):
+            check_others_serve(members, reals)
+        if changed and not check and kind == "resume" and options["wait_for_health"]:
+            wait_until_healthy(members, target, seconds)
+        lacking = []
+        if changed and not check:
+            reply = session.call(request(target, options))
+            lacking = [each.text or "" for each in reply.iterfind("lacking-member")]
+        if kind == "drain" and options["wait"] and not check:
+            wait_until_drained([member for member in members if member.name not in lacking],
+                               target, seconds + (10 if options["cut"] else 0))
+            if set(lacking) & {member.name for member in members}:
+                raise Failure(f"{', '.join(lacking)} did not get the order, and may still send "
+                              f"clients to {target}.")
+        now = reals if check else target.look(members, f"<oper-status/>{ORDER}")
+    if kind == "resume" and not check:  # the order of a host outlasts that of a real server
+        changed = changed and (not target.server or describe(now) != describe(reals))
+    return {"changed": changed, "real_servers": describe(now), "lacking_members": lacking}

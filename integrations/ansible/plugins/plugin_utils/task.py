@@ -1,0 +1,114 @@
+"""What the actions share. They run on the controller, so no option reaches a log of a node."""
+
+from __future__ import annotations
+
+import contextlib
+from typing import Any
+
+import yaml
+from ansible import constants
+from ansible.module_utils.urls import open_url
+from ansible.plugins.action import ActionBase
+
+from ..doc_fragments.commit import ModuleDocFragment
+from .change import Terms
+from .session import Failure, Session, Unreachable, ticks
+from .ssh import Channel, Login
+
+Options = dict[str, Any]
+SPECIFYING = ("type", "required", "default", "choices", "elements")
+
+
+class Task(ActionBase):  # type: ignore[misc]
+    """A subclass names its module's documentation, which specifies the options, and performs."""
+
+    documentation = ""
+    rules: Options = {}  # further arguments of validate_argument_spec()
+    _requires_connection = False
+
+    def perform(self, options: Options) -> Options:
+        raise NotImplementedError
+
+    def run(self, tmp: object = None, task_vars: Options | None = None) -> Options:
+        self.variables = task_vars or {}
+        self.check = bool(self._task.check_mode)
+        manual = yaml.safe_load(self.documentation)
+        if "extends_documentation_fragment" in manual:
+            manual["options"].update(yaml.safe_load(ModuleDocFragment.DOCUMENTATION)["options"])
+        _, options = self.validate_argument_spec(
+            {name: {key: option[key] for key in SPECIFYING if key in option}
+             for name, option in manual["options"].items()}, **self.rules)
+        try:
+            result = self.perform(options)
+        except Failure as failure:
+            return {"failed": True, "msg": str(failure), **failure.details}
+        if result.get("changes") and self._task.diff:
+            result["diff"] = {"prepared": "\n".join(result["changes"]) + "\n"}
+        return result
+
+    def login(self, host: str | None = None) -> Login:
+        """How to reach a host of the inventory; without a name, the task's own."""
+        variables = self.variables
+        if host is None and self._task.delegate_to:
+            host = self._task.delegate_to
+            variables = variables.get("ansible_delegated_vars", {}).get(host) or {}
+        elif host is not None and host != variables["inventory_hostname"]:
+            if host not in variables["hostvars"]:
+                raise Failure(f"The inventory has no host {host}.")
+            play = {name: value for name, value in variables.items() if name.startswith("noria_")
+                    and name not in variables["hostvars"][variables["inventory_hostname"]]}
+            variables = {**play, **variables["hostvars"][host]}
+        templar = self._templar.copy_with_new_env(available_variables=variables)
+
+        def first(*names: str) -> Any:
+            found = (templar.template(variables[name]) for name in names if name in variables)
+            return next((value for value in found if value is not None), None)
+
+        def text(*names: str) -> str | None:
+            value = first(*names)
+            return None if value is None else "".join(str(value))
+
+        # Only with this connection are the port and the password of the inventory the agent's.
+        own = str(first("ansible_connection") or self._task.connection).endswith("netconf")
+        checks = text("ansible_netconf_host_key_checking", "ansible_ssh_host_key_checking",
+                      "ansible_host_key_checking") or str(constants.HOST_KEY_CHECKING)
+        config = text("ansible_netconf_ssh_config") or "false"
+        context = self._play_context
+        return Login(
+            host=text("noria_host", "ansible_host") or str(host or variables["inventory_hostname"]),
+            port=int(first("noria_port", *["ansible_port"] * own) or 830),
+            user=text("noria_user", "ansible_user") or context.remote_user,
+            password=text("noria_password", *["ansible_password", "ansible_ssh_pass"] * own)
+            or (context.password if own else None),
+            key_file=text("noria_private_key_file", "ansible_ssh_private_key_file",
+                          "ansible_private_key_file") or context.private_key_file,
+            checks_host_key=checks.lower() not in ("false", "no", "off", "0"),
+            proxy_command=text("noria_proxy_command", "ansible_netconf_proxy_command"),
+            ssh_config={"true": "~/.ssh/config", "false": None}.get(config.lower(), config),
+            timeout=float(first("noria_timeout", "ansible_command_timeout") or 120))
+
+    def connect(self, host: str | None = None, seconds: int = 0) -> Session:
+        """A new session. An agent that does not answer is tried again for some seconds."""
+        login = self.login(host)
+        name = str(host or self._task.delegate_to or self.variables["inventory_hostname"])
+        for _ in ticks(seconds) if seconds else []:
+            with contextlib.suppress(Unreachable):
+                return Session(lambda: Channel(login), name)
+        return Session(lambda: Channel(login), name)
+
+    def terms(self, options: Options) -> Terms:
+        """The options of the fragment 'commit'."""
+        def fetch() -> None:
+            try:
+                open_url(options["url"], timeout=max(options["confirm"] // 4, 1)).close()
+            except Exception as error:  # whatever it is, the commit has to be taken back
+                raise Failure(f"Fetch the url: {error}") from None
+
+        if options["confirm"] < 0 or 0 < options["confirm"] < 2 * options["watch"]:
+            raise Failure("'confirm' is 0, or at least twice as long as 'watch'.")
+        if options["url"] and not options["confirm"]:
+            raise Failure("'url' needs 'confirm'.")
+        same = ("comment", "confirm", "watch", "verdict", "backends_up", "lock_timeout", "backup",
+                "save")
+        return Terms(check=self.check, probe=fetch if options["url"] else None,
+                     **{name: options[name] for name in same})

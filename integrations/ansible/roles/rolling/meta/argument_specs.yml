@@ -1,0 +1,37 @@
+argument_specs:
+  main:
+    short_description: A rolling change of real servers or members
+    description:
+      - Takes the play's host out of service, runs your tasks, and brings it back. The play needs C(serial) of 1.
+      - The first verdict that is not well ends the play. A host whose tasks fail stays out of service.
+    options:
+      rolling_tasks:
+        description: The file with your tasks, beside the playbook or with its whole path.
+        type: str
+        required: true
+      rolling_directors:
+        description:
+          - The hosts of the inventory that have the play's hosts as real servers. Of a device group, one is enough.
+          - Without directors, the play's hosts are members of a device group.
+        type: list
+        elements: str
+        default: []
+      rolling_address:
+        description: A real server's address. The default is C(ansible_host).
+        type: str
+      rolling_reason:
+        description: The reason of the order. A host that is out of service for another reason stays so.
+        type: str
+        default: rolling change by Ansible
+      rolling_drain_timeout:
+        description: Seconds to wait for connections or services to leave.
+        type: int
+        default: 300
+      rolling_timeout:
+        description: Seconds to wait for the health checks and for the verdict after your tasks.
+        type: int
+        default: 300
+      rolling_hold:
+        description: Seconds for which the verdict has to stay well before the next host.
+        type: int
+        default: 2
