@@ -14,48 +14,12 @@
   any_errors_fatal: true
   vars:
     seconds: 120
-    netconf: urn:ietf:params:xml:ns:netconf:base:1.0
   tasks:
     - name: Make the change, look, and keep it
-      block:
-        - name: Make the change on trial
-          ansible.netcommon.netconf_config:
-            content: "{{ lookup('ansible.builtin.file', file) }}"
-            target: candidate
-            lock: always
-            error_option: rollback-on-error
-            confirm: "{{ seconds }}"
-
-        - name: See that its backends are up
-          ansible.netcommon.netconf_get:
-            filter: <agent xmlns="urn:noria:yang:noria-agent"><backend/></agent>
-          register: state
-          failed_when: state.stdout is not search('<oper-status>up<')
-            or state.stdout is search('<oper-status>down<')
-          when: not ansible_check_mode
-
-        - name: Fetch the url
-          ansible.builtin.uri:
-            url: "{{ url }}"
-          delegate_to: localhost
-          when: url is defined and not ansible_check_mode
-
-        - name: Keep the change
-          ansible.netcommon.netconf_config:
-            confirm_commit: true
-          changed_when: false # the first task has said it
-          when: not ansible_check_mode
-
-      rescue:
-        - name: Take the change back
-          ansible.netcommon.netconf_rpc:
-            rpc: cancel-commit
-            xmlns: "{{ netconf }}"
-          register: cancelled
-          failed_when: false # the change may have been refused, or the session may have ended
-          when: not ansible_check_mode
-
-        - name: Say so
-          ansible.builtin.fail:
-            msg: "{{ inventory_hostname }} does not keep the change: {{ ansible_failed_task.name }}: {{
-              ansible_failed_result.msg | default('it is not as it should be') }}"
+      noria.noria.config:
+        xml: "{{ lookup('ansible.builtin.file', file) }}"
+        confirm: "{{ seconds }}"
+        watch: 0
+        verdict: critical
+        backends_up: true
+        url: "{{ url | default(omit) }}"

@@ -2,8 +2,8 @@
 #
 #   ansible-playbook virtual-server.yml -e @web.yml [--check] [--diff]
 #
-# One transaction a node: all of it is in the kernel and on disk, or nothing has changed. With
-# --check the node takes the change into its candidate and drops it. A second run changes nothing.
+# virtual_server takes each setting of 'noria set virtual-server'. The entries of its real_servers
+# have its port unless they name one. The former configuration is kept first, as HOST.before.xml.
 - name: A virtual server
   hosts: directors
   gather_facts: false
@@ -17,42 +17,22 @@
         - {address: 10.0.0.1}
         - {address: 10.0.0.2, weight: 2}
     backup_folder: "{{ playbook_dir }}/backup"
-    this_one: >-
-      <virtual-servers xmlns="urn:noria:yang:noria-virtual-server"><virtual-server><name>{{
-      virtual_server.name | e }}</name></virtual-server></virtual-servers>
+    states: {replace: replaced, merge: merged, create: merged, delete: deleted, remove: deleted}
+    wanted_state: "{{ states[virtual_server.operation | default('replace')] }}"
+    stated: "{{ virtual_server | dict2items | rejectattr('key', 'in', ['operation', 'real_servers']) | items2dict }}"
+    same_port: "{{ {'port': virtual_server.port} if virtual_server.port is defined else {} }}"
+    reals: "{{ [same_port] | product(virtual_server.real_servers | default([])) | map('combine') | list }}"
   tasks:
-    # Not by netconf_config's own 'backup': with it, that module reports a change every time.
-    - name: Read the configuration
-      ansible.netcommon.netconf_get:
-        source: running
-      register: before
+    - name: Change the virtual server
+      noria.noria.config:
+        state: "{{ wanted_state }}"
+        config:
+          virtual-server: "{{ [{'name': virtual_server.name}] if wanted_state == 'deleted' else
+            [stated, {'name': virtual_server.name, 'real-server': reals}] }}"
+        backup: "{{ backup_folder }}/{{ inventory_hostname }}.before.xml"
+      register: change
 
-    - name: Keep a copy of it
-      ansible.builtin.copy:
-        content: "{{ before.stdout }}"
-        dest: "{{ backup_folder }}/{{ inventory_hostname }}.xml"
-        mode: "0600"
-        backup: true
-      delegate_to: localhost
-      changed_when: false
-
-    - name: Change it
-      ansible.netcommon.netconf_config:
-        content: "{{ lookup('ansible.builtin.template', 'virtual-server.xml.j2') }}"
-        target: candidate
-        lock: always
-        default_operation: merge
-        error_option: rollback-on-error
-
-    - name: See what the node has now
-      ansible.netcommon.netconf_get:
-        source: running
-        filter: "{{ this_one }}"
-      register: now
-      when: not ansible_check_mode
-
-    - name: See that it is what was wanted
-      ansible.builtin.assert:
-        that: "('<name>' ~ virtual_server.name ~ '</name>') in now.stdout"
-        fail_msg: "{{ inventory_hostname }} does not have {{ virtual_server.name }}"
-      when: not ansible_check_mode
+    - name: Show what is removed or changed
+      ansible.builtin.debug:
+        msg: "{{ change.changes | select('match', '-') | list }}"
+      when: change.changes | select('match', '-') | list | length > 0

@@ -42,8 +42,7 @@ def test_a_virtual_server_is_made_once(fleet):
         assert changed(fleet("virtual-server.yml", virtual_server=WEB)) == 1
         running = session.data("running")
         assert "192.0.2.10" in running and "<weight>2</weight>" in running
-        backups = list((fleet.folder / "backup").glob("lb1.xml*"))
-        assert backups and "netconf-server" in backups[0].read_text()
+        assert "netconf-server" in (fleet.folder / "backup" / "lb1.before.xml").read_text()
         assert changed(fleet("virtual-server.yml", virtual_server=WEB)) == 0, "the second time"
         assert changed(fleet("virtual-server.yml", "--check", virtual_server=WEB)) == 0
         assert session.data("running") == running
@@ -51,40 +50,46 @@ def test_a_virtual_server_is_made_once(fleet):
 
 
 def test_a_change_replaces_what_was(fleet):
-    fleet("virtual-server.yml", virtual_server=WEB)
-    less = {**WEB, "real_servers": [{"address": "10.0.0.2", "weight": 3}]}
-    fleet("virtual-server.yml", virtual_server=less)
+    """The diff has the changed lines alone, and so no secret."""
+    checked = {**WEB, "persistence": {"timeout": 60}, "description": "shop",
+               "health": {"check": [{"name": "port", "on": None}]}}
+    fleet("virtual-server.yml", virtual_server=checked)
     with fleet.daemon.session() as session:
         running = session.data("running")
-    assert "10.0.0.1" not in running and "<weight>3</weight>" in running
+        assert all(each in running for each in ("<timeout>60<", ">shop<", "<name>port<"))
+        less = {**checked, "real_servers": [{"address": "10.0.0.2", "weight": 3}]}
+        shown = fleet("virtual-server.yml", "--diff", "-vvv", virtual_server=less)
+        assert re.findall("^[-+] .*", shown, re.M) == [
+            "- virtual-server web real-server 10.0.0.1 80",
+            "- virtual-server web real-server 10.0.0.2 80 weight 2",
+            "+ virtual-server web real-server 10.0.0.2 80 weight 3"]
+        assert "public" not in shown
+        assert session.data("running") == running.replace(real("10.0.0.1", 80), "").replace(
+            "<weight>2<", "<weight>3<")
+        fleet("virtual-server.yml", virtual_server={**WEB, "operation": "delete"})
+        assert "virtual-server" not in session.data("running")
 
 
 def test_what_the_model_refuses_changes_nothing(fleet):
-    wrong = {**WEB, "port": 0}
-    output = fleet("virtual-server.yml", virtual_server=wrong, status=2)
-    assert "persistence" in output, output
+    for wrong, message in (({"port": 0}, "persistence"), ({"schedular": "wrr"}, "is 'scheduler'")):
+        assert message in fleet("virtual-server.yml", virtual_server={**WEB, **wrong}, status=2)
     with fleet.daemon.session() as session:
         assert "192.0.2.10" not in session.data("running")
 
 
-def test_a_locked_candidate_is_not_waited_for(fleet):
-    with fleet.daemon.session() as session:
-        session.rpc("<lock><target><candidate/></target></lock>")
-        output = fleet("virtual-server.yml", virtual_server=WEB, status=2)
-        assert "has locked candidate" in output, output
-
-
 def test_a_real_server_is_drained(fleet):
+    """Without a kernel nobody counts connections, and unknown is not none."""
     with fleet.daemon.session() as session:
         session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.10", 80)))
         where = {"service": "web", "address": "10.0.0.1", "real_port": 80}
-        assert changed(fleet("drain.yml", **where)) == 1
-        assert "<weight>0</weight>" in session.data("running")
-        assert changed(fleet("drain.yml", **where)) == 0
-        assert changed(fleet("drain.yml", **where, weight=4)) == 1
-        assert "<weight>4</weight>" in session.data("running")
-        output = fleet("drain.yml", **{**where, "address": "10.0.0.9"}, status=2)
-        assert "There is no <real-server>" in output, output
+        order = "virtual-servers/virtual-server/real-server/order/kind"
+        assert "unknown number" in fleet("drain.yml", **where, wait_minutes=0, status=2)
+        assert session.get(order) == ["drain"]
+        fleet("drain.yml", **where, weight=4)
+        assert "<weight>4</weight>" in session.data("running") and session.get(order) == []
+        running = session.data("running")
+        output = fleet("drain.yml", **{**where, "address": "10.0.0.9"}, weight=4, status=2)
+        assert "There is no real server 10.0.0.9" in output and session.data("running") == running
 
 
 def change_of(folder, config):
@@ -111,7 +116,7 @@ def test_a_change_on_trial_is_taken_back_if_not(fleet):
     change = change_of(fleet.folder, servers(server("web", address="192.0.2.10", port=80)))
     nobody = f"http://127.0.0.1:{free_port()}/"
     output = fleet("trial.yml", status=2, url=nobody, **change)
-    assert "does not keep the change: Fetch the url" in output
+    assert "does not keep the change, which was taken back: Fetch the url" in output
     with fleet.daemon.session() as session:
         assert "192.0.2.10" not in session.data("running")
         wrong = change_of(fleet.folder, servers(server("web", address="192.0.2.10", port=0)))
@@ -141,7 +146,7 @@ def test_a_play_that_breaks_off_leaves_no_change_on_trial(fleet):
 def test_a_trial_with_a_token_outlives_its_play(fleet):
     """The tasks are those of docs/ansible.md."""
     text = (SOURCE / "docs" / "ansible.md").read_text()
-    blocks = re.findall(r"((?:^    .*\n|^\n)+)", text.split("## A confirmed commit")[1], re.M)
+    blocks = re.findall(r"((?:^    .*\n|^\n)+)", text.split("## The modules of ansible.netcommon")[1], re.M)
     plays = [block for block in blocks if "netconf_rpc" in block]
     assert len(plays) == 2
     change = change_of(fleet.folder, servers(server("web", address="192.0.2.10", port=80)))
@@ -159,8 +164,12 @@ def test_settings_are_made_in_running_and_kept(fleet):
     change = change_of(fleet.folder, f'<netconf-server xmlns="{AGENT}"><idle-timeout>900'
                                      "</idle-timeout></netconf-server>")
     with fleet.daemon.session() as session:
+        session.set(servers(server("web", address="192.0.2.10", port=80)))
+        session.edit(servers(server("web", operation="delete")))  # somebody's draft
         assert changed(fleet("settings.yml", **change)) == 1
         assert "<idle-timeout>900<" in session.data("running")
+        assert "192.0.2.10" in session.data("running")
+        assert "192.0.2.10" not in session.data("candidate")
         startup = session.rpc("<get-config><source><startup/></source></get-config>")
         assert "<idle-timeout>900<" in startup, "saved"
         before = (fleet.folder / "backup" / "lb1.before.xml").read_text()
@@ -173,11 +182,13 @@ def test_what_was_kept_is_restored(fleet):
         kept = session.data("running")
         fleet("backup.yml")
         assert session.data("startup") == kept
-        session.set(servers(server("web", operation="delete")
-                            + server("other", address="192.0.2.11", port=80)))
+        session.set(servers(server("other", address="192.0.2.11", port=80)))
+        before = session.data("running")
+        fleet("virtual-server.yml", virtual_server=WEB)
         assert changed(fleet("restore.yml")) == 1
         assert session.data("running") == kept
-        assert changed(fleet("restore.yml")) == 0
+        assert changed(fleet("restore.yml", before=True)) == 1
+        assert session.data("running") == before
 
 
 def test_an_order_is_given_and_taken_back(fleet):

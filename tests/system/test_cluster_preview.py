@@ -2,9 +2,10 @@
 
 import pytest
 
-from cli import Terminal, in_terminal, noria
+from cli import CACHE, Terminal, in_terminal, noria
 from cluster import Cluster, look
 from netconf import wait_for
+from test_ansible_config import Node, Terms, configuration
 
 DUMMY = "provider pacemaker type Dummy"
 OLD = '<primitive id="old" class="ocf" provider="pacemaker" type="Dummy"/>'
@@ -105,6 +106,21 @@ def test_a_commit_at_a_terminal_asks_before_the_cluster_stops_a_service(node, ag
     assert in_terminal(agent, "commit", "--yes").out == "Committed.\n"
     do(agent, "delete cluster resource d")
     assert do(agent, "commit") == "Committed.\n"
+
+
+@pytest.mark.once
+def test_the_check_mode_of_ansible_returns_the_preview(node, agent, monkeypatch):
+    monkeypatch.setenv("XDG_CACHE_HOME", CACHE.name)
+    do(agent, f"set cluster resource played {DUMMY}", "commit")
+    node.run("crm_resource", "--wait")
+    with Node(agent).session() as session:
+        result = configuration.apply(session, {"cluster": {"resource": ["played"]}}, "deleted",
+                                     None, Terms(check=True))
+    preview = result["preview"]["cluster"]
+    assert preview["interrupts"] and ("stop", "played") in [
+        (action["action"], action["resource"]) for action in preview["action"]]
+    assert "<primitive" in element(node, "played")
+    do(agent, "delete cluster resource played", "commit")
 
 
 def test_the_preview_of_a_cluster_names_fencing_and_the_loss_of_quorum(node, agent):
