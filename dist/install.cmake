@@ -42,6 +42,12 @@ endforeach()
 
 install(PROGRAMS integrations/munin/noria_ DESTINATION ${CMAKE_INSTALL_DATADIR}/munin/plugins)
 
+# Where Ansible looks for collections. ansible-galaxy lists one by its galaxy.yml.
+install(DIRECTORY integrations/ansible/
+  DESTINATION ${CMAKE_INSTALL_DATADIR}/ansible/collections/ansible_collections/noria/noria
+  REGEX "/integrations/ansible/(collections|backup|inventory\\.yml)$" EXCLUDE
+  PATTERN __pycache__ EXCLUDE PATTERN "*.tar.gz" EXCLUDE)
+
 # Alert rules for Prometheus, and a dashboard for Grafana.
 install(FILES integrations/prometheus/rules.yml integrations/prometheus/dashboard.json
   DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/prometheus)
