@@ -6,6 +6,8 @@ all:
         lb1.example.net:
         lb2.example.net:
       vars:
+        # The modules of ansible.netcommon need this connection. For noria.noria alone, any
+        # connection will do: then leave out this line, the next two, and ansible_password.
         ansible_connection: ansible.netcommon.netconf
         ansible_network_os: noria
         ansible_port: 830

@@ -217,6 +217,11 @@ nacm:
         configuration.apply(session, {"netconf-server": {"user": [
             {"name": "ann", "password": "open-sesame"}]}}, "merged", None, Terms())
     assert "<password>$6$" in node.running()
+    node.apply("nacm: {rule-list: {w: {rule: {w: {access-operations: '*'}}}}}")
+    with sessions.Session(lambda: ssh.Channel(login), "lb1") as session:
+        with pytest.raises(Failure, match="SSH"):  # as a commit, which would lock her out
+            configuration.apply(session, {"netconf-server": {"user": ["ann"]}}, "deleted", None,
+                                Terms(check=True))
     login.checks_host_key = True
     with pytest.raises(Failure, match="host key .* is not in"):
         ssh.Channel(login)

@@ -8,7 +8,7 @@ from daemon import AGENT, PERMIT_ADMIN, make_user
 from group import Network
 from group_sync import SYNC, edit, item, level, server, servers, weight
 from netconf import wait_for
-from playbooks import player
+from playbooks import fleet_player, host, player
 from test_snmp import REAL, run
 
 SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>all</name><address>127.0.0.1</address>'
@@ -56,5 +56,14 @@ def test_a_playbook_holds_on_all_members_of_the_group_or_on_none(pair, tmp_path)
       {server("vetoed", 21)}{item("veto")}<group-sync xmlns="{SYNC}"><member-value>
         <path>/noria-null:null/item[name='veto']/prepare</path><member>alpha</member>
         <value>refuse</value></member-value></group-sync></config>""")
-    assert "On alpha:" in play("trial.yml", file=str(change), status=2)
+    for options in ([], ["--check"]):
+        assert "On alpha:" in play("trial.yml", *options, file=str(change), status=2)
     assert not any("vetoed" in servers(member) for member in pair)
+
+    change.write_text('<config xmlns="urn:ietf:params:xml:ns:netconf:base:1.0">'
+                      f'{server("tried", 22, weight=6)}</config>')
+    both = fleet_player(tmp_path, {"directors": {
+        member.name: host(tmp_path, member.address) for member in pair}}, bravo.prefix)
+    assert both("trial.yml", file=str(change), nodes_at_once=2).count("changed=1") == 1
+    assert [weight(member, "tried") for member in pair] == ["6", "6"]
+    assert not any((member.state / "confirm").exists() for member in pair)

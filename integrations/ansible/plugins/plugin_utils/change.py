@@ -6,10 +6,12 @@ what the candidate shows before and after the edit.
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from . import files, group
@@ -18,6 +20,8 @@ from .session import (BASE, PRIVATE, Failure, Refusal, Session, leaves, noria, p
 from .tree import Tree, difference, find, from_xml, to_data, unreadable
 from .yang import Node, descend
 
+# Elements with entries that may stay on one member of a group (docs/group.md).
+LOCAL = re.compile(r"<([\w-]+:)?(netconf-server|snmp-agent|storage|static-\w+)[\s/>]")
 PREVIEWS = {"cluster": ("preview-changes", "<for-commit>true</for-commit>"),
             "compute": ("preview-pool", "")}
 
@@ -80,17 +84,29 @@ class Change:
                 self.session.copy("running", "candidate")
             yield
 
-    def edit(self, target: str, test: str = "") -> None:
-        self.session.call(f'<edit-config xmlns:nc="{BASE}"><target><{target}/></target>'
-                          f"<default-operation>{self.operation}</default-operation>{test}"
-                          f"{self.config}</edit-config>")
+    def edit(self, target: str, test: str = "") -> str:
+        return (f'<edit-config xmlns:nc="{BASE}"><target><{target}/></target><default-operation>'
+                f"{self.operation}</default-operation>{test}{self.config}</edit-config>")
+
+    def validate(self) -> None:
+        """An agent asks only its own engines, so each member gets the edit that all would get."""
+        request = self.edit("running", "<test-option>test-only</test-option>")
+        alone = self.operation == "replace" or LOCAL.search(self.config)
+        with nullcontext([self.session]) if alone else group.everybody(self.session) as members:
+            for member in members:
+                try:
+                    patiently(partial(member.call, request), self.terms.lock_timeout)
+                except Refusal as refusal:
+                    if member is self.session:
+                        raise
+                    raise Failure(f"On {member.name}: {refusal}") from None
 
     def prepare(self) -> bool:
         """Edit the candidate. Returns whether that has changed it."""
         before = self.session.configuration("candidate", self.subtree)
         old = from_xml(self.root, parse(before)[0])
         self.config = self.make(old)
-        self.edit("candidate")
+        self.session.call(self.edit("candidate"))
         after = self.session.configuration("candidate", self.subtree)
         new = old if after == before else from_xml(self.root, parse(after)[0])
         self.lines = list(difference(old, new)) or list(unreadable(
@@ -117,8 +133,7 @@ class Change:
         terms, preview = self.terms, {}
         with self.candidate():
             if self.prepare() and terms.check:
-                patiently(lambda: self.edit("running", "<test-option>test-only</test-option>"),
-                          terms.lock_timeout)
+                self.validate()
                 preview = self.preview()
         if self.lines and not terms.check:
             with self.session.another() as fresh:  # its private candidate begins under the lock
@@ -148,12 +163,13 @@ class Change:
     def commit(self) -> None:
         terms = self.terms
         if self.beside_draft:
-            return self.edit("running")
+            self.session.call(self.edit("running"))
+            return
         comment = leaves({"comment": terms.comment}).replace(
             "<comment>", '<comment xmlns="urn:noria:yang:noria-history">')
         if not terms.confirm:
             self.session.call(f"<commit>{comment}</commit>")
-            return None
+            return
         self.session.call(f"<commit><confirmed/><confirm-timeout>{terms.confirm}</confirm-timeout>"
                           f"{comment}</commit>")
         try:
@@ -166,7 +182,6 @@ class Change:
                 outcome = "was taken back"
             raise Failure(f"{self.session.name} does not keep the change, which {outcome}: "
                           f"{failure}", changes=self.lines) from None
-        return None
 
     def judge(self) -> None:
         """Raise Failure unless a commit on trial is to stay."""
