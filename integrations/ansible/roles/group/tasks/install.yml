@@ -1,7 +1,18 @@
+# A machine that has them needs no mirror.
+- name: Look for the packages
+  ansible.builtin.command:
+    argv: "{{ ['dpkg-query', '--show', '--showformat=${db:Status-Status} '] + group_packages }}"
+  register: group_present
+  changed_when: false
+  failed_when: false
+  check_mode: false
+  tags: [noria_packages]
+
 - name: Install the packages
   ansible.builtin.apt:
     name: "{{ group_packages }}"
     cache_valid_time: 86400
+  when: group_present.stdout.split().count('installed') < group_packages | length
   tags: [noria_packages]
 
 # Only the first start reads this file.
