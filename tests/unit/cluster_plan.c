@@ -189,6 +189,21 @@ static void taking_back_keeps_what_the_cluster_had(void **unused)
     snapshot_unref(after);
 }
 
+static void taking_back_starts_nothing_that_others_had_deleted(void **unused)
+{
+    begin((struct given){.resources = "<group id='shop'>" DUMMY("a", "") "</group>"},
+          WEB("") ENTRY("group", "shop", MEMBER("a") MEMBER("b"))
+              ENTRY("clone", "all", MEMBER("c")));
+    xmlDoc *base = xmlCopyDoc(live, 1);
+    struct snapshot *after =
+        edited(running, GONE("resource", "web") GONE("group", "shop") GONE("clone", "all"));
+    assert_true(plan(after, NULL) && plan(after, base));
+    assert_int_equal(count("<primitive") + count("<group") + count("<clone"), 2);
+    assert_int_equal(count("<group id='shop'><primitive id='a'"), 1);
+    snapshot_unref(after);
+    xmlFreeDoc(base);
+}
+
 static void only_values_change_without_a_base(void **unused)
 {
     static const struct {
@@ -347,6 +362,7 @@ int main(int argument_count, char **arguments)
         TEST(a_refusal_names_its_cause),
         TEST(no_commit_ends_fencing_without_a_word),
         TEST(taking_back_keeps_what_the_cluster_had),
+        TEST(taking_back_starts_nothing_that_others_had_deleted),
         TEST(only_values_change_without_a_base),
         TEST(taking_back_restores_the_values_of_others),
         TEST(typos_that_pacemaker_would_ignore_are_refused),

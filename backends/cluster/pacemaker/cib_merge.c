@@ -348,6 +348,15 @@ static xmlNode *find_resource(const struct cib_merge *merge, xmlNode *parent, co
     return found && cib_same_kind(found, like) ? found : NULL;
 }
 
+/* Whether a resource and all its members were absent, so that the way back must not start them. */
+static bool was_absent(const struct cib_merge *merge, const xmlNode *resource)
+{
+    CIB_EACH(member, resource)
+        if (cib_is_resource(member) && !was_absent(merge, member))
+            return false;
+    return merge->base && merge->exact && !cib_find(merge->base, xml_value(resource, "id"));
+}
+
 /* @param all Its parent has just been made. @return Whether it was not there before. */
 static bool merge_resource(struct cib_merge *merge, xmlNode *parent, const xmlNode *after, bool all)
 {
@@ -356,7 +365,7 @@ static bool merge_resource(struct cib_merge *merge, xmlNode *parent, const xmlNo
     if (!live) {
         bool stays_away =
             before && !all && !is_section(merge, parent) && cib_same_tree(before, after);
-        return !stays_away && create(merge, parent, after);
+        return !stays_away && !was_absent(merge, after) && create(merge, parent, after);
     }
     bool moves = (all && live->parent != parent) || has_to_move(live, parent, before, after);
     if (moves && changes(merge))
