@@ -91,8 +91,10 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
              changes->kept, changes->kept);
     if (changes->defers_resources) {
         cluster->restoring.next = RESTORE_RESOURCES;
-        step->notes = strdup("A new cluster gets its resources when all its nodes are online.\n");
+        cluster->restoring.catches_up = changes->peers.catches_up;
     }
+    if (changes->defers_resources && !changes->peers.catches_up)
+        step->notes = strdup("A new cluster gets its resources when all its nodes are online.\n");
     if (cluster_ends_watching(step))
         step->notes = strdup("The cluster is not watched any more, and keeps what the commit has "
                              "configured there.\n");

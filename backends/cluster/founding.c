@@ -27,9 +27,11 @@ enum outcome cluster_founding_plan(struct backend_step *step)
         lookup_list(agent->schema, plan->set.after, CLUSTER_TOP "/node");
     /* A member that becomes a node of the group's cluster finds nodes in agent->configured. */
     if (!nodes.count || cluster_has_nodes(cluster, agent->configured) || step->ends_trial ||
-        plan->peers.catches_up || !cluster->state || cluster->state->engine ||
         !cluster_is_for_manager(&plan->set) ||
         cluster_engine_of(cluster, plan->set.after)->engine->by_files)
+        return DONE;
+    plan->defers_resources = plan->peers.catches_up && plan->peers.spares_manager;
+    if (plan->peers.catches_up || !cluster->state || cluster->state->engine)
         return DONE;
     plan->peers.founds = plan->peers.spares_manager = true;
     const char *unreached = NULL;

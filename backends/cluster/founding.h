@@ -3,6 +3,7 @@
  *
  * The CIB is written only when all nodes are online: with a fencing device and quorum, pacemaker
  * would fence a node that has not started yet. So in a device group the last member writes it.
+ * That member may drop out of the commit, so a catch-up leaves the resources to restoring.h.
  * Core thread.
  */
 #ifndef NORIA_CLUSTER_FOUNDING_H

@@ -15,9 +15,9 @@ static void finish(void *arg, enum outcome outcome, struct error *err)
     const bool started = outcome == DONE && restoring->next == RESTORE_NODE;
     if (outcome == DONE)
         log_notice(AREA_CLUSTER, started ? "started the cluster of the restored configuration"
-                                         : "gave the cluster its restored resources");
+                                         : "the new cluster has its resources");
     else
-        log_error(AREA_CLUSTER, "cannot build the restored cluster: %s", error_message(err));
+        log_error(AREA_CLUSTER, "cannot build the new cluster: %s", error_message(err));
     if (started)
         cluster_expect_manager(cluster);
     cluster_changes_end(&restoring->changes);
@@ -48,8 +48,10 @@ static void begin(struct cluster *cluster, const struct cluster_seat *seat)
     struct error err = {0};
     cluster->restoring.busy = true;
     cluster_drift_hold(cluster);
-    changes->peers = (struct cluster_peers){
-        .grouped = replica_in_group(agent), .spares_manager = of_node, .spares_nodes = !of_node};
+    changes->peers = (struct cluster_peers){.grouped = replica_in_group(agent),
+                                            .catches_up = cluster->restoring.catches_up,
+                                            .spares_manager = of_node,
+                                            .spares_nodes = !of_node};
     enum outcome outcome = snapshot_new_empty(agent->schema, &empty, &err);
     if (outcome == DONE)
         outcome = cluster_changes_begin(agent->schema, empty, agent->running, changes, &err);

@@ -3,7 +3,8 @@
  *
  * Each machine has its own backup, so no commit reaches all nodes. The restored agent writes its
  * node's files and starts the cluster. When all nodes are online, it writes the resources, unless
- * the cluster has some: those are newer than the backup. Core thread.
+ * the cluster has some: those are newer than the backup. A member that catches up with the first
+ * nodes of its group takes that last step, too. Core thread.
  */
 #ifndef NORIA_CLUSTER_RESTORING_H
 #define NORIA_CLUSTER_RESTORING_H
@@ -16,6 +17,7 @@ struct cluster;
 struct cluster_restoring {
     enum { RESTORE_NOTHING, RESTORE_NODE, RESTORE_RESOURCES } next;
     unsigned failures;
+    bool catches_up;                /**< Another member may have written the resources. */
     bool busy;                      /**< The engine is working on that. */
     struct cluster_changes changes; /**< Meanwhile: from an empty configuration to running. */
 };

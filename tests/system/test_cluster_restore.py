@@ -14,9 +14,10 @@ from test_cluster_nodes import nodes
 
 pytestmark = pytest.mark.once  # the cluster's own programs take the time
 
-WHOLE = nodes(2, "<without-fencing>true</without-fencing><quorum><two-node>true</two-node></quorum>"
-                 "<option><name>stonith-enabled</name><value>false</value></option><resource>"
-                 "<name>web</name><provider>pacemaker</provider><type>Dummy</type></resource>")
+PAIR = "<without-fencing>true</without-fencing><quorum><two-node>true</two-node></quorum>"
+WHOLE = nodes(2, f"{PAIR}<option><name>stonith-enabled</name><value>false</value></option>"
+                 "<resource><name>web</name><provider>pacemaker</provider><type>Dummy</type>"
+                 "</resource>")
 
 
 def test_restores_build_a_cluster_and_leave_one_with_resources_alone(tmp_path, daemon_factory):
@@ -66,3 +67,21 @@ def test_restores_build_the_cluster_of_a_device_group(tmp_path):
             member.start().do("restore", "--yes", str(tmp_path / node.name))
         wait_for(lambda: look(member, "resource", "web", "state") == "started", "the resource", 150)
         wait_for(lambda: not drift(member), "the end of the drift")
+
+
+@pytest.mark.named("cluster_restore")
+def test_a_member_that_catches_up_gives_a_new_cluster_its_resources(tmp_path):
+    """The last member of a first commit empties the CIB again if it misses the decision."""
+    with (Cluster(tmp_path, 2, start=False) as cluster,
+          group_on(tmp_path, cluster.nodes, ["10.98.0.1", "10.98.0.2"]) as (first, last)):
+        last.stop()
+        first.wait_for_present()
+        with first.session(timeout=150) as session:
+            session.set(nodes(2, PAIR))
+            session.set(WHOLE)
+        for element in ("primitive", "nvpair[@name='noria-configuration']"):
+            first.node.run("cibadmin", "--delete", "--xpath", f"//{element}")
+        wait_for(lambda: "web (missing)" in (drift(first) or ""), "the loss of the resource")
+        last.start()
+        wait_for(lambda: look(first, "resource", "web", "state") == "started", "the resource", 150)
+        wait_for(lambda: not drift(first), "the end of the drift")
