@@ -16,6 +16,7 @@
 #include "backends/cluster/mib/tables.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/shared_storage.h"
+#include "backends/cluster/volumes.h"
 
 struct cluster_state *cluster_take_state(struct cluster *cluster)
 {
@@ -174,7 +175,7 @@ static void cluster_stop(struct backend *backend)
 }
 
 static const char *const claims[] = {CLUSTER_TOP, NULL};
-static const char *const follows[] = {CLUSTER_STORAGE, NULL};
+static const char *const follows[] = {CLUSTER_STORAGE, CLUSTER_VOLUMES, NULL};
 
 struct log_area cluster_area = {.name = "cluster"};
 

@@ -79,8 +79,8 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
     struct cluster *cluster = backend->data;
     struct cluster_changes *changes = step->plan;
     const struct cluster_seat *seat = cluster_engine_of(cluster, step->changes->after);
-    if (cluster_peers_settle(step, &changes->peers) != DONE) {
-        step_done(step, FAILED);
+    if (!changes || cluster_peers_settle(step, &changes->peers) != DONE) {
+        step_done(step, changes ? FAILED : DONE);
         return;
     }
     if (changes->kept)
@@ -116,5 +116,8 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
 
 void cluster_revert(struct backend *backend, struct backend_step *step)
 {
-    change(backend->data, step, true);
+    if (step->plan)
+        change(backend->data, step, true);
+    else
+        step_done(step, DONE);
 }

@@ -10,6 +10,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
+#include "backends/cluster/volumes.h"
 
 #define RESOURCE(NAME) cluster_status_path("resource", NAME).text
 
@@ -458,6 +459,35 @@ static void judge_resource(struct look *look, const struct subject *subject)
         ->delay = cluster_inactive_delay(look->facts);
 }
 
+/* The state has no parameters, so a resource that is not configured here may have any volume. */
+static bool may_have_resource(const struct look *look, const char *volume)
+{
+    for (size_t i = 0; i < look->state->resource_count; i++) {
+        const struct subject *subject = &look->subjects[i];
+        if (!subject->resource->agent || strcmp(subject->resource->agent, "ocf:noria:volume") != 0)
+            continue;
+        const char *name =
+            cluster_volume_of(look->facts->schema, look->facts->configuration, subject->configured);
+        if (!name || !strcmp(name, volume))
+            return true;
+    }
+    return false;
+}
+
+/* Nobody moves the role of such a volume, and its primary freezes when it loses its peer. */
+static void judge_volumes(struct look *look)
+{
+    EACH_ENTRY(look->facts->schema, look->facts->configuration, CLUSTER_VOLUME, entry) {
+        const char *name = leaf_value(entry->node, "name");
+        if (!child_node(entry->node, "cluster-manager") || !leaf_flag(entry->node, "enabled") ||
+            may_have_resource(look, name))
+            continue;
+        judgement_add(look->judgement, KIND_VOLUME_UNMANAGED, CLUSTER_TOP,
+                      "The volume %s has a cluster-manager, but no resource in the cluster.", name);
+        return;
+    }
+}
+
 static void judge_all(struct look *look)
 {
     const size_t count = look->state->resource_count;
@@ -474,6 +504,7 @@ static void judge_all(struct look *look)
     find_causes(look);
     for (size_t i = 0; i < count; i++)
         judge_resource(look, &look->subjects[i]);
+    judge_volumes(look);
 }
 
 void cluster_judge_resources(const struct cluster_facts *facts, struct judgement *judgement)

@@ -9,8 +9,7 @@
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/founding.h"
 #include "backends/cluster/shared_storage.h"
-
-#define VOLUMES "/noria-volume:volumes/resource"
+#include "backends/cluster/volumes.h"
 
 bool cluster_is_for_manager(const struct change_set *changes)
 {
@@ -130,43 +129,30 @@ static enum outcome check_storage(struct backend_step *step, struct cluster_chan
                   running, running);
 }
 
-/* The volume that a resource of ocf:noria:volume names, if a configuration lacks it; else NULL. */
-static const char *find_missing_volume(const struct schema *schema, const struct snapshot *whole,
-                                       const struct lyd_node *resource)
+/* Only a new commit is checked. The volumes of other members count, too. */
+static enum outcome check_volumes(struct backend_step *step)
 {
-    const char *name = NULL;
-    CHILDREN(resource, "parameter", parameter)
-        if (leaf_is(parameter, "name", "resource"))
-            name = leaf_value(parameter, "value");
-    if (!name || !leaf_is(resource, "provider", "noria") || !leaf_is(resource, "type", "volume"))
-        return NULL;
-    EACH_ENTRY(schema, whole, VOLUMES, entry)
-        if (leaf_is(entry->node, "name", name))
-            return NULL;
-    return name;
+    const struct agent *agent = step->backend->agent;
+    const bool grouped = replica_in_group(agent);
+    const struct snapshot *whole = grouped ? replica_target(agent) : NULL;
+    const struct cluster_volumes_change change = {.schema = agent->schema,
+                                                  .changes = step->changes,
+                                                  .before = whole ? agent->configured
+                                                                  : step->changes->before,
+                                                  .after = whole ? whole : step->changes->after,
+                                                  .grouped = grouped,
+                                                  .partial = grouped && !whole};
+    if (step->rollback || step->ends_trial || step->keeps_data || replica_catches_up(agent))
+        return DONE;
+    return cluster_volumes_check(&change, &step->error);
 }
 
-/* Only the entries that a new commit changes are checked. Other members' volumes count, too. */
-static enum outcome check_volumes(struct backend_step *step, const struct cluster_changes *plan)
+static bool has_only_volumes(const struct change_set *changes)
 {
-    const struct schema *schema = step->backend->schema;
-    const struct snapshot *whole =
-        plan->peers.grouped ? replica_target(step->backend->agent) : step->changes->after;
-    if (!whole || step->rollback || step->ends_trial || step->keeps_data || plan->peers.catches_up)
-        return DONE;
-    for (size_t i = 0; i < plan->set.count; i++) {
-        const struct change *change = &plan->set.changes[i];
-        if (!change->after)
-            continue;
-        const char *name = find_missing_volume(schema, whole, change->after->node);
-        CHILDREN(change->after->node, "member", member)
-            name = name ? name : find_missing_volume(schema, whole, member);
-        if (name)
-            return refuse(&step->error, TAG_INVALID_VALUE, CLUSTER_TOP,
-                          "The cluster's resource %s needs the volume %s, which is not configured.",
-                          leaf_value(change->after->node, "name"), name);
-    }
-    return DONE;
+    for (size_t i = 0; i < changes->count; i++)
+        if (strncmp(changes->changes[i].unit->path, CLUSTER_VOLUMES, strlen(CLUSTER_VOLUMES)) != 0)
+            return false;
+    return changes->count;
 }
 
 enum outcome cluster_check_change(const struct cluster *cluster, const struct cluster_changes *plan,
@@ -254,20 +240,19 @@ static void check_plan(struct backend_step *step, enum outcome outcome)
                        "before its start: commit again in a minute.");
     if (outcome == DONE && changes->set.count && cluster->restoring.busy)
         outcome = fail(&step->error, TAG_IN_USE, CLUSTER_TOP,
-                       "The agent is building the restored cluster: commit again in a minute.");
+                       "The agent is building the new cluster: commit again in a minute.");
     if (outcome == DONE)
         outcome = check_storage(step, changes);
     bool matters = outcome == DONE && changes->set.count && !cluster_ends_watching(step) &&
                    !cluster_leaves_engine(step);
-    cluster_drift_hold(cluster);
+    if (changes)
+        cluster_drift_hold(cluster);
     if (matters) {
         changes->peers = cluster_peers_find(step);
         outcome = cluster_founding_plan(step);
     }
     if (matters && outcome == DONE)
         outcome = cluster_check_change(cluster, changes, &step->error);
-    if (matters && outcome == DONE)
-        outcome = check_volumes(step, changes);
     if (matters && outcome == DONE)
         review(step, changes);
     else
@@ -298,7 +283,12 @@ static void proceed(void *step)
 void cluster_prepare(struct backend *backend, struct backend_step *step)
 {
     struct cluster *cluster = backend->data;
-    enum outcome outcome = find_changes(step);
+    enum outcome outcome = check_volumes(step);
+    if (outcome != DONE || has_only_volumes(step->changes)) {
+        step_done(step, outcome); /* without a plan, the other steps do nothing */
+        return;
+    }
+    outcome = find_changes(step);
     if (outcome != DONE || !((struct cluster_changes *)step->plan)->set.count) {
         check_plan(step, outcome);
         return;
@@ -311,11 +301,12 @@ void cluster_prepare(struct backend *backend, struct backend_step *step)
 void cluster_release(struct backend *backend, void *plan)
 {
     struct cluster *cluster = backend->data;
+    if (!plan)
+        return;
     cluster_drift_resume(cluster);
     cluster_observe(cluster);
     snapshot_unref(cluster->applied);
     cluster->applied = NULL;
-    if (plan)
-        cluster_changes_end(plan);
+    cluster_changes_end(plan);
     free(plan);
 }

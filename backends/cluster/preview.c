@@ -14,6 +14,8 @@
 #include "agent/transaction/transaction.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/shared_storage.h"
+#include "backends/cluster/volumes.h"
+#include "base/array.h"
 
 /* A question on its way. */
 struct asked {
@@ -22,6 +24,8 @@ struct asked {
     bool restores;        /* the candidate comes from an old revision */
     bool elsewhere;       /* the commit changes a cluster of which this member is no node then */
     const char **joining; /* as in the question; the array is owned */
+    char **disturbed;     /* resources whose volumes lose a mount or a service; owned */
+    size_t disturbed_count, disturbed_room;
     struct cluster_changes changes;
     struct cluster_waiter waiter;
 };
@@ -30,6 +34,9 @@ static void asked_free(struct asked *asked)
 {
     cluster_changes_end(&asked->changes);
     free((void *)asked->joining);
+    for (size_t i = 0; i < asked->disturbed_count; i++)
+        free(asked->disturbed[i]);
+    free((void *)asked->disturbed);
     free(asked);
 }
 
@@ -52,23 +59,49 @@ static bool interrupts(const struct cluster *cluster, const struct cluster_move 
            strncmp(resource->agent, "stonith:", strlen("stonith:")) != 0;
 }
 
-static void put_moves(struct backend_call *call, const struct cluster_move *moves, size_t count)
+/* The actions of a reply so far. */
+struct rows {
+    struct backend_call *call;
+    size_t count;
+    bool interrupted;
+};
+
+static void put_move(struct rows *rows, const struct cluster_move *move)
 {
-    bool interrupted = false;
-    for (size_t i = 0; i < count; i++) {
-        struct lyd_node *row = NULL;
-        char number[24];
-        snprintf(number, sizeof(number), "%zu", i + 1);
-        lyd_new_list(call->reply, NULL, "action", 1, &row, number);
-        put(row, "resource", moves[i].resource);
-        put(row, "action", moves[i].action);
-        put(row, moves[i].resource ? "from" : "node", moves[i].from);
-        put(row, "to", moves[i].to);
-        interrupted = interrupted || interrupts(call->backend->data, &moves[i]);
+    struct lyd_node *row = NULL;
+    char number[24];
+    snprintf(number, sizeof(number), "%zu", ++rows->count);
+    lyd_new_list(rows->call->reply, NULL, "action", 1, &row, number);
+    put(row, "resource", move->resource);
+    put(row, "action", move->action);
+    put(row, move->resource ? "from" : "node", move->from);
+    put(row, "to", move->to);
+    rows->interrupted = rows->interrupted || interrupts(rows->call->backend->data, move);
+}
+
+/* The volume backend restarts these by itself, so the engine does not foresee it. */
+static void put_restart(struct rows *rows, const char *name)
+{
+    const struct cluster *cluster = rows->call->backend->data;
+    const struct cluster_resource *resource = cluster_resource_find(cluster->state, name);
+    for (size_t i = 0; resource && i < resource->place_count; i++) {
+        const struct cluster_place *place = &resource->places[i];
+        if (place->state == CLUSTER_RESOURCE_STARTED || place->state == CLUSTER_RESOURCE_PROMOTED)
+            put_move(rows, &(struct cluster_move){name, "restart", place->node, place->node});
     }
-    if (interrupted && leaf_is(call->request, "for-commit", "true"))
+}
+
+static void put_moves(const struct asked *asked, const struct cluster_move *moves, size_t count)
+{
+    struct backend_call *call = asked->call;
+    struct rows rows = {.call = call};
+    for (size_t i = 0; i < count; i++)
+        put_move(&rows, &moves[i]);
+    for (size_t i = 0; i < asked->disturbed_count; i++)
+        put_restart(&rows, asked->disturbed[i]);
+    if (rows.interrupted && leaf_is(call->request, "for-commit", "true"))
         put(call->reply, "interrupts", "true");
-    if (!count)
+    if (!rows.count)
         put(call->reply, "outcome", "No resource would start, stop or move.");
 }
 
@@ -79,7 +112,7 @@ static void on_answer(void *arg, enum outcome outcome, const struct cluster_move
     struct backend_call *call = asked->call;
     const bool unknown = outcome == FAILED && asked->for_commit;
     if (outcome == DONE)
-        put_moves(call, moves, count);
+        put_moves(asked, moves, count);
     else if (unknown)
         put(call->reply, "unknown", error_message(err));
     else
@@ -107,6 +140,30 @@ static enum outcome find_changes(struct asked *asked, const struct change_set *a
     return outcome;
 }
 
+static enum outcome find_disturbed(struct asked *asked, const struct change_set *all,
+                                   struct error *err)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        const struct lyd_node *primitive = cluster_volumes_find_interrupted(
+            asked->call->backend->schema, all->after, &all->changes[i]);
+        if (!primitive)
+            continue;
+        char *name = strdup(leaf_value(primitive, "name"));
+        if (!name || !array_grow((void *)&asked->disturbed, asked->disturbed_count,
+                                 &asked->disturbed_room, sizeof(name))) {
+            free(name);
+            return fail_memory(err);
+        }
+        asked->disturbed[asked->disturbed_count++] = name;
+    }
+    return DONE;
+}
+
+static bool changes_nothing(const struct asked *asked)
+{
+    return !asked->changes.set.count && !asked->disturbed_count;
+}
+
 /* Compare running with the candidate, which may be work in progress. */
 static enum outcome compare(struct asked *asked, struct error *err)
 {
@@ -122,6 +179,8 @@ static enum outcome compare(struct asked *asked, struct error *err)
         outcome = change_set_make(agent->configured, valid, &all, err);
     if (outcome == DONE)
         outcome = find_changes(asked, &all, err);
+    if (outcome == DONE)
+        outcome = find_disturbed(asked, &all, err);
     change_set_free(&all);
     snapshot_unref(valid);
     snapshot_unref(candidate);
@@ -179,7 +238,7 @@ static bool is_harmless(const struct asked *asked)
     const struct agent *agent = asked->call->backend->agent;
     const struct cluster *cluster = asked->call->backend->data;
     const bool shared = replica_in_group(agent) && cluster_has_nodes(cluster, agent->configured);
-    return !asked->changes.set.count || (!shared && !cluster_manager_runs(cluster));
+    return changes_nothing(asked) || (!shared && !cluster_manager_runs(cluster));
 }
 
 /* Whether the candidate has the first nodes of a cluster that does not run. */
@@ -239,7 +298,7 @@ void cluster_preview(struct backend *backend, struct backend_call *call)
     const enum outcome outcome = compare(asked, &err);
     if (outcome != DONE)
         on_answer(asked, outcome, NULL, 0, &err);
-    else if (asked->for_commit && !asked->changes.set.count)
+    else if (asked->for_commit && changes_nothing(asked))
         ask(asked);
     else
         cluster_wait(backend->data, &asked->waiter);

@@ -1,5 +1,7 @@
 """Before a commit reaches a real cluster: the agents' metadata, the preview, and the question."""
 
+import shutil
+
 import pytest
 
 from cli import CACHE, Terminal, in_terminal, noria
@@ -7,8 +9,13 @@ from cluster import Cluster, look
 from netconf import wait_for
 from test_ansible_config import Node, Terms, configuration
 
+AGENTS = "/usr/lib/ocf/resource.d"
 DUMMY = "provider pacemaker type Dummy"
 OLD = '<primitive id="old" class="ocf" provider="pacemaker" type="Dummy"/>'
+VOLUME = """<volumes xmlns="urn:noria:yang:noria-volume"><resource><name>unused</name>
+<enabled>false</enabled><node><name>node-1</name><address>10.98.0.1</address><port>7788</port></node>
+<volume><number>0</number><minor>977</minor><disk>/dev/absent</disk><file-system><type>ext4</type>
+<mount-point>/srv/a</mount-point></file-system></volume></resource></volumes>"""
 
 
 @pytest.fixture(name="node", scope="module")
@@ -52,6 +59,30 @@ def test_a_cluster_refuses_a_volume_that_is_not_configured(agent):
         done = noria(agent, "validate")
         assert done.status and "needs the volume wbe" in " ".join(done.err.split()), done
         do(agent, "discard")
+
+
+def test_a_cluster_guards_the_volume_of_a_resource(node, daemon_factory, tmp_path):
+    """Dummy plays the resource agent. The volume is disabled, and needs no DRBD."""
+    agents = shutil.copytree(AGENTS, tmp_path / "agents", symlinks=True)
+    (agents / "noria").mkdir(exist_ok=True)
+    shutil.copy(agents / "pacemaker" / "Dummy", agents / "noria" / "volume")
+    node.run("mount", "--bind", agents, AGENTS)
+    agent = daemon_factory(prefix=node.prefix, start=False)
+    agent.config.write_text(agent.default_configuration() + VOLUME)
+    do(agent.start(), "set cluster resource disk provider noria type volume check-parameters false",
+       "set cluster resource disk parameter resource value unused", "commit")
+    wait_for(lambda: look(agent, "resource", "disk", "state") == "started", "the resource")
+    assert "disk" not in do(agent, "set volume unused volume 0 file-system full-threshold 80",
+                            "call preview-changes")
+    do(agent, "set volume unused volume 0 file-system mount-point /srv/b")
+    terminal = Terminal(agent, "commit")
+    terminal.wait_for("[y/N]")
+    terminal.type("n\n")
+    assert "restart disk on node-1" in terminal.end().out
+    do(agent, "delete volume unused")
+    assert "needs the volume unused" in " ".join(noria(agent, "commit").err.split())
+    do(agent, "delete cluster resource disk", "commit")
+    node.run("umount", "--lazy", AGENTS)
 
 
 def test_the_preview_of_the_first_nodes_says_that_the_cluster_starts(daemon_factory):

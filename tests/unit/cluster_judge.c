@@ -14,7 +14,8 @@
 #include "backends/cluster/pacemaker/status.h"
 #include "tests/unit/given_judgement.h"
 
-static char first_text[1024]; /* of the last judgement */
+static char first_text[1024];    /* of the last judgement */
+static const char *volumes = ""; /* that are configured beside the cluster */
 
 #include <cmocka.h>
 
@@ -53,8 +54,8 @@ static const char *judge(struct cluster_state *state, const char *configuration)
     char text[2048];
     snprintf(text, sizeof(text),
              "<cluster xmlns='urn:noria:yang:noria-cluster'><without-fencing>true"
-             "</without-fencing>%s</cluster>",
-             OR(configuration, ""));
+             "</without-fencing>%s</cluster>%s",
+             OR(configuration, ""), volumes);
     struct snapshot *snapshot = given_snapshot(NULL, text);
     const struct cluster_facts facts = {.schema = schema,
                                         .configuration = snapshot,
@@ -309,6 +310,29 @@ static void judge_calls_only_an_active_heartbeat_well(void **unused)
     }
 }
 
+#define DISK                                                                                       \
+    "<resource id='disk' resource_agent='ocf:noria:volume' managed='true' role='Started'>" ON(     \
+        "a") "</resource>"
+#define CONFIGURED_DISK(VOLUME)                                                                    \
+    "<resource><name>disk</name><provider>noria</provider><type>volume</"                          \
+    "type><parameter><name>resource</name><value>" VOLUME "</value></parameter></resource>"
+
+static void judge_misses_the_resource_of_a_volume(void **unused)
+{
+    static const struct scene scenes[] = {
+        {"volume-unmanaged"},
+        {"volume-unmanaged", CONFIGURED_DISK("mail"), DISK},
+        {"", CONFIGURED_DISK("web"), DISK},
+        {"", NULL, DISK},
+    };
+    volumes = "<volumes xmlns='urn:noria:yang:noria-volume'><resource><name>web</name>"
+              "<cluster-manager>pacemaker</cluster-manager><node><name>a</name>"
+              "<address>10.0.0.1</address><port>7788</port></node><volume><number>0</number>"
+              "<minor>0</minor><disk>/dev/sdb</disk></volume></resource></volumes>";
+    check(scenes, COUNT(scenes));
+    volumes = "";
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -318,6 +342,7 @@ int main(void)
         cmocka_unit_test(judge_calls_only_a_voting_device_well),
         cmocka_unit_test(judge_misses_only_a_configured_cluster),
         cmocka_unit_test(judge_finds_what_is_missing_or_too_much),
+        cmocka_unit_test(judge_misses_the_resource_of_a_volume),
         cmocka_unit_test(judge_calls_what_follows_from_an_order_ordered),
         cmocka_unit_test(judge_calls_only_an_active_heartbeat_well),
     };
