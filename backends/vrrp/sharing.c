@@ -11,24 +11,16 @@
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/vrrp.h"
 
-static bool has_peers(const struct schema *schema, const struct snapshot *snapshot)
-{
-    EACH_ENTRY(schema, snapshot, VRRP_INSTANCE, entry)
-        if (child_node(entry->node, "unicast-peer"))
-            return true;
-    return false;
-}
-
 enum outcome vrrp_text_make(struct vrrp *vrrp, const struct snapshot *snapshot,
                             struct vrrp_text *text, struct error *err)
 {
     const struct schema *schema = vrrp->backend->schema;
     struct ifaddrs *own = NULL;
-    if (replica_in_group(vrrp->backend->agent) && has_peers(schema, snapshot) && getifaddrs(&own))
-        log_warning(AREA_VRRP, "cannot read the node's addresses, so they stay unicast peers: %s",
-                    strerror(errno));
+    if (getifaddrs(&own))
+        log_warning(AREA_VRRP, "cannot read the node's addresses: %s", strerror(errno));
+    const struct vrrp_host host = {own, replica_in_group(vrrp->backend->agent)};
     const enum outcome outcome =
-        vrrp_generate(schema, snapshot, vrrp->folder, &vrrp->memo, own, text, err);
+        vrrp_generate(schema, snapshot, vrrp->folder, &vrrp->memo, host, text, err);
     if (own)
         freeifaddrs(own);
     return outcome;

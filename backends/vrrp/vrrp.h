@@ -113,7 +113,7 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
 
 /* sharing.c: what differs on a member of a device group. */
 
-/** vrrp_generate() for this node: in a group, unicast peers may list all members. */
+/** vrrp_generate() with this node's addresses. */
 enum outcome vrrp_text_make(struct vrrp *vrrp, const struct snapshot *snapshot,
                             struct vrrp_text *text, struct error *err);
 

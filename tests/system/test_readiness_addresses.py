@@ -161,7 +161,9 @@ def test_readiness_moves_a_bound_address_with_the_gateway_of_its_real_servers(si
      "prefix-length 64"),
     ("192.0.2.81", REALS[0], "virtual-server own bind-address interface eth0 prefix-length 25"),
     ("[2001:db8::82]", "[2001:db8::101]", "vrrp instance own interface eth0 vrid 52 "
-     "address-family ipv6 virtual-address 2001:db8::82/64")], ids=("ipv6", "ipv4", "vrrp"))
+     "address-family ipv6 virtual-address 2001:db8::82/64"),
+    ("192.0.2.82", REALS[0], "vrrp instance own interface eth0 vrid 52 "
+     "virtual-address 192.0.2.82/25")], ids=("ipv6", "ipv4", "vrrp", "vrrp-ipv4"))
 def test_no_check_starts_from_a_virtual_address(site, pair, address, real, placing):
     """The real server has the address, too, so its reply to such a check would never leave it."""
     bare = address.strip("[]")

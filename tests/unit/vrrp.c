@@ -24,7 +24,9 @@ static char *generated(const char *xml, enum outcome expected, struct error *err
 {
     struct snapshot *snapshot = given_snapshot(NULL, xml);
     struct vrrp_text text;
-    assert_int_equal(vrrp_generate(schema, snapshot, "/run/x", NULL, NULL, &text, err), expected);
+    assert_int_equal(
+        vrrp_generate(schema, snapshot, "/run/x", NULL, (struct vrrp_host){0}, &text, err),
+        expected);
     snapshot_unref(snapshot);
     return text.text;
 }
@@ -93,10 +95,12 @@ static void what_is_remembered_changes_no_text(void **state)
         struct snapshot *next = given_snapshot(snapshot, steps[i]);
         snapshot_unref(snapshot);
         snapshot = next;
-        assert_int_equal(vrrp_generate(schema, snapshot, "/run/x", NULL, NULL, &fresh, &error),
-                         DONE);
-        assert_int_equal(vrrp_generate(schema, snapshot, "/run/x", &memo, NULL, &text, &error),
-                         DONE);
+        assert_int_equal(
+            vrrp_generate(schema, snapshot, "/run/x", NULL, (struct vrrp_host){0}, &fresh, &error),
+            DONE);
+        assert_int_equal(
+            vrrp_generate(schema, snapshot, "/run/x", &memo, (struct vrrp_host){0}, &text, &error),
+            DONE);
         assert_string_equal(text.text, fresh.text);
         assert_int_equal(text.length, fresh.length);
         assert_int_equal(memo.count, text.instances);

@@ -27,9 +27,9 @@ static bool is_own_peer(const struct generation *generation, const struct lyd_no
     const char *text = leaf_value(peer, "address");
     const int family = strchr(text, ':') ? AF_INET6 : AF_INET;
     struct in6_addr address;
-    if (!generation->own || inet_pton(family, text, &address) != 1)
+    if (!generation->host.in_group || inet_pton(family, text, &address) != 1)
         return false;
-    for (const struct ifaddrs *own = generation->own; own; own = own->ifa_next) {
+    for (const struct ifaddrs *own = generation->host.addresses; own; own = own->ifa_next) {
         const struct sockaddr_in *narrow = (const void *)own->ifa_addr;
         const struct sockaddr_in6 *wide = (const void *)own->ifa_addr;
         if (own->ifa_addr && own->ifa_addr->sa_family == family &&
@@ -206,7 +206,7 @@ static enum outcome write_instances(struct generation *generation, struct error 
             continue;
         bool grouped = vrrp_group_of(&generation->members, leaf_value(entry->node, "name")) != NULL;
         long begin = ftell(generation->out);
-        if ((generation->own && child_node(entry->node, "unicast-peer")) ||
+        if ((generation->host.in_group && child_node(entry->node, "unicast-peer")) ||
             !write_known(generation, entry, grouped, &at))
             write_instance(generation, entry->node, grouped);
         long end = ftell(generation->out);
@@ -307,11 +307,11 @@ static enum outcome generate(struct generation *generation, struct vrrp_text *te
 }
 
 enum outcome vrrp_generate(const struct schema *schema, const struct snapshot *snapshot,
-                           const char *folder, struct vrrp_memo *memo, const struct ifaddrs *own,
+                           const char *folder, struct vrrp_memo *memo, struct vrrp_host host,
                            struct vrrp_text *text, struct error *err)
 {
     struct generation generation = {
-        .schema = schema, .snapshot = snapshot, .folder = folder, .memo = memo, .own = own};
+        .schema = schema, .snapshot = snapshot, .folder = folder, .memo = memo, .host = host};
     const struct entry *top = snapshot_find(snapshot, schema_unit_find(schema, VRRP_TOP), "");
     if (memo && memo->top != top) /* the hooks of instances run as its script-user */
         vrrp_memo_clear(memo);

@@ -13,6 +13,12 @@
 
 struct ifaddrs;
 
+/** What a generation knows of the node; {0}: nothing. */
+struct vrrp_host {
+    const struct ifaddrs *addresses; /**< Borrowed. */
+    bool in_group;                   /**< Its addresses are then left out of unicast peers. */
+};
+
 /** What was generated. */
 struct vrrp_text {
     char *text;       /**< Owned. */
@@ -25,14 +31,12 @@ struct vrrp_text {
  * @param folder Where the FIFO and the agent's own tracked files are (files.h).
  * @param memo For the same schema and folder each time: what it was the last time saves work. May
  *        be NULL.
- * @param own The node's addresses, which are left out of unicast peers. NULL: all peers are
- *        written.
  * @param[out] text To be freed with vrrp_text_clear().
  * @return REFUSED, with the path, for what YANG cannot rule out and keepalived cannot do: an
  *         instance in two groups, an address that two instances place.
  */
 enum outcome vrrp_generate(const struct schema *schema, const struct snapshot *snapshot,
-                           const char *folder, struct vrrp_memo *memo, const struct ifaddrs *own,
+                           const char *folder, struct vrrp_memo *memo, struct vrrp_host host,
                            struct vrrp_text *text, struct error *err);
 
 /**

@@ -1,6 +1,8 @@
 /*
  * Addresses, routes and rules: those that go where the master is, and static ones.
  */
+#include <arpa/inet.h>
+#include <ifaddrs.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -45,6 +47,44 @@ static bool needs_deprecation(const struct lyd_node *node)
            !leaf_value(node, "preferred-lifetime") && !leaf_flag(node, "manage-temporary");
 }
 
+static bool is_virtual(const struct generation *generation, const struct in_addr *address)
+{
+    char text[INET_ADDRSTRLEN];
+    inet_ntop(AF_INET, address, text, sizeof(text));
+    EACH_ENTRY(generation->schema, generation->snapshot, VRRP_INSTANCE, entry)
+        for (const struct lyd_node *child = lyd_child(entry->node); child; child = child->next)
+            if ((vrrp_is_child(child, "virtual-address") ||
+                 vrrp_is_child(child, "excluded-address")) &&
+                leaf_is(child, "address", text))
+                return true;
+    return false;
+}
+
+/*
+ * With IPv4, Linux takes the source from the longest prefix route. That of a virtual address must
+ * not cover a part of the node's own subnet.
+ */
+static bool would_hide_subnet(const struct generation *generation, const struct lyd_node *node)
+{
+    const uint64_t length = leaf_number_or(node, "prefix-length", 32);
+    const char *link = leaf_value_or(node, "interface", leaf_value(lyd_parent(node), "interface"));
+    struct in_addr address;
+    if (length >= 32 || !link || vrrp_is_child(node, "static-address") ||
+        leaf_flag(node, "no-prefix-route") || leaf_value(node, "peer") ||
+        inet_pton(AF_INET, leaf_value(node, "address"), &address) != 1)
+        return false;
+    for (const struct ifaddrs *at = generation->host.addresses; at; at = at->ifa_next) {
+        const struct sockaddr_in *own = (const void *)at->ifa_addr;
+        const struct sockaddr_in *mask = (const void *)at->ifa_netmask;
+        if (own && own->sin_family == AF_INET && !strcmp(at->ifa_name, link) &&
+            (uint64_t)__builtin_popcount(mask->sin_addr.s_addr) < length &&
+            !((own->sin_addr.s_addr ^ address.s_addr) & mask->sin_addr.s_addr) &&
+            !is_virtual(generation, &own->sin_addr))
+            return true;
+    }
+    return false;
+}
+
 static void write_address(const struct generation *generation, const struct lyd_node *node)
 {
     static const struct vrrp_keyword parts[] = {{"label", "label"},
@@ -80,6 +120,8 @@ static void write_address(const struct generation *generation, const struct lyd_
     write_broadcast(generation, node);
     if (needs_deprecation(node))
         fputs(" preferred_lft 0", generation->out);
+    if (would_hide_subnet(generation, node))
+        fputs(" noprefixroute", generation->out);
     vrrp_write_parts(generation, node, parts);
     vrrp_write_flags(generation, node, flags);
     fputc('\n', generation->out);

@@ -16,7 +16,7 @@ struct generation {
     const struct vrrp_slice *slice; /**< NULL: all of it is written. */
     const struct vrrp_memo *memo;   /**< Of the last time. NULL: none. */
     struct vrrp_memo next;          /**< Of this time. */
-    const struct ifaddrs *own;      /**< As in vrrp_generate(). */
+    struct vrrp_host host;
     bool tried; /**< For keepalived's test, which has to see the operator's own programs. */
     struct vrrp_members members;
     FILE *out;
