@@ -17,6 +17,11 @@ struct lyd_node *keepalived_vrrp_entry(struct import *import, const struct state
     const char *given = statement_argument(statement);
     char *name = import_name(given ? given : "");
     struct lyd_node *node = import_entry(import, statement->place, vrrp, list, name, NULL);
+    const bool notifies = !strcmp(list, "instance") || !strcmp(list, "sync-group");
+    if (node && given && notifies && strcmp(given, name) != 0)
+        import_left(import, statement->place,
+                    "%s %s: Noria calls it %s, and notify scripts get that name",
+                    statement->words[0], given, name);
     free(name);
     return node;
 }

@@ -97,6 +97,8 @@ CASES = {
         server("quorum 2", "weight 0"), "reducing quorum", ["5 quorum"], ["<quorum>1<"]),
     "strict mode": (
         "global_defs {\nvrrp_strict\n}\n" + instance(), None, [], ["<accept-mode>false<"]),
+    "a name with a colon": (
+        instance().replace("VI_1", "web:80"), None, ["1 vrrp_instance"], ["<name>web_80<"]),
     "a delay with a fraction": (
         instance("preempt_delay 2.5"), None, ["5 preempt_delay"], ["<hold-time>3<"]),
     "an address of two instances": (
