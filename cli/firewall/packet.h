@@ -13,6 +13,7 @@ enum firewall_state {
     FIREWALL_STATE_UNKNOWN = 0,
     FIREWALL_INVALID = 1,
     FIREWALL_ESTABLISHED = 2,
+    FIREWALL_RELATED = 4,
     FIREWALL_NEW = 8,
     FIREWALL_UNTRACKED = 64,
 };
@@ -30,7 +31,8 @@ struct firewall_packet {
     uint8_t protocol;  /**< IPPROTO_*; 0: unknown. */
     uint8_t tcp_flags; /**< TH_* */
     struct firewall_end from, to;
-    bool to_local; /**< Its destination is an address of this node. */
+    bool to_local;  /**< Its destination is an address of this node. */
+    bool multicast; /**< Its destination is a group. */
     enum firewall_state state;
     uint32_t mark;
     bool mark_unknown;

@@ -45,6 +45,11 @@ void firewall_may_accept(struct firewall_effect *effect)
     effect->verdict = NF_ACCEPT;
 }
 
+unsigned firewall_destination_type(const struct firewall_packet *packet)
+{
+    return packet->multicast ? RTN_MULTICAST : packet->to_local ? RTN_LOCAL : RTN_UNICAST;
+}
+
 /* -- Registers -------------------------------------------------------------------------------- */
 
 /* @param data NULL: unknown. */
@@ -191,7 +196,8 @@ static void run_meta(struct evaluation *run)
     } else if (key == NFT_META_L4PROTO && packet->protocol) {
         store(run, NFTA_META_DREG, &packet->protocol, 1);
     } else if (key == NFT_META_PKTTYPE) {
-        store(run, NFTA_META_DREG, &(uint8_t){PACKET_HOST}, 1);
+        store(run, NFTA_META_DREG, &(uint8_t){packet->multicast ? PACKET_MULTICAST : PACKET_HOST},
+              1);
     } else {
         store(run, NFTA_META_DREG, NULL, NFT_REG_SIZE);
     }
@@ -219,8 +225,7 @@ static void run_fib(struct evaluation *run)
 {
     if (number(run, NFTA_FIB_RESULT) == NFT_FIB_RESULT_ADDRTYPE &&
         number(run, NFTA_FIB_FLAGS) == NFTA_FIB_F_DADDR)
-        store_number(run, NFTA_FIB_DREG, true,
-                     run->effect.packet.to_local ? RTN_LOCAL : RTN_UNICAST);
+        store_number(run, NFTA_FIB_DREG, true, firewall_destination_type(&run->effect.packet));
     else
         store(run, NFTA_FIB_DREG, NULL, NFT_REG_SIZE);
 }

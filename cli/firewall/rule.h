@@ -38,4 +38,7 @@ void firewall_match_extension(struct firewall_effect *effect, struct firewall_by
 /** Evaluate a target of iptables-extensions(8). xtables.c */
 void firewall_target_extension(struct firewall_effect *effect, struct firewall_bytes target);
 
+/** The type of the route to a packet's destination, RTN_*. */
+unsigned firewall_destination_type(const struct firewall_packet *packet);
+
 #endif

@@ -101,7 +101,7 @@ void firewall_match_extension(struct firewall_effect *effect, struct firewall_by
         match_ports(effect, &info.multiport);
     } else if (!strcmp(name, "addrtype") && revision == 1) {
         require(effect, !info.addrtype.source && !(info.addrtype.flags & ~XT_ADDRTYPE_INVERT_DEST),
-                info.addrtype.dest & (packet->to_local ? XT_ADDRTYPE_LOCAL : XT_ADDRTYPE_UNICAST),
+                info.addrtype.dest & (1U << firewall_destination_type(packet)),
                 info.addrtype.flags & XT_ADDRTYPE_INVERT_DEST);
     } else if (!strcmp(name, "mark") && revision == 1) {
         require(effect, !packet->mark_unknown, (packet->mark & info.mark.mask) == info.mark.mark,

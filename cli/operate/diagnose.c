@@ -6,13 +6,12 @@
  */
 #include <errno.h>
 #include <inttypes.h>
-#include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "cli/operate/diagnosis.h"
-#include "cli/operate/gateway.h"
+#include "cli/operate/drain_director.h"
 #include "cli/operate/operate.h"
 #include "view/data.h"
 #include "view/format.h"
@@ -32,14 +31,6 @@ void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const
     table_cell(diagnosis->table, look_colour(status), "%s", words[status]);
     table_cell(diagnosis->table, STRONG, "%s", what);
 }
-
-/* A whole line whose last part needs no values. */
-#define SAY(DIAGNOSIS, STATUS, WHAT, DO, ...)                                                      \
-    do {                                                                                           \
-        diagnosis_begin_line(DIAGNOSIS, STATUS, WHAT);                                             \
-        table_cell((DIAGNOSIS)->table, PLAIN, __VA_ARGS__);                                        \
-        table_cell((DIAGNOSIS)->table, PLAIN, "%s", DO);                                           \
-    } while (0)
 
 /* The agent's part. */
 
@@ -260,7 +251,7 @@ static bool is_tcp(const struct lyd_node *server)
 static void check_ways(struct diagnosis *diagnosis, bool local)
 {
     const char *address = data_text(diagnosis->server, "address");
-    char interface[NODE_INTERFACE_SIZE], settings[256] = "";
+    char interface[NODE_INTERFACE_SIZE], settings[256] = "", tracking[160] = "";
     size_t unknown = 0;
     DATA_FOR(diagnosis->server, "real-server", real)
         unknown += !check_way_there(diagnosis, real);
@@ -274,6 +265,9 @@ static void check_ways(struct diagnosis *diagnosis, bool local)
                    "add a check with 'via virtual-address': see health.md");
         return;
     }
+    if (diagnosis->drops_checks)
+        snprintf(tracking, sizeof(tracking), "noria set director %s parameters conntrack true; ",
+                 director_of(diagnosis->server));
     find_inner_interface(diagnosis->server, interface);
     if (!strchr(address, ':'))
         snprintf(settings, sizeof(settings),
@@ -281,9 +275,9 @@ static void check_ways(struct diagnosis *diagnosis, bool local)
                  interface, interface);
     table_cell(
         diagnosis->table, PLAIN,
-        "%snoria set virtual-server %s health check virtual-address via virtual-address tcp; "
+        "%s%snoria set virtual-server %s health check virtual-address via virtual-address tcp; "
         "noria commit",
-        settings, diagnosis->name);
+        settings, tracking, diagnosis->name);
 }
 
 /* Whether the alarm replies-missing names a real server; the counters hold earlier replies, too. */
@@ -331,103 +325,6 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
 
 /* The node's part. */
 
-/* The instance of VRRP that has an address, or NULL. */
-static const struct lyd_node *instance_of(const struct lyd_node *vrrp, const char *address)
-{
-    size_t length = strlen(address);
-    DATA_FOR(vrrp, "instance", instance)
-        DATA_FOR(instance, "virtual-address", own) {
-            const char *text = data_text(own, "address");
-            if (!strncmp(text, address, length) && (!text[length] || text[length] == '/'))
-                return instance;
-        }
-    return NULL;
-}
-
-static void say_address(struct diagnosis *diagnosis, const char *address,
-                        const struct lyd_node *instance)
-{
-    const char *bound = data_text(diagnosis->server, "bind-address/oper-status");
-    const char *state = data_text(instance, "state"), *name = data_text(instance, "name");
-    char interface[NODE_INTERFACE_SIZE];
-    if (node_has_address(address, interface)) {
-        snprintf(diagnosis->interface, sizeof(diagnosis->interface), "%s", interface);
-        SAY(diagnosis, STATUS_WELL, address, "", "is on %s%s%s",
-            *interface ? interface : "this node by a route",
-            instance                   ? ", placed by VRRP: "
-            : !strcmp(bound, "placed") ? ", placed by noriad"
-                                       : ", placed by somebody else",
-            name);
-    } else if (instance && data_is(instance, "enabled", "false")) {
-        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
-        table_cell(diagnosis->table, PLAIN, "is not on this node: VRRP %s is not enabled", name);
-        table_cell(diagnosis->table, PLAIN, "noria set vrrp instance %s enabled true; noria commit",
-                   name);
-    } else if (instance && strcmp(state, "master") != 0) {
-        const char *master = data_text(instance, "master-address");
-        diagnosis_begin_line(diagnosis, strcmp(state, "backup") ? STATUS_WARNING : STATUS_WELL,
-                             address);
-        table_cell(diagnosis->table, PLAIN, "is not on this node: VRRP %s is %s here", name, state);
-        table_cell(diagnosis->table, PLAIN, "look at the master%s%s", *master ? ", " : "", master);
-    } else if (!instance && data_is(diagnosis->server, "floating-address", "true")) {
-        SAY(diagnosis, STATUS_WELL, address, "look at the node that has it",
-            "is not on this node: another program moves it");
-    } else if (!instance && !strcmp(bound, "elsewhere")) {
-        SAY(diagnosis, STATUS_WELL, address, "see 'noria group'",
-            "is not on this node: it is left to another member");
-    } else if (!instance && !strcmp(bound, "disabled")) {
-        SAY(diagnosis, STATUS_WELL, address, "", "is placed on %s when the virtual server serves",
-            data_text(diagnosis->server, "bind-address/interface"));
-    } else if (instance) {
-        SAY(diagnosis, STATUS_CRITICAL, address, "see 'noria vrrp' and 'noria alarms'",
-            "is not on this node, though it is master of VRRP %s", name);
-    } else {
-        const char *wanted = data_text(diagnosis->server, "bind-address/interface");
-        const bool missing = *wanted && !if_nametoindex(wanted);
-        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
-        table_cell(diagnosis->table, PLAIN, "is not on this node%s%s",
-                   missing ? ": there is no interface " : "", missing ? wanted : "");
-        /* An address outside the node's subnets is routed to it. */
-        table_cell(diagnosis->table, PLAIN,
-                   "noria set virtual-server %s bind-address interface %s; noria commit",
-                   diagnosis->name, node_subnet_interface(address, interface) ? interface : "lo");
-    }
-}
-
-static void check_addresses(struct diagnosis *diagnosis)
-{
-    struct error err = {0};
-    struct lyd_node *data = NULL;
-    if (session_get(
-            diagnosis->session,
-            "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><enabled/><interface/>"
-            "<preempt/><state/><master-address/><virtual-address/></instance></vrrp>",
-            &data, &err) != DONE)
-        error_clear(&err);
-    const struct lyd_node *vrrp = data_sibling(data, "vrrp");
-    const char *address = data_text(diagnosis->server, "address");
-    const struct lyd_node *moving = *address ? instance_of(vrrp, address) : NULL;
-    if (*address)
-        say_address(diagnosis, address, moving);
-    DATA_FOR(diagnosis->server, "member", member) {
-        address = data_text(member, "address");
-        if (!*address)
-            continue;
-        const struct lyd_node *instance = instance_of(vrrp, address);
-        say_address(diagnosis, address, instance);
-        moving = moving ? moving : instance;
-    }
-    if (moving)
-        diagnosis_check_pair(diagnosis, moving);
-    const struct lyd_node *gateway = gateway_find_instance(vrrp, diagnosis->server);
-    diagnosis->gateway_elsewhere = gateway && !data_is(gateway, "state", "master");
-    if (diagnosis->gateway_elsewhere)
-        SAY(diagnosis, STATUS_WARNING, "replies", GATEWAY_ADVICE,
-            "seem to go to the master of VRRP %s, which this node is not",
-            data_text(gateway, "name"));
-    lyd_free_all(data);
-}
-
 /* Connect to the real servers, as clients' packets would. */
 static void check_answers(struct diagnosis *diagnosis)
 {
@@ -436,9 +333,11 @@ static void check_answers(struct diagnosis *diagnosis)
     DATA_FOR(diagnosis->server, "real-server", real) {
         if (!peers || data_is(real, "enabled", "false"))
             continue;
-        if (is_tcp(diagnosis->server) && !data_is(real, "port", "0"))
+        /* With port 0, a connection keeps the virtual port. */
+        const struct lyd_node *ported = data_number(real, "port") ? real : diagnosis->server;
+        if (is_tcp(diagnosis->server) && data_number(ported, "port"))
             peers[count++] = (struct node_peer){.address = data_text(real, "address"),
-                                                .port = data_text(real, "port")};
+                                                .port = data_text(ported, "port")};
         else if (data_is(real, "health/status/state", "up"))
             SAY(diagnosis, STATUS_WELL, format_endpoint(real).text, "", "passes its health checks");
         else if (!data_find(real, "health/status/check"))
@@ -518,13 +417,32 @@ static void check_settings(struct diagnosis *diagnosis)
     table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/rp_filter=2" KEEP, coming);
 }
 
+/* Read the director, and VRRP. @return What they belong to; to be freed with lyd_free_all(). */
+static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
+{
+    static const char filter[] =
+        "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name/><network-namespace/>"
+        "<parameters/><effective-parameters/><sync-daemon/></director></directors>"
+        "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><strict/><multicast-group/>"
+        "<multicast-group-ipv6/><instance><name/><enabled/><interface/><address-family/><strict/>"
+        "<initial-state/><preempt/><state/><master-address/><virtual-address/><excluded-address/>"
+        "<unicast-peer/><multicast-destination/><virtual-mac/><authentication><type/>"
+        "</authentication></instance></vrrp>";
+    const char *name = director_of(diagnosis->server);
+    struct lyd_node *data = NULL;
+    session_get(diagnosis->session, filter, &data, NULL);
+    DATA_FOR(data_sibling(data, "directors"), "director", entry)
+        if (data_is(entry, "name", name))
+            diagnosis->director = entry;
+    if (!strcmp(name, "main")) /* VRRP works in the agent's own namespace alone */
+        diagnosis->vrrp = data_sibling(data, "vrrp");
+    return data;
+}
+
 /* The namespace of the virtual server's director. @return Whether this node can be looked at. */
 static bool enter_director(struct diagnosis *diagnosis)
 {
     const char *director = data_text(diagnosis->server, "director");
-    struct lyd_node *data = NULL;
-    struct error err = {0};
-    int error = ENOENT;
     if (strcmp(session_peer(diagnosis->session), "the agent") != 0) {
         diagnosis_begin_line(diagnosis, STATUS_WARNING, "the node");
         table_cell(diagnosis->table, PLAIN,
@@ -535,15 +453,9 @@ static bool enter_director(struct diagnosis *diagnosis)
     }
     if (!*director || !strcmp(director, "main"))
         return true;
-    if (session_get(diagnosis->session,
-                    "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name/>"
-                    "<network-namespace/></director></directors>",
-                    &data, &err) != DONE)
-        error_clear(&err);
-    DATA_FOR(data_sibling(data, "directors"), "director", entry)
-        if (data_is(entry, "name", director))
-            error = node_enter(data_text(entry, "network-namespace"));
-    lyd_free_all(data);
+    const int error = diagnosis->director
+                          ? node_enter(data_text(diagnosis->director, "network-namespace"))
+                          : ENOENT;
     if (error)
         SAY(diagnosis, STATUS_CRITICAL, director, "see 'noria alarms'; does the namespace exist?",
             "its network namespace cannot be entered: %s", strerror(error));
@@ -593,9 +505,11 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     check_table(&diagnosis);
     diagnosis_check_rules(&diagnosis);
     check_findings(&diagnosis, &verdict.view);
+    struct lyd_node *surroundings = read_surroundings(&diagnosis);
     const bool local = enter_director(&diagnosis);
     if (local) {
-        check_addresses(&diagnosis);
+        diagnosis_check_addresses(&diagnosis);
+        diagnosis_check_pair(&diagnosis);
         diagnosis_check_source(&diagnosis);
         check_forwarding(&diagnosis);
         check_settings(&diagnosis);
@@ -619,6 +533,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     if (!terminal.json)
         diagnosis_print_direct_routing(&diagnosis);
     look_verdict_free(&verdict);
+    lyd_free_all(surroundings);
     lyd_free_all(found.data);
     return diagnosis.worst;
 }

@@ -17,10 +17,14 @@
 #include "base/file.h"
 #include "cli/firewall/trace.h"
 #include "cli/operate/diagnosis.h"
+#include "cli/operate/drain_director.h"
 #include "view/data.h"
 
 #define BEFORE_IPVS 98 /* the last priority before its functions in input and forward */
 #define CLIENT_PORT 50000
+#define VRRP_PROTOCOL 112
+#define SYNC_GROUP "224.0.0.81"
+#define SYNC_PORT 8848
 #define FOLLOWED_MOST 16 /* members, ports, real servers and interfaces, each */
 
 /* The packets of a connection, in their order. */
@@ -219,13 +223,30 @@ static void advise(const struct survey *survey, const struct finding *finding)
         [LATER] = "accept the virtual address before invalid packets are dropped",
         [LATER_ONWARD] = "accept these packets in the hook output, in any state",
         [CLOSING] = "accept the virtual address before invalid packets are dropped"};
-    const char *director = data_text(survey->diagnosis->server, "director");
     if (finding->nat && !survey->tracks && finding->leg >= REPLY)
         table_cell(survey->diagnosis->table, PLAIN,
                    "noria set director %s parameters conntrack true; noria commit",
-                   *director ? director : "main");
+                   director_of(survey->diagnosis->server));
     else
         table_cell(survey->diagnosis->table, PLAIN, "%s: see firewalls.md", advice[finding->leg]);
+}
+
+struct drop_words {
+    char chain[2 * NFT_NAME_MAXLEN + 32], cause[48];
+};
+
+static struct drop_words describe(const struct firewall_drop *drop)
+{
+    const uint8_t family = drop->chain->family;
+    struct drop_words words = {.cause = "its policy"};
+    snprintf(words.chain, sizeof words.chain, "chain %s of table %s %s", drop->chain->name,
+             family == NFPROTO_INET   ? "inet"
+             : family == NFPROTO_IPV6 ? "ip6"
+                                      : "ip",
+             drop->chain->table);
+    if (drop->handle)
+        snprintf(words.cause, sizeof words.cause, "the rule with handle %" PRIu64, drop->handle);
+    return words;
 }
 
 static void say_drop(const struct survey *survey, const struct finding *finding, const char *outer)
@@ -237,23 +258,15 @@ static void say_drop(const struct survey *survey, const struct finding *finding,
                                               [LATER_ONWARD] =
                                                   "all but the first packet that goes on to",
                                               [CLOSING] = "the packets that close connections to"};
-    const struct firewall_drop *drop = &finding->drop;
-    const uint8_t family = drop->chain->family;
-    char cause[48] = "its policy", port[16] = "";
-    if (drop->handle)
-        snprintf(cause, sizeof cause, "the rule with handle %" PRIu64, drop->handle);
+    char port[16] = "";
     if (finding->port)
         snprintf(port, sizeof port, " port %" PRIu16, finding->port);
+    const struct drop_words words = describe(&finding->drop);
     diagnosis_begin_line(survey->diagnosis, finding->status, "firewall");
-    table_cell(survey->diagnosis->table, PLAIN,
-               "chain %s of table %s %s drops %s %s%s, by %s%s%s%s", drop->chain->name,
-               family == NFPROTO_INET   ? "inet"
-               : family == NFPROTO_IPV6 ? "ip6"
-                                        : "ip",
-               drop->chain->table, packets[finding->leg],
-               finding->address ? finding->address : "the virtual server", port, cause,
-               *outer ? ", for clients on " : "", outer,
-               drop->certain ? "" : "; an earlier rule may accept some");
+    table_cell(survey->diagnosis->table, PLAIN, "%s drops %s %s%s, by %s%s%s%s", words.chain,
+               packets[finding->leg], finding->address ? finding->address : "the virtual server",
+               port, words.cause, *outer ? ", for clients on " : "", outer,
+               finding->drop.certain ? "" : "; an earlier rule may accept some");
     advise(survey, finding);
 }
 
@@ -313,8 +326,9 @@ static bool may_have_clients(const struct ifaddrs *link)
 /*
  * A routed address may get its clients by any interface. A drop is then a fault if it holds for
  * all interfaces, and else worth a look if it holds for that of the default route.
+ * @return Whether the packets pass.
  */
-static void check_interfaces(struct survey *survey, const struct ifaddrs *links)
+static bool check_interfaces(struct survey *survey, const struct ifaddrs *links)
 {
     struct finding best = {0}, usual = {0};
     const char *outer = "";
@@ -341,6 +355,171 @@ static void check_interfaces(struct survey *survey, const struct ifaddrs *links)
         say_drop(survey, &usual, outer);
     else if (survey->chains)
         say(survey->diagnosis, STATUS_WELL, "lets the packets of a connection pass", "");
+    return !best.drop.chain && !usual.drop.chain;
+}
+
+/* -- Other packets that a virtual server depends on ------------------------------------------- */
+
+/* Their senders are unknown, and a tight firewall names them. So only a certain drop counts. */
+static struct firewall_drop receive(const struct survey *survey, struct firewall_packet packet,
+                                    int32_t last)
+{
+    struct firewall_trace trace = {.firewall = &survey->firewall, .packet = packet};
+    trace.packet.to.interface = "";
+    trace.packet.to_local = !packet.multicast;
+    firewall_trace_hook(&trace, NF_INET_PRE_ROUTING, INT32_MAX);
+    firewall_trace_hook(&trace, NF_INET_LOCAL_IN, last);
+    return trace.drop.certain ? trace.drop : (struct firewall_drop){0};
+}
+
+/* Begin a line, and leave its last cell to the caller. */
+static void say_lost(struct diagnosis *diagnosis, enum status status,
+                     const struct firewall_drop *drop, const char *packets, const char *subject,
+                     const char *effect)
+{
+    const struct drop_words words = describe(drop);
+    diagnosis_begin_line(diagnosis, status, "firewall");
+    table_cell(diagnosis->table, PLAIN, "%s drops %s %s, by %s: %s", words.chain, packets, subject,
+               words.cause, effect);
+}
+
+static const char *first_address(const struct lyd_node *server)
+{
+    return data_text(server, data_find(server, "member") ? "member/address" : "address");
+}
+
+/* Conntrack relates such an error only to a connection that it knows. */
+static void check_icmp(const struct survey *survey)
+{
+    struct diagnosis *diagnosis = survey->diagnosis;
+    const char *address = first_address(diagnosis->server);
+    const bool is_v6 = strchr(address, ':');
+    const struct firewall_packet error = {.is_v6 = is_v6,
+                                          .protocol = is_v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP,
+                                          .to = {address},
+                                          .state =
+                                              survey->tracks ? FIREWALL_RELATED : FIREWALL_INVALID};
+    const struct firewall_drop drop = receive(survey, error, BEFORE_IPVS);
+    if (!*address || !drop.chain)
+        return;
+    say_lost(diagnosis, STATUS_WARNING, &drop, "ICMP errors to", address,
+             "large replies stall for clients behind a smaller MTU");
+    table_cell(diagnosis->table, PLAIN,
+               "accept them before invalid packets are dropped: see firewalls.md");
+}
+
+static bool is_checked_by_virtual_address(const struct lyd_node *real)
+{
+    DATA_FOR(real, "health/status/check", check)
+        if (data_is(check, "via", "virtual-address"))
+            return true;
+    return false;
+}
+
+/* IPVS makes conntrack forget such a check, too. The reply comes from the virtual address. */
+static void check_checks(const struct survey *survey)
+{
+    struct diagnosis *diagnosis = survey->diagnosis;
+    const char *address = first_address(diagnosis->server);
+    const bool udp = data_is(diagnosis->server, "protocol", "udp");
+    char own[NODE_ADDRESS_SIZE], inner[NODE_INTERFACE_SIZE];
+    size_t count = 0;
+    DATA_FOR(diagnosis->server, "real-server", real) {
+        const char *target = data_text(real, "address");
+        if (survey->tracks || !*address || count++ == FOLLOWED_MOST)
+            return;
+        if (diagnosis_forwards_by(diagnosis, real, "nat") || !node_route_source(target, own) ||
+            !strcmp(own, target) || !node_route_interface(target, inner))
+            continue;
+        const struct firewall_packet reply = {
+            .is_v6 = strchr(address, ':'),
+            .protocol = udp ? IPPROTO_UDP : IPPROTO_TCP,
+            .tcp_flags = TH_SYN | TH_ACK,
+            .from = {address, (uint16_t)data_number(diagnosis->server, "port"), inner},
+            .to = {own, CLIENT_PORT},
+            .state = udp ? FIREWALL_NEW : FIREWALL_INVALID};
+        const struct firewall_drop drop = receive(survey, reply, INT32_MAX);
+        diagnosis->drops_checks |= drop.chain != NULL;
+        if (!drop.chain || !is_checked_by_virtual_address(real))
+            continue;
+        say_lost(diagnosis, STATUS_CRITICAL, &drop, "the replies to checks by way of", address,
+                 "real servers that work count as down");
+        table_cell(diagnosis->table, PLAIN,
+                   "noria set director %s parameters conntrack true; noria commit",
+                   director_of(diagnosis->server));
+        return;
+    }
+}
+
+/* @return Where the advertisements of an instance go; NULL: to this node's own address. */
+static const char *group_of(const struct lyd_node *vrrp, const struct lyd_node *instance)
+{
+    const bool is_v6 = data_is(instance, "address-family", "ipv6");
+    const char *own = data_text(instance, "multicast-destination");
+    const char *all = data_text(vrrp, is_v6 ? "multicast-group-ipv6" : "multicast-group");
+    if (data_find(instance, "unicast-peer"))
+        return NULL;
+    return *own ? own : *all ? all : is_v6 ? "ff02::12" : "224.0.0.18";
+}
+
+/* The real servers' gateway may be in any instance. With a virtual MAC, two interfaces receive. */
+static void check_advertisements(const struct survey *survey)
+{
+    struct diagnosis *diagnosis = survey->diagnosis;
+    size_t count = 0;
+    DATA_FOR(diagnosis->vrrp, "instance", instance) {
+        if (data_is(instance, "enabled", "false") ||
+            (instance != diagnosis->moving && count++ >= FOLLOWED_MOST))
+            continue;
+        const char *group = group_of(diagnosis->vrrp, instance);
+        const struct firewall_packet advertisement = {
+            .is_v6 = data_is(instance, "address-family", "ipv6"),
+            .protocol =
+                data_is(instance, "authentication/type", "header") ? IPPROTO_AH : VRRP_PROTOCOL,
+            .from.interface =
+                data_find(instance, "virtual-mac") ? NULL : data_text(instance, "interface"),
+            .to = {group},
+            .multicast = group,
+            .state = FIREWALL_NEW};
+        const struct firewall_drop drop = receive(survey, advertisement, INT32_MAX);
+        if (!drop.chain)
+            continue;
+        say_lost(diagnosis, STATUS_CRITICAL, &drop, "the advertisements of VRRP",
+                 data_text(instance, "name"), "this node becomes master beside another one");
+        table_cell(diagnosis->table, PLAIN, "accept IP protocol %d: see firewalls.md",
+                   advertisement.protocol);
+        return;
+    }
+}
+
+static void check_synchronisation(const struct survey *survey)
+{
+    struct diagnosis *diagnosis = survey->diagnosis;
+    const struct lyd_node *backup = data_find(diagnosis->director, "sync-daemon/backup");
+    const char *group = data_text(backup, "multicast-group");
+    const uint16_t port =
+        data_find(backup, "port") ? (uint16_t)data_number(backup, "port") : SYNC_PORT;
+    const struct firewall_packet message = {.is_v6 = strchr(group, ':'),
+                                            .protocol = IPPROTO_UDP,
+                                            .from.interface = data_text(backup, "interface"),
+                                            .to = {*group ? group : SYNC_GROUP, port},
+                                            .multicast = true,
+                                            .state = FIREWALL_NEW};
+    const struct firewall_drop drop = receive(survey, message, INT32_MAX);
+    if (!backup || !drop.chain)
+        return;
+    say_lost(diagnosis, STATUS_WARNING, &drop, "the synchronised connections on",
+             message.from.interface, "a fail-over to this node breaks open connections");
+    table_cell(diagnosis->table, PLAIN, "accept UDP port %" PRIu16 ": see firewalls.md", port);
+}
+
+static void check_chains(struct survey *survey, const struct ifaddrs *links)
+{
+    if (check_interfaces(survey, links))
+        check_icmp(survey);
+    check_checks(survey);
+    check_advertisements(survey);
+    check_synchronisation(survey);
 }
 
 void diagnosis_check_firewall(struct diagnosis *diagnosis)
@@ -362,7 +541,7 @@ void diagnosis_check_firewall(struct diagnosis *diagnosis)
         DATA_FOR(diagnosis->server, "member", member)
             check_mark(&survey, member);
         if (survey.firewall.count)
-            check_interfaces(&survey, links);
+            check_chains(&survey, links);
     }
     if (has_legacy_table("filter"))
         say(diagnosis, diagnosis->unanswered ? STATUS_WARNING : STATUS_WELL,

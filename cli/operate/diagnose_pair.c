@@ -5,18 +5,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/group/group.h"
 #include "cli/operate/diagnosis.h"
 #include "view/data.h"
 
 /* Seconds: the master repeats each busy connection, and a node that returns waits for that. */
 #define REFRESH_PERIOD 4
 #define HOLD_TIME 12
-
-static const char filter_pair[] =
-    "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name>main</name>"
-    "<parameters/><effective-parameters/><sync-daemon/></director></directors>"
-    "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><strict/><instance><name/><strict/>"
-    "<initial-state/></instance></vrrp>";
 
 static const char *parameter_of(const struct lyd_node *director, const char *name)
 {
@@ -67,32 +62,52 @@ static void check_loop(struct diagnosis *diagnosis, const struct lyd_node *insta
                "%snoria set director main parameters backup-only true; noria commit", daemons);
 }
 
-/* The command that gives an instance a hold time; "" if keepalived allows it none. */
-static void advise_hold(const struct lyd_node *vrrp, const char *name, char *command, size_t size)
+/* Write the commands that delete members' own values of a leaf, which hide the shared one. */
+static void advise_members(FILE *out, const struct lyd_node *rows, const char *name,
+                           const char *leaf, const char *words)
 {
-    *command = '\0';
-    DATA_FOR(vrrp, "instance", instance) {
-        const struct lyd_node *strict = data_find(instance, "strict") ? instance : vrrp;
-        if (data_is(instance, "name", name) && !data_is(strict, "strict", "true"))
-            snprintf(command, size, "noria set vrrp instance %s %spreempt hold-time %d; ", name,
-                     data_is(instance, "initial-state", "master") ? "initial-state backup " : "",
-                     HOLD_TIME);
-    }
+    char path[256];
+    snprintf(path, sizeof(path), "/noria-vrrp:vrrp/instance[name='%s']/%s", name, leaf);
+    DATA_FOR(rows, "member-value", row)
+        if (data_is(row, "path", path))
+            fprintf(out, "noria delete --member %s vrrp instance %s %s; ", data_text(row, "member"),
+                    name, words);
+}
+
+/* keepalived gives an initial master no hold time, and a commit holds for all members. */
+static void advise_hold(FILE *out, struct session *session, const char *name)
+{
+    struct lyd_node *rows = NULL;
+    session_get_config(
+        session, NC_DATASTORE_RUNNING,
+        "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><member-value/></group-sync>", &rows, NULL);
+    advise_members(out, rows, name, "initial-state", "initial-state");
+    advise_members(out, rows, name, "preempt/hold-time", "preempt hold-time");
+    lyd_free_all(rows);
+    fprintf(out, "noria set vrrp instance %s initial-state backup preempt hold-time %d; ", name,
+            HOLD_TIME);
 }
 
 /* The kernel repeats a connection in time only if it does not go by packets. */
 static void check_return(struct diagnosis *diagnosis, const struct lyd_node *instance,
-                         const struct lyd_node *director, const struct lyd_node *vrrp)
+                         const struct lyd_node *director)
 {
-    char hold[160];
-    advise_hold(vrrp, data_text(instance, "name"), hold, sizeof(hold));
+    const bool strict =
+        data_is(data_find(instance, "strict") ? instance : diagnosis->vrrp, "strict", "true");
     const unsigned long refresh = strtoul(parameter_of(director, "sync-refresh-period"), NULL, 10);
     if (!data_find(director, "sync-daemon/master") || !data_find(director, "sync-daemon/backup") ||
         data_is(instance, "preempt/enabled", "false") ||
-        (refresh && (!*hold || data_number(instance, "preempt/hold-time") > refresh) &&
+        (refresh && (strict || data_number(instance, "preempt/hold-time") > refresh) &&
          !strcmp(parameter_of(director, "sync-threshold"), "0") &&
          !strcmp(parameter_of(director, "sync-period"), "0")))
         return;
+    char *hold = NULL;
+    size_t size;
+    FILE *out = strict ? NULL : open_memstream(&hold, &size); /* strict allows no hold time */
+    if (out) {
+        advise_hold(out, diagnosis->session, data_text(instance, "name"));
+        fclose(out);
+    }
     diagnosis_begin_line(diagnosis, STATUS_WARNING, "synchronisation");
     table_cell(diagnosis->table, PLAIN,
                "a director that comes back after a boot takes the address before it knows the open "
@@ -100,18 +115,14 @@ static void check_return(struct diagnosis *diagnosis, const struct lyd_node *ins
     table_cell(diagnosis->table, PLAIN,
                "%snoria set director main "
                "parameters sync-refresh-period %d sync-threshold 0 sync-period 0; noria commit",
-               hold, REFRESH_PERIOD);
+               hold ? hold : "", REFRESH_PERIOD);
+    free(hold);
 }
 
-void diagnosis_check_pair(struct diagnosis *diagnosis, const struct lyd_node *instance)
+void diagnosis_check_pair(struct diagnosis *diagnosis)
 {
-    struct lyd_node *data = NULL;
-    const char *own = data_text(diagnosis->server, "director");
-    if (*own && strcmp(own, "main") != 0) /* VRRP works in the agent's own namespace alone */
+    if (!diagnosis->moving)
         return;
-    session_get(diagnosis->session, filter_pair, &data, NULL);
-    const struct lyd_node *director = data_find(data_sibling(data, "directors"), "director");
-    check_loop(diagnosis, instance, director);
-    check_return(diagnosis, instance, director, data_sibling(data, "vrrp"));
-    lyd_free_all(data);
+    check_loop(diagnosis, diagnosis->moving, diagnosis->director);
+    check_return(diagnosis, diagnosis->moving, diagnosis->director);
 }

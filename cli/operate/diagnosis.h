@@ -15,24 +15,37 @@ struct diagnosis {
     const char *name;
     struct table *table;
     enum status worst;
-    bool gateway_elsewhere;              /**< Another node seems to get the replies. */
-    bool unanswered;                     /**< The virtual server has the condition no-replies. */
-    const char *silence;                 /**< The text of the condition replies-missing, or "". */
-    char interface[NODE_INTERFACE_SIZE]; /**< That has the virtual address. */
+    bool gateway_elsewhere; /**< Another node seems to get the replies. */
+    bool unanswered;        /**< The virtual server has the condition no-replies. */
+    const char *silence;    /**< The text of the condition replies-missing, or "". */
+    bool holds_address;     /**< This node has a virtual address of it. */
+    bool drops_checks;      /**< A firewall drops the replies to checks by the virtual address. */
+    char interface[NODE_INTERFACE_SIZE]; /**< That has the virtual address of IPv4. */
+    const struct lyd_node *vrrp;         /**< NULL in another director than main. */
+    const struct lyd_node *director;     /**< Its entry; NULL: there is none. */
+    const struct lyd_node *moving; /**< The instance of VRRP that has a virtual address, or NULL. */
 };
 
 /** Begin a line: how it is, and what was looked at. Two cells follow: found, and what to do. */
 void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const char *what);
 
+/** A whole line whose last part needs no values. */
+#define SAY(DIAGNOSIS, STATUS, WHAT, DO, ...)                                                      \
+    do {                                                                                           \
+        diagnosis_begin_line(DIAGNOSIS, STATUS, WHAT);                                             \
+        table_cell((DIAGNOSIS)->table, PLAIN, __VA_ARGS__);                                        \
+        table_cell((DIAGNOSIS)->table, PLAIN, "%s", DO);                                           \
+    } while (0)
+
 /** Whether a real server has a forwarding method, by its own setting or the virtual server's. */
 bool diagnosis_forwards_by(const struct diagnosis *diagnosis, const struct lyd_node *real,
                            const char *method);
 
-/**
- * Add the lines about a pair of directors, as seen on one of its nodes. diagnose_pair.c
- * @param instance Of VRRP, which has an address of the virtual server.
- */
-void diagnosis_check_pair(struct diagnosis *diagnosis, const struct lyd_node *instance);
+/** Add the lines about addresses, and set what follows from them. diagnose_addresses.c */
+void diagnosis_check_addresses(struct diagnosis *diagnosis);
+
+/** Add the lines about a pair of directors, if VRRP moves the address. diagnose_pair.c */
+void diagnosis_check_pair(struct diagnosis *diagnosis);
 
 /**
  * Add the lines about directors behind a router, if the virtual server announces. diagnose_ecmp.c

@@ -14,10 +14,12 @@ static bool uses_nat(const struct lyd_node *server, const struct lyd_node *real)
 
 static bool has_gateway(const struct lyd_node *instance, const char *link, bool ipv6)
 {
-    DATA_FOR(instance, "virtual-address", own)
-        if ((strchr(data_text(own, "address"), ':') != NULL) == ipv6 &&
-            data_is(data_find(own, "interface") ? own : instance, "interface", link))
-            return !data_is(instance, "enabled", "false");
+    static const char *const lists[] = {"virtual-address", "excluded-address"};
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
+        DATA_FOR(instance, lists[i], own)
+            if ((strchr(data_text(own, "address"), ':') != NULL) == ipv6 &&
+                data_is(data_find(own, "interface") ? own : instance, "interface", link))
+                return !data_is(instance, "enabled", "false");
     return false;
 }
 

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ifaddrs.h>
+#include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -55,14 +56,43 @@ static bool same_address(const struct sockaddr *a, const struct sockaddr *b)
                    &((const struct sockaddr_in6 *)b)->sin6_addr, sizeof(struct in6_addr));
 }
 
-/* Whether a socket can have it: so it can where a route of type local covers it. */
-static bool can_bind(const struct addrinfo *wanted)
+static const uint8_t *octets_of(const struct sockaddr *address)
 {
-    int fd = socket(wanted->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    bool bound = fd >= 0 && !bind(fd, wanted->ai_addr, wanted->ai_addrlen);
+    return address->sa_family == AF_INET
+               ? (const uint8_t *)&((const struct sockaddr_in *)address)->sin_addr
+               : (const uint8_t *)&((const struct sockaddr_in6 *)address)->sin6_addr;
+}
+
+/* bind(2) cannot tell: with ip_nonlocal_bind, which directors often have, it takes any address. */
+static bool has_local_route(const struct sockaddr *address)
+{
+    const size_t size = address->sa_family == AF_INET ? 4 : 16;
+    struct {
+        struct nlmsghdr head;
+        struct rtmsg route;
+        struct rtattr destination;
+        uint8_t octets[16];
+    } message = {.head = {.nlmsg_len = NLMSG_LENGTH(sizeof(struct rtmsg)) + RTA_LENGTH(size),
+                          .nlmsg_type = RTM_GETROUTE,
+                          .nlmsg_flags = NLM_F_REQUEST},
+                 .route = {.rtm_family = address->sa_family, .rtm_dst_len = 8 * size},
+                 .destination = {.rta_len = RTA_LENGTH(size), .rta_type = RTA_DST}};
+    memcpy(message.octets, octets_of(address), size);
+    const int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+    /* The kernel answers at once. Only the head of its answer is read. */
+    const bool answered = fd >= 0 && send(fd, &message, message.head.nlmsg_len, 0) > 0 &&
+                          recv(fd, &message, sizeof(message), MSG_DONTWAIT) > 0;
     if (fd >= 0)
         close(fd);
-    return bound;
+    return answered && message.head.nlmsg_type == RTM_NEWROUTE &&
+           message.route.rtm_type == RTN_LOCAL;
+}
+
+/* "eth0:1" is a label on eth0. */
+static void name_interface(const struct ifaddrs *own, char interface[NODE_INTERFACE_SIZE])
+{
+    snprintf(interface, NODE_INTERFACE_SIZE, "%.*s", (int)strcspn(own->ifa_name, ":"),
+             own->ifa_name);
 }
 
 bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE])
@@ -76,18 +106,11 @@ bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE])
         all = NULL;
     for (const struct ifaddrs *at = all; at && !*interface; at = at->ifa_next)
         if (same_address(at->ifa_addr, wanted->ai_addr))
-            snprintf(interface, NODE_INTERFACE_SIZE, "%s", at->ifa_name);
-    bool has = *interface || can_bind(wanted);
+            name_interface(at, interface);
+    bool has = *interface || has_local_route(wanted->ai_addr);
     freeifaddrs(all);
     freeaddrinfo(wanted);
     return has;
-}
-
-static const uint8_t *octets_of(const struct sockaddr *address)
-{
-    return address->sa_family == AF_INET
-               ? (const uint8_t *)&((const struct sockaddr_in *)address)->sin_addr
-               : (const uint8_t *)&((const struct sockaddr_in6 *)address)->sin6_addr;
 }
 
 static bool is_in_subnet(const struct ifaddrs *own, const struct sockaddr *address)
@@ -108,9 +131,8 @@ bool node_subnet_interface(const char *address, char interface[NODE_INTERFACE_SI
     if (!wanted || getifaddrs(&all))
         all = NULL;
     for (const struct ifaddrs *at = all; at && !*interface; at = at->ifa_next)
-        if (is_in_subnet(at, wanted->ai_addr)) /* "eth0:1" is a label on eth0 */
-            snprintf(interface, NODE_INTERFACE_SIZE, "%.*s", (int)strcspn(at->ifa_name, ":"),
-                     at->ifa_name);
+        if (is_in_subnet(at, wanted->ai_addr))
+            name_interface(at, interface);
     freeifaddrs(all);
     if (wanted)
         freeaddrinfo(wanted);
@@ -138,10 +160,7 @@ bool node_route_source(const char *address, char source[NODE_ADDRESS_SIZE])
 bool node_route_interface(const char *address, char interface[NODE_INTERFACE_SIZE])
 {
     char source[NODE_ADDRESS_SIZE];
-    if (!node_route_source(address, source) || !node_has_address(source, interface) || !*interface)
-        return false;
-    interface[strcspn(interface, ":")] = '\0'; /* "eth0:1" is a label on eth0 */
-    return true;
+    return node_route_source(address, source) && node_has_address(source, interface) && *interface;
 }
 
 bool node_default_interface(char interface[NODE_INTERFACE_SIZE])

@@ -2,17 +2,41 @@
 
 import contextlib
 import json
+import select
 import socket
 
 from cli import noria
-from nftables import TCP, V4, Network, ip, open_socket, reset, sysctl
+from nftables import TCP, V4, Network, inside, ip, open_socket, reset, sysctl
+
+# What directors send each other, by the words of diagnose: group, type of socket, protocol, port.
+OF_A_PAIR = {"the advertisements of VRRP": ("224.0.0.18", socket.SOCK_RAW, 112, 0),
+             "the synchronised connections": ("224.0.0.81", socket.SOCK_DGRAM, 0, 8848)}
+
+
+def reaches(origin, target, source, own, packet, patience):
+    """Whether such a packet gets from one namespace to another."""
+    group, kind, protocol, port = packet
+    with inside(target):
+        receiver = socket.socket(socket.AF_INET, kind, protocol)
+    with inside(origin):
+        sender = socket.socket(socket.AF_INET, kind, protocol)
+    with receiver, sender:
+        receiver.bind(("", port))
+        receiver.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP,
+                            socket.inet_aton(group) + socket.inet_aton(own))
+        sender.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton(source))
+        sender.sendto(b"?" * 12, (group, port))
+        return bool(select.select([receiver], [], [], patience)[0])
+
+
+def diagnosis(agent, name):
+    return json.loads(noria(agent, "diagnose", "--json", name).out)
 
 
 def firewall_line(agent, name):
     """The line 'firewall' of a diagnosis, as 'RESULT: FOUND: ADVICE'; empty without one."""
     return "\n".join(f"{line['result']}: {line['found']}: {line.get('what-to-do', '')}"
-                     for line in json.loads(noria(agent, "diagnose", "--json", name).out)
-                     if line["looked-at"] == "firewall")
+                     for line in diagnosis(agent, name) if line["looked-at"] == "firewall")
 
 
 class Clients(Network):

@@ -10,21 +10,26 @@ import subprocess
 
 import pytest
 
+import manual
+from cli import noria
 from daemon import Daemon
-from firewall import firewall_line
+from firewall import OF_A_PAIR, firewall_line, reaches
 from netconf import real, server, servers
 from nftables import TCP, has_nftables, inside, ip, nft, open_socket, reset
+from vrrp import Node
 
 DIRECTOR, CLIENT = f"director-{os.getpid()}", f"client-{os.getpid()}"
 ENDS = {"four": ("192.0.2.9", "192.0.2.80"), "six": ("2001:db8::9", "2001:db8::80")}
 STATEFUL = "ct state established,related accept; ct state invalid drop"
+[RECIPE] = [block.text for block in manual.blocks("docs/firewalls.md")
+            if block.section == "nftables"]
 
 
 @pytest.fixture(name="agent", scope="module")
 def fixture_agent(tmp_path_factory):
     if not has_nftables():
         pytest.skip("this kernel has no nftables")
-    agent = Daemon(tmp_path_factory.mktemp("agent"), null="all").start()
+    agent = Daemon(tmp_path_factory.mktemp("agent"), null="all", prefix=["unshare", "-n"]).start()
     with agent.session() as session:
         session.set(servers(
             "".join(server(name, real(own, 0), own, 80) for name, (_, own) in ENDS.items())
@@ -137,3 +142,38 @@ def test_a_mark_needs_its_rule(agent):
         assert ("FAULT" in diagnose(agent, "marked")) == missing
     nft("flush ruleset", DIRECTOR)
     assert "FAULT" in diagnose(agent, "marked") and not diagnose(agent, "four")
+
+
+@pytest.mark.parametrize("rules, dropped", [
+    (f"tcp dport 82 accept; {STATEFUL}; meta l4proto icmp accept", True),
+    (f"tcp dport 82 accept; icmp type destination-unreachable accept; {STATEFUL}", False)])
+def test_icmp_errors_have_to_reach_ipvs(agent, rules, dropped):
+    nft(table(rules), DIRECTOR)
+    found = diagnose(agent, "dr")
+    assert found.startswith("ok") and ("drops ICMP errors to 192.0.2.80" in found) == dropped
+
+
+@pytest.fixture(name="paired")
+def fixture_paired(agent):
+    """An instance of VRRP, whose keepalived runs in a network without that interface."""
+    done = noria(agent, "configure", text=(
+        "set vrrp instance web interface eth0 vrid 51 virtual-address 192.0.2.80\n"
+        "set director main sync-daemon backup interface eth0\ncommit\n"))
+    assert done.status == 0, done.err
+    yield agent
+    noria(agent, "configure", text="delete vrrp\ndelete directors\ncommit\n")
+    Node(0, agent).kill_keepalived()
+
+
+@pytest.mark.parametrize("rules, passed", [
+    (table(STATEFUL), False),
+    (table("fib daddr type local accept; meta pkttype host accept"), False),
+    (table("meta pkttype multicast accept"), True),
+    (table("ip saddr 192.0.2.9 meta l4proto { vrrp, udp } accept"), True),
+    (f"flush ruleset\n{RECIPE}\n", True)], ids=["closed", "unicast", "multicast", "peer", "recipe"])
+def test_a_pair_has_to_hear_each_other(paired, rules, passed):
+    nft(rules, DIRECTOR)
+    found = diagnose(paired, "four")
+    for words, packet in OF_A_PAIR.items():
+        assert (words not in found) == passed
+        assert reaches(CLIENT, DIRECTOR, *ENDS["four"], packet, 30 if passed else 0.1) == passed

@@ -14,9 +14,9 @@ import manual
 from cli import follow_advice
 from daemon import Daemon
 from director import director, directors
-from firewall import Clients, firewall_line
+from firewall import OF_A_PAIR, Clients, diagnosis, firewall_line, reaches
 from netconf import servers, wait_for
-from nftables import V4, ip, nft, virtual
+from nftables import TCP, V4, ip, nft, virtual
 
 pytestmark = [pytest.mark.kernel, pytest.mark.nftables, pytest.mark.named("firewalls"),
               pytest.mark.skipif(os.environ.get("LAB_KIND") != "qemu", reason="needs tools/lab -q")]
@@ -60,6 +60,9 @@ class Site:
                 kept.append(self.clients.open(address))
         shell(reload)
         assert [self.clients.all_work(ends) for ends in kept] == [True] * 4
+        assert "drops" not in firewall_line(self.agent, "direct")
+        assert all(reaches("client", None, V4.client, "198.51.100.1", packet, 30)
+                   for packet in OF_A_PAIR.values())
 
 
 @pytest.fixture(name="site", scope="module")
@@ -90,6 +93,28 @@ def test_nftables(site):
     pathlib.Path("/etc/nftables.conf").write_text(RECIPES["nftables"] + "\n", encoding="ascii")
     shell("nft -f /etc/nftables.conf")
     site.serves_through("nft -f /etc/nftables.conf")
+
+
+def test_checks_by_the_virtual_address_need_conntrack(site):
+    def follow(words):
+        [advice] = [line["what-to-do"] for line in diagnosis(site.agent, "direct")
+                    if words in line["found"]]
+        follow_advice(advice.replace("/etc/sysctl.d/director.conf", "/dev/null"), site.agent)
+
+    def wait_until(words):
+        wait_for(lambda: any(line["found"].startswith(words)
+                             for line in diagnosis(site.agent, "direct")), words, 300, 5)
+
+    site.clients.listener(V4.direct, TCP)
+    nft(RECIPES["nftables"])
+    follow_advice("noria set virtual-server direct health delay-loop 1s retry 0", site.agent)
+    follow("nothing checks whether")
+    wait_until("answers for the virtual address")
+    follow_advice("noria set director main parameters conntrack false; noria commit", site.agent)
+    wait_until("does not answer for the virtual address")
+    follow("drops the replies to checks")
+    wait_until("answers for the virtual address")
+    assert site.clients.fare(V4.direct) == "ok"
 
 
 @pytest.mark.parametrize("conntrack, method, nat, direct", [

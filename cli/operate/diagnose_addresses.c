@@ -1,0 +1,151 @@
+/*
+ * noria diagnose: where the addresses of a virtual server are, and who places them.
+ */
+#include <arpa/inet.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/operate/diagnosis.h"
+#include "cli/operate/gateway.h"
+#include "view/data.h"
+
+static bool lists(const struct lyd_node *instance, const char *list, const char *address)
+{
+    DATA_FOR(instance, list, own)
+        if (data_is(own, "address", address))
+            return true;
+    return false;
+}
+
+/* The instance of VRRP that places an address, or NULL. */
+static const struct lyd_node *instance_of(const struct lyd_node *vrrp, const char *address)
+{
+    DATA_FOR(vrrp, "instance", instance)
+        if (lists(instance, "virtual-address", address) ||
+            lists(instance, "excluded-address", address))
+            return instance;
+    return NULL;
+}
+
+static void say_address(struct diagnosis *diagnosis, const char *address,
+                        const struct lyd_node *instance)
+{
+    const char *bound = data_text(diagnosis->server, "bind-address/oper-status");
+    const char *state = data_text(instance, "state"), *name = data_text(instance, "name");
+    char interface[NODE_INTERFACE_SIZE];
+    if (node_has_address(address, interface)) {
+        diagnosis->holds_address = true;
+        if (!strchr(address, ':'))
+            snprintf(diagnosis->interface, sizeof(diagnosis->interface), "%s", interface);
+        SAY(diagnosis, STATUS_WELL, address, "", "is on %s%s%s",
+            *interface ? interface : "this node by a route",
+            instance                   ? ", placed by VRRP: "
+            : !strcmp(bound, "placed") ? ", placed by noriad"
+                                       : ", placed by somebody else",
+            name);
+    } else if (instance && data_is(instance, "enabled", "false")) {
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
+        table_cell(diagnosis->table, PLAIN, "is not on this node: VRRP %s is not enabled", name);
+        table_cell(diagnosis->table, PLAIN, "noria set vrrp instance %s enabled true; noria commit",
+                   name);
+    } else if (instance && strcmp(state, "master") != 0) {
+        const char *master = data_text(instance, "master-address");
+        diagnosis_begin_line(diagnosis, strcmp(state, "backup") ? STATUS_WARNING : STATUS_WELL,
+                             address);
+        table_cell(diagnosis->table, PLAIN, "is not on this node: VRRP %s is %s here", name, state);
+        table_cell(diagnosis->table, PLAIN, "look at the master%s%s", *master ? ", " : "", master);
+    } else if (!instance && data_is(diagnosis->server, "floating-address", "true")) {
+        SAY(diagnosis, STATUS_WELL, address, "look at the node that has it",
+            "is not on this node: another program moves it");
+    } else if (!instance && !strcmp(bound, "elsewhere")) {
+        SAY(diagnosis, STATUS_WELL, address, "see 'noria group'",
+            "is not on this node: it is left to another member");
+    } else if (!instance && !strcmp(bound, "disabled")) {
+        SAY(diagnosis, STATUS_WELL, address, "", "is placed on %s when the virtual server serves",
+            data_text(diagnosis->server, "bind-address/interface"));
+    } else if (instance) {
+        SAY(diagnosis, STATUS_CRITICAL, address, "see 'noria vrrp' and 'noria alarms'",
+            "is not on this node, though it is master of VRRP %s", name);
+    } else {
+        const char *wanted = data_text(diagnosis->server, "bind-address/interface");
+        const bool missing = *wanted && !if_nametoindex(wanted);
+        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
+        table_cell(diagnosis->table, PLAIN, "is not on this node%s%s",
+                   missing ? ": there is no interface " : "", missing ? wanted : "");
+        /* An address outside the node's subnets is routed to it. */
+        table_cell(diagnosis->table, PLAIN,
+                   "noria set virtual-server %s bind-address interface %s; noria commit",
+                   diagnosis->name, node_subnet_interface(address, interface) ? interface : "lo");
+    }
+}
+
+/*
+ * Real servers on the link ask for the address by ARP or NDP. One outside the node's subnets may be
+ * routed to it.
+ */
+static void check_source_address(struct diagnosis *diagnosis, const char *address)
+{
+    char link[NODE_INTERFACE_SIZE];
+    if (instance_of(diagnosis->vrrp, address))
+        return;
+    const bool held = node_has_address(address, link);
+    const bool serves = diagnosis->moving || diagnosis->holds_address;
+    if (!serves || (held && !diagnosis->moving) || !node_subnet_interface(address, link))
+        return;
+    diagnosis_begin_line(diagnosis, held ? STATUS_WARNING : STATUS_CRITICAL, address);
+    table_cell(diagnosis->table, PLAIN, "is an address of source NAT, and %s",
+               held ? "in no VRRP instance: a fail-over leaves it behind"
+                    : "not on this node: no reply comes back");
+    if (diagnosis->moving)
+        table_cell(diagnosis->table, PLAIN,
+                   "noria set vrrp instance %s excluded-address %s interface %s; noria commit",
+                   data_text(diagnosis->moving, "name"), address, link);
+    else
+        table_cell(diagnosis->table, PLAIN, "ip address add %s dev %s%s", address, link,
+                   strchr(address, ':') ? " preferred_lft 0" : "");
+}
+
+/* The ends of a range differ only in their last octet. */
+static void check_source_addresses(struct diagnosis *diagnosis)
+{
+    const char *first = data_text(diagnosis->server, "source-nat-address");
+    const int family = strchr(first, ':') ? AF_INET6 : AF_INET;
+    const size_t end = family == AF_INET6 ? 15 : 3;
+    uint8_t address[16], last[16];
+    char text[NODE_ADDRESS_SIZE];
+    if (inet_pton(family, first, address) != 1)
+        return;
+    if (inet_pton(family, data_text(diagnosis->server, "source-nat-last-address"), last) != 1)
+        last[end] = address[end];
+    for (unsigned octet = address[end]; octet <= last[end]; octet++) {
+        address[end] = (uint8_t)octet;
+        check_source_address(diagnosis, inet_ntop(family, address, text, sizeof(text)));
+    }
+}
+
+/* @param service The virtual server, or a member of its group. */
+static void check_service(struct diagnosis *diagnosis, const struct lyd_node *service)
+{
+    const char *address = data_text(service, "address");
+    if (!*address)
+        return;
+    const struct lyd_node *instance = instance_of(diagnosis->vrrp, address);
+    say_address(diagnosis, address, instance);
+    if (!diagnosis->moving)
+        diagnosis->moving = instance;
+}
+
+void diagnosis_check_addresses(struct diagnosis *diagnosis)
+{
+    check_service(diagnosis, diagnosis->server);
+    DATA_FOR(diagnosis->server, "member", member)
+        check_service(diagnosis, member);
+    check_source_addresses(diagnosis);
+    const struct lyd_node *gateway = gateway_find_instance(diagnosis->vrrp, diagnosis->server);
+    diagnosis->gateway_elsewhere = gateway && !data_is(gateway, "state", "master");
+    if (diagnosis->gateway_elsewhere)
+        SAY(diagnosis, STATUS_WARNING, "replies", GATEWAY_ADVICE,
+            "seem to go to the master of VRRP %s, which this node is not",
+            data_text(gateway, "name"));
+}
