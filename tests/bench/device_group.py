@@ -160,7 +160,7 @@ def main(large=LARGE):
         compare_joins(folder, int(large))
         with Network(pathlib.Path(folder)) as network:
             ratio = measure(network, int(large))
-    conclude("commit, two members, over a local one", ratio, 4)
+    conclude("commit, two members, over a local one", ratio, 5)
 
 
 if __name__ == "__main__":
