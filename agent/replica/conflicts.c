@@ -9,12 +9,14 @@
 #include "agent/replica/internal.h"
 #include "agent/schema/secret_keys.h"
 #include "base/array.h"
+#include "base/conflict_name.h"
 
 void replica_conflicts_write(const struct open_conflicts *open, struct text *out)
 {
     if (!open->conflicts)
         return;
     wire_add_number(out, open->total);
+    wire_add_number(out, open->edition);
     wire_add_string(out, open->cause);
     wire_add_string(out, open->members[SIDE_OURS]);
     wire_add_string(out, open->members[SIDE_THEIRS]);
@@ -111,6 +113,8 @@ enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *
     struct conflicts conflicts = {0};
     struct state_builder builder = {
         .outcome = state_add_number(status, "conflicts", wire_number(&reader), err), .err = err};
+    if (builder.outcome == DONE)
+        builder.outcome = state_add_number(status, "edition", wire_number(&reader), err);
     add_leaf(&builder, status, "invalid-merge", wire_string(&reader));
     builder.members[SIDE_OURS] = wire_word(&reader);
     builder.members[SIDE_THEIRS] = wire_word(&reader);
@@ -127,21 +131,13 @@ enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *
 
 /* Decisions. */
 
-/* An entry is named by its path, by the value of its first key, or as a container by its name. */
-static bool names_entry(const char *name, const char *entry)
+/* Whether the caller has read another list than the one that a decision would meet. */
+static bool has_other_list(const struct replica *replica, const struct lyd_node *request)
 {
-    const char *key = strchr(entry, '='), *last = strrchr(entry, ':');
-    const size_t length = strlen(name);
-    if (!strcmp(entry, name))
-        return true;
-    return key ? key[1] && !strncmp(key + 2, name, length) && key[2 + length] == key[1]
-               : last && !strcmp(last + 1, name);
-}
-
-static bool names_conflict(const struct lyd_node *leaf, const struct conflict *conflict)
-{
-    const char *name = lyd_get_value(leaf);
-    return !strcmp(name, conflict->settings.list->path) || names_entry(name, conflict->name);
+    const char *edition = leaf_value(request, "edition");
+    return edition &&
+           (strtoull(edition, NULL, 10) != protocol_conflicts(replica->protocol).edition ||
+            protocol_conflicts_are_outdated(replica->protocol));
 }
 
 enum outcome replica_conflicts_resolve(struct replica *replica, const struct lyd_node *request,
@@ -153,7 +149,9 @@ enum outcome replica_conflicts_resolve(struct replica *replica, const struct lyd
     CHILDREN(conflicts ? request : NULL, "entry", leaf) {
         const size_t before = count;
         for (size_t i = 0; conflicts && i < conflicts->count && outcome == DONE; i++) {
-            if (!names_conflict(leaf, &conflicts->list[i]))
+            const struct conflict *conflict = &conflicts->list[i];
+            if (!conflict_is_named(lyd_get_value(leaf), conflict->settings.list->path,
+                                   conflict->name))
                 continue;
             if (array_grow(&chosen, count, &room, sizeof(*chosen)))
                 chosen[count++] = i;
@@ -165,6 +163,10 @@ enum outcome replica_conflicts_resolve(struct replica *replica, const struct lyd
                              "There is no conflict in '%s': 'noria group conflicts' lists them.",
                              lyd_get_value(leaf));
     }
+    if (outcome == DONE && has_other_list(replica, request))
+        outcome = refuse(err, TAG_IN_USE, NULL,
+                         "The conflicts have changed, and nothing was decided: 'noria group "
+                         "conflicts' shows them anew.");
     if (outcome == DONE)
         outcome = protocol_resolve(replica->protocol, winner, chosen, count, err);
     free(chosen);

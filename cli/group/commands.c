@@ -41,6 +41,7 @@ static const char help[] =
     "    --force                  also if it is not ready\n"
     "  noria group conflicts      show the changes of two sides that cannot be merged\n"
     "  noria group resolve --take MEMBER [NAME ...]  decide all or some of them\n"
+    "    --yes                    do not ask at a terminal\n"
     "  noria group accept         let this member catch up although it loses data\n"
     "  noria group sync --from NAME  take that member's configuration and orders\n"
     "    --dry-run                only show what would change\n"

@@ -7,7 +7,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/conflict_name.h"
 #include "base/text.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/wording.h"
@@ -17,6 +19,14 @@
 
 #define SYNC_STATUS "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><status/></group-sync>"
 #define PLACEMENT_ROW "/noria-group-sync:group-sync/placement["
+
+/* What 'resolve' decides. All is borrowed. */
+struct decision {
+    const char *take;
+    const struct lyd_node *status; /* as it was before */
+    const char *const *names;      /* as the agent gets them; none: all conflicts */
+    size_t count;
+};
 
 static const char *path_of(const struct lyd_node *setting)
 {
@@ -129,19 +139,42 @@ static void print_held_members(struct session *session)
     lyd_free_all(data);
 }
 
-/* Say what a decision has done, when conflicts are left. A merge brings up the next two sides. */
-static void print_progress(const struct lyd_node *before, const struct lyd_node *status)
+static bool decides(const struct decision *decision, const struct lyd_node *conflict)
 {
-    const struct lyd_node *side = data_find(data_find(before, "conflict"), "side");
+    for (size_t i = 0; i < decision->count; i++)
+        if (conflict_is_named(decision->names[i], path_of(conflict), data_text(conflict, "entry")))
+            return true;
+    return !decision->count;
+}
+
+/* Whether a conflict that was decided is open again. */
+static bool has_lapsed(const struct decision *decision, const struct lyd_node *status)
+{
+    DATA_FOR(decision->status, "conflict", decided) {
+        DATA_FOR(decides(decision, decided) ? status : NULL, "conflict", conflict)
+            if (!strcmp(path_of(decided), path_of(conflict)))
+                return true;
+    }
+    return false;
+}
+
+/* Say what a decision has done, when conflicts are left. A merge brings up the next two sides. */
+static void print_progress(const struct decision *decision, const struct lyd_node *status)
+{
+    const struct lyd_node *side = data_find(data_find(decision->status, "conflict"), "side");
     if (!side)
         return;
     const char *one = data_text(side, "member"), *other = data_text(data_next(side), "member");
-    if (lists_side(status, one) && lists_side(status, other))
-        terminal_print(PLAIN,
-                       "The decision is noted. It lapses if a side commits before the merge.\n");
-    else
+    if (!lists_side(status, one) || !lists_side(status, other))
         terminal_print(PLAIN, "The sides of %s and %s are merged. Another side is left:\n", one,
                        other);
+    else if (!has_lapsed(decision, status))
+        terminal_print(PLAIN,
+                       "The decision is noted. It lapses if a side commits before the merge.\n");
+    else if (data_find(status, "invalid-merge"))
+        terminal_print(PLAIN, "The decision has made no merge. These conflicts are open:\n");
+    else
+        terminal_print(PLAIN, "The decision has lapsed, as a side has changed. Decide anew:\n");
 }
 
 static void print_advice(struct session *session, const struct lyd_node *status)
@@ -164,10 +197,10 @@ static void print_advice(struct session *session, const struct lyd_node *status)
 }
 
 /*
- * @param before The container status before a decision, or NULL.
+ * @param decision The one that was just made, or NULL.
  * @return The status: critical while conflicts are left.
  */
-static enum status show_conflicts(struct session *session, const struct lyd_node *before,
+static enum status show_conflicts(struct session *session, const struct decision *decision,
                                   const char *none)
 {
     struct error err = {0};
@@ -181,8 +214,8 @@ static enum status show_conflicts(struct session *session, const struct lyd_node
     if (terminal.json && data)
         lyd_print_file(stdout, data, LYD_JSON, 0);
     terminal.mute = terminal.json;
-    if (total)
-        print_progress(before, status);
+    if (total && decision)
+        print_progress(decision, status);
     DATA_FOR(status, "conflict", conflict)
         print_conflict(conflict);
     if (total > shown)
@@ -196,7 +229,7 @@ static enum status show_conflicts(struct session *session, const struct lyd_node
         print_advice(session, status);
     else
         terminal_print(PLAIN, "%s\n", status ? none : "This node is in no device group.");
-    if (before && !total)
+    if (decision && !total)
         print_held_members(session);
     free(cause);
     lyd_free_all(data);
@@ -264,49 +297,98 @@ static char *join_words(char *const *words, size_t count)
     return text_take(&text);
 }
 
-static void write_entries(const struct lyd_node *status, FILE *out, char *const *words,
-                          size_t count)
+/* @return How many conflicts are shown. */
+static size_t print_decision(const struct decision *decision)
 {
-    const char *entry = find_entry(status, words, count);
-    char *typed = entry || !count || *words[0] == '/' ? NULL : join_words(words, count);
-    format_element(out, "entry", entry ? entry : typed); /* the agent refuses what was typed */
-    for (size_t i = 0; i < count && !entry && !typed; i++)
-        format_element(out, "entry", words[i]);
-    free(typed);
+    const struct lyd_node *status = decision->status;
+    const uint64_t total = data_number(status, "conflicts"),
+                   listed = data_count(status, "conflict");
+    size_t shown = 0;
+    DATA_FOR(status, "conflict", conflict) {
+        if (!decides(decision, conflict))
+            continue;
+        print_conflict(conflict);
+        shown++;
+    }
+    if (shown && !decision->count && total > listed)
+        terminal_print(PLAIN, "And %" PRIu64 " more.\n", total - listed);
+    if (shown)
+        print_merged(status);
+    return shown;
+}
+
+/* @param edition Of the list that a person has seen, or NULL. */
+static enum outcome send_decision(struct session *session, const struct decision *decision,
+                                  const char *edition, struct error *err)
+{
+    char *xml = NULL;
+    size_t size;
+    FILE *out = open_memstream(&xml, &size);
+    if (!out)
+        return fail_memory(err);
+    fputs("<resolve-conflicts xmlns=\"" GROUP_SYNC_NAMESPACE "\">", out);
+    format_element(out, "take", decision->take);
+    for (size_t i = 0; i < decision->count; i++)
+        format_element(out, "entry", decision->names[i]);
+    format_element(out, "edition", edition);
+    fputs("</resolve-conflicts>", out);
+    const enum outcome outcome =
+        fclose(out) ? fail_memory(err) : session_call(session, xml, NULL, err);
+    free(xml);
+    return outcome;
+}
+
+static enum status decide(struct session *session, const struct decision *decision, bool asks)
+{
+    struct error err = {0};
+    char question[128];
+    const size_t shown = asks ? print_decision(decision) : 0;
+    snprintf(question, sizeof(question), "Take the side of %.64s in %s?", decision->take,
+             shown == 1 ? "this conflict" : "these conflicts");
+    if (shown && !group_is_agreed("resolve", question))
+        return STATUS_WARNING;
+    /* The agent says why there is nothing to show. An earlier version has no editions. */
+    const char *edition = shown ? data_text(decision->status, "edition") : "0";
+    if (send_decision(session, decision,
+                      asks && data_find(decision->status, "edition") ? edition : NULL,
+                      &err) != DONE)
+        return command_failed(&err);
+    return show_conflicts(session, decision, "The two sides are merged.");
 }
 
 enum status group_resolve_command(struct session *session, int argc, char **argv)
 {
-    static const struct option names[] = {{"take", required_argument, NULL, 't'},
-                                          {NULL, 0, NULL, 0}};
+    static const struct option names[] = {
+        {"take", required_argument, NULL, 't'}, {"yes", no_argument, NULL, 'y'}, {0}};
+    struct decision decision = {0};
     struct error err = {0};
-    const char *take = NULL;
-    char *xml = NULL;
-    size_t size;
-    optind = 0;
-    for (int option; (option = getopt_long(argc, argv, ":", names, NULL)) != -1; take = optarg)
-        if (option != 't')
-            return command_option(option, argv);
-    if (!take)
-        return command_usage(argv[0], "say whose side is taken: --take MEMBER");
     struct lyd_node *data = NULL;
+    bool asks = isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && !terminal.json;
+    optind = 0;
+    for (int option; (option = getopt_long(argc, argv, ":", names, NULL)) != -1;) {
+        if (option == 't')
+            decision.take = optarg;
+        else if (option == 'y')
+            asks = false;
+        else
+            return command_option(option, argv);
+    }
+    if (!decision.take)
+        return command_usage(argv[0], "say whose side is taken: --take MEMBER");
     if (terminal.json && !session_schema(session, &err))
         return command_failed(&err);
-    session_get(session, SYNC_STATUS, &data, NULL);
-    const struct lyd_node *before = data_find(data, "status");
-    FILE *out = open_memstream(&xml, &size);
-    if (out) {
-        fputs("<resolve-conflicts xmlns=\"" GROUP_SYNC_NAMESPACE "\">", out);
-        format_element(out, "take", take);
-        write_entries(before, out, argv + optind, (size_t)(argc - optind));
-        fputs("</resolve-conflicts>", out);
-    }
-    const enum outcome outcome =
-        !out || fclose(out) ? fail_memory(&err) : session_call(session, xml, NULL, &err);
-    free(xml);
-    const enum status result = outcome == DONE
-                                   ? show_conflicts(session, before, "The two sides are merged.")
-                                   : command_failed(&err);
+    if (session_get(session, SYNC_STATUS, &data, asks ? &err : NULL) != DONE && asks)
+        return command_failed(&err);
+    char *const *words = argv + optind;
+    const size_t count = (size_t)(argc - optind);
+    decision.status = data_find(data, "status");
+    const char *entry = find_entry(decision.status, words, count);
+    char *typed = entry || !count || *words[0] == '/' ? NULL : join_words(words, count);
+    const char *name = entry ? entry : typed; /* the agent refuses what was typed */
+    decision.names = name ? &name : (const char *const *)words;
+    decision.count = name ? 1 : count;
+    const enum status result = decide(session, &decision, asks);
+    free(typed);
     lyd_free_all(data);
     return result;
 }

@@ -5,6 +5,7 @@ import shlex
 
 import pytest
 
+import cli
 from group import Network
 from group_sync import items, level, running, servers, sync_status, weight
 from netconf import wait_for
@@ -117,6 +118,44 @@ def test_each_conflict_of_a_group_is_shown_and_decided_by_itself(pair):
     for name in ("web", "api"):
         assert [one.text for one in merged[name].findall("real-server/address")] == [
             "198.51.100.11"]
+
+
+def test_a_person_decides_only_the_conflicts_of_a_group_that_were_shown(pair):
+    alpha, bravo = pair
+
+    def ask(*words):
+        terminal = cli.Terminal(bravo, "group", "resolve", "--take", "alpha", *words)
+        terminal.wait_for("[y/N]")
+        return terminal
+
+    def answer(terminal, word):
+        terminal.type(word + "\n")
+        return terminal.end()
+    configure(alpha, *(f"set null item {name}" for name in ("seen", "late")))
+    apart(pair, ["set null item seen value a", "set null item late value a"],
+          ["set null item seen value b"])
+    terminal = ask()
+    assert "alpha: a" in terminal.read() and "late value: alpha a (planned)" in terminal.read()
+    configure(bravo, "set null item late value b")
+    refused = answer(terminal, "y")
+    assert refused.status == 1 and "The conflicts have changed" in refused.out
+    wait_for(lambda: sync_status(bravo).findtext("conflicts") == "2", "the new list", pause=0.2)
+    declined = answer(ask("late"), "n")
+    assert declined.status == 1 and "item late" in declined.out and "seen" not in declined.out
+    assert "no conflict in 'lame'" in cli.in_terminal(
+        bravo, "group", "resolve", "--take", "alpha", "lame").out
+
+    with alpha.session() as session:  # the lock keeps alpha, which merges, at its old list
+        session.rpc("<lock><target><running/></target></lock>")
+        bravo.do("set", "null", "item", "late", "value", "c")
+        bravo.do("commit", "--without", "alpha")
+        decided = bravo.log().count("decides conflicts")
+        terminal = cli.Terminal(bravo, "group", "resolve", "--take", "alpha", "--yes", "late")
+        wait_for(lambda: bravo.log().count("decides conflicts") > decided, "the decision")
+    assert "The decision has lapsed" in terminal.end().out
+    assert "are merged" in answer(ask(), "y").out
+    assert all("value a" in bravo.do("config", "null", "item", name) for name in ("seen", "late"))
+    configure(alpha, "delete null item seen", "delete null item late")
 
 
 def test_an_invalid_merge_of_a_group_costs_only_the_settings_at_fault(pair):
