@@ -55,6 +55,9 @@ bool group_member_hangs(struct group *group, uint32_t member);
 /** Say whether a member's heartbeats have stopped. Its verdict is then unknown. Core thread. */
 void group_set_stalled(struct group *group, uint32_t member, bool stalled);
 
+/** Say whether commits pass a member over, as it does not answer. Core thread. */
+void group_set_passed_over(struct group *group, uint32_t member, bool passed_over);
+
 /** The time in which the ring drops a dead member. @return 0: the node is in no group. */
 unsigned group_member_down_ms(const struct group *group);
 

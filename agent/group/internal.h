@@ -55,6 +55,7 @@ struct group_peer {
     char level_reason[512];
     enum group_duty duty;
     bool stalled;          /**< Of group_set_stalled(). */
+    bool passed_over;      /**< Of group_set_passed_over(). */
     bool has_offer;        /**< It has stored the key that is offered. */
     json_t *summary;       /**< The last one (summary.c), or NULL. One reference; never changed. */
     int64_t heard;         /**< When that came, in nanoseconds since 1970 UTC. */
@@ -154,7 +155,13 @@ size_t group_present_count(const struct group *group);
 /** The names of the members that are away, with commas. @return Whether there is one. */
 bool group_away_names(const struct group *group, char names[GROUP_NAMES_SIZE]);
 
-/** Whether fewer members are present than a commit needs, so that a removal needs --alone. */
+/** A member that is silent for longer has missed a summary. */
+#define GROUP_MISSED_TICKS 7
+
+/** How many members are present and not known to hang, this one too. */
+size_t group_answering_count(const struct group *group);
+
+/** Whether fewer members answer than a commit needs, so that a removal needs --alone. */
 bool group_has_too_few(const struct group *group);
 
 /** Whether the node is removed, and has not finished leaving. */

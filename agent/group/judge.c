@@ -321,9 +321,6 @@ static void judge_member(const struct group_observation *seen,
 
 /* What only one member may hold. */
 
-/* A member that is silent for longer has missed a summary. */
-#define MISSED_TICKS 7
-
 /* Two members that hold the same thing, in the order of their names. */
 struct rivals {
     const char *thing, *first, *second;
@@ -338,7 +335,7 @@ static json_t *held_by(const struct group_seen_member *member, const char *key)
 static json_t *surely_held_by(const struct group_seen_member *member, const char *key)
 {
     const bool lasts = !strcmp(key, group_role_keys[GROUP_PRIMARY]);
-    return lasts || member->peer->silent_ticks <= MISSED_TICKS ? held_by(member, key) : NULL;
+    return lasts || member->peer->silent_ticks <= GROUP_MISSED_TICKS ? held_by(member, key) : NULL;
 }
 
 static bool allows_two(const struct group_observation *seen, const char *key, const char *thing)

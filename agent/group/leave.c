@@ -74,7 +74,14 @@ static void on_allowed(struct group *group, enum outcome outcome)
         text_add_string(lines, away);
         text_add_string(lines, ". Leave that out if this node was removed there already: the "
                                "name may be that of its replacement.\n");
+    } else if (group_away_names(group, away)) {
+        text_add_string(lines, "These members learn this when they meet one that is present now: ");
+        text_add_string(lines, away);
+        text_add_string(lines, ".\n");
     }
+    if (!group->is_copy && group_answering_count(group) < group->peer_count)
+        text_add_string(lines, "A member that has not learnt it still counts this node, and may so "
+                               "lack the members for a commit.\n");
     roster_remove(&group->task.next.roster, group->membership.self);
     group_announce(group, wait_for_end);
 }
@@ -144,9 +151,10 @@ void group_remove_member(struct backend *backend, struct backend_call *call)
             group,
             refuse(
                 &call->error, TAG_IN_USE, NULL,
-                "A removal needs as many members as a commit; present: %zu of %zu. The others may "
+                "A removal needs as many members as a commit; present and answering: %zu of %zu. "
+                "The others may "
                 "still work together. If %s will not return, run 'noria group remove %s --alone'.",
-                group_present_count(group), group->peer_count, name, name));
+                group_answering_count(group), group->peer_count, name, name));
     } else {
         roster_remove(&group->task.next.roster, member->id);
         group_announce(group, on_removed);

@@ -52,6 +52,15 @@ void group_set_stalled(struct group *group, uint32_t member, bool stalled)
     group_observe(group);
 }
 
+void group_set_passed_over(struct group *group, uint32_t member, bool passed_over)
+{
+    struct group_peer *peer = group_peer(group, member);
+    uv_mutex_lock(&group->lock);
+    if (peer)
+        peer->passed_over = passed_over;
+    uv_mutex_unlock(&group->lock);
+}
+
 uint32_t group_self(const struct group *group)
 {
     uv_mutex_lock((uv_mutex_t *)&group->lock);
@@ -108,6 +117,18 @@ size_t group_present_count(const struct group *group)
     return count;
 }
 
+size_t group_answering_count(const struct group *group)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < group->peer_count; i++) {
+        const struct group_peer *peer = &group->peers[i];
+        const bool hangs =
+            peer->passed_over || peer->stalled || peer->silent_ticks > GROUP_MISSED_TICKS;
+        count += peer->present && (peer->id == group->membership.self || !hangs);
+    }
+    return count;
+}
+
 bool group_away_names(const struct group *group, char names[GROUP_NAMES_SIZE])
 {
     char *end = names;
@@ -124,7 +145,7 @@ bool group_has_too_few(const struct group *group)
     const struct unit *unit = schema_unit_find(agent->schema, "/noria-group-sync:group-sync");
     const struct entry *settings = snapshot_find(agent->configured, unit, "");
     const bool needs_all = settings && leaf_is(settings->node, "commit-needs", "all");
-    return (needs_all ? 1 : 2) * group_present_count(group) < group->peer_count;
+    return (needs_all ? 1 : 2) * group_answering_count(group) < group->peer_count;
 }
 
 bool group_is_leaving(const struct group *group)

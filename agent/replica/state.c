@@ -50,6 +50,8 @@ static size_t show_levels(struct replica *replica, struct replica_observation *s
         const enum member_level level =
             protocol_level(replica->protocol, replica->members[i].id, &reason);
         even += level == LEVEL_EVEN;
+        group_set_passed_over(replica->agent->group, replica->members[i].id,
+                              wire_same(reason, PROTOCOL_SILENT));
         if (level == LEVEL_BEHIND)
             group_set_level(replica->agent->group, replica->members[i].id, names[level],
                             find_obstacle(replica).text);

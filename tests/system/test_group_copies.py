@@ -47,6 +47,21 @@ def test_group_removal_by_a_minority_needs_a_word_and_reaches_the_others(group_f
     level(alpha, charlie)
 
 
+def test_group_removal_counts_no_member_that_hangs_and_a_leave_says_who_misses_it(group_factory):
+    alpha, bravo, charlie = group_factory(3)
+    charlie.stop()
+    alpha.wait_for_present(bravo)
+    with bravo.hanging():
+        alpha.do("set", "null", "item", "lonely")
+        assert "cannot take part" in refusal(alpha, "commit")
+        assert "1 of 3" in refusal(alpha, "group", "remove", "charlie")
+    level(alpha, bravo)
+    said = alpha.do("group", "leave")
+    assert "one that is present now: charlie." in said and "still counts this node" in said
+    charlie.start()
+    wait_for(lambda: set(charlie.states()) == {"bravo", "charlie"}, "charlie to learn", 120, 0.5)
+
+
 def test_group_member_that_was_removed_unawares_is_told_to_leave(group_factory):
     alpha, bravo = group_factory(2)
     alpha.do("configure", text="set device-group away-alarm-delay 1\n"
