@@ -36,11 +36,24 @@ size_t group_members(const struct group *group, struct group_member members[GROU
 /** The name under which this node has joined, also before the start. @return false: it has none. */
 bool group_stored_name(const char *state_dir, char name[GROUP_NAME_SIZE]);
 
+/** A setting that gives a member the address of another one. All is borrowed for a call. */
+struct group_foreign_address {
+    const struct lyd_node *leaf;
+    const char *owner, *member;
+    const char
+        *instead; /**< The member's address on the same link; NULL: the address is on no link. */
+};
+
 /**
- * During the step GROUP_ENTER: this node's address on the link where another member has `address`.
- * @return Borrowed for the step; NULL if no other member has that address in the ring.
+ * During the step GROUP_ENTER: call a function for each such setting that this node would get.
+ * @param for_all Also for those that the other members would get.
+ * @return FAILED for want of memory.
  */
-const char *group_joiner_address(const struct group *group, const char *address);
+enum outcome
+group_find_foreign_addresses(const struct group *group, const struct snapshot *snapshot,
+                             bool for_all,
+                             void (*found)(void *arg, const struct group_foreign_address *foreign),
+                             void *arg, struct error *err);
 
 /** Refuse a change that makes a member use another member's address. @param group May be NULL. */
 enum outcome group_check_own_settings(const struct group *group, const struct change_set *changes,

@@ -229,7 +229,8 @@ static void judge_name(const struct group_observation *seen, const struct group_
             seen->host_name, self->name, self->name);
 }
 
-/* A join can bring such a setting. Its listener does not fail, as it takes any address. */
+/* A member value or an earlier version can bring such a setting. Its listener does not fail, as it
+ * takes any address. */
 static void judge_metrics_address(const struct group_observation *seen, const char *path,
                                   struct judgement *judgement)
 {

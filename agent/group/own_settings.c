@@ -31,8 +31,12 @@ static const struct leaf_name moving_leaves[] = {
 };
 
 struct review {
-    const struct group *group;
+    const struct schema *schema;
+    const struct membership *membership;
     const struct snapshot *after;
+    bool for_all; /* and not only for this node */
+    void (*found)(void *arg, const struct group_foreign_address *foreign);
+    void *arg;
     json_t *owners; /* members' names by address; NULL until it is needed */
 };
 
@@ -62,7 +66,7 @@ static void drop_moving(json_t *owners, const struct snapshot *snapshot)
 /* Of other members, only the addresses in the ring are known. @return NULL: it has no owner. */
 static const char *find_owner(struct review *review, const char *address)
 {
-    const struct membership *membership = &review->group->membership;
+    const struct membership *membership = review->membership;
     const struct roster_member *member = roster_find_address(&membership->roster, address),
                                *self = roster_find(&membership->roster, membership->self);
     if (member)
@@ -97,72 +101,114 @@ static void add_words(struct text *words, const struct lyd_node *node)
     }
 }
 
-static enum outcome refuse_leaf(const struct lyd_node *leaf, const char *path, const char *owner,
-                                const char *other, struct error *err)
+/* @param arg An error, which keeps the first refusal. */
+static void refuse_leaf(void *arg, const struct group_foreign_address *foreign)
 {
+    struct error *err = arg;
     struct text words = {0};
-    add_words(&words, leaf);
-    const enum outcome outcome =
-        words.failed ? fail_memory(err)
-                     : refuse(err, TAG_INVALID_VALUE, path,
-                              "%s is an address of %s, so %s cannot use it. Make it a member "
-                              "value: 'noria delete%s', then 'noria set --member %s%s %s'.",
-                              lyd_get_value(leaf), owner, other, words.data, owner, words.data,
-                              lyd_get_value(leaf));
+    const char *address = lyd_get_value(foreign->leaf);
+    if (err->outcome != DONE)
+        return;
+    char *path = lyd_path(foreign->leaf, LYD_PATH_STD, NULL, 0);
+    add_words(&words, foreign->leaf);
+    if (words.failed || !path)
+        fail_memory(err);
+    else
+        refuse(err, TAG_INVALID_VALUE, path,
+               "%s is an address of %s, so %s cannot use it. Make it a member "
+               "value: 'noria delete%s', then 'noria set --member %s%s %s'.",
+               address, foreign->owner, foreign->member, words.data, foreign->owner, words.data,
+               address);
     text_free(&words);
-    return outcome;
+    free(path);
 }
 
-static enum outcome check_leaf(struct review *review, const struct change *change,
-                               const struct lyd_node *leaf, struct error *err)
+/* A member's address on the link of another address. @return NULL: that address is on no link. */
+static const char *find_counterpart(const struct roster *roster, const struct roster_member *member,
+                                    const char *address)
 {
-    const struct roster *roster = &review->group->membership.roster;
+    const struct roster_member *owner = roster_find_address(roster, address);
+    for (size_t link = 0; owner && link < roster->links; link++)
+        if (!strcmp(owner->addresses[link], address))
+            return member->addresses[link];
+    return NULL;
+}
+
+static enum outcome check_leaf(struct review *review, const struct entry *before,
+                               const struct entry *after, const struct lyd_node *leaf,
+                               struct error *err)
+{
+    const struct roster *roster = &review->membership->roster;
     const char *address = lyd_get_value(leaf);
     char *path = lyd_path(leaf, LYD_PATH_STD, NULL, 0);
     enum outcome outcome = path ? DONE : fail_memory(err);
     const char *owner =
-        path && !has_value(change->before, path, address) ? find_owner(review, address) : NULL;
+        path && !has_value(before, path, address) ? find_owner(review, address) : NULL;
     for (size_t i = 0; owner && i < roster->count && outcome == DONE; i++) {
-        const char *other = roster->members[i].name;
+        const struct roster_member *other = &roster->members[i];
         struct entry *own = NULL;
-        if (!strcmp(other, owner))
+        if (!strcmp(other->name, owner) ||
+            (!review->for_all && other->id != review->membership->self))
             continue;
-        outcome = member_rows_apply(review->group->agent->schema, review->after, change->after,
-                                    other, &own, err);
+        outcome = member_rows_apply(review->schema, review->after, after, other->name, &own, err);
         if (outcome == DONE && has_value(own, path, address))
-            outcome = refuse_leaf(leaf, path, owner, other, err);
+            review->found(review->arg,
+                          &(struct group_foreign_address){
+                              leaf, owner, other->name, find_counterpart(roster, other, address)});
         entry_unref(own);
     }
     free(path);
     return outcome;
 }
 
-enum outcome group_check_own_settings(const struct group *group, const struct change_set *changes,
-                                      struct error *err)
+/* @param before, after May be NULL. A value that both have is not checked. */
+static enum outcome check_entry(struct review *review, const struct entry *before,
+                                const struct entry *after, struct error *err)
 {
-    struct review review = {group, changes->after, NULL};
+    const struct lyd_node *top = after ? after->node : NULL, *node;
     enum outcome outcome = DONE;
-    for (size_t i = 0; group && i < changes->count; i++) {
-        const struct change *change = &changes->changes[i];
-        const struct lyd_node *top = change->after ? change->after->node : NULL, *node;
-        LYD_TREE_DFS_BEGIN(top, node)
-        {
-            if (outcome == DONE && is_among(node, own_leaves))
-                outcome = check_leaf(&review, change, node, err);
-            LYD_TREE_DFS_END(top, node);
-        }
+    LYD_TREE_DFS_BEGIN(top, node)
+    {
+        if (outcome == DONE && is_among(node, own_leaves))
+            outcome = check_leaf(review, before, after, node, err);
+        LYD_TREE_DFS_END(top, node);
     }
-    json_decref(review.owners);
     return outcome;
 }
 
-const char *group_joiner_address(const struct group *group, const char *address)
+enum outcome group_check_own_settings(const struct group *group, const struct change_set *changes,
+                                      struct error *err)
 {
-    const struct roster *roster = &group->task.next.roster;
-    const struct roster_member *owner = roster_find_address(roster, address),
-                               *self = roster_find(roster, group->task.next.self);
-    for (size_t link = 0; self && owner && owner != self && link < roster->links; link++)
-        if (!strcmp(owner->addresses[link], address))
-            return self->addresses[link];
-    return NULL;
+    struct error refusal = {0};
+    if (!group)
+        return DONE;
+    struct review review = {group->agent->schema,
+                            &group->membership,
+                            changes->after,
+                            true,
+                            refuse_leaf,
+                            &refusal,
+                            NULL};
+    for (size_t i = 0; i < changes->count && refusal.outcome == DONE; i++)
+        check_entry(&review, changes->changes[i].before, changes->changes[i].after, &refusal);
+    json_decref(review.owners);
+    const enum outcome outcome = refusal.outcome;
+    if (outcome != DONE)
+        error_move(err, &refusal);
+    return outcome;
+}
+
+enum outcome
+group_find_foreign_addresses(const struct group *group, const struct snapshot *snapshot,
+                             bool for_all,
+                             void (*found)(void *arg, const struct group_foreign_address *foreign),
+                             void *arg, struct error *err)
+{
+    struct review review = {
+        group->agent->schema, &group->task.next, snapshot, for_all, found, arg, NULL};
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < snapshot->count && outcome == DONE; i++)
+        outcome = check_entry(&review, NULL, snapshot->entries[i], err);
+    json_decref(review.owners);
+    return outcome;
 }

@@ -18,7 +18,6 @@
 #define LINES_MAX 200
 
 #define DEVICE_GROUP "/noria-device-group:device-group"
-#define METRICS "/noria-metrics:metrics"
 #define USERS "/noria-agent:netconf-server/user"
 #define ACCESS "/ietf-netconf-acm:nacm"
 
@@ -82,15 +81,14 @@ static void put(struct comparison *comparison, struct entry *entry)
 }
 
 /*
- * A row for the joiner.
- * @param only_if_placed Add the joiner to a placement that the group has, and make none.
+ * A row for a member.
+ * @param only_if_placed Add the member to a placement that the group has, and make none.
  */
-static void add_row(struct comparison *comparison, const char *list, const struct lyd_node *node,
-                    const char *value, bool only_if_placed)
+static void add_row(struct comparison *comparison, const char *member, const char *list,
+                    const struct lyd_node *node, const char *value, bool only_if_placed)
 {
     const struct unit *unit = schema_unit_find(comparison->view->schema, list);
     const bool places = !strcmp(list, PLACEMENTS);
-    const char *member = comparison->view->member;
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
     struct lyd_node *tree = NULL, *row = NULL;
     struct entry *entry = NULL;
@@ -160,8 +158,8 @@ static void compare_leaf(struct comparison *comparison, const struct lyd_node *o
            shown_value(edit_exists(theirs) ? theirs : NULL), comparison->there,
            keeps ? "this node keeps its value" : comparison->result);
     if (keeps)
-        add_row(comparison, MEMBER_VALUES, any, edit_exists(own) ? lyd_get_value(own) : NULL,
-                false);
+        add_row(comparison, comparison->view->member, MEMBER_VALUES, any,
+                edit_exists(own) ? lyd_get_value(own) : NULL, false);
 }
 
 static void compare_group_only(struct comparison *comparison, const struct lyd_node *node)
@@ -192,7 +190,7 @@ static bool compare_own_only(struct comparison *comparison, const struct lyd_nod
            secret ? "is only here, and cannot differ by member: all members get it"
                   : "is only here: it stays on this node alone");
     if (!secret && placed)
-        add_row(comparison, PLACEMENTS, node, NULL, false);
+        add_row(comparison, comparison->view->member, PLACEMENTS, node, NULL, false);
     return true;
 }
 
@@ -377,7 +375,7 @@ static void join_placements(struct comparison *comparison, const struct snapshot
         struct lyd_node *tree;
         const struct lyd_node *node = find_node(schema, own, path, &tree);
         if (node)
-            add_row(comparison, PLACEMENTS, node, NULL, true);
+            add_row(comparison, comparison->view->member, PLACEMENTS, node, NULL, true);
         lyd_free_all(tree);
     }
 }
@@ -478,32 +476,30 @@ enum outcome replica_differences_keep(const struct effective_view *view, const s
     return *target ? DONE : fail_memory(err);
 }
 
-enum outcome replica_differences_own_address(const struct replica *replica,
+static void replace_address(void *arg, const struct group_foreign_address *foreign)
+{
+    struct comparison *comparison = arg;
+    const bool joins = !strcmp(foreign->member, comparison->view->member);
+    report(comparison, foreign->leaf, "is an address of %s: %s gets %s instead", foreign->owner,
+           joins ? "this node" : foreign->member,
+           foreign->instead ? foreign->instead : "the default");
+    add_row(comparison, foreign->member, MEMBER_VALUES, foreign->leaf, foreign->instead, false);
+}
+
+enum outcome replica_differences_own_address(const struct replica *replica, enum group_take take,
                                              struct snapshot **target, struct text *lines,
                                              struct error *err)
 {
-    const struct effective_view *view = replica->view;
     struct snapshot *before = *target;
-    const struct unit *unit = schema_unit_find(view->schema, METRICS);
-    const struct entry *shared = unit ? snapshot_find(before, unit, "") : NULL;
-    struct comparison comparison = {.view = view, .group = before, .lines = lines};
-    struct entry *own = NULL;
-    if (shared)
-        member_rows_apply(view->schema, before, shared, view->member, &own, NULL);
-    const struct lyd_node *service = own ? child_node(own->node, "openmetrics") : NULL;
-    const struct lyd_node *leaf = service ? child_node(service, "address") : NULL;
-    const char *address =
-        leaf ? group_joiner_address(replica->agent->group, lyd_get_value(leaf)) : NULL;
-    if (address) {
-        report(&comparison, leaf, "is another member's address: this node gets %s instead",
-               address);
-        add_row(&comparison, MEMBER_VALUES, leaf, address, false);
-        *target = comparison.failed
-                      ? NULL
-                      : snapshot_with(before, comparison.puts, comparison.put_count, NULL, 0);
+    struct comparison comparison = {.view = replica->view, .group = before, .lines = lines};
+    const enum outcome outcome = group_find_foreign_addresses(
+        replica->agent->group, before, take == GROUP_TAKE_NODE, replace_address, &comparison, NULL);
+    const bool failed = outcome != DONE || comparison.failed;
+    if (failed || comparison.put_count) {
+        *target =
+            failed ? NULL : snapshot_with(before, comparison.puts, comparison.put_count, NULL, 0);
         snapshot_unref(before);
     }
-    entry_unref(own);
     clear(&comparison);
     return *target ? DONE : fail_memory(err);
 }

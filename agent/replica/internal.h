@@ -220,10 +220,10 @@ enum outcome replica_differences_keep(const struct effective_view *view, const s
                                       struct error *err);
 
 /**
- * Give a joiner a member value if it would serve OpenMetrics at another member's address.
+ * Add a member value wherever a join would give a member another member's address.
  * @param[in,out] target Replaced then; NULL for want of memory.
  */
-enum outcome replica_differences_own_address(const struct replica *replica,
+enum outcome replica_differences_own_address(const struct replica *replica, enum group_take take,
                                              struct snapshot **target, struct text *lines,
                                              struct error *err);
 

@@ -318,7 +318,7 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
         outcome = replica_differences_keep(replica->view, own, group, step->take, &target,
                                            &step->lines, err);
     if (outcome == DONE)
-        outcome = replica_differences_own_address(replica, &target, &step->lines, err);
+        outcome = replica_differences_own_address(replica, step->take, &target, &step->lines, err);
     if (outcome == DONE &&
         (validate(run, target, &cause) != DONE ||
          (step->lines.length && check_rules(replica, run->request.target, &cause) != DONE)))

@@ -246,12 +246,23 @@ def test_group_join_brings_no_address_of_the_founder(group_factory, options):
         assert member.address in alpha.do("config", "--member", member.name, "metrics").split()
 
 
-def test_group_names_an_address_of_a_joiner_that_all_take(group_factory):
-    alpha, bravo = group_factory(2, joined=False)
+def test_group_join_gives_no_member_an_address_of_the_node_that_all_take(group_factory):
+    alpha, bravo = group_factory(2, joined=False, configuration=WEB)
+    bravo.node.ip("address add 198.18.0.2/24 dev eth0")
     bravo.do("set", "metrics", "openmetrics", "enabled", "true", "address", bravo.address)
+    bravo.do(*"set virtual-server web health check it tcp".split())
+    bravo.do(*"set virtual-server web health check it bind-address 198.18.0.2".split())
     bravo.do("commit")
-    bravo.join(alpha, "--take-node")
+    said = bravo.join(alpha, "--take-node")
+    assert f"alpha gets {alpha.address} instead" in said and "alpha gets the default" in said
     level(alpha, bravo)
+    for member in (alpha, bravo):
+        assert member.address in alpha.do("config", "--member", member.name, "metrics").split()
+        shown = alpha.do("config", "--member", member.name, "virtual-server", "web")
+        assert ("198.18.0.2" in shown) == (member is bravo)
+
+    alpha.do("set", "--member", "alpha", "metrics", "openmetrics", "address", bravo.address)
+    alpha.do("commit")
     follow(alpha, alarm(alpha, "group-foreign-address"))
     no_alarm(alpha, "group-foreign-address")
 
