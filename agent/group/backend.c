@@ -8,6 +8,7 @@
 #include "agent/group/internal.h"
 #include "agent/group/judge.h"
 #include "agent/group/mib/member_table.h"
+#include "agent/transaction/gate.h"
 
 #define TICK_MS 1000
 
@@ -64,7 +65,14 @@ static void load(struct group *group)
 {
     struct error err = {0};
     char fault[sizeof(group->fault)];
-    if (membership_load(group->agent->options.state_dir, &group->membership, &err) == DONE)
+    const char *folder = group->agent->options.state_dir;
+    /* A leave ends the group in the journal before it removes the file. */
+    if (membership_load(folder, &group->membership, &err) == DONE && !group->membership.self &&
+        transactions_view(group->agent->transactions)->grouped)
+        fail(&err, TAG_OPERATION_FAILED, NULL,
+             "The journal is that of a member, and %s/" GROUP_FOLDER "/members is missing.",
+             folder);
+    if (err.outcome == DONE)
         return;
     group->unreadable = true;
     snprintf(fault, sizeof(fault),

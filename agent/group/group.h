@@ -77,7 +77,7 @@ unsigned group_member_down_ms(const struct group *group);
 /** The node's own id. Any thread. @return 0: the node is in no group. */
 uint32_t group_self(const struct group *group);
 
-/** Whether the stored membership cannot be read. No member is listed then. Core thread. */
+/** Whether the stored membership is lost or damaged. No member is listed then. Core thread. */
 bool group_is_unreadable(const struct group *group);
 
 /**

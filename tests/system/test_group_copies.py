@@ -125,6 +125,21 @@ def test_group_member_with_a_damaged_list_of_members_waits_for_a_word(group_fact
     assert servers(bravo)["web"].findtext("scheduler").endswith(":lc")
 
 
+def test_group_member_without_its_list_of_members_waits_for_a_word(group_factory):
+    [alpha] = group_factory(1)
+    alpha.invite()
+    alpha.stop()
+    shutil.rmtree(alpha.state / "group")
+    text = alarm(alpha.start(), "group-transport-down")
+    assert "group/members is missing" in text
+    alpha.do("set", "null", "item", "lost")
+    assert "cannot read its list of members" in refusal(alpha, "commit")
+    follow(alpha, text)
+    no_alarm(alpha, "group-transport-down")
+    alpha.do("commit")
+    assert "in no device group" in alpha.restart().do("group")
+
+
 def test_group_member_is_replaced_by_a_node_with_its_saved_configuration(group_factory):
     alpha, bravo = group_factory(2, configuration=WEB)
     alpha.do("configure", text="""set --member bravo virtual-server web scheduler lc
