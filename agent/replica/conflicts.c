@@ -141,7 +141,7 @@ static bool has_other_list(const struct replica *replica, const struct lyd_node 
 }
 
 enum outcome replica_conflicts_resolve(struct replica *replica, const struct lyd_node *request,
-                                       uint32_t winner, struct error *err)
+                                       uint32_t winner, const char *user, struct error *err)
 {
     const struct conflicts *conflicts = protocol_conflicts(replica->protocol).conflicts;
     size_t *chosen = NULL, count = 0, room = 0;
@@ -168,7 +168,7 @@ enum outcome replica_conflicts_resolve(struct replica *replica, const struct lyd
                          "The conflicts have changed, and nothing was decided: 'noria group "
                          "conflicts' shows them anew.");
     if (outcome == DONE)
-        outcome = protocol_resolve(replica->protocol, winner, chosen, count, err);
+        outcome = protocol_resolve(replica->protocol, winner, chosen, count, user, err);
     free(chosen);
     return outcome;
 }

@@ -182,7 +182,7 @@ enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *
 
 /** Decide the conflicts that a request of resolve-conflicts names. */
 enum outcome replica_conflicts_resolve(struct replica *replica, const struct lyd_node *request,
-                                       uint32_t winner, struct error *err);
+                                       uint32_t winner, const char *user, struct error *err);
 
 /* run.c */
 

@@ -47,7 +47,8 @@ static void resolve(struct backend *backend, struct backend_call *call)
         outcome = refuse(&call->error, TAG_INVALID_VALUE, NULL,
                          "'%s' is no member of the group: 'noria group' lists them.", take);
     if (outcome == DONE)
-        outcome = replica_conflicts_resolve(replica, call->request, winner, &call->error);
+        outcome = replica_conflicts_resolve(replica, call->request, winner, call->origin->user,
+                                            &call->error);
     if (outcome != DONE) {
         call_done(call, outcome);
         return;

@@ -190,7 +190,7 @@ static void set_job_up(struct run *run)
     run->part =
         (struct confirmed_part){.confirmed = replica->agent->confirmed, .member = run->job->member};
     run->job_request =
-        (struct transaction_request){.user = "-",
+        (struct transaction_request){.user = run->job->decider ? run->job->decider : "-",
                                      .protocol = "group",
                                      .host = run->job->member,
                                      .comment = run->job->merges ? "merge" : "catch-up",

@@ -120,7 +120,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         protocol_receive(protocol, 2, at, (size_t)(end - at));
         run_transaction(protocol);
         protocol_level(protocol, 2, &reason);
-        protocol_resolve(protocol, 2, NULL, 0, NULL);
+        protocol_resolve(protocol, 2, NULL, 0, "root", NULL);
     }
     protocol_free(protocol);
     version_log_clear(&version_log);

@@ -155,6 +155,7 @@ def test_a_person_decides_only_the_conflicts_of_a_group_that_were_shown(pair):
     assert "The decision has lapsed" in terminal.end().out
     assert "are merged" in answer(ask(), "y").out
     assert all("value a" in bravo.do("config", "null", "item", name) for name in ("seen", "late"))
+    assert re.search(r"\broot\b.*\bmerge\b", alpha.do("history"))
     configure(alpha, "delete null item seen", "delete null item late")
 
 

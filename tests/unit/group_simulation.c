@@ -102,8 +102,8 @@ static struct decision resolve(struct member *member)
     for (size_t i = 0; i < open.conflicts->count; i++)
         if (all || i == chosen)
             note_shown(&decision, &list[i].settings, winner);
-    seen.resolved +=
-        protocol_resolve(member->protocol, decision.sides[winner]->id, &chosen, !all, NULL) == DONE;
+    seen.resolved += protocol_resolve(member->protocol, decision.sides[winner]->id, &chosen, !all,
+                                      "root", NULL) == DONE;
     return decision;
 }
 

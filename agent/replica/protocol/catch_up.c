@@ -152,6 +152,7 @@ static void begin_job(struct protocol *protocol, const struct peer *source,
         .kind = ROUND_CATCH_UP,
         .member = catch_up->member,
         .changes = catch_up->work.changes.length ? catch_up->work.changes.data : "",
+        .decider = plan ? protocol->merging.decider : NULL,
         .merges = plan != NULL};
     catch_up->state = CATCH_UP_RUNNING;
     protocol->host.begin(protocol->host.arg, &catch_up->job);

@@ -122,6 +122,7 @@ struct merging {
     bool asked;        /**< A review of the plan is under way. */
     char *cause;       /**< Why the merge was last refused, or NULL. Owned. */
     uint64_t retry_at; /**< When it is reviewed again; or 0. */
+    char *decider;     /**< The user who has decided last, or NULL. Owned. */
 };
 
 /** A merge that this member is to check. */

@@ -121,6 +121,7 @@ void merging_clear(struct protocol *protocol)
     merge_plan_clear(&merging->plan);
     merge_search_clear(&merging->search);
     free(merging->cause);
+    free(merging->decider);
     *merging = (struct merging){0};
 }
 
@@ -133,7 +134,7 @@ static bool on_one_side(const struct peer *one, const struct peer *other)
 }
 
 enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const size_t *chosen,
-                              size_t count, struct error *err)
+                              size_t count, const char *user, struct error *err)
 {
     const struct peer *finder = status_with_conflicts(protocol);
     if (!finder)
@@ -157,6 +158,7 @@ enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const 
         wire_add_string(&out, finder->status.conflicts.list[chosen[i]].name);
     for (size_t i = 0; i < count; i++)
         wire_add_number(&out, chosen[i]);
+    wire_add_string(&out, user);
     if (protocol_send(protocol, &out))
         return DONE;
     return fail(err, TAG_RESOURCE_DENIED, NULL, "The group's ring is down: try again.");
@@ -201,6 +203,9 @@ void merging_receive_resolve(struct protocol *protocol, struct wire_reader *read
             *choice = (struct merge_choice){.changed = choice->changed, .side = winner};
     }
     free(chosen);
+    free(merging->decider);
+    /* An earlier version names no user. */
+    merging->decider = wire_copy(wire_string(reader), &merging->plan.failed);
     merging->stage = MERGING_PLANNED;
     merging->asked = false;
     merging->retry_at = 0;

@@ -55,6 +55,7 @@ struct protocol_job {
     const char *member;  /**< Whose changes these are. */
     const char *changes; /**< Names, each with its new text, as wire.h has strings. */
     const char *terms;   /**< As the origin's host gave them to protocol_prepared(); or NULL. */
+    const char *decider; /**< Of a merge: the user who has decided last; else NULL. */
     bool merges;         /**< A catch-up in which this member has commits of its own. */
     bool replaces;       /**< A catch-up by protocol_sync(). */
     const char *orders;  /**< Of a sync: the other member's, or NULL if it tells none. */
@@ -192,10 +193,11 @@ void protocol_retry(struct protocol *protocol);
  * Decide conflicts, on whichever member has found them.
  * @param winner A member of the side whose versions are taken.
  * @param chosen Places in the list of protocol_conflicts(); none: all of that list.
+ * @param user Who decides, for the history.
  * @return REFUSED if there is no conflict, or the winner is on neither side.
  */
 enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const size_t *chosen,
-                              size_t count, struct error *err);
+                              size_t count, const char *user, struct error *err);
 
 /** How a member stands, as this one sees it. */
 enum member_level {
