@@ -55,6 +55,8 @@ enum status configure_config(struct session *session, int argc, char **argv)
         print_data(tree, xml ? LYD_XML : LYD_JSON);
     else if (outcome == DONE)
         (terminal.secrets ? lines_write_with_secrets : lines_write)(stdout, tree);
+    if (outcome == DONE && path && !member && !xml && !terminal.json)
+        absent = !group_print_rows(session, candidate, path) && absent;
     if (absent)
         terminal_error("nothing is configured there");
     lyd_free_all(path);

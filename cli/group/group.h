@@ -94,6 +94,13 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
                                    const struct lyd_node *path, struct lyd_node **tree,
                                    struct error *err);
 
+/**
+ * Write the lines of the member values and placements at or below a place.
+ * @param path Of draft_path().
+ * @return Whether there are any.
+ */
+bool group_print_rows(struct session *session, bool candidate, const struct lyd_node *path);
+
 /* join.c */
 
 enum status group_join_command(struct session *session, int argc, char **argv);

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "cli/configure/configure.h"
 #include "cli/grammar/draft.h"
+#include "cli/grammar/lines.h"
 #include "cli/grammar/member_line.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
@@ -120,6 +121,34 @@ void group_warn_of_rows(struct session *session, const struct lyd_node *edit, co
         free(words);
     }
     lyd_free_all(data);
+}
+
+/* The path of the innermost node of a filter. @return To be freed; NULL for want of memory. */
+static char *innermost_path(const struct lyd_node *node)
+{
+    while (lyd_child_no_keys(node))
+        node = lyd_child_no_keys(node);
+    return lyd_path(node, LYD_PATH_STD, NULL, 0);
+}
+
+bool group_print_rows(struct session *session, bool candidate, const struct lyd_node *path)
+{
+    struct lyd_node *rows = NULL, *row, *next;
+    char *part = innermost_path(path);
+    session_get_config(session, candidate ? NC_DATASTORE_CANDIDATE : NC_DATASTORE_RUNNING,
+                       "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"/>", &rows, NULL);
+    LY_LIST_FOR_SAFE(lyd_child(rows), next, row)
+    {
+        const char *named = data_text(row, "path");
+        if (!part || strncmp(named, part, strlen(part)) != 0 || !strchr("/[", named[strlen(part)]))
+            lyd_free_tree(row);
+    }
+    const bool any = lyd_child(rows);
+    if (any)
+        lines_write(stdout, rows);
+    lyd_free_all(rows);
+    free(part);
+    return any;
 }
 
 static bool lists_member(const struct lyd_node *placement, const char *member)

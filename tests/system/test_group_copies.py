@@ -178,6 +178,20 @@ def fixture_pair(network):
     return network.members[:2]
 
 
+def test_group_config_of_a_part_has_its_member_lines(pair):
+    alpha, _ = pair
+    real = "virtual-server web real-server 198.51.100.77:80"
+    alpha.do("set", *real.split())
+    alpha.do("set", "--member", "bravo", *real.split(), "weight", "7")
+    for part in ("virtual-server", "virtual-server web real-server", real,
+                 real + " weight"):
+        assert re.search("^--member bravo .* weight 7$",
+                         alpha.do("config", "--candidate", *part.split()), re.MULTILINE), part
+    assert "--member" not in alpha.do("config", "--candidate", "device-group")
+    assert "weight 7" not in alpha.do("config", "virtual-server", "web")
+    alpha.do("discard")
+
+
 def test_group_clone_stays_out_and_leaves_alone(network, pair):
     clone = copy_of(pair[1], network)
     on_node(clone, "sysctl", "net.ipv4.ip_nonlocal_bind=1")
