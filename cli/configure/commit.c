@@ -236,11 +236,11 @@ static void print_commit(const struct company *company, const struct terms *term
         return;
     }
     terminal_print(PLAIN, "Committed");
+    if (terms->confirm)
+        terminal_print(PLAIN, " for %u seconds", terms->confirm);
     group_print_holders(sync);
     if (terms->confirm)
-        terminal_print(PLAIN,
-                       " for %u seconds. 'noria commit' keeps it; otherwise it is taken back",
-                       terms->confirm);
+        terminal_print(PLAIN, ". 'noria commit' keeps it; otherwise it is taken back");
     else if (company->others)
         terminal_print(PLAIN, ", with changes by %s", company->others);
     terminal_print(PLAIN, ".\n");

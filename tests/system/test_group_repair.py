@@ -204,7 +204,7 @@ def test_group_trial_of_a_silent_members_session_ends(members):
 def test_group_advice_ends_a_trial_that_a_member_lacks(members):
     alpha, bravo, _ = members
     alpha.do("set", "null", "item", "pending")
-    alpha.do("commit", "--confirm", "10m")
+    assert "for 600 seconds on alpha, " in alpha.do("commit", "--confirm", "10m")
     obey(bravo, reason(bravo.restart(), "bravo"))
     level(*members)
     assert "pending" not in items(alpha)
