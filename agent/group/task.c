@@ -14,7 +14,8 @@ bool group_task_begin(struct group *group, struct backend_call *call)
         if (call)
             call_done(call, refuse(&call->error, TAG_IN_USE, NULL,
                                    "Another change of the group's members is under way: try again "
-                                   "in a moment."));
+                                   "in a moment. 'noria group' shows the members, and what keeps a "
+                                   "node from leaving."));
         return false;
     }
     if (call && group->unreadable && strcmp(LYD_NAME(call->request), "leave") != 0) {

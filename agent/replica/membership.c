@@ -9,6 +9,7 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/internal.h"
 #include "agent/replica/visibility.h"
+#include "agent/transaction/locks.h"
 #include "base/log.h"
 #include "base/memory.h"
 
@@ -111,7 +112,8 @@ static void finished(struct transaction_request *request, enum outcome outcome, 
 {
     struct membership_run *run = request->arg;
     if (stale)
-        fail(err, TAG_IN_USE, NULL, "Another commit has come between: try again.");
+        fail(err, TAG_IN_USE, NULL,
+             "Another commit has come between: try again. 'noria history' shows that commit.");
     if (request->stored && !request->only_check &&
         !version_log_apply(&run->replica->log, run->deltas.data))
         outcome = fail_memory(err);
@@ -412,14 +414,23 @@ static void enter(struct replica *replica, struct group_step *step)
 
 static enum outcome refuse_busy(struct replica *replica, struct error *err)
 {
-    const struct protocol_local local = replica_local(replica);
-    if (local.locked || local.on_trial)
-        return refuse(err, TAG_IN_USE, NULL, "%s: try again when that has ended.",
-                      local.locked ? "A session has locked running"
-                                   : "A confirmed commit is pending");
+    uint32_t session;
+    int64_t since;
+    if (locks_holder(replica->agent->locks, DATASTORE_RUNNING, &session, &since))
+        return refuse(err, TAG_IN_USE, NULL,
+                      "A session has locked running: try again when that has ended. 'noria call "
+                      "kill-session session-id %u' on %s ends it.",
+                      (unsigned)session, replica->view->member);
+    if (replica_local(replica).on_trial)
+        return refuse(err, TAG_IN_USE, NULL,
+                      "A confirmed commit is pending: try again when that has ended. 'noria commit "
+                      "--cancel' on %s ends it.",
+                      replica->view->member);
     if (replica->membership.active || replica->run.active || replica->asked ||
         transactions_unsettled(replica->agent->transactions))
-        return refuse(err, TAG_IN_USE, NULL, "A commit is under way: try again.");
+        return refuse(err, TAG_IN_USE, NULL,
+                      "A commit is under way: try again. 'noria status' shows an engine or a "
+                      "member that hangs.");
     return DONE;
 }
 
@@ -433,8 +444,9 @@ void replica_membership_step(void *arg, struct group_step *step)
     else if (step->kind != GROUP_LEAVE || grouped)
         outcome = refuse_busy(replica, &step->error);
     if (outcome == DONE && step->kind == GROUP_ENTER && grouped)
-        outcome =
-            refuse(&step->error, TAG_IN_USE, NULL, "The node is still leaving a group: try again.");
+        outcome = refuse(
+            &step->error, TAG_IN_USE, NULL,
+            "The node is still leaving a group: try again. 'noria group' shows what keeps it.");
     if (outcome == DONE && step->kind != GROUP_EXPORT && !step->dry_run)
         replica->left = step->kind == GROUP_LEAVE;
     if (outcome != DONE || step->kind == GROUP_EXPORT || (step->kind == GROUP_LEAVE) != grouped) {

@@ -17,10 +17,10 @@ static enum outcome refuse_busy(const struct replica *replica, struct error *err
     if (!replica_has_group(replica))
         return refuse(err, TAG_OPERATION_FAILED, NULL,
                       "This node is in no device group: 'noria group invite' founds one.");
-    return replica->call
-               ? refuse(err, TAG_IN_USE, NULL,
-                        "Another decision is being carried out: try again when it is done.")
-               : DONE;
+    return replica->call ? refuse(err, TAG_IN_USE, NULL,
+                                  "Another decision is being carried out: try again when it is "
+                                  "done. 'noria group' shows how the members stand.")
+                         : DONE;
 }
 
 static void wait_for_effect(struct replica *replica, struct backend_call *call, uint64_t mark)

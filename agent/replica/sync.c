@@ -31,7 +31,8 @@ void replica_sync_call(struct backend *backend, struct backend_call *call)
                "'%s' is no other member of the group: 'noria group' lists them.", name);
     else if (replica->sync.call || replica->call || replica->membership.active)
         refuse(err, TAG_IN_USE, NULL,
-               "Another decision is being carried out: try again when it is done.");
+               "Another decision is being carried out: try again when it is done. 'noria group' "
+               "shows how the members stand.");
     else if (locks_holder(replica->agent->locks, DATASTORE_RUNNING, &session, &since))
         refuse(err, TAG_IN_USE, NULL,
                "A session has locked running: 'noria --member %s call kill-session session-id %u' "

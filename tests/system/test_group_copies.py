@@ -192,6 +192,18 @@ def test_group_config_of_a_part_has_its_member_lines(pair):
     alpha.do("discard")
 
 
+def test_group_refusal_of_a_leave_names_what_ends_a_lock_or_a_trial(pair):
+    alpha, _ = pair
+    with alpha.session() as session:
+        session.rpc("<lock><target><running/></target></lock>")
+        follow(alpha, refusal(alpha, "group", "leave"))
+    alpha.do("set", "null", "item", "tried")
+    alpha.do("commit", "--confirm", "10m")
+    follow(alpha, refusal(alpha, "group", "leave"))
+    assert "tried" not in running(alpha)
+    alpha.do("discard")
+
+
 def test_group_clone_stays_out_and_leaves_alone(network, pair):
     clone = copy_of(pair[1], network)
     on_node(clone, "sysctl", "net.ipv4.ip_nonlocal_bind=1")

@@ -161,7 +161,8 @@ enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const 
     wire_add_string(&out, user);
     if (protocol_send(protocol, &out))
         return DONE;
-    return fail(err, TAG_RESOURCE_DENIED, NULL, "The group's ring is down: try again.");
+    return fail(err, TAG_RESOURCE_DENIED, NULL,
+                "The group's ring is down: 'noria group' says why.");
 }
 
 /* An earlier version names entries alone, and so decides all conflicts of each. */

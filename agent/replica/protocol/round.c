@@ -320,7 +320,8 @@ static void propose(struct protocol *protocol, const char *changes, const char *
     round->count = 1;
     round->aborted = true;
     fail(&round->error, TAG_RESOURCE_DENIED, NULL,
-         "The change cannot be sent to the other members, and nothing was changed: try again.");
+         "The change cannot be sent to the other members, and nothing was changed: try again. "
+         "'noria group' shows whether the ring is down.");
 }
 
 void round_prepared(struct protocol *protocol, uint32_t common, const char *changes,

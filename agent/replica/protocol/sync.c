@@ -36,7 +36,8 @@ enum outcome protocol_sync(struct protocol *protocol, uint32_t source, struct er
     if (is_frozen(protocol))
         return refuse(err, TAG_IN_USE, NULL, "%s",
                       protocol->self.status.local.locked
-                          ? "A session has locked running: try again when it is done."
+                          ? "A session has locked running: try again when it is done. 'noria show "
+                            "netconf-state/sessions' lists the sessions."
                           : "A confirmed commit is pending: 'noria commit --cancel' ends it.");
     protocol->sync.source = source;
     protocol->sync.pull = (struct commit_id){0};
