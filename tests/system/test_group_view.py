@@ -222,3 +222,21 @@ def test_group_member_that_reaches_only_some_stays_out(group_factory):
     shown = out.noria(*advice_of(text, "noria group").split()[1:]).out
     assert all(member.name in shown for member in (alpha, bravo, charlie))
     wait_until_whole(bravo, other)
+
+
+@pytest.mark.once
+def test_group_advises_a_longer_failure_timeout_for_a_ring_that_breaks(group_factory):
+    alpha, bravo = group_factory(2)
+
+    def break_ring():
+        bravo.stop()
+        alpha.wait_for_present()
+        text = alpha.alarms().get("group-unstable", "")
+        bravo.start()
+        alpha.wait_for_present(bravo)
+        return "only slow" in text and text
+    text = wait_for(break_ring, "the advice", 300)
+    for begin in ("noria set", "noria commit"):
+        follow_advice(advice_of(text, begin), alpha)
+    level(alpha, bravo)
+    assert "failure-timeout 6s" in bravo.do("config", "device-group")
