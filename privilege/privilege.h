@@ -200,7 +200,8 @@ int privilege_signal_program(pid_t pid, int number);
 
 /**
  * Take the exit status, as of waitpid(2), of a program that was started here.
- * @return -1 with errno; EAGAIN: it runs.
+ * @return -1 with errno. EINPROGRESS: it runs, or a debugger still has its status. EAGAIN: the
+ *         process that has started it is silent.
  */
 int privilege_take_status(pid_t pid, int *status);
 

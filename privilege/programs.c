@@ -183,7 +183,7 @@ int operation_take_status(pid_t pid, int *status)
 {
     pid_t ended = pid > 1 ? waitpid(pid, status, WNOHANG) : 0;
     if (!ended)
-        errno = EAGAIN;
+        errno = EINPROGRESS;
     return ended > 0 ? 0 : -1;
 }
 

@@ -262,19 +262,26 @@ static bool has_ended(struct program *program)
     if (program->adopted)
         return getpgid(program->pid) < 0 && errno == ESRCH;
     if (privilege_take_status(program->pid, &status))
-        return errno != EAGAIN;
+        return errno != EINPROGRESS && errno != EAGAIN;
     program->exited = true;
     program->result.status = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
     program->result.signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
     return true;
 }
 
+static void on_look(uv_timer_t *timer);
+
 static void on_exited(struct program *program)
 {
     if (!program->exited) {
         program->result.status = -1;
-        if (!has_ended(program) && !program->adopted) { /* noria-commands is silent */
-            program->result.fault = PROGRAM_NO_PROCESS;
+        if (!has_ended(program) && !program->adopted) {
+            if (errno == EINPROGRESS) { /* a debugger learns of the end first */
+                close_handle((uv_handle_t *)&program->exit);
+                uv_timer_start(&program->look, on_look, LOOK_MS, LOOK_MS);
+                return;
+            }
+            program->result.fault = PROGRAM_NO_PROCESS; /* noria-commands is silent */
             program->result.error = EAGAIN;
         }
         program->exited = true;
@@ -456,7 +463,6 @@ static void watch(struct program *program, uv_loop_t *loop)
     if (program->pidfd >= 0 && !open_poll(program, &program->exit, loop, program->pidfd) &&
         !uv_poll_start(&program->exit, UV_READABLE, on_exit_event))
         return;
-    open_timer(program, &program->look, loop);
     uv_timer_start(&program->look, on_look, LOOK_MS, LOOK_MS);
 }
 
@@ -511,6 +517,7 @@ static struct program *program_new(uv_loop_t *loop)
     program->outputs[0].program = program->outputs[1].program = program;
     program->grace = GRACE_MS;
     open_timer(program, &program->limit, loop);
+    open_timer(program, &program->look, loop);
     return program;
 }
 

@@ -240,7 +240,7 @@ static void test_start(void **state)
     assert_int_equal(read(ends[0], text, sizeof(text) - 1), 3);
     assert_string_equal(text, "ab\n");
     close(ends[0]);
-    while (privilege_take_status(pid, &status) && errno == EAGAIN)
+    while (privilege_take_status(pid, &status) && errno == EINPROGRESS)
         usleep(1000);
     assert_int_equal(WEXITSTATUS(status), 7);
     assert_refused(privilege_signal_program(pid, 0), ESRCH);

@@ -16,6 +16,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -432,6 +433,39 @@ static void a_hurry_shortens_the_time(void **state)
     assert_true(ending.result.late);
 }
 
+/* Attach to a process, kill it, and keep its status for a while. */
+static _Noreturn void debug(pid_t pid)
+{
+    const bool attached = !ptrace(PTRACE_SEIZE, pid, NULL, NULL);
+    kill(pid, SIGKILL);
+    usleep(300000);
+    _exit(!attached);
+}
+
+static void an_end_under_a_debugger_is_awaited(void **state)
+{
+    struct ending ending = {0};
+    char *arguments[] = {"sleep", "1000", NULL};
+    const struct program_options options = {
+        .arguments = arguments, .configured = true, .done = on_done, .arg = &ending};
+    uv_loop_t loop;
+    int status = -1;
+    uv_loop_init(&loop);
+    const pid_t pid = program_pid(program_start(&loop, &options));
+    assert_true(pid > 0);
+    const pid_t debugger = fork();
+    if (!debugger)
+        debug(pid);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    assert_int_equal(uv_loop_close(&loop), 0);
+    waitpid(debugger, &status, 0);
+    if (status)
+        skip(); /* this user may not debug */
+    assert_int_equal(ending.result.fault, PROGRAM_STARTED);
+    assert_int_equal(ending.result.signal, SIGKILL);
+    assert_int_equal(kill(pid, 0), -1);
+}
+
 static void endings_are_put_into_words(void **state)
 {
     static const struct {
@@ -505,6 +539,7 @@ int main(void)
         cmocka_unit_test(a_thousand_leave_nothing),
         cmocka_unit_test(others_can_be_adopted),
         cmocka_unit_test(a_hurry_shortens_the_time),
+        cmocka_unit_test(an_end_under_a_debugger_is_awaited),
         cmocka_unit_test(endings_are_put_into_words),
         cmocka_unit_test(old_kernels_do),
     };
