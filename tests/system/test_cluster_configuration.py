@@ -245,7 +245,7 @@ def test_a_start_takes_back_what_the_cluster_has_of_a_killed_commit(cluster, age
         agent.start()
         wait_for(lambda: "The agent tries again" in noria(agent, "alarms").out, "the alarm")
     finally:
-        node.run("umount", tool)
+        node.run("umount", "--lazy", tool)  # a query may still run
     agent.stop()
     agent.start()
     commit(agent, resource("next", agent_of()))
@@ -342,7 +342,7 @@ def test_a_commit_whose_end_nobody_hears_is_taken_back(cluster, agent, tmp_path)
     shutil.copy(tool, real)
     hang.touch()
     slow.write_text(f'#!/bin/sh\n{real} "$@" || exit\n'
-                    f"[ ! -e {hang} ] || {{ rm {hang}; sleep 99; }}\n")
+                    f'[ "$1" != --patch ] || [ ! -e {hang} ] || {{ rm {hang}; sleep 99; }}\n')
     slow.chmod(0o755)
     node.run("mount", "--bind", str(slow), tool)
     try:

@@ -1,5 +1,6 @@
 """FIFOs that are told of verdicts, with keepalived's lines."""
 
+import itertools
 import os
 import stat
 import subprocess
@@ -156,16 +157,18 @@ def test_its_lines_are_those_of_keepalived(ipvs, daemon_factory, tmp_path):
 
     def change(reader):
         """The lines of all going down and coming back."""
+        def lines():  # those of the start may come late
+            return list(itertools.dropwhile(lambda line: line.endswith(" UP"), reader.lines()))
+
         def heard(word):
-            return sum(line.endswith(word) for line in reader.lines()) >= 2 * len(kinds)
-        reader.text = ""
+            return sum(line.endswith(word) for line in lines()) >= 2 * len(kinds)
         for one in (listener, six):
             one.close()
         wait_for(lambda: heard(" DOWN"), f"all to be down: {reader.lines()}", 60)
         for one in (listener, six):
             one.open()
         wait_for(lambda: heard(" UP"), f"all to be up: {reader.lines()}", 60)
-        return sorted(reader.lines())
+        return sorted(lines())
 
     try:
         wait_for(lambda: ipvs("-ln").count("->") > len(kinds), "keepalived's table", 60)

@@ -60,7 +60,7 @@ stop = threading.Event()
 threading.Thread(target=lambda: (sys.stdin.read(), stop.set()), daemon=True).start()
 while not stop.is_set():
     try:
-        print(urllib.request.urlopen("http://192.0.2.80/", timeout=10).read().decode(), flush=True)
+        print(urllib.request.urlopen(sys.argv[1], timeout=10).read().decode(), flush=True)
     except Exception as error:
         print("LOST", error, flush=True)
 """
@@ -96,10 +96,13 @@ def fetch(url):
 class Traffic:
     """Requests from the client's namespace, one after the other, as long as wanted."""
 
+    def __init__(self, port=80):
+        self.url = f"http://192.0.2.80:{port}/"
+
     def __enter__(self):
         self.replies = []
         self.process = subprocess.Popen(
-            ["ip", "netns", "exec", "client", "/usr/bin/python3", "-u", "-c", CLIENT],
+            ["ip", "netns", "exec", "client", "/usr/bin/python3", "-u", "-c", CLIENT, self.url],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.reader = threading.Thread(target=self._read)
         self.reader.start()
@@ -125,8 +128,9 @@ WEB = servers(server("web", "<scheduler>rr</scheduler>" + real("198.51.100.11", 
 
 
 def test_requests_alternate_and_are_counted(network, daemon, session):
-    session.set(WEB)
-    with Traffic() as traffic:
+    # A port of its own: the kernel may still have connections of other tests, and use them again.
+    session.set(WEB.replace("<port>80</port>", "<port>82</port>", 1))
+    with Traffic(82) as traffic:
         traffic.more(20)
     assert set(traffic.replies) == {"web1", "web2"}
     assert all(a != b for a, b in zip(traffic.replies, traffic.replies[1:]))

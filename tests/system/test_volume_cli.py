@@ -160,4 +160,4 @@ def test_a_volume_that_is_stand_alone_down_or_disabled(node):
     assert node.call("<up/>") == ""
     assert node.set(volumes("<resource><name>r0</name><enabled>false</enabled></resource>")) == ""
     node.shows(0, "r0 0 disabled")
-    assert node.page_state()[1] == "disabled"
+    wait_for(lambda: node.page_state()[1] == "disabled", "the next sample on the page")
