@@ -66,6 +66,9 @@ const struct command *command_at(const struct command_group *group, size_t numbe
 /** All groups, ended by one without a title. */
 extern const struct command_group command_groups[];
 
+/** The lines of --help for the options that stand in front of a command. */
+extern const char command_common_options[];
+
 /** Find a command by its name; NULL: there is none. */
 const struct command *command_find(const char *name);
 

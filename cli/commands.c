@@ -22,6 +22,29 @@ const struct command_group command_groups[] = {
     {NULL, NULL, NULL},
 };
 
+const char command_common_options[] =
+    "  -H, --host [USER@]HOST    an agent elsewhere, through ssh\n"
+    "      --socket FILE         the socket of an agent here\n"
+    "      --member NAME         another member of that agent's device group\n"
+    "      --private             configure or edit in a candidate of your own\n"
+    "      --json                write data as JSON (RFC 7951)\n"
+    "      --show-secrets        also write passwords, keys and communities\n"
+    "      --subsystem           be the subsystem 'netconf' of sshd\n"
+    "  -h, --help                this text; after a command, more about it\n"
+    "  -V, --version             name and version\n";
+
+/* What people type who know other programs, and what to use for it. */
+static const struct {
+    const char *word, *advice;
+} guesses[] = {
+    {"import", "'noria-import FORMAT FILE | noria load -' loads another program's file"},
+    {"diff", "'noria compare' shows what a commit would change"},
+    {"rename", "change the name with 'noria edit'"},
+    {"apply", "'noria commit' makes the candidate the running configuration"},
+    {"save", "'noria commit' also stores the configuration"},
+    {"list", "'noria servers' lists the virtual servers"},
+};
+
 const struct command *command_at(const struct command_group *group, size_t number)
 {
     for (const struct command *command = group->commands; command->name; command++)
@@ -72,6 +95,9 @@ const struct command *command_look_up(const char *name)
     size_t least = like_limit(name);
     if (found)
         return found;
+    for (size_t i = 0; i < sizeof(guesses) / sizeof(*guesses); i++)
+        if (!strcmp(name, guesses[i].word))
+            return terminal_error("there is no command '%s'; %s", name, guesses[i].advice), NULL;
     const struct command *command;
     for (const struct command_group *group = command_groups; group->title; group++)
         for (size_t i = 0; (command = command_at(group, i)); i++)

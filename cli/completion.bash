@@ -7,12 +7,16 @@ _noria() {
     [[ $line != *[[:space:]] ]] || words+=("")
     while ((at < ${#words[@]} - 1)) && [[ ${words[at]} == -* ]]; do
         case ${words[at]} in
-            -H | --host | --socket | --member) options+=("${words[@]:at:2}") && at+=2 ;;
+            -H | --host | --socket | --member)
+                ((at < ${#words[@]} - 2)) || break # its value is being typed
+                options+=("${words[@]:at:2}") && at+=2
+                ;;
             *) at+=1 ;;
         esac
     done
     COMPREPLY=()
-    if [[ ${words[at]} == load ]] && ((at < ${#words[@]} - 1)); then
+    if [[ ${words[at]} =~ ^(load|backup|restore|support|--socket)$ && ${words[-1]} != -* ]] &&
+        ((at < ${#words[@]} - 1)); then
         compopt -o default 2>/dev/null
         return
     fi

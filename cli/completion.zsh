@@ -5,11 +5,13 @@ local -i at=2
 local line
 while (( at < CURRENT )) && [[ $words[at] == -* ]]; do
     case $words[at] in
-        -H|--host|--socket|--member) options+=("${(@Q)words[at,at+1]}"); (( at += 2 )) ;;
+        -H|--host|--socket|--member)
+            (( at + 1 < CURRENT )) || break # its value is being typed
+            options+=("${(@Q)words[at,at+1]}"); (( at += 2 )) ;;
         *) (( at += 1 )) ;;
     esac
 done
-if [[ $words[at] == load ]] && (( at < CURRENT )); then
+if [[ $words[at] == (load|backup|restore|support|--socket) && $words[CURRENT] != -* ]] && (( at < CURRENT )); then
     _files
     return
 fi

@@ -34,19 +34,12 @@ static void print_help(void)
             printf("%*s%s\n", 28 - width, "", command->summary);
         }
     }
-    printf("\nOptions:\n"
-           "  -H, --host [USER@]HOST    an agent elsewhere, through ssh\n"
-           "      --socket FILE         the socket of an agent here\n"
-           "      --member NAME         another member of that agent's device group\n"
-           "      --private             configure or edit in a candidate of your own\n"
-           "      --json                write data as JSON (RFC 7951)\n"
-           "      --show-secrets        also write passwords, keys and communities\n"
-           "      --subsystem           be the subsystem 'netconf' of sshd\n"
-           "  -h, --help                this text; after a command, more about it\n"
-           "  -V, --version             name and version\n"
+    printf("\nOptions:\n%s"
            "\n"
            "Exit status: 0 all is well, 1 something is down or refused, 2 something does not\n"
-           "serve, 3 no agent or a wrong command line. See noria(1).\n");
+           "serve, 3 no agent or a wrong command line. See noria(1). noria.conf(5) has all\n"
+           "settings, and noria-import(8) converts the files of other programs.\n",
+           command_common_options);
 }
 
 /* What can follow the words behind a command, if these are names of the YANG modules. */
@@ -152,6 +145,8 @@ static int run(int argc, char **argv)
         options.help = true;
         words++;
     }
+    if (!strcmp(words[0], "version"))
+        return printf("noria " NORIA_VERSION "\n"), STATUS_WELL;
     const struct command *command = command_look_up(words[0]);
     if (!command)
         return STATUS_UNKNOWN;

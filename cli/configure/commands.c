@@ -11,8 +11,8 @@ static const char set_help[] =
     "  noria set virtual-server web real-server 10.0.0.1 80 weight 5\n"
     "Values can be spelt as other programs have them: 192.0.2.80:80, 192.0.2.1/24,\n"
     "http, 5s, 10G, 0x10, DR, yes. A user's 'password' without a value is asked for.\n"
-    "With --member NAME, the values hold on that member of a device group alone.\n"
-    "Nothing takes effect before 'noria commit'.\n";
+    "Nothing takes effect before 'noria commit'.\n"
+    "  --member NAME  the values hold on that member of a device group alone\n";
 
 static const char commit_help[] =
     "  --confirm SECONDS  undo the commit after this time, unless 'noria commit' is\n"
@@ -51,7 +51,8 @@ const struct command configure_commands[] = {
      .least = 1,
      .most = ANY_WORDS,
      .summary = "Change the candidate: delete configuration",
-     .run = configure_delete},
+     .run = configure_delete,
+     .help = "  --member NAME  delete what holds on that member of a device group alone\n"},
     {.name = "compare",
      .usage = "[REVISION]",
      .most = 1,

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/configure/complete_options.h"
 #include "cli/configure/configure.h"
 #include "cli/terminal.h"
 
@@ -96,36 +97,75 @@ bool complete_explain(struct session *session, char **words)
     return explained;
 }
 
-/* A shell may show words as they are: those that a terminal would obey are left out. */
-static void print_next(const char *word, const char *about, const char *begin)
+static void offer_commands(const char *begin)
 {
-    char *safe = terminal_text(word);
-    if (safe && !strcmp(safe, word) && !strncmp(word, begin, strlen(begin)))
-        printf("%s\t%s\n", word, about);
-    free(safe);
+    const struct command *command;
+    for (const struct command_group *group = command_groups; group->title; group++)
+        for (size_t i = 0; (command = command_at(group, i)); i++)
+            complete_offer(command->name, command->summary, begin);
+}
+
+static void offer_configuration(struct session *session, char **words, size_t count,
+                                const char *begin)
+{
+    struct next next = {0};
+    const size_t skipped = count > 1 && !strcmp(words[0], "show") && !strcmp(words[1], "config");
+    struct error err = {0};
+    complete_configuration(session, words[skipped], words + skipped + 1, count - skipped - 1, &next,
+                           &err);
+    for (size_t i = 0; i < next.count; i++)
+        if (next.words[i].word)
+            complete_offer(next.words[i].word, next.words[i].about, begin);
+    next_clear(&next);
+    error_clear(&err);
+}
+
+/* Take the options and their values out of a command's words. @return How many are left. */
+static size_t drop_options(const struct command *command, const char *subcommand, char **words,
+                           size_t count)
+{
+    size_t kept = 1;
+    for (size_t i = 1; i < count; i++) {
+        if (strncmp(words[i], "--", 2) != 0)
+            words[kept++] = words[i];
+        else if (complete_takes_value(command, subcommand, words[i]))
+            i++;
+    }
+    return kept;
+}
+
+/* @param words The command and the whole words behind it. They are rearranged. */
+static void offer_arguments(struct session *session, const struct command *command, char **words,
+                            size_t count, const char *begin)
+{
+    const char *subcommand = count > 1 ? words[1] : NULL, *before = words[count - 1];
+    if (*begin == '-') {
+        complete_options(command, subcommand, begin);
+    } else if (complete_takes_value(command, subcommand, before) || !strcmp(before, "--director")) {
+        complete_names(session, command->name, before, begin);
+    } else {
+        const bool has_subcommands = !strcmp(command->usage, "[COMMAND]");
+        count = drop_options(command, subcommand, words, count);
+        if (count == 1 && has_subcommands)
+            complete_subcommands(command, begin);
+        else if (count == 1U + has_subcommands)
+            complete_names(session, command->name, words[count - 1], begin);
+        if (session)
+            offer_configuration(session, words, count, begin);
+    }
 }
 
 enum status configure_complete(struct session *session, int argc, char **argv)
 {
-    struct next next = {0};
-    struct error err = {0};
     const char *last = argc > 1 ? argv[argc - 1] : "";
-    if (argc <= 2) {
-        const struct command *command;
-        for (const struct command_group *group = command_groups; group->title; group++)
-            for (size_t i = 0; (command = command_at(group, i)); i++)
-                print_next(command->name, command->summary, last);
-        return STATUS_WELL;
-    }
-    bool show = !strcmp(argv[1], "show") && argc > 3 && !strcmp(argv[2], "config");
-    if (session)
-        complete_configuration(session, argv[1 + show], argv + 2 + show, (size_t)(argc - 3 - show),
-                               &next, &err);
-    for (size_t i = 0; i < next.count; i++) {
-        if (next.words[i].word)
-            print_next(next.words[i].word, next.words[i].about, last);
-    }
-    next_clear(&next);
-    error_clear(&err);
+    const struct command *command = argc > 2 ? command_find(argv[1]) : NULL;
+    if (command)
+        offer_arguments(session, command, argv + 1, (size_t)argc - 2, last);
+    else if (argc == 3 && *argv[1] == '-')
+        complete_names(session, "", argv[1], last);
+    else if (argc <= 2 && *last == '-')
+        complete_options(NULL, NULL, last);
+    else if (argc <= 2 || (argc == 3 && !strcmp(argv[1], "help")))
+        offer_commands(last);
     return STATUS_WELL;
 }

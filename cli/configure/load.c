@@ -3,6 +3,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <regex.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -18,6 +19,8 @@
 
 /* Bytes of a file to be loaded. */
 #define FILE_MAX (256 << 20)
+
+#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 
 struct load {
     struct session *session;
@@ -51,6 +54,27 @@ static bool has_deletion(const char *text)
     return found;
 }
 
+/* The format of noria-import that a text seems to have, or NULL. */
+static const char *foreign_format(const char *text)
+{
+    static const char *const signs[][2] = {
+        {"keepalived", "^[ \t]*(global_defs|vrrp_instance|virtual_server)[^{]*[[:space:]]*\\{"},
+        {"ipvsadm", "^(ipvsadm +)?-A +-"},
+        {"ldirectord", "^virtual6? *="},
+        {"drbd", "^[ \t]*(resource [^{]*|common *)\\{"},
+        {"corosync", "^totem *\\{"},
+    };
+    const char *found = NULL;
+    for (size_t i = 0; !found && i < sizeof(signs) / sizeof(*signs); i++) {
+        regex_t sign;
+        if (regcomp(&sign, signs[i][1], REG_EXTENDED | REG_NEWLINE | REG_NOSUB))
+            continue;
+        found = regexec(&sign, text, 0, NULL, 0) ? NULL : signs[i][0];
+        regfree(&sign);
+    }
+    return found;
+}
+
 static enum outcome read_lines(struct load *load, bool on_present, struct error *err)
 {
     struct error reason = {0};
@@ -63,7 +87,13 @@ static enum outcome read_lines(struct load *load, bool on_present, struct error 
                          &load->draft.tree))
         return fail_memory(err);
     outcome = draft_read(&load->draft, load->text, &line, &reason);
-    if (outcome == REFUSED)
+    const char *format = outcome == REFUSED ? foreign_format(load->text) : NULL;
+    if (format)
+        refuse(err, reason.tag, NULL,
+               "%s is a file of %s: convert it with 'noria-import %s FILE | noria load -'. Nothing "
+               "was changed.",
+               load->name, format, format);
+    else if (outcome == REFUSED)
         refuse(err, reason.tag, NULL, "%s:%u: %s Nothing was changed.", load->name, line,
                error_message(&reason));
     else if (outcome == FAILED)
@@ -128,9 +158,14 @@ static enum outcome check_nodes(const struct load *load, const struct lyd_node *
 static enum outcome read_data(struct load *load, LYD_FORMAT format, struct error *err)
 {
     struct ly_ctx *ctx = (struct ly_ctx *)load->draft.ctx;
+    /* With LYD_PARSE_OPAQ, libyang misreads an entry whose key comes behind other members. */
+    const bool is_read =
+        format == LYD_JSON &&
+        !lyd_parse_data_mem(ctx, load->text, format, LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0,
+                            &load->draft.tree);
     ly_err_clean(ctx, NULL);
-    if (lyd_parse_data_mem(ctx, load->text, format, LYD_PARSE_ONLY | LYD_PARSE_OPAQ, 0,
-                           &load->draft.tree)) {
+    if (!is_read && lyd_parse_data_mem(ctx, load->text, format, LYD_PARSE_ONLY | LYD_PARSE_OPAQ, 0,
+                                       &load->draft.tree)) {
         const char *reason = ly_errmsg(ctx);
         refuse(err, TAG_INVALID_VALUE, NULL, "%s is not well-formed %s: %s Nothing was changed.",
                load->name, format == LYD_XML ? "XML" : "JSON",
@@ -207,13 +242,15 @@ enum status configure_load(struct session *session, int argc, char **argv)
     char *text = read_file(name);
     if (!text) {
         terminal_error("cannot read %s: %s", name,
-                       errno == EILSEQ ? "it is not a text file" : strerror(errno));
+                       errno == EILSEQ ? "it is not a text file, or is in UTF-16 and not in UTF-8"
+                                       : strerror(errno));
         return STATUS_UNKNOWN;
     }
     passwords_leave_input();
+    const size_t mark = strlen(BYTE_ORDER_MARK);
     struct load load = {.session = session,
                         .name = strcmp(name, "-") != 0 ? name : "standard input",
-                        .text = text,
+                        .text = text + (strncmp(text, BYTE_ORDER_MARK, mark) ? 0 : mark),
                         .replace = replace,
                         .draft = {.ctx = session_schema(session, &err),
                                   .doubts = &doubts,

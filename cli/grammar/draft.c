@@ -295,6 +295,9 @@ static bool says_nothing(const struct walk *walk)
     const struct lysc_node *in = walk->place.in;
     if (walk->place.calls && !(in && (place_is_operation(in) || in->flags & LYS_IS_INPUT)))
         return true;
+    const struct lyd_node *key = in && in->nodetype == LYS_LIST ? lyd_child(walk->at) : NULL;
+    if (key && !key->next && place_named_case(&walk->place, lyd_get_value(key)))
+        return true; /* respell() adds the case */
     return in && in->nodetype == LYS_CONTAINER && !(in->flags & LYS_PRESENCE) &&
            !lyd_child(walk->at) && !walk->has_password;
 }

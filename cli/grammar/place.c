@@ -301,6 +301,14 @@ const struct lysc_node *place_key(const struct lysc_node *list, size_t number)
     return child && child->flags & LYS_KEY ? child : NULL;
 }
 
+const struct lysc_node *place_named_case(const struct place *place, const char *key)
+{
+    const struct lysc_node *node = place_keys(place->in) == 1 ? place_find(place, key) : NULL;
+    const struct lysc_node *choice = node ? node->parent->parent : NULL;
+    const bool is_case = choice && choice->nodetype == LYS_CHOICE && choice->flags & LYS_MAND_TRUE;
+    return is_case && node->nodetype == LYS_CONTAINER ? node : NULL;
+}
+
 static bool is_marked(const struct lysc_node *node)
 {
     LY_ARRAY_COUNT_TYPE i;

@@ -71,6 +71,12 @@ size_t place_keys(const struct lysc_node *list);
 /** A key of a list, by its number from 0, or NULL. */
 const struct lysc_node *place_key(const struct lysc_node *list, size_t number);
 
+/**
+ * The container of a mandatory choice that an entry is named after, such as 'tcp' of 'check tcp'.
+ * @param place A list. @param key The entry's only key. @return NULL: there is none.
+ */
+const struct lysc_node *place_named_case(const struct place *place, const char *key);
+
 /** Whether a node's values are for nobody's eyes: a password, a key, a community string. */
 bool place_is_secret(const struct lysc_node *node);
 

@@ -316,6 +316,24 @@ static void take_main_leaf(struct speller *speller)
     }
 }
 
+/*
+ * "check tcp", "check http url /health": an entry that is named after a case of its mandatory
+ * choice has that case, unless the line goes on with another setting of the entry.
+ */
+static void take_named_case(struct speller *speller)
+{
+    struct place inner = speller->place;
+    if (speller->failed || speller->purpose == RESPELL_NAME ||
+        !(inner.in = place_named_case(&speller->place, speller->way.list[speller->way.count - 1])))
+        return;
+    if (speller->count
+            ? is_name_at(speller->place, *speller->words) || !is_name_at(inner, *speller->words)
+            : speller->purpose != RESPELL_SET)
+        return;
+    put_on_way(speller, inner.in->name);
+    speller->place = inner;
+}
+
 static void take_meaning(struct speller *speller, const struct meaning *meaning)
 {
     for (size_t i = 0; i < meaning->count; i++) {
@@ -336,8 +354,12 @@ static void take_meaning(struct speller *speller, const struct meaning *meaning)
         put_on_way(speller, meaning->names[i]);
         speller->place.in = node;
         speller->shortened = false;
-        if (node->nodetype == LYS_LIST)
-            take_keys(speller, node);
+        if (node->nodetype != LYS_LIST)
+            continue;
+        const bool has_key = speller->count;
+        take_keys(speller, node);
+        if (has_key && i + 1 == meaning->count)
+            take_named_case(speller);
     }
     if (meaning->count && speller->purpose != RESPELL_NAME)
         take_main_leaf(speller);

@@ -41,11 +41,17 @@ static enum outcome read_key(const struct lysc_node *list, const struct lysc_nod
 {
     struct error told = {0};
     enum outcome outcome = value_check(key, word, value, err);
-    if (outcome != REFUSED || strcmp(word, key->name) != 0)
+    const struct place inside = {.ctx = list->module->ctx, .in = list};
+    const struct lysc_node *named = outcome == REFUSED ? place_find(&inside, word) : NULL;
+    if (!named || (named != key && lysc_is_key(named)))
         return outcome;
-    refuse(&told, TAG_INVALID_VALUE, NULL,
-           "Leave out '%s': the %s of '%s' stands behind it without a name.", word, key->name,
-           list->name);
+    if (named == key)
+        refuse(&told, TAG_INVALID_VALUE, NULL,
+               "Leave out '%s': the %s of '%s' stands behind it without a name.", word, key->name,
+               list->name);
+    else
+        refuse(&told, TAG_MISSING_ELEMENT, NULL, "'%s' needs its %s in front of '%s'.", list->name,
+               key->name, word);
     if (err)
         error_move(err, &told);
     error_clear(&told);

@@ -33,9 +33,12 @@ static const char help[] =
     "  noria group remove NAME    remove another member, also one that is away\n"
     "    --alone                  although too few members are present for a commit\n"
     "  noria group hand-over [NAME]  move a member's addresses (VRRP, BGP) to others\n"
+    "    --reason TEXT            why, for others to read\n"
+    "    --timeout TIME           how long to wait for them; default: 1m\n"
+    "    --force                  also if no other member is ready\n"
     "  noria group maintenance [NAME]  also its volumes, resources and jobs\n"
     "    --reason TEXT            why, for others to read\n"
-    "    --timeout TIME           how long to wait for them; default: 1m and 5m\n"
+    "    --timeout TIME           how long to wait for them; default: 5m\n"
     "    --force                  also if no other member is ready\n"
     "  noria group take-back [NAME]  let the member have them again\n"
     "    --force                  also if it is not ready\n"
@@ -49,8 +52,8 @@ static const char help[] =
 
 static enum status run(struct session *session, int argc, char **argv)
 {
-    if (argc == 1)
-        return group_show(session, argc, argv);
+    if (argc == 1 || (argc == 2 && (!strcmp(argv[1], "status") || !strcmp(argv[1], "show"))))
+        return group_show(session, 1, argv);
     for (size_t i = 0; i < sizeof(subcommands) / sizeof(*subcommands); i++) {
         if (strcmp(argv[1], subcommands[i].name) != 0)
             continue;

@@ -76,11 +76,15 @@ static char *make_request(struct session *session, int argc, char **argv)
         !command_value(session, OPERATION "real-address", real, &address) ||
         !command_value(session, OPERATION "limit", limit, &most))
         return NULL;
+    struct format room;
+    const char *server = argv[optind];
+    if (server && !(server = look_server_name(session, argv[0], server, &room)))
+        return NULL;
     FILE *stream = open_memstream(&request, &size);
     if (!stream)
         return NULL;
     fputs("<show-connections xmlns=\"urn:noria:yang:noria-ipvs\">", stream);
-    format_element(stream, "virtual-server", argv[optind]);
+    format_element(stream, "virtual-server", server);
     format_element(stream, "real-address", real ? address.text : NULL);
     format_element(stream, "client-prefix", client ? prefix.text : NULL);
     format_element(stream, "limit", most.text);

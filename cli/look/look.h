@@ -120,6 +120,15 @@ enum status show_alarms(const struct lyd_node *alarms, size_t most);
 /** The view's path of a virtual server (view_path()). */
 struct format look_server_path(const char *name);
 
+/**
+ * The virtual server that a word means: its name, its address, or its address and port.
+ * @param command The command that was called, for advice.
+ * @param room Holds the result, unless that is the word itself.
+ * @return Its name, which need not exist if the word is no address; NULL: an error is told.
+ */
+const char *look_server_name(struct session *session, const char *command, const char *word,
+                             struct format *room);
+
 /** Subtree filters. */
 extern const char filter_alarms[], filter_verdict[];
 

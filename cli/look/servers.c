@@ -100,10 +100,11 @@ enum status look_servers(struct session *session, int argc, char **argv)
 {
     if (argc < 2)
         return look_section(session, &view_servers);
-    struct asked asked = {.name = argv[1]};
-    if (!look_verdict_read(session, &view_servers, &asked.verdict))
+    struct format room;
+    struct asked asked = {.name = look_server_name(session, argv[0], argv[1], &room)};
+    if (!asked.name || !look_verdict_read(session, &view_servers, &asked.verdict))
         return STATUS_UNKNOWN;
-    char *name = format_xml(argv[1]), *filter = NULL;
+    char *name = format_xml(asked.name), *filter = NULL;
     enum status status = STATUS_UNKNOWN;
     if (name && asprintf(&filter,
                          FILTER_SERVERS_BEGIN

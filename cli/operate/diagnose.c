@@ -488,7 +488,9 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     char *only = argc > 1 ? NULL : find_only_server(session);
     if (argc < 2 && !only)
         return command_usage(argv[0], "SERVER is missing");
-    const bool read = operate_read(session, only ? only : argv[1], &found);
+    struct format room;
+    const char *name = only ? only : look_server_name(session, argv[0], argv[1], &room);
+    const bool read = name && operate_read(session, name, &found);
     free(only);
     if (!read)
         return STATUS_UNKNOWN;

@@ -33,6 +33,7 @@ struct target {
     const char *reason;      /* or NULL */
     struct format timeout;   /* in seconds, or "" */
     struct format host_text; /* holds host */
+    struct format server_text;
     bool wait;
     size_t orders; /* real servers of the virtual server that had an order before */
     bool lacking;  /* a member of the group has not got the order */
@@ -119,7 +120,9 @@ static enum status read_target(struct session *session, int argc, char **argv,
     if (target->host)
         return STATUS_WELL;
     struct operate_server server;
-    target->server = argv[optind];
+    target->server = look_server_name(session, argv[0], argv[optind], &target->server_text);
+    if (!target->server)
+        return STATUS_UNKNOWN;
     if (!operate_read(session, target->server, &server)) {
         director_mention_option(session, argv[0], target->server);
         return STATUS_UNKNOWN;

@@ -1,0 +1,175 @@
+#include "cli/configure/complete_options.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/terminal.h"
+#include "view/data.h"
+
+#define NAMESPACE(MODULE) " xmlns=\"urn:noria:yang:noria-" MODULE "\">"
+
+void complete_offer(const char *word, const char *about, const char *begin)
+{
+    char *safe = terminal_text(word); /* a shell may show words as they are */
+    if (safe && !strcmp(safe, word) && !strncmp(word, begin, strlen(begin)))
+        printf("%s\t%s\n", word, about);
+    free(safe);
+}
+
+/* The texts of --help. */
+
+/* An indented line such as "  -y, --yes    do not ask" or "  noria group leave    stop ...". */
+struct help_line {
+    char syntax[96], about[96];
+};
+
+/* Read the next such line, and advance the text. @return false at the end. */
+static bool read_line(const char **text, struct help_line *line)
+{
+    while (*text && **text) {
+        const char *begin = *text + strspn(*text, " "), *end = strchrnul(begin, '\n');
+        const char *gap = memmem(begin, (size_t)(end - begin), "  ", 2);
+        const bool indented = begin > *text;
+        *text = *end ? end + 1 : end;
+        if (!indented || !gap)
+            continue;
+        snprintf(line->syntax, sizeof(line->syntax), "%.*s", (int)(gap - begin), begin);
+        gap += strspn(gap, " ");
+        snprintf(line->about, sizeof(line->about), "%.*s", (int)(end - gap), gap);
+        return true;
+    }
+    return false;
+}
+
+/* @return Whether the line begins with "noria COMMAND SUBCOMMAND". */
+static bool read_subcommand(const struct help_line *line, char name[static 32])
+{
+    return sscanf(line->syntax, "noria %*s %31[a-z-]", name) == 1;
+}
+
+void complete_subcommands(const struct command *command, const char *begin)
+{
+    struct help_line line;
+    char name[32];
+    for (const char *text = command->help; read_line(&text, &line);)
+        if (read_subcommand(&line, name))
+            complete_offer(name, line.about, begin);
+}
+
+/* A search among the options of a command. */
+struct search {
+    const char *word;
+    bool offers;      /* the options that begin with the word are printed */
+    bool takes_value; /* the word is an option that needs a value */
+};
+
+/* The long options in a text such as "[--confirm SECONDS|--cancel]". */
+static void search_syntax(struct search *search, const char *syntax, const char *about,
+                          const char *known)
+{
+    char name[32];
+    for (const char *at = syntax; (at = strstr(at, "--")) && sscanf(at, "%31[a-z-]", name) == 1;) {
+        at += strlen(name);
+        if (search->offers && !(known && strstr(known, name)))
+            complete_offer(name, about, search->word);
+        search->takes_value |=
+            !strcmp(name, search->word) && *at == ' ' && at[1] >= 'A' && at[1] <= 'Z';
+    }
+}
+
+static void search_options(struct search *search, const struct command *command,
+                           const char *subcommand)
+{
+    struct help_line line;
+    char name[32];
+    bool holds = true;
+    if (command)
+        search_syntax(search, command->usage, command->summary, command->help);
+    for (const char *text = command ? command->help : command_common_options;
+         read_line(&text, &line);) {
+        if (read_subcommand(&line, name))
+            holds = subcommand && !strcmp(name, subcommand);
+        if (holds)
+            search_syntax(search, line.syntax, line.about, NULL);
+    }
+}
+
+void complete_options(const struct command *command, const char *subcommand, const char *begin)
+{
+    search_options(&(struct search){.word = begin, .offers = true}, command, subcommand);
+    if (command)
+        complete_offer("--help", "more about this command", begin);
+}
+
+bool complete_takes_value(const struct command *command, const char *subcommand, const char *word)
+{
+    struct search search = {.word = word};
+    search_options(&search, command, subcommand);
+    return search.takes_value;
+}
+
+/* Names that the agent knows. */
+
+static const struct source {
+    const char *words;    /* that the names follow, each between spaces */
+    const char *commands; /* likewise; NULL: any */
+    const char *filter;   /* it selects nothing but the names and the keys above them */
+    const char *list, *leaf, *about;
+} sources[] = {
+    {" --member --without --from --take remove hand-over maintenance take-back ", NULL,
+     "<device-group" NAMESPACE("device-group") "<status><member><name/></member></status>"
+                                               "</device-group>",
+     "member", "name", "a member of the device group"},
+    {" --host --real ", " drain resume connections ",
+     "<virtual-servers" NAMESPACE("virtual-server") "<virtual-server><real-server><address/>"
+                                                    "</real-server></virtual-server>"
+                                                    "</virtual-servers>",
+     "real-server", "address", "a real server"},
+    {" graph ", NULL,
+     "<virtual-servers" NAMESPACE("virtual-server") "<virtual-server><name/></virtual-server>"
+                                                    "</virtual-servers>",
+     "virtual-server", "name", "a virtual server"},
+    {" fail-over --vrrp ", NULL, "<vrrp" NAMESPACE("vrrp") "<instance><name/></instance></vrrp>",
+     "instance", "name", "a VRRP instance"},
+    {" --director ", NULL,
+     "<directors" NAMESPACE("director") "<director><name/></director></directors>", "director",
+     "name", "a director"},
+    {" rollback compare ", NULL,
+     "<history" NAMESPACE("history") "<revision><number/></revision></history>", "revision",
+     "number", "a revision"},
+};
+
+static bool is_among(const char *words, const char *word)
+{
+    char spaced[40];
+    snprintf(spaced, sizeof(spaced), " %s ", word);
+    return !strchr(word, ' ') && strstr(words, spaced);
+}
+
+/* A shell drops the words that come twice. */
+static void offer_entries(const struct source *source, const struct lyd_node *node,
+                          const char *begin)
+{
+    for (; node; node = node->next) {
+        if (!strcmp(LYD_NAME(node), source->list))
+            complete_offer(data_text(node, source->leaf), source->about, begin);
+        else
+            offer_entries(source, lyd_child(node), begin);
+    }
+}
+
+void complete_names(struct session *session, const char *command, const char *word,
+                    const char *begin)
+{
+    for (size_t i = 0; session && i < sizeof(sources) / sizeof(*sources); i++) {
+        const struct source *source = &sources[i];
+        struct lyd_node *data = NULL;
+        if (!is_among(source->words, word) ||
+            (source->commands && !is_among(source->commands, command)))
+            continue;
+        session_get(session, source->filter, &data, NULL);
+        offer_entries(source, data, begin);
+        lyd_free_all(data);
+    }
+}

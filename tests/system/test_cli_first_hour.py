@@ -1,0 +1,122 @@
+"""What people type first: the command does it, or shows the right line."""
+
+import json
+import subprocess
+
+import pytest
+
+from cli import NORIA, advice_of, environment, follow_advice, noria
+from daemon import SOURCE
+
+CONFIGURATION = """\
+set virtual-server web address 192.0.2.80 port 80 real-server 198.51.100.11 80
+set virtual-server six address 2001:db8::80 port 443 real-server 2001:db8::11 443
+set virtual-server dns address 192.0.2.53 port 53 protocol udp
+set virtual-server dns-tcp address 192.0.2.53 port 53
+"""
+
+
+@pytest.fixture(name="daemon")
+def fixture_daemon(daemon_factory):
+    daemon = daemon_factory(null="all")
+    done = noria(daemon, "configure", text=CONFIGURATION + "commit\n")
+    assert done.status == 0, done.err
+    return daemon
+
+
+def do(daemon, line, text=None):
+    done = noria(daemon, *line.split(), text=text)
+    assert done.status == 0, done.err
+    return done.out
+
+
+def test_cli_finds_a_virtual_server_by_its_address(daemon):
+    for word, name in (("192.0.2.80:80", "web"), ("192.0.2.80", "web"),
+                       ("[2001:DB8:0::80]:443", "six"), ("2001:db8::80", "six")):
+        assert noria(daemon, "servers", word).out == noria(daemon, "servers", name).out
+    assert "198.51.100.11" in noria(daemon, "diagnose", "192.0.2.80:80").out
+    assert "'noria resume web'" in do(daemon, "drain 192.0.2.80:80")
+    for word, said in (("192.0.2.53:53", "several virtual servers"),
+                       ("192.0.2.80:81", "no virtual server '192.0.2.80:81'"),
+                       ("198.51.100.11", "use 'noria servers web'")):
+        refused = noria(daemon, "servers", word)
+        assert refused.status == 3 and said in refused.err
+    do(daemon, "set virtual-server 192.0.2.80 address 192.0.2.99 port 80")
+    do(daemon, "commit")
+    assert "192.0.2.99" in noria(daemon, "servers", "192.0.2.80").out
+
+
+def test_cli_shows_how_to_drain_a_real_server(daemon):
+    refused = noria(daemon, "drain", "198.51.100.11")
+    assert refused.status == 3 and "drain" not in noria(daemon, "servers", "web").out
+    follow_advice(advice_of(refused.err, "noria drain --host"), daemon)
+    assert "drain" in noria(daemon, "servers", "web").out
+    follow_advice(advice_of(refused.err, "noria drain web"), daemon)
+
+
+def test_cli_gives_a_check_the_type_that_it_is_named_after(daemon):
+    check = "virtual-server web health check"
+    for line in ("tcp", "http url /health", "https ping", "https timeout 3"):
+        do(daemon, f"set {check} {line}")
+    do(daemon, "validate")
+    shown = json.loads(do(daemon, "config --candidate --json virtual-server web"))
+    [web] = shown["noria-virtual-server:virtual-servers"]["virtual-server"]
+    checks = {each.pop("name"): each for each in web["noria-health:health"]["check"]}
+    assert {name: set(each) for name, each in checks.items()} == {
+        "tcp": {"tcp"}, "http": {"http"}, "https": {"ping", "timeout"}}
+    assert checks["http"]["http"]["url"] == [{"path": "/health"}]
+
+
+def test_cli_names_what_was_meant(daemon):
+    for line, said in (("set virtual-server web real-server 198.51.100.12 weight 2",
+                        "needs its port in front of 'weight'"),
+                       ("import", "noria-import"), ("diff", "noria compare"),
+                       ("rename web www", "noria edit")):
+        assert said in noria(daemon, *line.split()).err
+    assert do(daemon, "version") == do(daemon, "--version")
+    assert noria(daemon, "group", "status") == noria(daemon, "group")
+
+
+def test_cli_loads_sorted_json_and_a_byte_order_mark(daemon):
+    do(daemon, "set vrrp instance VI_1 interface lo virtual-router-id 1 "
+               "virtual-address 192.0.2.1/24")
+    wanted = do(daemon, "config --candidate")
+    data = json.loads(do(daemon, "config --candidate --json --show-secrets"))
+    for text in (json.dumps(data, sort_keys=True), "\ufeff" + json.dumps(data),
+                 "\ufeff" + do(daemon, "config --candidate --xml --show-secrets"),
+                 "\ufeff" + do(daemon, "config --candidate --show-secrets").replace("\n", "\r\n")):
+        do(daemon, "discard")
+        do(daemon, "load --replace -", text)
+        assert sorted(do(daemon, "config --candidate").split("\n")) == sorted(wanted.split("\n"))
+
+
+def test_cli_names_the_file_of_another_program(daemon, tmp_path):
+    for program, text in (("keepalived", "! a comment\nglobal_defs {\n}\n"),
+                          ("keepalived", "vrrp_instance VI_1\n{\n}\n"),
+                          ("ipvsadm", "-A -t 192.0.2.80:80 -s rr\n"),
+                          ("ldirectord", "checktimeout=3\nvirtual = 192.0.2.80:80\n"),
+                          ("drbd", "resource r0 {\n}\n"), ("corosync", "totem {\n}\n")):
+        refused = noria(daemon, "load", "-", text=text)
+        assert refused.status == 1 and f"'noria-import {program} FILE" in refused.err
+    (tmp_path / "file").write_text(CONFIGURATION, encoding="utf-16")
+    assert "UTF-16" in noria(daemon, "load", str(tmp_path / "file")).err
+
+
+def test_cli_completes_options_and_names(daemon):
+    def offered(line):
+        line = f"{NORIA} --socket {daemon.socket} {line}"
+        script = (f"source {SOURCE}/cli/completion.bash; COMP_LINE='{line}'; "
+                  "COMP_POINT=${#COMP_LINE}; _noria; printf '%s\\n' \"${COMPREPLY[@]}\"")
+        return subprocess.run(["bash", "-c", script], check=True, capture_output=True, text=True,
+                              env=environment()).stdout.split()
+
+    for line, words in (
+            ("--me", ["--member"]), ("commit --co", ["--confirm", "--comment"]),
+            ("config --c", ["--candidate"]), ("load --r", ["--replace"]),
+            ("group re", ["remove", "resolve"]), ("group sync --f", ["--from"]),
+            ("group hand-over --f", ["--force"]), ("group leave --", ["--help"]),
+            ("drain --host 198", ["198.51.100.11"]), ("drain --reason ", []),
+            ("drain --wait --reason x w", ["web"]), ("graph s", ["six"]),
+            ("rollback ", ["2", "1"]), ("set --member alpha virtual-s", ["virtual-server"]),
+            ("help roll", ["rollback"]), ("--member ", [])):
+        assert sorted(offered(line)) == sorted(words), line
