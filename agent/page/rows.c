@@ -24,14 +24,32 @@ void page_put_state(struct page_writer *page, const struct view_row *row, const 
     text_add_string(&page->body, "</span>");
 }
 
-static void put_row(struct page_writer *page, const struct view_row *row)
+/* The tone of another node's verdict that a row has, or TONE_NONE. */
+static enum tone foreign_tone(const struct view_row *row)
 {
+    const struct view_column *column = row->table->columns;
+    while (column && column->heading && column->ink != INK_VERDICT)
+        column++;
+    char *text = column && column->heading ? view_cell(row, column) : NULL;
+    const enum tone tone = text ? view_tone(text) : TONE_NONE;
+    free(text);
+    return tone;
+}
+
+static void put_row(struct page_writer *page, const struct view_row *given)
+{
+    struct view_row coloured = *given;
+    const struct view_row *row = &coloured;
+    const enum tone foreign = foreign_tone(row);
+    const bool is_worse = foreign >= TONE_WARNING && foreign > row->standing.tone;
+    if (is_worse)
+        coloured.standing.tone = foreign;
     html_put(&page->body, "<li class=\"row %s\"><div>", page_class(row->standing.tone));
     page_put_text(page, "<bdi class=\"name\">%s</bdi>", row, row->table->name);
     page_put_text(page, "<span class=\"where\">%s</span>", row, row->table->about);
     page_put_text(page, "<span class=\"reason\">%s</span>", row, row->table->why);
     text_add_string(&page->body, "</div>");
-    page_put_state(page, row, "{*}");
+    page_put_state(page, row, is_worse ? "{*}, {#VERDICT}" : "{*}");
     text_add_string(&page->body, "</li>");
 }
 

@@ -1,5 +1,5 @@
 /*
- * Virtual servers, with the real servers that do not serve, and why.
+ * Virtual servers: first the real servers that do not serve, and why; then all real servers.
  */
 #include <stdlib.h>
 
@@ -8,7 +8,16 @@
 #include "view/data.h"
 #include "view/format.h"
 
-#define REASONS_MOST 4 /* real servers that are named for each */
+#define REASONS_MOST 4   /* real servers that are named for each */
+#define REALS_MOST 50    /* rows of real servers for each */
+#define UNFOLDED_MOST 24 /* so many rows of real servers are shown without a click */
+#define ROWS_MOST 1000   /* rows of real servers on the page */
+
+/* How the real servers of the page are listed. */
+struct listing {
+    size_t most; /* for each virtual server */
+    bool unfolded;
+};
 
 /* @param count How many were put before this one. */
 static void begin_fault(struct page_writer *page, size_t count)
@@ -17,14 +26,12 @@ static void begin_fault(struct page_writer *page, size_t count)
 }
 
 /* The real servers that have a condition of their own or an order, and the sorry servers in use. */
-static void put_faults(struct page_writer *page, const struct view_row *server)
+static void put_faults(struct page_writer *page, const struct view_row *server,
+                       const struct view_rows *reals)
 {
-    struct view_rows reals = {0};
     size_t count = 0;
-    view_rows_add(&reals, &view_real_servers, lyd_parent(server->object), &page->state->verdict);
-    view_rows_sort(&reals);
-    for (size_t i = 0; i < reals.count; i++) {
-        const struct view_row *real = &reals.list[i];
+    for (size_t i = 0; i < reals->count; i++) {
+        const struct view_row *real = &reals->list[i];
         const bool own = real->standing.own && real->standing.own != server->standing.own &&
                          !data_is(real->object, "enabled", "false");
         if ((!own && !data_find(real->object, "order/kind")) || count++ >= REASONS_MOST)
@@ -34,8 +41,6 @@ static void put_faults(struct page_writer *page, const struct view_row *server)
         page_put_text(page, "%s", real, " {*}[ for {#SINCE}][: {#WHY}]");
         text_add_string(&page->body, "</li>");
     }
-    page->body.failed |= reals.failed;
-    free(reals.list);
     if (count > REASONS_MOST)
         html_put(&page->body, "<li>and %s more</li>", show("%zu", count - REASONS_MOST).text);
     DATA_FOR(server->object, "sorry-server", sorry)
@@ -46,6 +51,44 @@ static void put_faults(struct page_writer *page, const struct view_row *server)
         }
     if (count)
         text_add_string(&page->body, "</ul>");
+}
+
+static void put_real(struct page_writer *page, const struct view_row *real)
+{
+    page_put_text(page, "<li><span>%s</span>", real, "{:endpoint}");
+    page_put_state(page, real, "{*}");
+    page_put_text(page, "<span class=\"about\">%s</span>", real,
+                  "weight {#WEIGHT}[, {#OPEN} open]"
+                  "[, checked {health/status/check/last-run:age} ago]");
+    text_add_string(&page->body, "</li>");
+}
+
+/* The identifier lets the page's script keep what the reader has folded or unfolded. */
+static void put_reals(struct page_writer *page, const char *name, const struct view_rows *reals,
+                      struct listing listing)
+{
+    const size_t count = reals->count < listing.most ? reals->count : listing.most;
+    if (!count)
+        return;
+    html_put(&page->body, "<details id=\"reals-%s\"%s><summary>%s real server%s</summary><ul>",
+             name, listing.unfolded ? " open" : "", show("%zu", reals->count).text,
+             reals->count == 1 ? "" : "s");
+    for (size_t i = 0; i < count; i++)
+        put_real(page, &reals->list[i]);
+    text_add_string(&page->body, "</ul>");
+    if (count < reals->count)
+        html_put(&page->body, "<p class=\"more\">and %s more: <code>noria servers %s</code></p>",
+                 show("%zu", reals->count - count).text, name);
+    text_add_string(&page->body, "</details>");
+}
+
+static struct listing plan_listing(const struct view_rows *servers)
+{
+    size_t reals = 0;
+    for (size_t i = 0; i < servers->count; i++)
+        reals += data_count(servers->list[i].object, "real-server");
+    const size_t share = reals > ROWS_MOST ? ROWS_MOST / servers->count : REALS_MOST;
+    return (struct listing){share < REALS_MOST ? share : REALS_MOST, reals <= UNFOLDED_MOST};
 }
 
 static void put_rate(struct page_writer *page, const struct lyd_node *server, const char *leaf,
@@ -59,15 +102,21 @@ static void put_rate(struct page_writer *page, const struct lyd_node *server, co
                       : show_amount(number).text);
 }
 
-static void put_server(struct page_writer *page, const struct view_row *row)
+static void put_server(struct page_writer *page, const struct view_row *row, struct listing listing)
 {
+    struct view_rows reals = {0};
     const struct lyd_node *server = row->object;
     const char *name = data_text(server, "name");
     html_put(&page->body, "<tr class=\"%s\"><th scope=\"row\"><bdi class=\"name\">%s</bdi>",
              page_class(row->standing.tone), name);
     page_put_text(page, "<span class=\"where\">%s</span>", row, "{#ADDRESS}");
     page_put_text(page, "<bdi class=\"about\">%s</bdi>", row, "{#DESCRIPTION}");
-    put_faults(page, row);
+    view_rows_add(&reals, &view_real_servers, lyd_parent(server), &page->state->verdict);
+    view_rows_sort(&reals);
+    put_faults(page, row, &reals);
+    put_reals(page, name, &reals, listing);
+    page->body.failed |= reals.failed;
+    free(reals.list);
     text_add_string(&page->body, "</th><td class=\"status\">");
     page_put_state(page, row, "{#STATE}");
     page_put_text(page, "</td><td class=\"number\" data-label=\"Up\">%s</td>", row,
@@ -107,8 +156,9 @@ void page_put_servers(struct page_writer *page)
     page_state_rows(page->state, view_servers.tables, &rows);
     view_rows_sort(&rows);
     put_heading(page);
+    const struct listing listing = plan_listing(&rows);
     for (size_t i = 0; i < rows.count; i++)
-        put_server(page, &rows.list[i]);
+        put_server(page, &rows.list[i], listing);
     page->body.failed |= rows.failed;
     free(rows.list);
     text_add_string(&page->body, "</tbody></table>");

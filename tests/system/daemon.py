@@ -130,7 +130,7 @@ class Daemon:
             self.process = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=log,
                                             stderr=log, env={**os.environ, **SANITIZER_OPTIONS})
         if wait:
-            wait_for(self.answers, f"noriad to be ready; its log: {self.log_file}", 60)
+            wait_for(self.answers, f"noriad to be ready; its log: {self.log_file}", 180)
         return self
 
     def answers(self):

@@ -41,7 +41,8 @@ def drawn_by(daemon, *command):
 
 def drawn_on(port):
     """The same of the page."""
-    rows = re.findall(r'<tr class=.*?"name">([^<]*)<.*?"state (\w+)">([^<]*)<', page(port))
+    rows = re.findall(r'<tr class=.*?"name">([^<]*)<.*?"status">.*?"state (\w+)">([^<]*)<',
+                      page(port))
     return {name: (style, word) for name, style, word in rows}
 
 

@@ -63,12 +63,25 @@ def test_group_status_page_shows_the_members(pair):
     with alpha.session() as session:
         session.set('<metrics xmlns="urn:noria:yang:noria-metrics"><openmetrics><enabled>true'
                     f"</enabled><token>{TOKEN}</token></openmetrics></metrics>")
-    page = wait_for(lambda: subprocess.run(
-        [*alpha.node.prefix, "curl", "-sf", "--noproxy", "*", "-u", f"any:{TOKEN}",
-         "http://127.0.0.1:9830/"], capture_output=True, text=True,
-        check=False).stdout, "the page", pause=0.2)
-    section = page.partition('id="group"')[2].partition("</section>")[0]
-    assert bravo.name in section and "this node" in section
+
+    def section():
+        page = subprocess.run([*alpha.node.prefix, "curl", "-sf", "--noproxy", "*", "-u",
+                               f"any:{TOKEN}", "http://127.0.0.1:9830/"], capture_output=True,
+                              text=True, check=False).stdout
+        return page.partition('id="group"')[2].partition("</section>")[0]
+
+    def threshold(content, operation="merge"):
+        with alpha.session() as session:
+            session.set('<metrics xmlns="urn:noria:yang:noria-metrics"><threshold '
+                        f'nc:operation="{operation}"><name>link</name>{content}</threshold>'
+                        "</metrics>")
+
+    shown = wait_for(section, "the page", pause=0.2)
+    assert bravo.name in shown and "this node" in shown
+    threshold("<metric>node-interface-up</metric><under>2</under><resource>lo</resource>")
+    wait_for(lambda: section().count('"state worse">level, warning<') == 2, "both in yellow")
+    threshold("", "delete")
+    wait_for(lambda: "warning" not in section(), "both to be well")
 
 
 def test_group_link_that_is_down_is_an_alarm_and_the_ring_goes_on(pair):

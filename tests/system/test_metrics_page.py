@@ -4,6 +4,7 @@ import base64
 import contextlib
 import html.parser
 import http.client
+import re
 import resource
 import shutil
 import socket
@@ -80,6 +81,18 @@ def test_metrics_page_tells_what_is_down_and_why(session, port):
     for words in ("Something is down", "1 of 2", f"127.0.0.1:{down} down", "Connection refused",
                   "real-server-down"):
         wait_for(lambda expected=words: expected in Words(page(port)).text, words)
+
+
+def test_metrics_page_lists_the_real_servers(session, port):
+    up = Listener()
+    session.set(checked(QUICK + check("tcp"), up.real("<weight>7</weight>")))
+    wait_for(lambda: re.search(rf"127.0.0.1:{up.port}upweight 7.*, checked \d+ s ago",
+                               Words(page(port)).text), "its row")
+    assert '<details id="reals-web" open>' in page(port)
+    session.set(servers(server("many", "".join(real(f"10.0.0.{n}", 80) for n in range(1, 61)),
+                               "192.0.2.2", 80)))
+    wait_for(lambda: "and 10 more: noria servers many" in Words(page(port)).text, "the long list")
+    assert '<details id="reals-web">' in page(port)
 
 
 def test_metrics_page_shows_text_as_text(session, port):
