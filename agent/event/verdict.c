@@ -8,6 +8,7 @@
 
 #include "agent/core/metric.h"
 #include "agent/core/state_writer.h"
+#include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_text.h"
 #include "agent/event/findings.h"
 #include "base/path_name.h"
@@ -38,12 +39,35 @@ static const struct finding *find_outage(const struct findings *findings)
     return NULL;
 }
 
+/* The agent's minor alarms, such as mail-failed, do not say that anything is down. */
+static bool is_minor(const struct finding *finding)
+{
+    for (size_t i = 0; i < agent_conditions.count; i++) {
+        const struct condition_kind *kind = &agent_conditions.kinds[i];
+        const char *colon = strchr(kind->name, ':');
+        if (!strcmp(finding->kind, colon ? colon + 1 : kind->name))
+            return finding->alarm && kind->severity < ALARM_MAJOR;
+    }
+    return false;
+}
+
+/* The finding that the summary names if all serves, or NULL. */
+static const struct finding *find_first(const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->reason_count; i++)
+        if (findings->list[i].status == NODE_CRITICAL || !is_minor(&findings->list[i]))
+            return &findings->list[i];
+    return findings->count ? findings->list : NULL;
+}
+
 static const char *headline_of(const struct finding *finding, bool outage)
 {
     if (outage)
         return "Something does not serve";
     if (finding->status == NODE_CRITICAL)
         return "Critical alarm";
+    if (is_minor(finding))
+        return "Something needs attention";
     return finding->nature == CONDITION_PENDING   ? "In progress"
            : finding->nature == CONDITION_UNKNOWN ? "Something is unknown"
                                                   : "Something is down";
@@ -92,7 +116,7 @@ static void add_summary(struct state_writer *writer, struct lyd_node *top,
                         const struct findings *findings)
 {
     const struct finding *outage = find_outage(findings);
-    const struct finding *first = outage ? outage : findings->count ? findings->list : NULL;
+    const struct finding *first = outage ? outage : find_first(findings);
     struct summary summary = {""};
     if (first && first->nature != CONDITION_ORDERED) {
         add_words(&summary, "%s: ", headline_of(first, outage));

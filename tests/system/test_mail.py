@@ -12,6 +12,7 @@ import pytest
 
 from health import QUICK, Listener, check, checked, wait_state
 from netconf import RpcError, real, server, servers, stays, wait_for
+from verdict import Verdict
 
 MAIL = "urn:noria:yang:noria-mail"
 
@@ -214,6 +215,7 @@ def test_a_server_that_refuses_is_told_and_tried_again(daemon, session):
     assert "451" in figures(session)["last-error"][0]
     assert (figures(session)["waiting"], figures(session)["failed"]) == (["1"], ["0"])
     wait_for(lambda: alarm() == ["false"], "an alarm")
+    wait_for(lambda: Verdict(session).summary.startswith("Something needs attention"), "its words")
     post.answer = "250 fine"
     # What waits is tried at once when the settings have changed.
     session.set(mail("<node-name>lb2</node-name>"))
