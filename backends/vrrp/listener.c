@@ -30,6 +30,7 @@ struct watched {
     struct vrrp_item *item;
     unsigned router_id, version;
     uint8_t address[16];
+    bool empty; /* it stands for an instance that advertises no address */
 };
 
 struct watch_list {
@@ -54,6 +55,9 @@ static void add_addresses(struct vrrp *vrrp, struct vrrp_item *item, int family,
     struct watched one = {.item = item,
                           .router_id = leaf_number(node, "virtual-router-id"),
                           .version = version && !strcmp(version, "vrrp-v2") ? 2 : 3};
+    one.empty = family == AF_INET && !child_node(node, "virtual-address");
+    if (one.empty && array_grow(&list->all, list->count, &list->room, sizeof(*list->all)))
+        list->all[list->count++] = one;
     LY_LIST_FOR(lyd_child(node), child)
     {
         if (!strcmp(LYD_NAME(child), "virtual-address") &&
@@ -92,10 +96,10 @@ static void take(struct vrrp *vrrp, const struct watch_list *list,
     for (size_t i = 0; i < list->count; i++) {
         const struct watched *watched = &list->all[i];
         struct vrrp_item *item = watched->item;
-        /* Routers of different links may well have the same link-local address. */
-        const bool local = heard->width == 16 && watched->address[0] == 0xfe &&
-                           (watched->address[1] & 0xc0) == 0x80;
-        if (!vrrp_advertisement_has(heard, watched->address) ||
+        /* Routers of different links may well have the same link-local address, or none. */
+        const bool local = watched->empty || (heard->width == 16 && watched->address[0] == 0xfe &&
+                                              (watched->address[1] & 0xc0) == 0x80);
+        if ((watched->empty ? heard->count : !vrrp_advertisement_has(heard, watched->address)) ||
             (local && heard->router_id != watched->router_id))
             continue;
         item->heard_priority = (int)heard->priority;

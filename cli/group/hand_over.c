@@ -25,7 +25,7 @@
 
 static const char filter[] = "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><state/>"
                              "<priority/><effective-priority/><preempt/><enabled/><interface/>"
-                             "<order/><virtual-address/></instance></vrrp>";
+                             "<order/><virtual-address/><excluded-address/></instance></vrrp>";
 
 /* Whether an instance takes part in elections, so that it would become master. */
 static bool is_candidate(const struct lyd_node *vrrp, const char *name)
@@ -99,11 +99,7 @@ static bool moves_by_vrrp(const struct lyd_node *vrrp, const struct lyd_node *se
 {
     const char *address =
         data_text(server, data_find(server, "member") ? "member/address" : "address");
-    DATA_FOR(vrrp, "instance", instance)
-        DATA_FOR(instance, "virtual-address", own)
-            if (data_is(own, "address", address))
-                return true;
-    return false;
+    return gateway_find_owner(vrrp, address);
 }
 
 /* @param survey The member that withdraws its routes is the first. */

@@ -10,24 +10,6 @@
 #include "cli/operate/gateway.h"
 #include "view/data.h"
 
-static bool lists(const struct lyd_node *instance, const char *list, const char *address)
-{
-    DATA_FOR(instance, list, own)
-        if (data_is(own, "address", address))
-            return true;
-    return false;
-}
-
-/* The instance of VRRP that places an address, or NULL. */
-static const struct lyd_node *instance_of(const struct lyd_node *vrrp, const char *address)
-{
-    DATA_FOR(vrrp, "instance", instance)
-        if (lists(instance, "virtual-address", address) ||
-            lists(instance, "excluded-address", address))
-            return instance;
-    return NULL;
-}
-
 static void say_address(struct diagnosis *diagnosis, const char *address,
                         const struct lyd_node *instance)
 {
@@ -87,7 +69,7 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
 static void check_source_address(struct diagnosis *diagnosis, const char *address)
 {
     char link[NODE_INTERFACE_SIZE];
-    if (instance_of(diagnosis->vrrp, address))
+    if (gateway_find_owner(diagnosis->vrrp, address))
         return;
     const bool held = node_has_address(address, link);
     const bool serves = diagnosis->moving || diagnosis->holds_address;
@@ -130,7 +112,7 @@ static void check_service(struct diagnosis *diagnosis, const struct lyd_node *se
     const char *address = data_text(service, "address");
     if (!*address)
         return;
-    const struct lyd_node *instance = instance_of(diagnosis->vrrp, address);
+    const struct lyd_node *instance = gateway_find_owner(diagnosis->vrrp, address);
     say_address(diagnosis, address, instance);
     if (!diagnosis->moving)
         diagnosis->moving = instance;

@@ -5,6 +5,23 @@
 #include "cli/operate/node.h"
 #include "view/data.h"
 
+static bool lists(const struct lyd_node *instance, const char *list, const char *address)
+{
+    DATA_FOR(instance, list, own)
+        if (data_is(own, "address", address))
+            return true;
+    return false;
+}
+
+const struct lyd_node *gateway_find_owner(const struct lyd_node *vrrp, const char *address)
+{
+    DATA_FOR(vrrp, "instance", instance)
+        if (lists(instance, "virtual-address", address) ||
+            lists(instance, "excluded-address", address))
+            return instance;
+    return NULL;
+}
+
 static bool uses_nat(const struct lyd_node *server, const struct lyd_node *real)
 {
     const char *method =

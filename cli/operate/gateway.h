@@ -12,6 +12,9 @@ struct lyd_node;
 #define GATEWAY_ADVICE                                                                             \
     "put the address into that instance in place of bind-address, or set source-nat"
 
+/** The instance that places an address, as a virtual or an excluded one. Part of vrrp, or NULL. */
+const struct lyd_node *gateway_find_owner(const struct lyd_node *vrrp, const char *address);
+
 /**
  * Find the instance that has the gateway of a virtual server whose bound address is placed.
  * @return Part of vrrp; a master if several fit. NULL: there is none.

@@ -93,12 +93,14 @@ def test_announce_reaches_the_router_with_ipv6_and_not_by_an_old_configuration(s
     wait_until_whole(alpha, bravo)
 
 
-def test_announce_follows_an_address_that_vrrp_hands_over(site):
+@pytest.mark.parametrize("placing", ["virtual-address", "version vrrp-v2 excluded-address"],
+                         ids=["virtual", "excluded"])
+def test_announce_follows_an_address_that_vrrp_hands_over(site, placing):
     alpha, bravo = site.directors
     alpha.do("configure", text=f"set virtual-server moving address {MOVING}:80 announce\n"
              "set virtual-server moving real-server 192.0.2.101:80 forwarding-method dr\n"
              "set vrrp instance moving interface eth0 virtual-router-id 7\n"
-             f"set vrrp instance moving virtual-address {MOVING}\n"
+             f"set vrrp instance moving {placing} {MOVING}\n"
              "set --member alpha vrrp instance moving priority 150\ncommit\n")
     try:
         site.wait_for_hops(alpha, address=MOVING)
