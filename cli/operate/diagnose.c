@@ -447,8 +447,9 @@ static bool enter_director(struct diagnosis *diagnosis)
         diagnosis_begin_line(diagnosis, STATUS_WARNING, "the node");
         table_cell(diagnosis->table, PLAIN,
                    "its addresses, settings and ways to real servers cannot be seen from here");
+        const char *member = session_member(diagnosis->session);
         table_cell(diagnosis->table, PLAIN, "run 'noria diagnose %s' on %s", diagnosis->name,
-                   session_peer(diagnosis->session));
+                   member ? member : "the node itself");
         return false;
     }
     if (!*director || !strcmp(director, "main"))

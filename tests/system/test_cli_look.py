@@ -266,6 +266,13 @@ def test_cli_reaches_an_agent_elsewhere_by_ssh(elsewhere):
     assert stranger.status == 3 and "Permission denied" in stranger.err
 
 
+def test_cli_diagnoses_only_a_part_by_ssh(elsewhere):
+    for line in ("set virtual-server web address 192.0.2.1:80", "commit"):
+        assert elsewhere("root", *line.split()).status == 0
+    found = " ".join(elsewhere("olga", "diagnose", "web").out.split())
+    assert "run 'noria diagnose web' on the node itself" in found
+
+
 def test_cli_does_not_say_that_all_is_well_to_whom_alarms_are_hidden(elsewhere):
     for command in ("status", "alarms"):
         found = elsewhere("ben", command)

@@ -21,6 +21,7 @@ def test_what_allows_more_or_ends_connections_gets_a_warning(daemon_factory):
         assert noria(daemon, "set", *WEB, "extra-port", port).status == 0
     for port in ("0", "1-65536", "0-5", "5-"):
         assert noria(daemon, "set", *WEB, "extra-port", port).status != 0
+    assert "such as 30000-30100" in noria(daemon, "set", *WEB, "extra-port", "30000:30100").err
     assert "connections of 'web' will break" in noria(daemon, "delete", *WEB, "extra-port").err
     assert "from 0 to 63" in noria(daemon, "set", *WEB, "dscp", "requests", "64").err
     assert noria(daemon, "show", *WEB, "packet-filter", "oper-status").status == 0
