@@ -188,6 +188,20 @@ def test_a_route_that_starts_from_a_virtual_address_is_diagnosed(pair):
     assert f"checks of {REALS[0]} start from the virtual address" in out
 
 
+def test_a_virtual_address_that_is_alone_in_its_subnet_is_diagnosed(site, pair):
+    """The node has no other source for that subnet."""
+    one = pair[0]
+    one.do("configure", text="set virtual-server alone address 10.7.0.80:80 forwarding-method dr "
+           "real-server 10.7.0.101:80\nset virtual-server alone bind-address interface eth0 "
+           "prefix-length 24\ncommit\n")
+    try:
+        holder, = wait_for(lambda: holders(site, "10.7.0.80"), "a holder", pause=0.5)
+        out = holder.noria("diagnose", "alone", COLUMNS="400").out
+        assert "give the node its own address in that subnet" in out
+    finally:
+        one.do("configure", text="delete virtual-server alone\ncommit\n")
+
+
 def test_readiness_notices_a_second_holder_that_tells_nothing(site, pair):
     """A member without the IPVS backend tells no addresses, as one of an earlier version."""
     def alarm():
