@@ -8,7 +8,7 @@ list(REMOVE_ITEM client_sources ${CMAKE_SOURCE_DIR}/cli/main.c)
 string(REGEX MATCH "^[0-9]+" client_major "${NORIA_CLIENT_libnetconf2_VERSION}")
 list(FILTER client_sources EXCLUDE REGEX "/libnetconf2_[^${client_major}]\\.c$")
 add_library(noria_client STATIC ${client_sources}
-  base/file.c base/path_name.c agent/group/token.c
+  base/address_link.c base/file.c base/path_name.c agent/group/token.c
   agent/schema/modules.c agent/schema/sample.c agent/schema/schema_types.c)
 target_include_directories(noria_client PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(noria_client PUBLIC noria_grammar noria_view PkgConfig::NORIA_CLIENT crypt)

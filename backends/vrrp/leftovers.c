@@ -7,7 +7,6 @@
 #include <errno.h>
 #include <linux/netlink.h>
 #include <net/if.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -15,12 +14,14 @@
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/vrrp.h"
+#include "base/address_link.h"
 #include "privilege/address.h"
 #include "privilege/privilege.h"
 
-/* @param label The interface, or a label of it such as "eth0:1". @return An errno. */
-static int delete_address(const struct lyd_node *address, int family, const char *label)
+/* @return An errno. */
+static int delete_address(const struct lyd_node *address, const struct ifaddrs *link)
 {
+    const int family = link->ifa_addr->sa_family;
     char interface[IF_NAMESIZE];
     struct in6_addr bytes = {0};
     struct privilege_address deleted = {.interface = interface,
@@ -28,7 +29,7 @@ static int delete_address(const struct lyd_node *address, int family, const char
                                         .address = &bytes,
                                         .prefix_length = family == AF_INET6 ? 128 : 32,
                                         .any_prefix = true};
-    snprintf(interface, sizeof(interface), "%.*s", (int)strcspn(label, ":"), label);
+    address_link_name(privilege_open_netlink(NULL, NETLINK_ROUTE, 0), link, interface);
     inet_pton(family, leaf_value(address, "address"), &bytes);
     if (child_node(address, "prefix-length"))
         deleted.prefix_length = leaf_number(address, "prefix-length");
@@ -49,7 +50,7 @@ static bool remove_address(const struct vrrp *vrrp, struct vrrp_item *item,
     /* A keepalived that wakes up does not put an address back that it does not track. */
     if (!link || (vrrp->process.pid && leaf_flag(address, "no-track")))
         return !link;
-    const int error = delete_address(address, link->ifa_addr->sa_family, link->ifa_name);
+    const int error = delete_address(address, link);
     if (error) { /* the alarm on two holders stays */
         log_debug(AREA_VRRP, "cannot remove %s: %s", text, strerror(error));
         return false;

@@ -21,6 +21,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/address_link.h"
+
 /* Connections that are tried at once. */
 #define AT_ONCE 256
 
@@ -88,11 +90,9 @@ static bool has_local_route(const struct sockaddr *address)
            message.route.rtm_type == RTN_LOCAL;
 }
 
-/* "eth0:1" is a label on eth0. */
 static void name_interface(const struct ifaddrs *own, char interface[NODE_INTERFACE_SIZE])
 {
-    snprintf(interface, NODE_INTERFACE_SIZE, "%.*s", (int)strcspn(own->ifa_name, ":"),
-             own->ifa_name);
+    address_link_name(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE), own, interface);
 }
 
 bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE])

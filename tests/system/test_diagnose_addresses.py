@@ -13,7 +13,7 @@ from vrrp import Node
 
 SERVICE = """set virtual-server web address 192.0.2.80:80 real-server 192.0.2.99:0
 set vrrp instance web interface eth0 vrid 51 advertise-interval 200ms virtual-address 192.0.2.79
-set vrrp instance web excluded-address 192.0.2.80 label eth0:web
+set vrrp instance web excluded-address 192.0.2.80 label web
 set --member alpha vrrp instance web priority 150 initial-state master
 """
 

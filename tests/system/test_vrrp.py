@@ -74,6 +74,16 @@ def test_the_address_moves_when_the_master_dies(pair):
     wait_for(lambda: second.state() == "master" and second.holds(), "the second to take over")
 
 
+def test_instances_with_one_vrid_have_elections_of_their_own(nodes):
+    first, second = nodes(1), nodes(2)
+    more = "<id-space>1</id-space><multicast-destination>224.0.0.20</multicast-destination>"
+    for node, priority in ((first, 150), (second, 100)):
+        node.set(instance(priority=priority)
+                 + instance("twin", 250 - priority, more, address="10.9.0.2"))
+    wait_for(lambda: [node.state(name) for node in (first, second) for name in ("web", "twin")]
+             == ["master", "backup", "backup", "master"], "both elections", pause=0.2)
+
+
 def test_keepalived_outlives_the_agent_and_is_taken_over(pair):
     first, second = pair
     pid = first.keepalived()

@@ -44,7 +44,7 @@ def test_the_verdict_is_not_well_while_keepalived_hangs(pair):
 def test_the_verdict_is_not_well_while_keepalived_is_killed_and_removed(nodes, tmp_path):
     node, program = nodes(1), tmp_path / "keepalived"
     program.symlink_to(shutil.which("keepalived"))
-    node.set(instance())
+    node.set(instance().replace("</prefix-length>", "</prefix-length><label>web</label>"))
     wait_for(node.holds, "the address")
     with_path(node, tmp_path)
     with node.daemon.session() as session:

@@ -13,7 +13,10 @@
     "</virtual-router-id>" more "<virtual-address><address>" address                               \
     "</address></virtual-address></instance>"
 
-static const char configuration[] = "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\">" INSTANCE(
+/* It has no row in the MIBs of the RFCs, as "old" has its index. */
+#define TWIN INSTANCE("twin", "50", "<version>vrrp-v2</version><id-space>1</id-space>", "10.0.0.8")
+
+static const char configuration[] = "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\">" TWIN INSTANCE(
     "six", "52", "<address-family>ipv6</address-family>", "fe80::1")
     INSTANCE("web", "51",
              "<excluded-address><address>2001:db8::1</address></excluded-address>"
@@ -144,7 +147,7 @@ static void addresses_of_both_lists_are_rows(void **state)
 {
     struct snmp_rows rows = rows_of(&keepalived_vrrp_address_table);
 
-    assert_int_equal(rows.count, 6);
+    assert_int_equal(rows.count, 7);
     snmp_rows_free(&rows);
 }
 

@@ -59,6 +59,8 @@ static const struct phrase {
     {"IPVLAN interface name", "ipvlan interface", NULL},
     {"IPv4 ipvlan", "ipvlan address", NULL},
     {"VIP/eVIP", "virtual-address own-mac", NULL},
+    {"due to insecure", "command", "let only root change the program and its folders"},
+    {"not found/accessible", "command", "the script's user has to reach and run the program"},
     {"VRID", "virtual-router-id", NULL},
     {"tracked interface", "track-interface weight", NULL},
     {"weighted track interface", "track-interface weight", NULL},
@@ -164,12 +166,14 @@ static struct place locate(const char *message, const char *file)
     struct place place = {{"", "", ""}, message};
     const char *line = *message == '(' ? strstr(message, "Line ") : NULL;
     char name[WORD_SIZE], head[2 * WORD_SIZE], *end;
+    const bool script = !line && sscanf(message, "Disabling track script %64s", name) == 1;
     if (line) {
         find_line(file, strtoul(line + strlen("Line "), &end, 10), &place);
         place.text = end + strspn(end, ") ");
-    } else if (sscanf(message + (*message == '('), "%64[^) ]", name) == 1) {
-        snprintf(head, sizeof(head), "\n%s \"%s\"",
-                 strstr(message, "with member having") ? "vrrp_sync_group" : "vrrp_instance", name);
+    } else if (script || sscanf(message + (*message == '('), "%64[^) ]", name) == 1) {
+        const bool group = strstr(message, "with member having");
+        const char *block = group ? "vrrp_sync_group" : "vrrp_instance";
+        snprintf(head, sizeof(head), "\n%s \"%s\"", script ? "vrrp_script" : block, name);
         line = strstr(file, head);
         place.lines[0] = line ? line + 1 : "";
     }

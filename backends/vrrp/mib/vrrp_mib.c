@@ -41,7 +41,7 @@ size_t vrrp_mib_index(const struct lyd_node *row, const uint32_t *numbers, uint3
 {
     index[0] = leaf_number(instance_of(row), "if-index");
     index[1] = leaf_number(instance_of(row), "virtual-router-id");
-    return index[0] ? 2 : 0;
+    return index[0] && !leaf_number(instance_of(row), "id-space") ? 2 : 0;
 }
 
 bool vrrp_mib_state(const struct lyd_node *row, struct snmp_value *value)

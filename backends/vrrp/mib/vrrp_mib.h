@@ -23,7 +23,10 @@ bool vrrp_mib_is_v2(const struct lyd_node *row);
 /** InetAddressType of an instance, or of one of its addresses. */
 bool vrrp_mib_family(const struct lyd_node *row, struct snmp_value *value);
 
-/** Number of the interface of an instance, and its VRID. @return 2; 0: the interface is missing. */
+/**
+ * Number of the interface of an instance, and its VRID.
+ * @return 2; 0: the interface is missing, or the instance has an id-space and so shares its index.
+ */
 size_t vrrp_mib_index(const struct lyd_node *row, const uint32_t *numbers, uint32_t *index);
 
 /** initialize(1), backup(2), master(3); a fault is the first. */

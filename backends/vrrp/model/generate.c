@@ -12,6 +12,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/model/generation.h"
+#include "backends/vrrp/model/id_space.h"
 #include "backends/vrrp/model/owners.h"
 
 static bool is_written(const struct generation *generation, const struct lyd_node *instance)
@@ -98,8 +99,10 @@ static void write_own_interface(const struct generation *generation, const struc
     }
     if (ipvlan) {
         const char *address = leaf_value(ipvlan, "address");
-        fprintf(generation->out, "    use_ipvlan %s %s %s\n", vrrp_ipvlan_of(node, own),
-                address ? address : "", leaf_value(ipvlan, "mode"));
+        const char *length = leaf_value(ipvlan, "prefix-length");
+        fprintf(generation->out, "    use_ipvlan %s %s%s%s %s\n", vrrp_ipvlan_of(node, own),
+                address ? address : "", length ? "/" : "", length ? length : "",
+                leaf_value(ipvlan, "mode"));
     }
 }
 
@@ -318,6 +321,8 @@ enum outcome vrrp_generate(const struct schema *schema, const struct snapshot *s
     generation.next.top = top ? entry_ref(top) : NULL;
     *text = (struct vrrp_text){0};
     enum outcome outcome = vrrp_owners_check(schema, snapshot, err);
+    if (outcome == DONE)
+        outcome = vrrp_id_spaces_check(schema, snapshot, err);
     if (outcome == DONE)
         outcome = generate(&generation, text, err);
     if (outcome == DONE && memo)

@@ -2,7 +2,7 @@
  * The part of a configuration that a change is about, so that of hundreds of instances only those
  * are tried that have changed. What keepalived judges by several instances together is in it
  * together: a group, and all instances with interfaces of their own, whose names may collide. What
- * else they share (VRIDs, names, addresses) the model and owners.h rule out.
+ * else they share (VRIDs, names, addresses) the model, owners.h and id_space.h rule out.
  *
  * Pure functions; any thread.
  */
