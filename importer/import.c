@@ -101,6 +101,17 @@ void import_left(struct import *import, struct place place, const char *format, 
     import->leftover_count++;
 }
 
+#define NAME_MOST 64
+
+/* FNV-1a. It is the same on all nodes, whose names have to agree. */
+static uint32_t checksum_of(const char *text)
+{
+    uint64_t sum = 0x811c9dc5;
+    for (; *text; text++)
+        sum = ((sum ^ (unsigned char)*text) * 0x01000193) & UINT32_MAX;
+    return (uint32_t)sum;
+}
+
 char *import_name(const char *from)
 {
     char *name = import_need(strdup(*from ? from : "_"));
@@ -108,6 +119,8 @@ char *import_name(const char *from)
         if (!isascii((unsigned char)*c) ||
             (!isalnum((unsigned char)*c) && *c != '_' && (c == name || !strchr("-.", *c))))
             *c = '_';
+    if (strlen(name) > NAME_MOST)
+        snprintf(name + NAME_MOST - 8, 9, "-%07x", (unsigned)(checksum_of(from) & 0xfffffff));
     return name;
 }
 

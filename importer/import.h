@@ -35,6 +35,7 @@ struct import {
     const struct schema *schema;
     const char *config_id; /**< keepalived's --config-id, or NULL. */
     bool for_pacemaker;    /**< Whether a cluster of Heartbeat is to run by pacemaker. */
+    bool other_node;       /**< Whether programs, users and files are taken to exist. */
     bool alone;            /**< Whether other files are never read (include). */
     struct lyd_node *tree; /**< The first of the top-level nodes, or NULL. Owned. */
     struct leftover *leftovers;
@@ -125,7 +126,8 @@ char *import_text(const char *format, ...) __attribute__((format(printf, 1, 2)))
 void *import_need(void *memory);
 
 /**
- * Make a name that Noria takes: what a name cannot hold becomes '_'.
+ * Make a name that Noria takes: what a name cannot hold becomes '_'. A name of more than 64
+ * characters is cut, and ends with a hash of the whole.
  * @return To be freed.
  */
 char *import_name(const char *from);

@@ -55,7 +55,7 @@ static const struct format {
 struct options {
     const struct format *format;
     const char *file, *yang_dirs, *config_id;
-    bool for_pacemaker;
+    bool for_pacemaker, other_node;
     LYD_FORMAT output;
 };
 
@@ -80,6 +80,7 @@ static void print_help(void)
         "  -i, --config-id ID     keepalived's: lines that begin with @ID hold\n"
         "      --for-pacemaker    have pacemaker run what Heartbeat runs\n"
         "      --format FORMAT    xml (default) or json\n"
+        "      --other-node       keep programs, users and files that this node lacks\n"
         "      --yang-dirs DIRS   folders with YANG modules, with colons between them\n"
         "  -h, --help             this text\n"
         "  -V, --version          name and version\n"
@@ -99,13 +100,10 @@ static int wrong(const char *what, const char *which)
 static int read_options(int argc, char **argv, struct options *options)
 {
     static const struct option names[] = {
-        {"config-id", required_argument, NULL, 'i'},
-        {"format", required_argument, NULL, 'f'},
-        {"yang-dirs", required_argument, NULL, 'y'},
-        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},
-        {"for-pacemaker", no_argument, NULL, 'p'},
-        {NULL, 0, NULL, 0},
+        {"config-id", required_argument, NULL, 'i'}, {"format", required_argument, NULL, 'f'},
+        {"yang-dirs", required_argument, NULL, 'y'}, {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},         {"for-pacemaker", no_argument, NULL, 'p'},
+        {"other-node", no_argument, NULL, 'o'},      {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long(argc, argv, "i:hV", names, NULL)) != -1) {
@@ -117,6 +115,8 @@ static int read_options(int argc, char **argv, struct options *options)
             options->config_id = optarg;
         else if (option == 'p')
             options->for_pacemaker = true;
+        else if (option == 'o')
+            options->other_node = true;
         else if (option == 'y')
             options->yang_dirs = optarg;
         else if (option == 'f' && (!strcmp(optarg, "xml") || !strcmp(optarg, "json")))
@@ -199,6 +199,7 @@ static int run(const struct options *options, const struct schema *schema, FILE 
     import_begin(&import, schema);
     import.config_id = options->config_id;
     import.for_pacemaker = options->for_pacemaker;
+    import.other_node = options->other_node;
     char *text = input_take(&import, stream, file);
     if (text) {
         options->format->read(&import, text, file);

@@ -1,14 +1,13 @@
 /*
- * Programs that are named without a folder.
+ * Programs of this node that a file names.
  */
 #include "importer/program.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-#include "importer/import.h"
 
 /* systemd.exec(5), ExecSearchPath= */
 #define OF_SERVICES "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -52,4 +51,29 @@ char *program_complete(const char *command)
     free(program);
     free(name);
     return complete;
+}
+
+char *program_find_fault(const char *path)
+{
+    struct stat state;
+    if (*path != '/')
+        return NULL;
+    if (stat(path, &state))
+        return errno == ENOENT || errno == ENOTDIR
+                   ? import_text("this node has no program %s", path)
+                   : NULL;
+    return S_ISREG(state.st_mode) && state.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)
+               ? NULL
+               : import_text("%s is not executable", path);
+}
+
+void program_note_fault(struct import *import, struct place place, const char *keyword,
+                        const char *command)
+{
+    char *path = import_text("%.*s", (int)strcspn(command, " \t"), command);
+    char *fault = import->other_node ? NULL : program_find_fault(path);
+    if (fault)
+        import_left(import, place, "%s: %s; mend that, or the commit is refused", keyword, fault);
+    free(fault);
+    free(path);
 }

@@ -218,7 +218,7 @@ static bool correct_user(struct import *import, struct statement *statement)
         statement_cut(statement, 2);
         return true;
     }
-    if (getpwnam(statement->words[2]))
+    if (import->other_node || getpwnam(statement->words[2]))
         return true;
     import_left(
         import, statement->place,
@@ -411,6 +411,8 @@ void keepalived_correct(struct import *import, struct statement **all)
 {
     correct_values(import, all);
     correct_settings(merge_settings(all));
+    if (!import->other_node && !import->alone)
+        correct_for_node(import, all);
     correct_tracked(import, all);
     correct_servers(import, all);
     correct_placed(import, all);

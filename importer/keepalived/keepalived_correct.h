@@ -17,6 +17,9 @@ void keepalived_correct(struct import *import, struct statement **all);
 /** What is wrong in single statements. */
 void correct_values(struct import *import, struct statement **first);
 
+/** Programs, users and files that this node lacks. global_defs stands first. */
+void correct_for_node(struct import *import, struct statement **all);
+
 /** Relations within each virtual server. */
 void correct_servers(struct import *import, struct statement **all);
 
@@ -38,8 +41,8 @@ void correct_placed(struct import *import, struct statement **all);
 /** Relations within each instance of VRRP. */
 void correct_instances(struct import *import, struct statement **all);
 
-/** Which addresses of an instance have a virtual MAC. @param ipv6 The instance's family. */
-void correct_own_macs(struct statement *instance, bool ipv6);
+/** Which addresses have a virtual MAC, or stay off an ipvlan. @param ipv6 The instance's family. */
+void correct_own_macs(struct import *import, struct statement *instance, bool ipv6);
 
 /** Leave out each address that an earlier line places, too. */
 void correct_owners(struct import *import, struct statement *all);

@@ -26,8 +26,17 @@ static const char *device_of(const struct statement *line, const char *otherwise
     return device ? device : otherwise;
 }
 
+static void name_device(struct statement *line, const char *device)
+{
+    if (statement_value(line, "dev"))
+        return;
+    statement_set(line, line->count, "dev");
+    statement_set(line, line->count, device);
+}
+
 /* Noria has use_vmac_addr only with use_vmac. Without that, each address gets the option. */
-static void correct_own_mac(const struct statement *instance, struct statement *line, bool ipv6)
+static void correct_own_mac(struct import *import, const struct statement *instance,
+                            struct statement *line, bool ipv6)
 {
     const char *own = interface_of(instance);
     const bool vmac = statement_find(instance->child, "use_vmac", NULL);
@@ -35,21 +44,24 @@ static void correct_own_mac(const struct statement *instance, struct statement *
     const bool apart =
         strcmp(device_of(line, own), own) != 0 || !strchr(line->words[0], ':') == ipv6;
     if (vmac && (all || !apart)) {
-        statement_remove(line, "use_vmac", 0);
+        if (statement_remove(line, "use_vmac", 0) && all && !apart)
+            import_left(import, line->place,
+                        "use_vmac: keepalived makes a second interface with the instance's MAC "
+                        "address, which cannot come up; Noria uses the first one");
     } else if (statement_remove(line, "use_vmac", 0) || (all && apart)) {
-        if (!statement_value(line, "dev")) {
-            statement_set(line, line->count, "dev");
-            statement_set(line, line->count, own);
-        }
+        name_device(line, own);
         statement_set(line, line->count, "use_vmac");
     }
+    /* keepalived leaves such an address on the parent, and Noria would put it on the ipvlan. */
+    if (!vmac && statement_find(instance->child, "use_ipvlan", NULL))
+        name_device(line, own);
 }
 
-void correct_own_macs(struct statement *instance, bool ipv6)
+void correct_own_macs(struct import *import, struct statement *instance, bool ipv6)
 {
     for (struct statement *block = instance->child; block; block = block->next)
         for (struct statement *line = block->child; line && has_addresses(block); line = line->next)
-            correct_own_mac(instance, line, ipv6);
+            correct_own_mac(import, instance, line, ipv6);
     if (!statement_find(instance->child, "use_vmac", NULL))
         statement_drop_all(&instance->child, "use_vmac_addr");
 }

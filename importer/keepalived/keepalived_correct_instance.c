@@ -364,6 +364,14 @@ static void correct_tracked_interfaces(const struct instance *instance)
             }
 }
 
+static bool names_ipv4_address(const struct statement *line)
+{
+    for (size_t i = 1; i < line->count; i++)
+        if (strspn(line->words[i], "0123456789./") == strlen(line->words[i]))
+            return true;
+    return false;
+}
+
 /* What an instance cannot do without, or NULL. */
 static const char *lack_of(const struct instance *instance)
 {
@@ -375,6 +383,9 @@ static const char *lack_of(const struct instance *instance)
         return "it lacks its interface, without which keepalived does not start";
     if (!has_lines(instance, "virtual_ipaddress") && (instance->strict || !instance->version_2))
         return "it lacks virtual_ipaddress, without which keepalived starts with version 2 alone";
+    const struct statement *ipvlan = get(instance, "use_ipvlan");
+    if (ipvlan && !instance->ipv6 && !names_ipv4_address(ipvlan))
+        return "use_ipvlan lacks its address, without which keepalived stays in its fault state";
     return NULL;
 }
 
@@ -413,7 +424,7 @@ static bool correct_instance(struct instance *instance, const struct statement *
     correct_transport(instance);
     correct_tracked_interfaces(instance);
     correct_mac(instance);
-    correct_own_macs(instance->statement, instance->ipv6);
+    correct_own_macs(instance->import, instance->statement, instance->ipv6);
     inherit(instance, all);
     return true;
 }

@@ -412,9 +412,9 @@ static struct lyd_node *make_group(struct import *import, const struct statement
                     group);
         return NULL;
     }
-    char *own = import_name(group);
-    char *name = import_text("%s%s%s", own, strcmp(protocol, "tcp") ? "-" : "",
-                             strcmp(protocol, "tcp") ? protocol : "");
+    char *own = import_text("%s%s%s", group, strcmp(protocol, "tcp") ? "-" : "",
+                            strcmp(protocol, "tcp") ? protocol : "");
+    char *name = import_name(own);
     struct lyd_node *node = import_entry(import, server->place, service_list(import, server->place),
                                          "virtual-server", name, NULL);
     for (const struct statement *one = members->child; node && one; one = one->next) {

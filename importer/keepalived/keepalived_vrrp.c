@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
+#include "backends/vrrp/model/id_space.h"
 #include "importer/keepalived/keepalived_place.h"
 #include "importer/keepalived/keepalived_vrrp.h"
 #include "importer/service.h"
@@ -104,8 +106,18 @@ static void take_ipvlan(const struct reading *reading, const struct statement *s
                     : address ? "address"
                               : "interface",
                     alone);
+        if (address && strchr(word, '/'))
+            import_leaf(reading->import, statement->place, ipvlan, "prefix-length",
+                        strchr(word, '/') + 1);
         free(alone);
     }
+    const char *prefix = statement_argument(keepalived_global(reading->all, "vmac_prefix"));
+    const char *id = statement_argument(statement_find(reading->block, "virtual_router_id", NULL));
+    if (!prefix || !id || import_find(ipvlan, "interface"))
+        return;
+    char *name = import_text("%s.%s", prefix, id); /* Noria's default has no such prefix */
+    import_leaf(reading->import, statement->place, ipvlan, "interface", name);
+    free(name);
 }
 
 static void take_checksum(const struct reading *reading, const struct statement *statement)
@@ -243,6 +255,24 @@ static bool has_ipv6(const struct statement *instance)
            (block && block->child && strchr(block->child->words[0], ':'));
 }
 
+/* keepalived runs instances with one VRID that do not hear each other. */
+static void choose_id_space(struct import *import, struct lyd_node *instance)
+{
+    long space = 0;
+    CHILDREN(lyd_parent(instance), "instance", other) {
+        if (other == instance || !vrrp_share_id(instance, other))
+            continue;
+        const long taken = (long)leaf_number(other, "id-space");
+        if (vrrp_hear_each_other(lyd_parent(instance), instance, other)) {
+            space = taken; /* so import_finish() lists the later one */
+            break;
+        }
+        space = taken >= space ? taken + 1 : space;
+    }
+    if (space)
+        import_number(import, import_place(instance), instance, "id-space", space);
+}
+
 static void take_instance(struct import *import, const struct statement *all,
                           const struct statement *globals, const struct statement *statement,
                           struct lyd_node *vrrp)
@@ -257,6 +287,7 @@ static void take_instance(struct import *import, const struct statement *all,
         import_leaf(import, statement->place, node, "address-family", "ipv6");
     reading.block = statement->child;
     keywords_take(&reading, instance_keywords);
+    choose_id_space(import, node);
 }
 
 /* Groups. */

@@ -9,6 +9,7 @@
 #include <sys/utsname.h>
 
 #include "importer/ldirectord/ldirectord.h"
+#include "importer/program.h"
 
 /* As many are followed by LWP::UserAgent, with which ldirectord asks. */
 #define REDIRECTS "7"
@@ -288,6 +289,8 @@ static void take_command(const struct source *source, bool perl, struct lyd_node
     const char *leaf = perl ? "argument" : "path";
     if (perl)
         set(source, command, "path", "/usr/bin/perl");
+    else
+        program_note_fault(source->import, source->place, "checkcommand", line);
     while ((word = strsep(&rest, " \t"))) {
         if (!*word)
             continue;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "importer/ldirectord/ldirectord.h"
+#include "importer/program.h"
 
 /* Of the settings of all. */
 #define RECIPIENT "ldirectord"
@@ -19,6 +20,7 @@ static void take_command(struct import *import, const struct section *section,
         import_left(import, command->place, "fallbackcommand: the program needs its whole path");
         return;
     }
+    program_note_fault(import, command->place, "fallbackcommand", command->value);
     if (strpbrk(command->value, "|&;<>()$`\\*?["))
         import_left(import, command->place,
                     "fallbackcommand: there is no shell; look at %s, or call sh -c",

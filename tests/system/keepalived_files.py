@@ -34,6 +34,7 @@ dynamic_interfaces
 nftables|nftables filter_vrrp
 vmac_prefix mac
 default_interface eth1
+router_id "lb 1 (north)"
 """
 
 SCRIPT = """
@@ -41,6 +42,7 @@ SCRIPT = """
 2timeout 4
 4weight 10|weight -20|weight 0|weight 5 reverse|weight 0 reverse
 2rise 2;fall 3
+user nobody-here
 init_fail
 """
 
@@ -62,7 +64,7 @@ TRACKING = """
 3track_script {;check;}|track_script {;check weight 7;}|track_script {;check weight 0 reverse;}
 2track_file {;flag;}|track_file {;flag weight 0;}|track_file {;flag weight 4 noreverse;}
 notify_master "/usr/bin/true master"
-notify /usr/bin/true
+notify /usr/bin/true|notify /usr/bin/true|notify /nowhere/notify
 track_bfd {;peer;}|track_bfd {;peer weight 6;}|track_bfd {;peer weight 6 reverse;}
 """
 
@@ -117,7 +119,7 @@ mcast_dst_ip ff02::14|mcast_dst_ip ff05::14
 ADDRESS = """
 3dev eth0|dev eth1
 scope link|scope global
-label eth0:@N
+label eth0:@N|label web@N
 brd +|brd 192.0.2.255|broadcast -
 peer 192.0.2.99
 noprefixroute
@@ -205,9 +207,14 @@ class Draw(random.Random):
             second = "2001:db8::2@N/64"
         else:
             family, first, second = IPV4, "192.0.2.1@N/24", "192.0.2.2@N" + self.choice(["", "/24"])
-        return (f"vrrp_instance VI_@N {{;interface {self.choice(['eth0', 'eth0', 'eth1'])};"
-                f"virtual_router_id 5@N;{self.options(INSTANCE + family + TRACKING)};"
-                f"virtual_ipaddress {{;{first};{second} {self.options(ADDRESS, ' ')};}};"
+        interface = self.choice(["eth0", "eth0", "eth1"])
+        options, more = self.options(INSTANCE + family + TRACKING), self.options(ADDRESS, " ")
+        if options.count("use_vmac") == 2:  # a third has keepalived put a VMAC on the VMAC
+            more = more.replace("use_vmac", "")
+        if "use_vmac" not in options and family == IPV4 and self.random() < 0.2:
+            options += ";use_ipvlan " + self.choice(["own@N 192.0.2.3@N/24 vepa", "192.0.2.3@N"])
+        return (f"vrrp_instance VI_@N {{;interface {interface};virtual_router_id 5@N;{options};"
+                f"virtual_ipaddress {{;{first};{second} {more};}};"
                 + self.block("virtual_routes", ROUTES) + self.block("virtual_rules", RULES)
                 + "};").replace("@N", str(number))
 

@@ -69,7 +69,7 @@ def test_all_samples_of_keepalived_are_here():
 
 @pytest.mark.parametrize("name", EXPECTED)
 def test_a_sample_of_keepalived(name, tmp_path):
-    done = run("keepalived", SAMPLES / f"keepalived.conf.{name}")
+    done = run("--other-node", "keepalived", SAMPLES / f"keepalived.conf.{name}")
     assert left(done) == EXPECTED[name]
     assert done.returncode == (3 if EXPECTED[name] else 0)
     assert "<virtual-server>" in done.stdout or "<instance>" in done.stdout
@@ -504,7 +504,7 @@ virtual_server 192.0.2.1 80 { protocol TCP
    user olga www-data }
  } }
 """)
-    done = run("keepalived", file)
+    done = run("--other-node", "keepalived", file)
     assert (done.returncode, done.stderr) == (0, "")
     text = without_space(done.stdout)
     for part in ("<user-agent>KeepAliveClient</user-agent>",

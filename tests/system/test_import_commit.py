@@ -16,7 +16,7 @@ import pytest
 from daemon import BUILD, YANG_DIRS, Daemon
 from keepalived_files import servers_file, vrrp_file
 from netconf import RpcError, wait_for
-from test_import import SAMPLES, run
+from test_import import SAMPLES, left, run
 from vrrp import Node, instance, vrrp
 
 LINKS = """ip -batch - <<END
@@ -39,7 +39,7 @@ NOISE = re.compile(r" \(using VRID\)| use_vmac| weight 1(?= no_track)| proto 18(
                    r"(?<=Sync Group = G), \w+| set$|'/usr/bin/env' '[^']*noria-hook' \S+ \S+ |"
                    r" deprecated| preferred_lft \w+")
 GLOBAL = re.compile(r"mcast group|(ARP|NA) interval|nftables|strict|startup_delay|rx_bufs|prefix|"
-                    r"Max auto priority = [1-9]")
+                    r"Max auto priority = [1-9]|Router ID")
 
 
 def seeds(count):
@@ -106,6 +106,17 @@ def differences(theirs, ours):
     return "\n".join(line for line in difflib.unified_diff(theirs, ours, n=0) if line[0] != "@")
 
 
+def assert_same(theirs, ours, folder):
+    """An event of the new links may reach keepalived before its dump, and change a state."""
+    for _ in range(3):
+        expected = settings(theirs, folder)
+        different = differences(expected, settings(ours, folder))
+        if "Wantstate = FAULT" not in different:
+            break
+    assert not different, different
+    return expected
+
+
 def imported(text):
     done = run("keepalived", "-", text=text)
     assert done.returncode in (0, 3), done.stderr
@@ -139,17 +150,109 @@ def test_random_instances_do_the_same(agent, tmp_path, seed):
     (tmp_path / "flag").write_text("0\n")
     text = vrrp_file(seed, tmp_path)
     (tmp_path / "original.conf").write_text(text)
-    theirs = settings(text, tmp_path)
+    theirs = assert_same(text, commit(agent, imported(text)), tmp_path)
     assert sum("Virtual Router ID" in line for line in theirs) == 4
-    different = differences(theirs, settings(commit(agent, imported(text)), tmp_path))
-    assert not different, different
 
 
 @pytest.mark.parametrize("file", [file for file in sorted(SAMPLES.glob("keepalived.conf.*"))
                                   if "vrrp_instance" in file.read_text()], ids=lambda f: f.name)
 def test_the_samples_of_keepalived_commit(agent, file):
     text = re.sub(r"/(usr/local|etc|path\w*|opt)/[\w./-]+", "/usr/bin/true", file.read_text())
-    assert commit(agent, imported(text)).count("vrrp_instance") >= 1
+    for one in {text, file.read_text()}:
+        assert commit(agent, imported(one)).count("vrrp_instance") >= 1
+
+
+def router(more="", number=1, name=None, address=""):
+    return (f"vrrp_instance {name or f'VI_{number}'} {{;interface eth0;virtual_router_id 51;{more};"
+            f"virtual_ipaddress {{;192.0.2.1{number} {address};}};}};")
+
+
+def script(lines, name="check"):
+    return f"vrrp_script {name} {{;{lines};}};"
+
+
+PEER = "unicast_peer {{;192.0.2.{};}}".format
+TRACKS = router("track_script {;check;}")
+# A file, and the keywords that the import lists.
+SAME = {
+    "missing script": (script("script /nowhere/check") + TRACKS, ["script"]),
+    "script that is not executable": (script("script /etc/passwd") + TRACKS, ["script"]),
+    "missing user": (script("script /usr/bin/true;user nobody-here") + TRACKS, ["script"]),
+    "missing group": (router("notify /usr/bin/true root no-group-here"), ["notify"]),
+    "missing script_user": (
+        "global_defs {;script_user nobody-here;};" + router("notify /usr/bin/true"),
+        ["script_user", "notify"]),
+    "one VRID with other peers": (router(PEER(2)) + router(PEER(3), 2) + router("", 3), []),
+    "one VRID with other groups": (router() + router("mcast_dst_ip 224.0.0.20", 2), []),
+    "label": (router(address="label web"), []),
+    "router_id": ('global_defs {;router_id "lb 1 (north)";};' + router(), []),
+    "ipvlan": (router("use_ipvlan own0 192.0.2.9/24 private"), []),
+    "ipvlan without a name": (router("use_ipvlan 192.0.2.9", address="dev eth1"), []),
+}
+
+
+@pytest.mark.once
+@pytest.mark.parametrize("name", SAME)
+def test_a_file_does_the_same(agent, tmp_path, name):
+    text, listed = SAME[name]
+    text = ("global_defs {;router_id test;};" + text).replace(";", "\n")
+    done = run("keepalived", "-", text=text)
+    assert [line.split()[1] for line in left(done)] == listed, done.stderr
+    assert_same(text, commit(agent, done.stdout), tmp_path)
+
+
+def checked(check):
+    return ("virtual_server 192.0.2.80 80 {;protocol TCP;lb_algo rr;lb_kind NAT;"
+            f"real_server 127.0.0.1 80 {{;{check};}};}};")
+
+
+LONG = "n" * 64
+# A file, the keywords that the import lists, and a part of the result with its count.
+COMMITS = {
+    "check and hook": (checked("notify_up /nowhere/up;MISC_CHECK {;misc_path /nowhere/check;}"),
+                       ["notify_up", "misc_path"], "nowhere", 0),
+    "user of a check": (checked("MISC_CHECK {;misc_path /usr/bin/true;user nobody-here;}"),
+                        ["misc_path"], "<check>", 0),
+    "CA file": ("SSL {;ca /nowhere/ca.pem;};" + checked("SSL_GET {;url {;path /;};}"),
+                ["ca"], "<https>", 1),
+    "FIFO": ("global_defs {;notify_fifo /nowhere/all;lvs_notify_fifo /run/lvs nobody-here;};",
+             ["notify_fifo", "lvs_notify_fifo"], "fifo", 0),
+    "folder of a tracked file": (
+        "track_file flag {;file /nowhere/flag;};" + router("track_file {;flag;}", 1),
+        [], "<track-file>", 1),
+    "long names": (
+        script("script /usr/bin/true", LONG + "s")
+        + router(f"track_script {{;{LONG}s;}}", 1, LONG + "1")
+        + router("", 2, LONG + "2").replace("51", "52")
+        + f"vrrp_sync_group G {{;group {{;{LONG}1;{LONG}2;}};}};",
+        ["vrrp_instance", "vrrp_instance"], LONG[:56] + "-", 6),
+    "VMAC on a VMAC": (router("use_vmac;use_vmac_addr", address="use_vmac"),
+                       ["use_vmac"], "own-mac", 0),
+}
+
+
+@pytest.mark.parametrize("name", COMMITS)
+def test_a_file_commits(agent, name):
+    text, listed, part, count = COMMITS[name]
+    text += router("", 9).replace("51", "59")
+    done = run("keepalived", "-", text=text.replace(";", "\n"))
+    assert [line.split()[1] for line in left(done)] == listed, done.stderr
+    assert done.stdout.count(part) == count, done.stdout
+    commit(agent, done.stdout)
+
+
+def test_what_would_keep_a_commit_back_is_listed(agent, tmp_path):
+    program = tmp_path / "check"
+    program.write_text("#!/bin/sh\n")
+    program.chmod(0o777)
+    text = script(f"script {program};user root") + TRACKS
+    done = run("keepalived", "-", text=text.replace(";", "\n"))
+    assert "other users than root can change" in done.stderr
+    with pytest.raises(RpcError, match="'vrrp script check command': let only root change"):
+        commit(agent, done.stdout)
+    done = run("ldirectord", "-", text="virtual=192.0.2.1:80\n\treal=10.0.0.1:80 masq\n"
+               "\tchecktype=external\n\tcheckcommand=/nowhere/a\n\tfallbackcommand=/nowhere/b\n")
+    assert done.stderr.count("this node has no program /nowhere/") == 2, done.stderr
 
 
 @pytest.mark.parametrize("user", ["keepalived_script", "other"])
@@ -220,6 +323,13 @@ def test_a_refusal_names_the_setting(agent, words):
         commit(agent, vrrp(REFUSED[words]))
     assert f"'vrrp {words}" in refused.value.message
     assert ("web" in refused.value.path) == words.startswith("instance")
+
+
+@pytest.mark.parametrize("more", ["", "<unicast-peer><address>192.0.2.2</address></unicast-peer>"])
+def test_an_id_space_alone_separates_no_instances(agent, more):
+    twin = instance("twin", more=more + "<id-space>1</id-space>", address="10.9.0.2")
+    with pytest.raises(RpcError, match="web has this virtual-router-id, too"):
+        commit(agent, vrrp(instance(more=more) + twin))
 
 
 def test_many_harmless_warnings_hide_no_error(agent):

@@ -220,6 +220,12 @@ CASES = {
         'vrrp_script chk {\nscript nowhere\nscript "/usr/bin/killall -0 nginx"\n}\n' + instance(
             "track_script {\nchk\n}"), None, ["2 script"],
         ["<command>/usr/bin/killall -0 nginx<", "<script>chk<"]),
+    "a path without a slash": (
+        server("", "HTTP_GET {\nurl {\npath health?a=1\n}\n}"), None, ["9 path"],
+        ["<path>/health?a=1<"]),
+    "an ipvlan without an address": (
+        instance("use_ipvlan"), "requires a source ip address", ["1 vrrp_instance"],
+        ["!<instance>"]),
     "a special password": (
         instance(AUTHENTICATION.format("PASS", "k@$#x")), None, [], ["<password>k@$<"]),
 }
@@ -250,7 +256,8 @@ def test_what_is_alike_is_told_in_words(tmp_path):
     assert "both use VRID 51" in judged(file)
     done = run("keepalived", file)
     assert [line.removeprefix(f"{file}:") for line in done.stderr.splitlines()] == [
-        "10: instance VI_2: it has the same interface, address-family, virtual-router-id as VI_1",
+        "10: instance VI_2: it has the same interface, address-family, virtual-router-id, id-space "
+        "as VI_1",
         "22: member VI_2: there is none that could be carried over"]
     assert "<name>VI_1<" in done.stdout and "<name>VI_2<" not in done.stdout
 
