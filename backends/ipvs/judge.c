@@ -434,7 +434,7 @@ static void judge_daemon_down(const struct ipvs_observation *observation, const 
                       observation->director);
 }
 
-/* A director that offers nothing needs no routing daemon, but is not ready without one. */
+/* A member that offers nothing is not ready without a routing daemon, and so never would offer. */
 static void judge_routing(const struct ipvs_observation *observation, const char *resource,
                           struct judgement *judgement)
 {
@@ -445,7 +445,7 @@ static void judge_routing(const struct ipvs_observation *observation, const char
     if (!routing->offers && (!runs || routing->isolated))
         judgement_add(judgement, CANNOT_EXPORT, resource, "%s",
                       runs ? "The routing daemon has no established session."
-                           : "No routing daemon runs.");
+                           : "No routing daemon runs, or it is stopped.");
     else if (!runs)
         judge_daemon_down(observation, resource, judgement);
     else if (routing->isolated)

@@ -98,8 +98,9 @@ static const struct condition_kind kinds[] = {
                             .wait = WAIT_PENDING, .advice = "'noria diagnose' shows its sessions.",
                             .over = "The routes are exported, or not offered.",
                             .topic = IPVS_TOPIC_ROUTING},
-    [CANNOT_EXPORT] = {"cannot-export", "cannot export", .nature = CONDITION_PENDING,
-                       .topic = IPVS_TOPIC_ROUTING, .readiness = READINESS_NOT, .services = ROUTES},
+    [CANNOT_EXPORT] = {"cannot-export", "cannot export", .severity = ALARM_MAJOR, .delay = 20,
+                       .wait = WAIT_PENDING, .topic = IPVS_TOPIC_ROUTING,
+                       .readiness = READINESS_NOT, .services = ROUTES},
 };
 
 const struct condition_table ipvs_conditions = CONDITION_TABLE(kinds);

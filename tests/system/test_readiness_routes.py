@@ -110,6 +110,17 @@ def test_readiness_needs_the_export_of_the_route(site, directors, old, new, foun
     configure_bird(site, bravo, recipe_of(bravo))
 
 
+def test_readiness_warns_of_a_member_that_could_not_export(site, directors):
+    alpha, bravo = directors
+    bravo.do("drain", "--director")
+    configure_bird(site, bravo, recipe_of(bravo).replace("{ neighbor", "{ disabled; neighbor"))
+    wait_for(lambda: re.search("^warning +main +cannot-export", bravo.noria().out, re.M),
+             "the warning", pause=2)
+    configure_bird(site, bravo, recipe_of(bravo))
+    wait_for(lambda: not bravo.noria("resume", "--director").status, "its readiness", pause=2)
+    site.wait_for_hops(alpha, bravo)
+
+
 def test_readiness_is_asked_by_resume_and_force_overrides_it(site, directors):
     alpha, bravo = directors
     bravo.do("drain", "--director")
