@@ -138,6 +138,7 @@ class Day(LocalDay):
     def commit(self, name: str) -> None:
         """Members that are away have to catch up before they announce."""
         need(self.directors[name].answers and not self.has_hung_agent())
+        need(sum(one.answers for one in self.directors.values()) * 2 >= len(NAMES))
         self.command(name, "configure",
                      f"set virtual-server web description step-{len(self.taken)}\ncommit\n")
 
