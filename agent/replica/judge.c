@@ -13,9 +13,9 @@ static const struct condition_kind kinds[] = {
     [CONFLICT] = {"noria-group-sync:group-conflict", "conflict", .severity = ALARM_CRITICAL,
                   .alarm = true, .advice = "'noria group conflicts' shows them."},
     [HELD] = {"noria-group-sync:group-member-held", "held", .severity = ALARM_MAJOR, .alarm = true},
-    /* Members that start together take some seconds to find each other. */
+    /* Members that start or join take some seconds to find each other. */
     [NOT_WRITABLE] = {"noria-group-sync:group-not-writable", "not writable",
-                      .severity = ALARM_MAJOR, .alarm = true, .delay = 5, .wait = WAIT_HIDDEN,
+                      .severity = ALARM_MAJOR, .alarm = true, .delay = 15, .wait = WAIT_HIDDEN,
                       .advice =
                           "Services go on. 'noria commit --alone' commits without the others."},
 };
