@@ -10,7 +10,7 @@ static bool reads_everything(struct agent *agent, const struct origin *origin)
 {
     struct access access;
     struct error error = {0};
-    bool reads = access_begin(agent, origin->user, origin->recovery, &access, &error) == DONE;
+    bool reads = access_begin_for(agent, origin, &access, &error) == DONE;
     for (size_t i = 0; reads && i < agent->schema->unit_count; i++) {
         const struct unit *unit = &agent->schema->units[i];
         /* Member rows quote other units, whose rights decide. */

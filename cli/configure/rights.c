@@ -25,6 +25,23 @@ static bool has_group(const struct lyd_node *nacm, const char *name)
     return !strcmp(name, "*");
 }
 
+/* Rules also apply to a group of the system, which 'nacm groups' need not have. */
+static bool is_system_group(struct session *session, const char *name)
+{
+    struct error err = {0};
+    struct lyd_node *server = NULL;
+    bool found = false;
+    session_get_config(session, NC_DATASTORE_CANDIDATE,
+                       "<netconf-server xmlns=\"urn:noria:yang:noria-agent\"><system-group/>"
+                       "</netconf-server>",
+                       &server, &err);
+    DATA_FOR(server, "system-group", group)
+        found = found || !strcmp(lyd_get_value(group), name);
+    lyd_free_siblings(server);
+    error_clear(&err);
+    return found;
+}
+
 static bool is_writer(const struct lyd_node *node)
 {
     return !strcmp(LYD_NAME(node), "write-as") || !strcmp(LYD_NAME(node), "agentx-write-as");
@@ -45,7 +62,7 @@ static void warn_of_name(struct session *session, const struct lyd_node *leaf)
                        &err);
     if (!data_find(nacm, "groups") || data_is(nacm, "enable-nacm", "false"))
         ; /* this user may not read the groups, or they have no effect */
-    else if (is_group_of_rules(leaf) && !has_group(nacm, name))
+    else if (is_group_of_rules(leaf) && !has_group(nacm, name) && !is_system_group(session, name))
         terminal_error("warning: there is no group '%s' in 'nacm groups', so these rules apply to "
                        "nobody",
                        name);
