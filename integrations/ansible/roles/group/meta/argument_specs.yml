@@ -12,7 +12,7 @@ argument_specs:
         description: The packages, which have to be in the machine's sources of APT.
         type: list
         elements: str
-        default: [noria, corosync, keepalived]
+        default: [noria, noria-tools, corosync, keepalived]
       group_public_key:
         description: The public key by which C(noria_user) logs in to a new agent. The installation needs it.
         type: str

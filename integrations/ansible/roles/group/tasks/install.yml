@@ -1,3 +1,9 @@
+- name: Check the public key
+  ansible.builtin.assert:
+    that: group_public_key | default('') | trim is match('[a-z0-9@.-]+ AAAA.+$')
+    fail_msg: "'group_public_key' needs the line of a public key, such as the content of ~/.ssh/id_ed25519.pub."
+    quiet: true
+
 # A machine that has them needs no mirror.
 - name: Look for the packages
   ansible.builtin.command:
@@ -11,56 +17,26 @@
 - name: Install the packages
   ansible.builtin.apt:
     name: "{{ group_packages }}"
-    cache_valid_time: 86400
+    update_cache: true
   when: group_present.stdout.split().count('installed') < group_packages | length
+  register: group_installed
   tags: [noria_packages]
 
-# Only the first start reads this file.
-- name: Add the user for Ansible
-  ansible.builtin.blockinfile:
-    path: "{{ group_initial_file }}"
-    marker: "  <!-- {mark} Ansible's user -->"
-    insertbefore: ^</netconf-server>
-    block: >-
-      <user><name>{{ noria_user | default(ansible_user) | e }}</name><authorized-key>{{
-      group_public_key | trim | e }}</authorized-key></user>
-
-- name: Make the user an administrator
-  ansible.builtin.replace:
-    path: "{{ group_initial_file }}"
-    regexp: <group><name>admin</name><user-name>admin</user-name></group>
-    replace: >-
-      <group><name>admin</name><user-name>admin</user-name><user-name>{{
-      noria_user | default(ansible_user) | e }}</user-name></group>
-  when: noria_user | default(ansible_user) != 'admin'
-
-- name: Start the agent
-  ansible.builtin.systemd:
-    name: noriad
-    enabled: true
-    state: started
+# Debian's package starts it. Without pacemaker, the verdict would never be well.
+- name: Look for corosync's sample cluster
+  ansible.builtin.shell: >-
+    sum=$(md5sum </etc/corosync/corosync.conf) && ! systemctl is-active --quiet pacemaker &&
+    case $(dpkg-query --show --showformat='${Conffiles}' corosync) in *"${sum%% *}"*) echo unused ;; esac
+  register: group_sample
+  changed_when: false
+  failed_when: false
+  check_mode: false
   tags: [noria_service]
 
-# The key comes by the connection that Ansible trusts already.
-- name: Read the agent's host key
-  ansible.builtin.command:
-    argv: [ssh-keyscan, -t, ed25519, -p, "{{ noria_port | default(830) | string }}", 127.0.0.1]
-  register: group_host_key
-  until: group_host_key.stdout is search(' ssh-ed25519 ')
-  retries: 30
-  delay: 1
-  changed_when: false
-  check_mode: false
-
-- name: Trust the host key on the controller
-  vars:
-    group_node: "{{ hostvars[inventory_hostname] }}"
-    group_known_name: "[{{ group_node.noria_host | default(group_node.ansible_host) | default(inventory_hostname) }}]:{{
-      group_node.noria_port | default(830) }}"
-  ansible.builtin.known_hosts:
-    path: "{{ lookup('ansible.builtin.env', 'HOME') }}/.ssh/known_hosts"
-    name: "{{ group_known_name }}"
-    key: "{{ group_known_name }} {{ group_host_key.stdout | regex_search('ssh-ed25519 \\S+') }}"
-  delegate_to: localhost
-  become: false
-  throttle: 1
+- name: Turn the sample cluster off
+  ansible.builtin.systemd:
+    name: corosync
+    enabled: false
+    state: stopped
+  when: group_sample.stdout == 'unused'
+  tags: [noria_service]
