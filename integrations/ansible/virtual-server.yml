@@ -4,11 +4,12 @@
 #
 # virtual_server takes each setting of 'noria set virtual-server'. The entries of its real_servers
 # have its port unless they name one. The former configuration is kept first, as HOST.before.xml.
-- name: A virtual server
+# In a device group the first commit changes all members, so all copies are made before it.
+- name: Copies for the way back
   hosts: directors
   gather_facts: false
-  serial: "{{ nodes_at_once | default(1) }}"
-  vars:
+  any_errors_fatal: true
+  vars: &variables
     virtual_server:
       name: web
       address: 192.0.2.10
@@ -23,13 +24,33 @@
     same_port: "{{ {'port': virtual_server.port} if virtual_server.port is defined else {} }}"
     reals: "{{ [same_port] | product(virtual_server.real_servers | default([])) | map('combine') | list }}"
   tasks:
-    - name: Change the virtual server
-      noria.noria.config:
+    - name: Try the change
+      noria.noria.config: &change
         state: "{{ wanted_state }}"
         config:
           virtual-server: "{{ [{'name': virtual_server.name}] if wanted_state == 'deleted' else
             [stated, {'name': virtual_server.name, 'real-server': reals}] }}"
-        backup: "{{ backup_folder }}/{{ inventory_hostname }}.before.xml"
+      check_mode: true
+      diff: false
+      changed_when: false
+      register: tried
+      when: not ansible_check_mode
+
+    - name: Keep the former configuration
+      noria.noria.backup:
+        dest: "{{ backup_folder }}/{{ inventory_hostname }}.before.xml"
+      changed_when: false
+      when: tried.changes | default([]) | length > 0
+
+- name: A virtual server
+  hosts: directors
+  gather_facts: false
+  serial: "{{ nodes_at_once | default(1) }}"
+  any_errors_fatal: true
+  vars: *variables
+  tasks:
+    - name: Change the virtual server
+      noria.noria.config: *change
       register: change
 
     - name: Show what is removed or changed

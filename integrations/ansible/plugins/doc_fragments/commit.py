@@ -40,7 +40,8 @@ options:
   backup:
     description:
       - Before a change, save all of the configuration in this file, as M(noria.noria.backup) does.
-      - A task that changes nothing leaves the file alone.
+      - A task that changes nothing leaves the file alone. In a device group, only the
+        member that commits writes it.
     type: path
   save:
     description: Also save the running configuration as startup.
