@@ -7,7 +7,7 @@ version_added: 1.0.0
 short_description: Save the configuration of a Noria node in a file
 description:
   - Writes all that the user may read, with secrets, as XML with mode 0600.
-    M(noria.noria.restore) brings it back.
+    M(noria.noria.restore) brings it back. The task warns if the user may not read the access rules.
   - Host keys and the membership in a group are only in a backup by C(noria backup) on the node.
 options:
   dest:

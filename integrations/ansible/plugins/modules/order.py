@@ -93,6 +93,10 @@ real_servers:
   sample:
     - {member: lb1, virtual_server: web, address: 10.0.0.1, port: 80, status: withdrawn,
        order: drain, owner: ansible, reason: new kernel}
+host_reason:
+  description: The reason of the host's drain that holds now, whatever orders its real servers have.
+  returned: success
+  type: str
 lacking_members:
   description: Members that have not got the order. They get it when they return.
   returned: success

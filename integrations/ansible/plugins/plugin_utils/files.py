@@ -33,6 +33,12 @@ def as_config(text: str) -> str:
     return re.sub(r"^<config(?![^>]*xmlns=)", f'<config xmlns="{BASE}"', text)
 
 
+def is_complete(session: Session) -> bool:
+    """Whether the user reads the access rules, which are hidden like secrets."""
+    return bool(len(session.get('<nacm xmlns="urn:ietf:params:xml:ns:yang:ietf-netconf-acm">'
+                                "<denied-operations/></nacm>")))
+
+
 def save(session: Session, name: str, keep: bool = True, check: bool = False) -> bool:
     """Write running into a file; 'keep' a former file that differs. Returns whether it differs."""
     path, text = pathlib.Path(name), as_config(session.configuration("running", None)) + "\n"

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+import time
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, nullcontext
 from dataclasses import dataclass
+from typing import Any
 from xml.etree.ElementTree import Element
 
-from .session import Failure, Session, noria
+from .session import Failure, Session, Unreachable, noria, ticks
 
 STATUSES = ("well", "warning", "critical")
 
@@ -22,14 +24,17 @@ def names(session: Session) -> list[str]:
     return [each.findtext("name", "") for each in status(session).iterfind("member")]
 
 
+def others(session: Session) -> list[str]:
+    """The other members that are present."""
+    return [each.findtext("name", "") for each in status(session).iterfind("member")
+            if each.findtext("local") != "true" and each.findtext("state") != "away"]
+
+
 @contextmanager
 def everybody(session: Session) -> Iterator[list[Session]]:
     """A session, and one with each other member of its group that is present."""
     with ExitStack() as stack:
-        yield [session, *(
-            stack.enter_context(session.another(member.findtext("name")))
-            for member in status(session).iterfind("member")
-            if member.findtext("local") != "true" and member.findtext("state") != "away")]
+        yield [session, *(stack.enter_context(session.another(name)) for name in others(session))]
 
 
 @dataclass
@@ -65,3 +70,36 @@ def verdict(sessions: list[Session]) -> Verdict:
                 result.pending.append(line)
     result.only_unknown &= bool(result.reasons)
     return result
+
+
+def watch(members: list[Session], options: dict[str, Any], deadline: float) -> dict[str, Any]:
+    """Wait for a good verdict of these nodes."""
+    since = time.monotonic()
+    for _ in ticks(max(deadline - since, 0) + options["hold"]):
+        found, now = verdict(members), time.monotonic()
+        result = {"status": found.status, "reasons": found.reasons, "pending": found.pending}
+        if found.is_within(options["status"]) and not (options["settled"] and found.pending):
+            if now - since >= options["hold"]:
+                return {"changed": False, **result}
+        elif now >= deadline:
+            break
+        else:
+            since = now
+    raise Failure(" ".join([str(found), *found.pending[:5]]), **result)
+
+
+def wait_for_verdict(connect: Callable[[], Session], options: dict[str, Any]) -> dict[str, Any]:
+    """Carry out the options of the module 'verdict'. Returns the task's result."""
+    deadline = time.monotonic() + options["timeout"]
+    for _ in ticks(options["timeout"]):
+        try:
+            with connect() as session, (everybody(session) if options["group"]
+                                        else nullcontext([session])) as members:
+                result = watch(members, options, deadline)
+                unjudged = set(others(session)) - {member.name for member in members[1:]}
+                if not options["group"] or not unjudged:
+                    return result
+                last = Failure(f"The verdict of {min(unjudged)} is unknown: it has just returned.")
+        except Unreachable as error:  # a node may be booting
+            last = error
+    raise last

@@ -52,6 +52,8 @@ def read_target(session: Session, server: str | None, address: str | None,
     real = descend(root, "virtual-servers/virtual-server/real-server") or {}
     given = Tree(real)
     settings.Reader(False).put_leaf(given, descend(real, "address") or {}, address)
+    if read(descend(real, "address") or {}, given.text("address") or "") is None:
+        raise Failure(f"'{address}' is no IP address. A real server is not found by a host name.")
     port = port and (read(descend(real, "port") or {}, port) or port) or given.text("port")
     if port and not server:
         raise Failure("A port needs its virtual_server. Without both, the order is for the host.")
@@ -152,6 +154,10 @@ def give(session: Session, options: dict[str, Any], check: bool) -> dict[str, An
     target = read_target(session, options["virtual_server"], options["address"], options["port"])
     if not target.server and kind not in ("drain", "resume"):
         raise Failure(f"The order {kind} needs a virtual_server.")
+    if kind == "drain" and options["duration"]:
+        raise Failure("A drain has no duration: it holds until 'resume'.")
+    if kind != "override-weight" and options["weight"] is not None:
+        raise Failure("Only the order override-weight takes a weight.")
     with group.everybody(session) as members:
         reals = target.look(members, f"<oper-status/>{ORDER}")
         held = None if target.server else host_order(session, target)
@@ -182,6 +188,8 @@ def give(session: Session, options: dict[str, Any], check: bool) -> dict[str, An
                 raise Failure(f"{', '.join(lacking)} did not get the order, and may still send "
                               f"clients to {target}.")
         now = reals if check else target.look(members, f"<oper-status/>{ORDER}")
+        held = None if target.server else host_order(session, target)
     if kind == "resume" and not check:  # the order of a host outlasts that of a real server
         changed = changed and (not target.server or describe(now) != describe(reals))
-    return {"changed": changed, "real_servers": describe(now), "lacking_members": lacking}
+    return {"changed": changed, "real_servers": describe(now), "lacking_members": lacking,
+            "host_reason": None if held is None else held.findtext("reason")}

@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any, TypeVar
-from xml.etree.ElementTree import Element, XMLPullParser
+from xml.etree.ElementTree import Element, ParseError, XMLPullParser
 from xml.sax.saxutils import escape
 
 BASE = "urn:ietf:params:xml:ns:netconf:base:1.0"
@@ -115,10 +115,17 @@ class Session:
         """'connect' gives a stream with sendall, recv and close; 'name' is for messages."""
         self.connect, self.name = connect, name
         self.stream = connect()
-        hello = self._exchange(f'<hello xmlns="{BASE}"><capabilities>' + leaves(
-            {"capability": ["urn:ietf:params:netconf:base:1.0", PRIVATE]})
-            + "</capabilities></hello>")
-        self.capabilities = [each.text or "" for each in parse(hello).iter("capability")]
+        with suppress(OSError):  # a node that has refused the session has left its reason
+            self.stream.sendall((f'<hello xmlns="{BASE}"><capabilities>' + leaves(
+                {"capability": ["urn:ietf:params:netconf:base:1.0", PRIVATE]})
+                + "</capabilities></hello>").encode() + END)
+        hello = self._exchange(b"")
+        try:
+            self.capabilities = [each.text or "" for each in parse(hello).iter("capability")]
+        except ParseError:
+            self.stream.close()
+            raise Failure(f"{name} sends {hello.partition('<')[0][:200]!r} before its hello. The "
+                          "user's shell must print nothing.") from None
 
     def __enter__(self) -> Session:
         return self
@@ -128,14 +135,16 @@ class Session:
             self.call("<close-session/>")
         self.stream.close()
 
-    def _exchange(self, message: str) -> str:
+    def _exchange(self, message: bytes) -> str:
         received = bytearray()
         try:
-            self.stream.sendall(message.encode() + END)
+            if message:
+                self.stream.sendall(message + END)
             while not received[-16:].rstrip().endswith(END):
                 data = self.stream.recv(1 << 20)
-                if not data:
-                    raise EOFError("the session was closed")
+                if not data:  # the subsystem of sshd gives a reason in place of the hello
+                    reason = b"" if message else received.partition(b"<")[0][:500].strip(b" \n.")
+                    raise EOFError(reason.decode(errors="replace") or "the session was closed")
                 received += data
         except (OSError, EOFError) as error:
             self.stream.close()  # a late reply must not pass for that of the next request
@@ -144,7 +153,7 @@ class Session:
 
     def text(self, request: str) -> str:
         """The reply to an operation, as XML."""
-        reply = self._exchange(f'<rpc xmlns="{BASE}" message-id="1">{request}</rpc>')
+        reply = self._exchange(f'<rpc xmlns="{BASE}" message-id="1">{request}</rpc>'.encode())
         errors = parse(reply).findall("rpc-error") if "<rpc-error" in reply else []
         errors = [error for error in errors if error.findtext("error-severity") != "warning"]
         if errors:
@@ -183,7 +192,9 @@ class Session:
         try:
             if member:
                 session.call(noria("device-group", "forward-session", leaves({"member": member})))
-        except Failure:
+        except Failure as failure:
             session.stream.close()
+            if isinstance(failure, Refusal) and failure.tag == "operation-failed":
+                raise Unreachable(str(failure)) from None  # the member is away, or hangs
             raise
         return session

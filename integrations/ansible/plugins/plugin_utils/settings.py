@@ -135,6 +135,8 @@ class Reader:
                                                      or find(node, "privacy")
                                                      or find(node, "password"))):
             return False
+        if isinstance(value, (int, float)):  # 0123 has become 83, and 'yes' True
+            raise self.wrong({"name": "password"}, "needs quotes: YAML has not read it as text")
         text = self.word({"name": "password"}, value)
         if name == "passwordfile":
             try:
@@ -235,6 +237,9 @@ class Reader:
         for key in keys:
             if not named.child(key):
                 self.fill(named, rest)  # a mistyped key gets its advice
+                for leaf in named.children.values():  # a mistyped 'ADDRESS:PORT' is not split
+                    if not leaf.node.get("secret") and values.read(leaf.node, leaf.value) is None:
+                        raise self.wrong(node, f"has an invalid {words(leaf)}")
                 raise self.wrong(node, f"needs its '{key}'")
         named.keys = tuple(named.text(key) or "" for key in keys)
         entry = parent.add(named.stub())

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import os
 import socket
+import tempfile
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -27,14 +29,27 @@ class Login:
     timeout: float
 
 
+def load_known_hosts(client: Any) -> None:
+    """Later versions of paramiko fail at a line with a marker, such as '@cert-authority'."""
+    with suppress(OSError), open(os.path.expanduser("~/.ssh/known_hosts"), "rb") as known, \
+            tempfile.NamedTemporaryFile() as plain:
+        lines = known.readlines()
+        revoked = {word for line in lines if line.lstrip().startswith(b"@revoked")
+                   for word in line.split()[3:4]}
+        plain.writelines(line for line in lines
+                         if not line.lstrip().startswith(b"@") and revoked.isdisjoint(line.split()))
+        plain.flush()
+        client.load_host_keys(plain.name)
+
+
 class KnownWithoutPort:
     """paramiko's policy for a host that known_hosts lacks under the name '[HOST]:PORT'."""
 
-    def __init__(self, known: Any, host: str) -> None:
-        self.known, self.host = known, host
+    def __init__(self, host: str) -> None:
+        self.host = host
 
-    def missing_host_key(self, _client: Any, name: str, key: Any) -> None:
-        if not self.known.check(self.host, key):
+    def missing_host_key(self, client: Any, name: str, key: Any) -> None:
+        if not client.get_host_keys().check(self.host, key):
             raise Failure(f"The host key of {name} is not in ~/.ssh/known_hosts. Add it by "
                           "ssh-keyscan, after you have checked it.")
 
@@ -53,7 +68,6 @@ class Channel:
             self._connect(paramiko, login)
             channel = self.client.get_transport().open_session(timeout=login.timeout)
             channel.settimeout(login.timeout)
-            channel.invoke_subsystem("netconf")
         except (paramiko.AuthenticationException, paramiko.BadHostKeyException,
                 FileNotFoundError, Failure) as error:
             self.close()
@@ -61,6 +75,12 @@ class Channel:
         except (OSError, EOFError, paramiko.SSHException) as error:
             self.close()
             raise Unreachable(f"No NETCONF session with {where}: {error}") from None
+        try:
+            channel.invoke_subsystem("netconf")
+        except (OSError, EOFError, paramiko.SSHException):
+            self.close()
+            raise Unreachable(f"{where} refuses the subsystem netconf: sshd lacks the line "
+                              "'Subsystem netconf', or the agent has too many sessions.") from None
         self.sendall, self.recv = channel.sendall, channel.recv
 
     def _connect(self, paramiko: Any, login: Login) -> None:
@@ -69,11 +89,9 @@ class Channel:
             options = paramiko.SSHConfig.from_path(
                 os.path.expanduser(login.ssh_config)).lookup(login.host)
         host, user = options.get("hostname", login.host), login.user or options.get("user")
-        known = os.path.expanduser("~/.ssh/known_hosts")
         if login.checks_host_key:
-            self.client.load_system_host_keys()
-            self.client.set_missing_host_key_policy(KnownWithoutPort(
-                paramiko.HostKeys(known if os.path.exists(known) else None), host))
+            load_known_hosts(self.client)
+            self.client.set_missing_host_key_policy(KnownWithoutPort(host))
         else:
             self.client.set_missing_host_key_policy(paramiko.AutoAddPolicy())
         proxy = login.proxy_command or options.get("proxycommand")

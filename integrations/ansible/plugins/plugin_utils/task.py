@@ -17,6 +17,8 @@ from .ssh import Channel, Login
 
 Options = dict[str, Any]
 SPECIFYING = ("type", "required", "default", "choices", "elements")
+# Without one of these options a task affects more, or something else. So none may be empty.
+NARROWING = ("address", "virtual_server", "member")
 
 
 class Task(ActionBase):  # type: ignore[misc]
@@ -39,6 +41,9 @@ class Task(ActionBase):  # type: ignore[misc]
             {name: {key: option[key] for key in SPECIFYING if key in option}
              for name, option in manual["options"].items()}, **self.rules)
         try:
+            for name in NARROWING:
+                if name in self._task.args and not str(options[name] or "").strip():
+                    raise Failure(f"'{name}' is empty. Give it a value, or omit it.")
             result = self.perform(options)
         except Failure as failure:
             return {"failed": True, "msg": str(failure), **failure.details}
@@ -68,6 +73,12 @@ class Task(ActionBase):  # type: ignore[misc]
             value = first(*names)
             return None if value is None else "".join(str(value))
 
+        def number(default: int, *names: str) -> float:
+            try:
+                return float(first(*names) or default)
+            except (TypeError, ValueError):
+                raise Failure(f"{' or '.join(names)} is no number: {first(*names)}") from None
+
         # Only with this connection are the port and the password of the inventory the agent's.
         own = str(first("ansible_connection") or self._task.connection).endswith("netconf")
         checks = text("ansible_netconf_host_key_checking", "ansible_ssh_host_key_checking",
@@ -76,7 +87,7 @@ class Task(ActionBase):  # type: ignore[misc]
         context = self._play_context
         return Login(
             host=text("noria_host", "ansible_host") or str(host or variables["inventory_hostname"]),
-            port=int(first("noria_port", *["ansible_port"] * own) or 830),
+            port=int(number(830, "noria_port", *["ansible_port"] * own)),
             user=text("noria_user", "ansible_user") or context.remote_user,
             password=text("noria_password", *["ansible_password", "ansible_ssh_pass"] * own)
             or (context.password if own else None),
@@ -85,7 +96,7 @@ class Task(ActionBase):  # type: ignore[misc]
             checks_host_key=checks.lower() not in ("false", "no", "off", "0"),
             proxy_command=text("noria_proxy_command", "ansible_netconf_proxy_command"),
             ssh_config={"true": "~/.ssh/config", "false": None}.get(config.lower(), config),
-            timeout=float(first("noria_timeout", "ansible_command_timeout") or 120))
+            timeout=number(120, "noria_timeout", "ansible_command_timeout"))
 
     def connect(self, host: str | None = None, seconds: int = 0) -> Session:
         """A new session. An agent that does not answer is tried again for some seconds."""

@@ -1,6 +1,15 @@
+- name: Read the member's duty
+  noria.noria.maintenance:
+    state: in-service
+    force: true
+  check_mode: true
+  changed_when: false
+  register: rolling_before
+
+# A member that somebody has handed over keeps that reason, and so stays out.
 - name: Move the member's services to the others
   noria.noria.maintenance:
-    reason: "{{ rolling_reason }}"
+    reason: "{{ rolling_before.reason or 'handed over' if rolling_before.duty == 'handed-over' else rolling_reason }}"
     timeout: "{{ rolling_drain_timeout }}"
   register: rolling_duty
 

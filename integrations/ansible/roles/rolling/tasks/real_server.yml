@@ -28,4 +28,4 @@
   loop_control:
     loop_var: rolling_drain
     label: "{{ rolling_drain.rolling_director }}"
-  when: rolling_reason in rolling_drain.real_servers | map(attribute='reason')
+  when: rolling_drain.host_reason == rolling_reason
