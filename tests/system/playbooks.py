@@ -11,7 +11,8 @@ from daemon import SOURCE, USER
 PLAYBOOKS = SOURCE / "integrations" / "ansible"
 
 
-def ansible(folder, program, *arguments, prefix=(), status=0, programs=None, **more):
+def ansible(folder, program, *arguments, prefix=(), status=0, programs=None, warnings=False,
+            **more):
     """Run one of Ansible's programs, Debian's or that in a folder, with a home of its own."""
     command = [f"{programs}/{program}"] if programs else ["/usr/bin/python3", shutil.which(program)]
     environment = {**os.environ, "HOME": str(folder), "ANSIBLE_HOST_KEY_CHECKING": "False",
@@ -24,7 +25,7 @@ def ansible(folder, program, *arguments, prefix=(), status=0, programs=None, **m
                             stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=800,
                             check=False)
     assert result.returncode == status, result.stdout + result.stderr
-    return result.stdout
+    return result.stdout + (result.stderr if warnings else "")
 
 
 def host(folder, address, port=830):

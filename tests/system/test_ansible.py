@@ -8,7 +8,7 @@ import pytest
 
 from daemon import PERMIT_ADMIN, SOURCE, USER, free_port, make_user
 from netconf import AGENT, BASE, real, server, servers, wait_for
-from playbooks import player
+from playbooks import play_of, player
 
 # Nearly all of the time is Ansible's own start; the agent sees what ncclient sends elsewhere, too.
 pytestmark = [pytest.mark.once, pytest.mark.skipif(not shutil.which("ansible-playbook"),
@@ -203,3 +203,10 @@ def test_an_order_is_given_and_taken_back(fleet):
         assert session.get(shown) == []
         output = fleet("order.yml", order="drain", **{**where, "address": "10.0.0.9"}, status=2)
         assert "10.0.0.9" in output, output
+        output = fleet([play_of([{**task, "ignore_errors": True} for task in (
+            {"noria.noria.order": {"order": "force-down", "virtual_server": "web", "address": ""}},
+            {"noria.noria.order": {"order": "drain", "virtual_server": None, "address": "10.0.0.1",
+                                   "wait": False}},
+            {"noria.noria.facts": {}, "vars": {"noria_port": "83o"}})])])
+        assert output.count("is empty") == 2 and "is no number: 83o" in output
+        assert session.get(shown) == [], "an empty variable does not mean all"

@@ -12,7 +12,7 @@ import yaml
 from daemon import SOURCE, make_user
 from group import Network
 from group_sync import weight
-from netconf import wait_for
+from netconf import AGENT, BASE, wait_for
 from playbooks import PLAYBOOKS, ansible, fleet_player, host, play_of
 from test_readiness import ADDRESS, Director
 from vrrp import Node
@@ -94,6 +94,19 @@ def build_group(play, machines, folder):
     assert all(member.states() == {"alpha": "level", "bravo": "level"} for member in machines)
 
 
+def go_back(play, machines, folder):
+    """Alpha commits the shared part of a change for bravo, too. Bravo's copy is older than that."""
+    before = [member.do("config") for member in machines]
+    (folder / "change.xml").write_text(
+        f'<config xmlns="{BASE}"><netconf-server xmlns="{AGENT}"><idle-timeout>900</idle-timeout>'
+        "<listen><name>more</name><address>127.0.0.1</address><port>8300</port></listen>"
+        "</netconf-server></config>")
+    play("settings.yml", file=str(folder / "change.xml"))
+    assert all("port 8300" in member.do("config") for member in machines)
+    play("restore.yml", before=True)
+    assert [member.do("config") for member in machines] == before
+
+
 def change_members(play, machines, folder):
     """Each member notes who has the address while its tasks run. The second round breaks alpha."""
     alpha, bravo = machines
@@ -105,6 +118,12 @@ def change_members(play, machines, folder):
     assert (folder / "notes").read_text() == "alpha bravo\nbravo alpha\n"
     assert [member.status().findtext("duty") for member in machines] == ["in-service"] * 2
     alpha.comes_to_serve()
+    bravo.do("group", "hand-over", "--reason", "not ours")
+    (folder / "nothing.yml").write_text("[{set_fact: {done: true}}]")
+    play(plays, "--limit", "bravo", rolling_tasks="nothing.yml", rolling_hold=0)
+    assert bravo.status().findtext("maintenance/reason") == "not ours", "it stays out"
+    bravo.do("group", "take-back")
+    bravo.wait_until("ready", seen_by=alpha)
     play(plays, rolling_tasks="note.yml", rolling_timeout=3, status=2,
          harm=f"kill {alpha.service.pid}; sleep 2")
     assert (folder / "notes").read_text().splitlines()[2:] == ["alpha bravo"], "bravo is left alone"
@@ -157,6 +176,7 @@ def try_collection(machines, folder, programs):
     assert [real.findtext("weight") for real in web.iterfind("real-server")] == ["2", "5"]
     assert web.find("persistence") is None
     assert "<name>web<" in (folder / "backup" / "alpha.xml").read_text()
+    go_back(play, machines, folder)
     change_members(play, machines, folder)
 
 

@@ -11,15 +11,16 @@ import yaml
 
 import cli
 from daemon import SOURCE, make_user
+from group import fixture_group_factory, wait_until_whole  # noqa: F401 - a fixture
 from netconf import AGENT, BASE, real, server, servers, wait_for
 from playbooks import PLAYBOOKS
 
 sys.path.append(str(PLAYBOOKS))
 
 from plugins.plugin_utils import change, configuration, files, passwords, schema, ssh  # noqa: E402
-from plugins.plugin_utils import session as sessions  # noqa: E402
+from plugins.plugin_utils import group, orders, session as sessions  # noqa: E402
 from plugins.plugin_utils.change import Terms  # noqa: E402
-from plugins.plugin_utils.session import Failure  # noqa: E402
+from plugins.plugin_utils.session import Failure, Unreachable  # noqa: E402
 
 pytestmark = pytest.mark.once
 
@@ -200,6 +201,9 @@ snmp-agent: {user: [{name: ann, password: %s}], community: [hush-hush]}"""
         for secrets in (False, True):
             assert node.apply(yaml.safe_dump(node.gather(secrets=secrets)), state) == []
     assert len(node.settle(users % ("another-word", "open-sesame"))) == 2
+    for misread in ("012345670", "yes", "1234567.10"):
+        with pytest.raises(Failure, match="needs quotes"):
+            node.apply(users % (misread, "open-sesame"))
 
 
 def test_a_secret_that_cannot_be_read_is_written(node, tmp_path):
@@ -252,6 +256,7 @@ def test_wrong_settings_change_nothing(node):
                 ("{name: a, address: '192.0.2.1:80', port: 81}", "given twice"),
                 ("{name: a, address: '192.0.2.1:80', scheduler: best}", "best"),
                 ("{name: a, address: '192.0.2.1:80', persistence: 1500ms}", "1500ms"),
+                ("{name: a, real-server: ['10.0.0.311:80']}", "invalid address 10.0.0.311:80"),
                 ("{name: a, description: }", "needs one value"),
                 ("{name: a, address: '192.0.2.1:0'}", "persistence")):
             with pytest.raises(Failure, match=message):
@@ -328,3 +333,67 @@ def test_a_saved_file_is_restored(node, tmp_path):
             assert configuration.apply_xml(session, file.read_text(), True,
                                            Terms())["changed"] == changed
     assert node.running() == kept
+
+
+def test_known_hosts_may_have_markers(node, tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    make_user(tmp_path)
+    key = (tmp_path / "key.pub").read_text().strip()
+    node.apply(f"netconf-server: {{user: [{{name: ann, authorized-key: {key}}}]}}")
+    port, known = node.daemon.ssh_port, tmp_path / ".ssh" / "known_hosts"
+    line = subprocess.check_output(["ssh-keyscan", "-T", "60", "-t", "ed25519", "-p", str(port),
+                                    "127.0.0.1"], text=True)
+    login = ssh.Login("127.0.0.1", port, "ann", None, str(tmp_path / "key"), True, None, None, 60)
+    known.parent.mkdir()
+    known.write_text(f"@cert-authority *.example.net {key}\n{line}")
+    node.apply("netconf-server: {max-sessions-per-user: 1}")
+    with sessions.Session(lambda: ssh.Channel(login), "lb1"):
+        with pytest.raises(Unreachable, match="refuses the subsystem netconf"):
+            ssh.Channel(login)
+    known.write_text(f"@revoked {line}{line}")
+    with pytest.raises(Failure, match="host key .* is not in"):
+        ssh.Channel(login)
+
+
+def test_words_before_the_hello_are_shown():
+    ours, theirs = socket.socketpair()
+    with theirs, pytest.raises(Failure, match="lb1 sends 'Welcome!' before its hello"):
+        theirs.sendall(b"Welcome!<hello/>]]>]]>")
+        sessions.Session(lambda: ours, "lb1")
+
+
+def test_an_order_says_what_it_cannot_do_and_whose_drain_holds(node):
+    def give(order, **options):
+        with node.session() as session:
+            return orders.give(session, {
+                **dict.fromkeys(("virtual_server", "port", "duration", "weight", "cut", "wait",
+                                 "keep_serving", "wait_for_health", "wait_for", "timeout")),
+                "order": order, "address": "10.0.0.1", "reason": "ours", **options}, False)
+    node.apply(WEB)
+    for options, message in (({"duration": 60}, "no duration"), ({"weight": 2}, "takes a weight"),
+                             ({"address": "web1"}, "no IP address")):
+        with pytest.raises(Failure, match=message):
+            give("drain", **options)
+    assert give("force-down", virtual_server="web", reason="theirs")["host_reason"] is None
+    assert give("drain")["host_reason"] == give("drain", reason="later")["host_reason"] == "ours"
+    resumed = give("resume")
+    assert resumed["host_reason"] is None and resumed["real_servers"][0]["reason"] == "theirs"
+
+
+def test_a_member_that_returns_during_a_wait_is_judged(group_factory, monkeypatch):
+    alpha, bravo = group_factory(2)
+    bravo.stop()
+    alpha.wait_for_present()
+    with Node(alpha).session() as session, pytest.raises(Unreachable, match="bravo"):
+        session.another("bravo")
+    judged, watch = [], group.watch
+
+    def watch_while_bravo_returns(members, *more):
+        if not judged:
+            wait_until_whole(alpha, bravo.start())
+        judged.append([member.name for member in members])
+        return watch(members, *more)
+    monkeypatch.setattr(group, "watch", watch_while_bravo_returns)
+    group.wait_for_verdict(Node(alpha).session, {
+        "status": "critical", "settled": False, "hold": 0, "group": True, "timeout": 300})
+    assert (judged[0], judged[-1]) == (["lb1"], ["lb1", "bravo"])

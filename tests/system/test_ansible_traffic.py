@@ -1,6 +1,7 @@
-"""Drains by Ansible, with real IPVS and real connections."""
+"""Drains and rolling changes by Ansible, with real IPVS and real connections."""
 
 import concurrent.futures
+import contextlib
 import json
 import runpy
 import shutil
@@ -10,9 +11,13 @@ import pytest
 import yaml
 
 import cli
-from daemon import PERMIT_ADMIN, make_user
+import manual
+from daemon import AGENT, PERMIT_ADMIN, make_user
+from group import Namespaces
 from netconf import wait_for
 from playbooks import PLAYBOOKS, fleet_player, host, play_of
+from test_readiness import directors, instance
+from test_readiness_directors import set_forwarding
 from test_traffic import CLEANUP, set_up_network
 
 pytestmark = [pytest.mark.kernel, pytest.mark.once,
@@ -106,8 +111,8 @@ def test_drain_yml_waits_for_the_connections(play, ipvs):
     play("drain.yml", **where, resume=True)
     assert sorted(ipvs("-Sn").splitlines()) == table, "the former weights"
 
-    manual = runpy.run_path(PLAYBOOKS / "plugins" / "modules" / "order.py")
-    play([play_of([*yaml.safe_load(manual["EXAMPLES"]), {"noria.noria.order": {
+    module = runpy.run_path(PLAYBOOKS / "plugins" / "modules" / "order.py")
+    play([play_of([*yaml.safe_load(module["EXAMPLES"]), {"noria.noria.order": {
         "order": "force-down", "virtual_server": "web", "address": ADDRESSES["web1"]}},
         {"noria.noria.order": {"order": "drain", "address": ADDRESSES["web2"],
                                "keep_serving": True}}])], status=2)
@@ -130,3 +135,61 @@ def test_no_request_fails_during_a_rolling_change(play, ipvs, tmp_path):
         assert set(answers.result().splitlines()) == set(ADDRESSES)
     assert (tmp_path / "notes").read_text() == "web1\nweb2\n"
     assert sorted(ipvs("-Sn").splitlines()) == table
+
+
+@pytest.fixture(name="pair")
+def fixture_pair(tmp_path):
+    """Two members in front of two real servers of nat. Alpha is master."""
+    with contextlib.ExitStack() as ends:
+        alpha, bravo = ends.enter_context(directors(tmp_path, null=False, links=2,
+                                                    configuration=PERMIT_ADMIN))
+        with alpha.session() as session:
+            session.set(f'<netconf-server xmlns="{AGENT}">{make_user(tmp_path)}</netconf-server>')
+        for name, address in ADDRESSES.items():
+            real = Namespaces(name)
+            ends.callback(real.end)
+            alpha.switch.ip(f"link add {name} type veth peer name eth0 netns {real.holder.pid}",
+                            f"link set {name} master switch1 up")
+            real.ip(f"address add {address}/24 dev eth0", "link set eth0 up",
+                    "route add default via 198.51.100.100")
+            ends.callback(ends.enter_context(subprocess.Popen(
+                [*real.prefix, "/usr/bin/python3", "-Sc", SERVER, name, tmp_path / "stop"])).kill)
+        for member in (alpha, bravo):
+            set_forwarding(member, 1)
+        alpha.commit(
+            *CONFIGURATION.splitlines()[:-1], *instance("web", 51, "192.0.2.80"),
+            "set vrrp instance web advertise-interval 100",
+            "set vrrp instance web virtual-address 198.51.100.100/24 interface eth1",
+            "set director main parameters sync-refresh-period 4s sync-threshold 0 sync-period 0",
+            *(f"set director main sync-daemon {words}" for words in (
+                "vrrp-instance web", "master interface eth1", "backup interface eth1")))
+        yield alpha, bravo
+
+
+@pytest.mark.named("ansible_members")
+def test_ansible_members_change_in_turn_and_no_request_fails(pair, tmp_path):
+    """With the settings of docs/ansible.md, and connections that are too young for the sync."""
+    alpha = pair[0]
+    play = fleet_player(tmp_path, {"directors": {member.name: {
+        **host(tmp_path, member.address, 22), "ansible_connection": "local",
+        "enter": " ".join(member.node.prefix)} for member in pair}}, alpha.switch.prefix)
+    block, = (each for each in manual.blocks("docs/ansible.md") if "sloppy-tcp" in each.text)
+    play([play_of([*yaml.safe_load(block.text), {"noria.noria.verdict": {"hold": 2}}])])
+    (tmp_path / "note.yml").write_text(json.dumps([{"ansible.builtin.raw": (
+        "echo {{ inventory_hostname }} $({{ enter }} ip address show to 192.0.2.80) "
+        f">>{tmp_path}/notes; sleep 3")}]))
+    with contextlib.ExitStack() as ends, concurrent.futures.ThreadPoolExecutor() as pool:
+        clients = [ends.enter_context(subprocess.Popen(
+            [*alpha.switch.prefix, "/usr/bin/python3", "-Sc", CLIENT, str(requests)],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)) for requests in (1, 5, 9)]
+        answers = [pool.submit(each.stdout.read) for each in clients]
+        try:
+            play([play_of([], roles=["noria.noria.rolling"], serial=1)], rolling_tasks="note.yml")
+        finally:
+            for each in clients:
+                each.stdin.close()
+        assert {line for each in answers for line in each.result().splitlines()} == set(ADDRESSES)
+    assert (tmp_path / "notes").read_text() == "alpha\nbravo\n", "neither had the address"
+    for member in pair:
+        table = subprocess.check_output([*member.node.prefix, "ipvsadm", "-ln", "--stats"])
+        assert int(table.split(b"192.0.2.80:80")[1].split()[1]) > 0, "each has forwarded packets"

@@ -16,6 +16,7 @@ from daemon import AGENT, nacm
 from group import Member, Network
 from group_sync import level
 from netconf import BASE, SERVERS, real, server, servers, wait_for
+from playbooks import fleet_player, play_of
 from test_ssh import hash_of, keygen
 
 PASSWORD = "correct horse"
@@ -92,6 +93,15 @@ class Node(Member):
         return [*self.node.prefix, "unshare", "--mount", "sh", "-ec",
                 f'{OWN_USERS}; {OWN_RUN}; exec "$@"', self.etc, self.run, cli.NORIA]
 
+    def as_user(self, user, *arguments):
+        """Run the command on the node, without sudo."""
+        done = subprocess.run(
+            [*self.as_system(), "setpriv", "--reuid", user, "--regid", "people", "--init-groups",
+             *COMMAND, *arguments], capture_output=True, text=True,
+            env={"PATH": os.environ["PATH"]}, timeout=120, check=False)
+        sanitizer.note(done.stderr)
+        return done
+
 
 class Site:
     """A group of two, an sshd on the first member, and a client's machine."""
@@ -102,7 +112,9 @@ class Site:
         network.member_class = Node
         self.alpha, self.bravo = network(2, configuration=nacm("", RULES) + WEB)
         level(self.alpha, self.bravo)
-        self.client = network.add().node.prefix
+        self.charlie = network.add(configuration=nacm("", RULES) + servers(
+            server("payroll", real("10.0.0.2", 80), "192.0.2.81", 80)))
+        self.client = self.charlie.node.prefix
         for key in ("authority", "host", "key"):
             keygen(folder / key, "ed25519")
         subprocess.run(["ssh-keygen", "-q", "-s", folder / "authority", "-I", "test",
@@ -221,15 +233,27 @@ def test_a_client_that_goes_away_leaves_no_lock(site):
 
 
 def test_the_command_needs_no_sudo_on_the_node(site):
-    def run(user):
-        done = subprocess.run(
-            [*site.alpha.as_system(), "setpriv", "--reuid", user, "--regid", "people",
-             "--init-groups", *COMMAND, "config"], capture_output=True, text=True,
-            env={"PATH": os.environ["PATH"]}, timeout=120, check=False)
-        sanitizer.note(done.stderr)
-        return done
-    assert "virtual-server web" in run("olga").stdout
-    assert "eve is in no group" in run("eve").stderr
+    assert "virtual-server web" in site.alpha.as_user("olga", "config").stdout
+    assert "eve is in no group" in site.alpha.as_user("eve", "config").stderr
+
+
+def test_an_administrator_by_a_system_group_sees_what_a_join_changes(site):
+    site.charlie.start()
+    try:
+        with site.charlie.session() as session:
+            session.set(ADMIT)
+        done = site.charlie.as_user("anna", "group", "join", site.alpha.invite(), "--dry-run")
+    finally:
+        site.charlie.stop()
+    assert "virtual-server payroll" in done.stdout, done.stdout + done.stderr
+
+
+def test_rules_for_a_system_group_get_no_warning(site):
+    lines = "".join(f"set {line}\n" for line in (
+        "nacm groups group own user-name ann", "nacm rule-list more group lb-admins",
+        "nacm rule-list more group lb-adnims"))
+    said = site.alpha.noria("--private", "configure", text=lines).err
+    assert "no group 'lb-adnims'" in said and "no group 'lb-admins'" not in said
 
 
 @pytest.mark.once
@@ -260,3 +284,20 @@ def test_ansible_reads_by_netconf_get(site, tmp_path):
         stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=400, check=False)
     assert done.returncode == 0 and "<name>web</name>" in done.stdout, done.stdout + done.stderr
     assert "rule-list" not in done.stdout
+
+
+@pytest.mark.once
+def test_the_collection_logs_in_by_a_certificate(site, tmp_path):
+    """Its commit on trial also asks bravo, as anna."""
+    play = fleet_player(tmp_path, {"directors": {"alpha": {
+        "ansible_host": site.alpha.address, "ansible_user": "anna", "noria_port": 22,
+        "ansible_ssh_private_key_file": str(site.folder / "key")}}}, site.client, warnings=True)
+    output = play([play_of([
+        {"noria.noria.config": {"confirm": 120, "watch": 0, "verdict": "critical", "config": {
+            "virtual-server": [{"name": "web", "description": "by the collection"}]}}},
+        {"noria.noria.backup": {"dest": "anna.xml"}},
+        {"noria.noria.backup": {"dest": "olga.xml"}, "vars": {"noria_user": "olga"}},
+        {"noria.noria.facts": {}, "vars": {"noria_user": "eve"}}])], status=2)
+    assert "by the collection" in site.bravo.do("config")
+    assert "anna.xml is incomplete" not in output and "olga.xml is incomplete" in output
+    assert "eve is in no group" in output
