@@ -208,5 +208,6 @@ def test_an_order_is_given_and_taken_back(fleet):
             {"noria.noria.order": {"order": "drain", "virtual_server": None, "address": "10.0.0.1",
                                    "wait": False}},
             {"noria.noria.facts": {}, "vars": {"noria_port": "83o"}})])])
-        assert output.count("is empty") == 2 and "is no number: 83o" in output
+        for message in ("'address' is empty", "'virtual_server' is empty", "is no number: 83o"):
+            assert message in output
         assert session.get(shown) == [], "an empty variable does not mean all"
