@@ -16,6 +16,7 @@ enum volume_work {
     WORK_RELEASE = 8,      /**< The first attempt to become secondary is under way. */
     WORK_MAINTENANCE = 16, /**< Not sent: the group also knows it of a member that is away. */
     WORK_AHEAD = 32,       /**< No work, but in the same note: policy_claims_newest(). */
+    WORK_SEEKS_HEIR = 64,  /**< The node gives its role up, and another one is to take it. */
 };
 
 /** A peer that does planned work. */

@@ -65,7 +65,8 @@ void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
     }
     readiness_set_note(volume->backend->agent, SERVICE_VOLUME, runtime->name,
                        work[runtime->told_order] | (releases ? WORK_RELEASE : 0) |
-                           (claims_newest(volume, runtime) ? WORK_AHEAD : 0));
+                           (claims_newest(volume, runtime) ? WORK_AHEAD : 0) |
+                           (runtime->succession.seeks_heir ? WORK_SEEKS_HEIR : 0));
 }
 
 static void read_peers_work(struct agent *agent, struct volume_observation *seen)

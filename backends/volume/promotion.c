@@ -49,6 +49,7 @@ struct volume_facts volume_gather(const struct volume *volume, const struct volu
     facts.now = uv_now(volume->backend->loop);
     volume_recall(runtime, &facts);
     facts.failing = facts.now < runtime->yields_until;
+    facts.releasing = runtime->releasing;
     facts.maintenance = readiness_in_maintenance(agent);
     if (!leaf_flag(node, "enabled"))
         return facts;
@@ -57,13 +58,12 @@ struct volume_facts volume_gather(const struct volume *volume, const struct volu
     facts.managed = volume_is_managed(node);
     facts.members = readiness_peers(agent, SERVICE_VOLUME, runtime->name);
     facts.member_down_ms = group_member_down_ms(agent->group);
-    CHILDREN(facts.members.serving ? node : NULL, "node", peer)
-        facts.peer_in_maintenance |=
-            readiness_member_in_maintenance(agent, leaf_value(peer, "name"));
+    unsigned notes = 0;
     CHILDREN(node, "node", peer)
-        if (readiness_member_note(agent, leaf_value(peer, "name"), SERVICE_VOLUME, runtime->name) &
-            WORK_AHEAD)
-            facts.member_ahead = true;
+        notes |=
+            readiness_member_note(agent, leaf_value(peer, "name"), SERVICE_VOLUME, runtime->name);
+    facts.member_ahead = notes & WORK_AHEAD;
+    facts.heir_sought = notes & WORK_SEEKS_HEIR;
     if (child_node(node, "vrrp-instance"))
         add_instance(volume, leaf_value(node, "vrrp-instance"), &facts);
     return facts;

@@ -28,8 +28,7 @@
 #define CURRENT_PEER PEER, .peers.current = 1
 #define HALF_PEER PEER, .peers.lacking = 1
 #define TIE_BREAKER                                                                                \
-    .uses_quorum = true,                                                                           \
-    .peers = {.all = 2, .connected = 1, .replicating = 1, .lacking = 1, .clients = 1}
+    .uses_quorum = true, .peers = {.all = 2, .connected = 1, .replicating = 1, .lacking = 1}
 
 /* VRRP and the group. */
 #define MASTER .follows = true, .instance = STANDING_MASTER
@@ -38,6 +37,7 @@
 #define NO_TAKER .members.unready = 1
 #define SERVED .members = {.ready = 1, .serving = 1, .ready_serving = 1}
 #define MEMBER_AHEAD .members.ready = 1, .member_ahead = true
+#define SOUGHT NO_TAKER, .heir_sought = true
 #define SERVED_BADLY .members = {.unready = 1, .serving = 1}
 
 /* The states of a node, and what has happened to it. */
@@ -248,11 +248,9 @@ static void a_role_passes_between_members(void **state)
          LEAVES},
         {"disk lost, bare", {GOOD, .primary = true}, {HALF, TAKER, .primary = true}, STAYS},
         {"half copy by order", {0}, {HALF, TAKER, .primary = true, .managed = true}, STAYS},
-        {"peer lost its disk", {GOOD, HALF_PEER, SERVED_BADLY}, {GOOD, HALF_PEER, NO_TAKER}, TAKES},
-        {"peer in maintenance",
-         {GOOD, CURRENT_PEER, SERVED_BADLY, .peer_in_maintenance = true},
-         {GOOD, CURRENT_PEER, NO_TAKER},
-         TAKES},
+        {"peer has left unseen", {GOOD, CURRENT_PEER, SERVED}, {GOOD, TIE_BREAKER, SOUGHT}, TAKES},
+        {"peer has yet to leave", {0}, {GOOD, HALF_PEER, SERVED_BADLY, .heir_sought = true}, STAYS},
+        {"peer has left, data stale", {0}, {UNMET, APART, SOUGHT}, STAYS},
         {"peer demoted by order", {GOOD, CURRENT_PEER, SERVED}, {GOOD, CURRENT_PEER, TAKER}, STAYS},
         {"peer left the ring", {GOOD, APART, SERVED_BADLY}, {GOOD, APART}, STAYS},
         {"maintenance over", {GOOD, .primary = true, .maintenance = true}, {GOOD, APART}, TAKES},
@@ -267,6 +265,31 @@ static void a_role_passes_between_members(void **state)
         pass(&node, cases[i].then, 5);
         if (node.succession.leaves != (cases[i].step == LEAVES) ||
             node.succession.takes != (cases[i].step == TAKES))
+            fail_msg("%s", cases[i].name);
+    }
+}
+
+static void only_a_primary_that_had_to_leave_seeks_an_heir(void **state)
+{
+    static const struct volume_facts cut_off = {GOOD, NO_QUORUM, TAKER, .primary = true};
+    static const struct {
+        const char *name;
+        struct volume_facts between, last;
+        unsigned seconds;
+        bool seeks;
+    } cases[] = {
+        {"demoted", {GOOD, NO_QUORUM, TAKER}, {GOOD, NO_QUORUM, TAKER}, 20, true},
+        {"long ago", {GOOD, NO_QUORUM, TAKER}, {GOOD, NO_QUORUM, TAKER}, 40, false},
+        {"replaced once", {GOOD, NO_QUORUM, SERVED}, {GOOD, CURRENT_PEER, TAKER}, 1, false},
+        {"mended, then demoted by order", {GOOD, .primary = true}, {GOOD, TAKER}, 1, false},
+        {"mended too late", {GOOD, .primary = true, .releasing = true}, {GOOD, TAKER}, 1, true},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct node node = {0};
+        pass(&node, cut_off, 5);
+        pass(&node, cases[i].between, 1);
+        pass(&node, cases[i].last, cases[i].seconds);
+        if (node.succession.seeks_heir != cases[i].seeks)
             fail_msg("%s", cases[i].name);
     }
 }
@@ -341,6 +364,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(obstacles_keep_a_node_secondary),
         cmocka_unit_test(the_score_follows_the_data),
+        cmocka_unit_test(only_a_primary_that_had_to_leave_seeks_an_heir),
         cmocka_unit_test(the_group_leaves_a_role_to_the_cluster),
         cmocka_unit_test(the_last_copy_is_known),
         cmocka_unit_test(a_former_primary_claims_the_newest_data),

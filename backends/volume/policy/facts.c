@@ -10,7 +10,7 @@ static bool is(const char *state, const char *word)
 static void count_peer(const struct drbd_resource *resource,
                        const struct drbd_connection *connection, struct peer_counts *peers)
 {
-    bool current = true, has_disk = false, lacks = false, client = false;
+    bool current = true, has_disk = false, lacks = false;
     peers->all++;
     peers->connected += drbd_is_connected(connection);
     peers->primary += drbd_is_connected(connection) && is(connection->role, "Primary");
@@ -25,13 +25,11 @@ static void count_peer(const struct drbd_resource *resource,
         current = current && is(disk, "UpToDate");
         has_disk = has_disk || behind || is(disk, "UpToDate");
         lacks = lacks || behind || is(disk, "Diskless");
-        client = client || (copy && is(copy->client, "true"));
     }
     peers->replicating++;
     peers->with_disks += has_disk;
     peers->current += current;
     peers->lacking += lacks;
-    peers->clients += lacks && client;
 }
 
 struct volume_facts volume_facts_of(const struct drbd_resource *resource)

@@ -14,7 +14,6 @@ struct peer_counts {
     size_t with_disks; /**< They replicate, and have a disk. */
     size_t current;    /**< All their disks are UpToDate. */
     size_t lacking;    /**< They replicate, and lack the current data of some volume. */
-    size_t clients;    /**< Those of the lacking peers that are diskless on purpose. */
     size_t refused;    /**< DRBD 9 has refused them, and does not try again. */
     size_t primary;
 };
@@ -42,7 +41,8 @@ struct volume_facts {
 
     /* From the agent's memory (struct volume_runtime). */
     bool met, ahead, last_copy;
-    bool failing; /**< Its services have failed repeatedly. */
+    bool failing;   /**< Its services have failed repeatedly. */
+    bool releasing; /**< A demotion is under way. */
 
     bool asked; /**< An operator calls the action primary. */
 
@@ -54,7 +54,8 @@ struct volume_facts {
     /* From the device group. All are 0 outside a group. */
     struct service_peers members; /**< The other members' states of the resource. */
     unsigned address_takers;      /**< The other members that are ready for the instance. */
-    bool maintenance, peer_in_maintenance;
+    bool maintenance;
+    bool heir_sought;        /**< Another member reports seeks_heir of its succession_state. */
     bool member_ahead;       /**< Another member reports policy_claims_newest(). */
     uint64_t member_down_ms; /**< The time in which the ring drops a dead member. */
 };

@@ -9,7 +9,7 @@
 /* How long another node has to serve before an offer of the address is forgotten. */
 #define OFFER_KEPT_MS 60000
 
-/* How long a member tries to replace a primary that has left. */
+/* How long a former primary asks the other members to replace it. */
 #define HEIR_MS 30000
 
 /* Whether a condition has held for some time. @param since Kept by the caller. */
@@ -231,15 +231,7 @@ static bool has_cause_to_leave(const struct succession_state *state,
            (!facts->up_to_date && facts->peers.current && facts->managed && state->was_fit);
 }
 
-/* A primary that is not ready only for a moment, as during a commit, does not leave. */
-static bool sees_primary_leave(const struct volume_facts *facts)
-{
-    const struct peer_counts *peers = &facts->peers;
-    return !facts->members.ready_serving && (facts->peer_in_maintenance || !peers->all ||
-                                             peers->current + peers->clients < peers->all);
-}
-
-/* The primary waits before it leaves, so that the ready members see the cause and expect it. */
+/* A primary that leaves asks for an heir, since the others may see its cause late or never. */
 void policy_succession_step(struct succession_state *state, const struct volume_facts *facts)
 {
     if (facts->follows || facts->clustered) { /* a cluster stops the volume's users first */
@@ -248,19 +240,18 @@ void policy_succession_step(struct succession_state *state, const struct volume_
     }
     const bool fit = policy_fitness(facts) == VOLUME_FIT;
     state->was_fit = facts->primary && (state->was_fit || fit);
-    state->leaves = lasts(facts->primary && has_cause_to_leave(state, facts), &state->cause_since,
-                          facts->now, SETTLE_MS);
-    if (facts->primary) {
+    const bool has_cause = facts->primary && has_cause_to_leave(state, facts);
+    state->leaves = lasts(has_cause, &state->cause_since, facts->now, SETTLE_MS);
+    if (facts->primary) { /* the cause may end during the demotion */
         state->resumes = facts->maintenance;
-        state->heir_until = 0;
-    } else if (facts->members.serving) {
+        state->heir_until =
+            has_cause || (facts->releasing && state->heir_until) ? facts->now + HEIR_MS : 0;
+    }
+    if (facts->peers.primary || (!facts->primary && facts->members.serving)) {
         state->resumes = false;
-        state->heir_until = sees_primary_leave(facts) ? facts->now + HEIR_MS : 0;
-        state->members = count_reporting(facts);
-    } else if (count_reporting(facts) < state->members) { /* it may be primary out of reach */
         state->heir_until = 0;
     }
-    state->resumes = state->resumes && !facts->peers.primary;
+    state->seeks_heir = facts->now < state->heir_until;
     state->takes = fit && !facts->primary && !facts->members.serving && !facts->maintenance &&
-                   (state->resumes || facts->now < state->heir_until);
+                   (state->resumes || facts->heir_sought);
 }

@@ -87,11 +87,11 @@ void policy_address_step(struct address_state *state, const struct volume_facts 
 struct succession_state {
     bool leaves;          /**< Result: the node is to become secondary. */
     bool takes;           /**< Result: the node is to become primary. */
+    bool seeks_heir;      /**< Result: the node asks the other members to take the role. */
     bool resumes;         /**< A maintenance took the role, and no other node has had it since. */
     bool was_fit;         /**< The node has been fit as primary. */
     uint64_t cause_since; /**< Since when the primary has a cause to leave; 0: not. */
-    uint64_t heir_until;  /**< Until when this node replaces a primary that leaves; 0: not. */
-    unsigned members;     /**< The number of members that reported beside that primary. */
+    uint64_t heir_until;  /**< Until when it seeks an heir; 0: not. */
 };
 
 /** Decide the results in the state. */
