@@ -160,6 +160,13 @@ static void secondary(struct action *action)
         return;
     if (leaf_value(action->node, "vrrp-instance"))
         refuse_for_instance(action);
+    else if (volume_is_clustered(action->node) && drbd_is_primary(action->resource) &&
+             !action_input(action, "confirm"))
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "pacemaker decides the role of %s, and would take this for a failure. Move "
+                      "or stop its resource in the cluster. If it has none, or pacemaker does not "
+                      "run here, call secondary with confirm bypass-cluster.",
+                      action->name);
     else
         volume_move(action->volume, action->name, VOLUME_RELEASE,
                     &(struct volume_callback){.done = on_released, .arg = action});

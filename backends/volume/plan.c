@@ -59,7 +59,8 @@ static enum outcome refuse_at(const struct lyd_node *node, enum error_tag tag, c
 static const char *advice(const struct lyd_node *node)
 {
     if (volume_is_clustered(node))
-        return "Stop its resource in the cluster first. If it has none, call the action secondary.";
+        return "Stop its resource in the cluster first. If it has none, call the action secondary "
+               "with confirm bypass-cluster.";
     return leaf_value(node, "vrrp-instance")
                ? "Call fail-over of its VRRP instance first, or remove vrrp-instance and call the "
                  "action secondary."

@@ -327,7 +327,11 @@ class Volume:
     def demote(self) -> None:
         """Noria first ends a promotion that is under way. A secondary can do without Noria."""
         def ask(session: Session) -> None:
-            session.action(self.MODULE, self.TOP, self.ENTRY, self.name, "<secondary/>")
+            found = session.entries(self.MODULE, self.TOP, self.ENTRY, self.name)
+            clustered = found and "cluster-manager" in found[0]  # an earlier noriad has no word
+            word = "<confirm>bypass-cluster</confirm>" if clustered else ""
+            session.action(self.MODULE, self.TOP, self.ENTRY, self.name,
+                           f"<secondary>{word}</secondary>")
         if not attempt(ask, deadline(0.7)) and self.is_primary_in_kernel():
             insist(ask)
 

@@ -121,6 +121,7 @@ def test_a_promotable_resource_has_the_score_of_its_data(host, tmp_path):
     assert agent("promote") == 0 and host.files() == ["note"]
     assert (agent("monitor"), agent.scores()) == (PROMOTED, ["10000"])
     assert "Stop its resource in the cluster" in host.set(change("<enabled>false</enabled>"))
+    assert "pacemaker decides" in host.call("<secondary/>") and host.mounts()
     host.stop()
     assert (agent("monitor"), agent.scores()) == (PROMOTED, ["10000"])
     host.start()
