@@ -374,8 +374,8 @@ static void choose_slots(struct creation *creation)
 }
 
 /*
- * DRBD 9 can stay Negotiating for ever if a node attaches a disk while it is connected. A secondary
- * that is new to a volume, and has no other data, can do without its peers for a moment.
+ * An attach over a connection may stall for seconds (negotiation.c). A secondary that is new to a
+ * volume, and has no other data, avoids that: it can do without its peers for a moment.
  */
 static bool attaches_apart(const struct action *action, const struct volume_disk *disk)
 {

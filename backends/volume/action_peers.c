@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/volume/action.h"
 #include "base/clock.h"
 
@@ -169,6 +170,23 @@ static void add_create_md(const struct action *action, struct command_queue *com
                                 slots ? option : target, slots ? target : NULL));
 }
 
+/* A device of an attached volume whose name has passed to another disk, or NULL. */
+static const char *find_renamed(const struct action *action)
+{
+    CHILDREN(action->node, "volume", node) {
+        const struct volume_disk *disk =
+            volume_disk_find(action->runtime, leaf_number(node, "number"));
+        const struct drbd_place place = volume_disk_place(action->volume, node);
+        if (!disk || !disk->noted || !place.disk)
+            continue;
+        if (drbd_disk_identity(place.disk) != disk->identity)
+            return place.disk;
+        if (place.meta && drbd_disk_identity(place.meta) != disk->meta_identity)
+            return place.meta;
+    }
+    return NULL;
+}
+
 /* Unrelated data have no common past that DRBD could go back to: the metadata are made anew. */
 static void add_new_metadata(const struct action *action, struct command_queue *commands)
 {
@@ -193,6 +211,7 @@ void action_discard_my_data(struct action *action)
         return;
     const size_t count = find_winner(action, &winner);
     const bool unrelated = action->runtime->refused && !action->runtime->split_brain;
+    const char *renamed = unrelated ? find_renamed(action) : NULL;
     next_peer(action, &first);
     if (drbd_is_primary(action->resource)) {
         action_refuse(action, TAG_IN_USE,
@@ -212,6 +231,11 @@ void action_discard_my_data(struct action *action)
     } else if (action->runtime->order.kind == VOLUME_ORDER_DISCONNECT) {
         action_refuse(action, TAG_OPERATION_FAILED,
                       "%s is ordered to stay disconnected. Call connect first.", action->name);
+    } else if (renamed) {
+        action_refuse(action, TAG_OPERATION_FAILED,
+                      "%s is not the disk that %s has attached, so it gets no new metadata. "
+                      "Configure the name that the attached disk has in /dev/disk/by-id.",
+                      renamed, action->name);
     } else if (!action_input(action, "confirm")) {
         refuse_discard(action, &winner, unrelated);
     } else {

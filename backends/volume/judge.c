@@ -73,13 +73,20 @@ static bool is_kept_apart(const struct volume_observation *seen)
 
 /* DRBD logs its reason only to the kernel's log, which the agent may not read. */
 static void add_refusal(const struct volume_observation *seen, const char *peer,
-                        struct judgement *judgement)
+                        const struct drbd_connection *link, struct judgement *judgement)
 {
     char why[512];
     uint64_t size = 0;
     for (size_t i = 0; i < seen->resource->device_count; i++)
         if (!is(seen->resource->devices[i].disk, "Inconsistent"))
             size += seen->resource->devices[i].size;
+    if (!size && link && !is(link->state, "StandAlone")) { /* as after discard-my-data */
+        judgement_add(judgement, REFUSED_PEER, seen->path,
+                      "DRBD has refused to replicate %s between %s and %s. This node has no data "
+                      "now, and waits for those of %s: call connect there.",
+                      seen->runtime->name, seen->own, peer, peer);
+        return;
+    }
     if (!size)
         snprintf(why, sizeof(why),
                  "This node has no data yet, so its disk is smaller than that of %s", peer);
@@ -111,7 +118,7 @@ static void judge_peer(const struct volume_observation *seen, const char *peer,
                       runtime->name)
             ->readiness = drbd_is_primary(seen->resource) ? READINESS_READY : READINESS_NOT;
     } else if (!replicates && runtime->refused) {
-        add_refusal(seen, peer, judgement);
+        add_refusal(seen, peer, link, judgement);
     } else if (link && drbd_is_connected(link)) {
         if (!drbd_known(link->role) && !excuse_start(seen, UNKNOWN, judgement))
             judgement_add(judgement, UNKNOWN, seen->path, "The role of %s is unknown.", peer);

@@ -15,11 +15,13 @@
 #include "agent/datastore/lookup.h"
 #include "backends/volume/volume.h"
 
+/* A disk that is Negotiating has not been compared with a peer's yet. */
 static bool lacks_disk(const struct volume_runtime *runtime, const struct drbd_resource *resource)
 {
     for (size_t i = 0; i < resource->device_count; i++) {
         const struct drbd_device *device = &resource->devices[i];
-        if (!strcmp(device->disk, "Diskless") && volume_disk_find(runtime, device->volume) &&
+        if ((!strcmp(device->disk, "Diskless") || !strcmp(device->disk, "Negotiating")) &&
+            volume_disk_find(runtime, device->volume) &&
             !(device->client && !strcmp(device->client, "true")))
             return true;
     }

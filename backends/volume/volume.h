@@ -160,6 +160,9 @@ struct volume_runtime {
     unsigned told_order; /**< The enum volume_order that the peers are told of. */
     uint64_t ordered_at; /**< When that order was last in force. */
 
+    /* negotiation.c */
+    uint64_t negotiation_ends; /**< Until when a disk may stay Negotiating; 0: none is. */
+
     /* monitor.c */
     char service_lack[VOLUME_FAULT_SIZE]; /**< Why a secondary could not start a service, or "". */
 
@@ -455,6 +458,11 @@ void volume_service_failed(struct volume *volume, struct volume_runtime *runtime
 
 /** Give resources the roles, mounts and services that they are to have. @param name NULL: all. */
 void volume_roles_follow(struct volume *volume, const char *name);
+
+/* negotiation.c */
+
+/** Connect a secondary anew if one of its disks stays Negotiating. Called each second. */
+void volume_negotiations_watch(struct volume *volume);
 
 /* monitor.c */
 

@@ -302,6 +302,7 @@ void volume_tick(uv_timer_t *timer)
         count(volume);
     volume_reconcile_due(volume);
     volume_evaluate(volume, NULL);
+    volume_negotiations_watch(volume);
     volume_resume_first_metadata(volume);
     volume_monitor(volume);
     volume_verifications_begin(volume);

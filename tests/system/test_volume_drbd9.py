@@ -295,6 +295,28 @@ def test_unrelated_data_are_discarded_with_spare_slots_if_there_is_room(kernel, 
     assert re.findall(r"create-md (\d+)", (kernel.folder / "calls").read_text()) == [str(slots)]
 
 
+def test_unrelated_data_are_not_discarded_on_another_disk(kernel):
+    host = kernel.host
+    kernel.become(role="Secondary", charlie=ALONE)
+    kernel.tell(*REFUSAL)
+    (kernel.folder / "refusal").write_text("\n".join(REFUSAL) + "\n", encoding="ascii")
+    eventually(lambda: host.condition("volume-refused"), "the refusal")
+    host.exchange(host.loops[0], "other")
+    assert "is not the disk" in host.call(confirmed("discard-my-data", "discard-local-changes"))
+    assert not [call for call in kernel.calls() if call.startswith("detach")]
+
+
+def test_a_disk_that_stays_negotiating_gets_new_connections(kernel):
+    """The module then takes the disk's state from its metadata, though the data may be old."""
+    calls = kernel.folder / "calls"
+    kernel.become(role="Secondary", disk="Negotiating", charlie=ALONE)
+    eventually(lambda: calls.exists() and " connect " in calls.read_text(), "a new connection")
+    assert kernel.calls()[:2] == ["disconnect r0 1 --force", "connect r0 1"]
+    kernel.become(role="Secondary", disk="Negotiating", bravo=LOST, charlie=ALONE)
+    kernel.become(role="Secondary", bravo=LOST, charlie=ALONE)
+    assert "may be behind" in kernel.host.call("<primary/>")
+
+
 def test_a_new_volume_of_a_primary_is_declared_current_by_a_uuid(kernel):
     """The module answers 'primary --force' with success, and leaves the disk Inconsistent."""
     empty = {**CONNECTED, "disk": "Inconsistent"}

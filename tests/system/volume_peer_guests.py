@@ -304,6 +304,7 @@ def reinstalled_node(alpha, bravo):
     assert bravo.call("<secondary/>") == ""
     assert "discard-local-changes" in bravo.call("<discard-my-data/>")
     assert bravo.call(confirmed("discard-my-data", "discard-local-changes")) == ""
+    eventually(lambda: "call connect there" in bravo.condition("volume-refused"), "the advice")
     assert alpha.call("<connect/>") == ""
     in_sync(alpha, bravo)
     for node in (alpha, bravo):

@@ -25,8 +25,8 @@ from failover_guests import COMMANDS, answer_commands
 from group_engines import GROUP, listening
 from netconf import wait_for
 from volume import confirmed, resource, run, volumes
-from volume_host import (BASE, DEVICE, FOLLOWS, FORCE, REMOVE, SIZE, WEB, Host, change,
-                         file_system, remains, service, volume)
+from volume_host import (BASE, DEVICE, FOLLOWS, FORCE, OVERWRITE, REMOVE, SIZE, WEB, Host,
+                         change, file_system, remains, service, volume)
 
 ADDRESS, PORT = "10.99.0.100", 7000
 LONG = 90  # seconds
@@ -475,6 +475,22 @@ def unrelated_data_are_refused(client, alpha, bravo, _charlie):
     assert (error := bravo.set(change(
         "<node><name>absent</name><node-id>2</node-id><address>10.98.0.9</address>"
         "<port>7800</port></node>"))) == "", error
+
+
+@scene
+def disks_are_attached_while_connected(client, alpha, bravo, _charlie):
+    """Some of these attaches hang in DRBD, until the agent connects anew."""
+    serve_in_group(alpha, bravo)
+    for number in range(12):
+        bravo.run("drbdsetup", "detach", "0")
+        bravo.until("volume/disk-state", "Diskless")
+        client.served_by(1, "10.99.0.1")
+        operation = OVERWRITE if number % 2 else "<attach/>"
+        assert (error := bravo.call(operation, "r0", 0)) == "", error
+        bravo.reaches({"disk0": "UpToDate", "replication0": "Established"}, LONG)
+    print(bravo.log().count("stays Negotiating"), "attaches have hung")
+    assert alpha.call("<secondary/>") == "" and bravo.call("<primary/>") == ""
+    client.served_by(2, "10.99.0.2")
 
 
 def play(name, nodes):

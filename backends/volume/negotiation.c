@@ -1,0 +1,64 @@
+/*
+ * A disk that DRBD 9.3.3 attaches over a connection can stay Negotiating for ever: the node drops
+ * a peer's state that comes before its own change of state. That blocks the attach, and all changes
+ * of role. A new connection makes the nodes compare their data again.
+ *
+ * A primary is left alone, since it would serve the attached disk unchecked meanwhile.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "backends/volume/volume.h"
+
+#define PATIENCE_MS 5000
+
+static bool negotiates(const struct drbd_resource *resource)
+{
+    for (size_t i = 0; resource && !drbd_is_primary(resource) && i < resource->device_count; i++)
+        if (!strcmp(resource->devices[i].disk, "Negotiating"))
+            return true;
+    return false;
+}
+
+static void on_reconnected(void *arg, const struct command_fault *fault)
+{
+    if (fault)
+        log_warning(AREA_VOLUME, "%s: %s", fault->subject, fault->text);
+}
+
+/* It takes no turn, since the blocked attach holds the turn. */
+static void reconnect(struct volume *volume, const struct drbd_resource *resource)
+{
+    struct command_queue *commands = command_queue_new();
+    const char *name = resource->name;
+    log_warning(AREA_VOLUME, "%s: a disk stays Negotiating, so the peers are connected anew", name);
+    for (size_t i = 0; i < resource->connection_count; i++) {
+        char id[16];
+        if (!drbd_is_connected(&resource->connections[i]))
+            continue;
+        snprintf(id, sizeof(id), "%u", resource->connections[i].peer);
+        command_queue_add(commands, name,
+                          ARGUMENTS("drbdsetup", "disconnect", name, id, "--force"));
+        command_queue_allow_failure(commands);
+        command_queue_add(commands, name, ARGUMENTS("drbdsetup", "connect", name, id));
+        command_queue_allow_failure(commands);
+    }
+    command_queue_run(&volume->runner, commands,
+                      &(struct command_callbacks){.done = on_reconnected});
+}
+
+void volume_negotiations_watch(struct volume *volume)
+{
+    const uint64_t now = uv_now(volume->backend->loop);
+    for (size_t i = 0; volume->version == DRBD_9 && i < volume->runtime_count; i++) {
+        struct volume_runtime *runtime = &volume->runtimes[i];
+        const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
+        if (!negotiates(resource)) {
+            runtime->negotiation_ends = 0;
+        } else if (now >= runtime->negotiation_ends) {
+            if (runtime->negotiation_ends)
+                reconnect(volume, resource);
+            runtime->negotiation_ends = now + PATIENCE_MS;
+        }
+    }
+}
