@@ -13,6 +13,7 @@
 #include "agent/transaction/private_candidates.h"
 #include "agent/transaction/transaction.h"
 #include "backends/cluster/cluster.h"
+#include "backends/cluster/interruptions.h"
 #include "backends/cluster/shared_storage.h"
 #include "backends/cluster/volumes.h"
 #include "base/array.h"
@@ -91,17 +92,22 @@ static void put_restart(struct rows *rows, const char *name)
     }
 }
 
+static bool takes_down(const struct asked *asked)
+{
+    return child_node(asked->call->reply, CLUSTER_TAKEN_DOWN);
+}
+
 static void put_moves(const struct asked *asked, const struct cluster_move *moves, size_t count)
 {
     struct backend_call *call = asked->call;
-    struct rows rows = {.call = call};
+    struct rows rows = {.call = call, .interrupted = takes_down(asked)};
     for (size_t i = 0; i < count; i++)
         put_move(&rows, &moves[i]);
     for (size_t i = 0; i < asked->disturbed_count; i++)
         put_restart(&rows, asked->disturbed[i]);
     if (rows.interrupted && leaf_is(call->request, "for-commit", "true"))
         put(call->reply, "interrupts", "true");
-    if (!rows.count)
+    if (!rows.count && !rows.interrupted)
         put(call->reply, "outcome", "No resource would start, stop or move.");
 }
 
@@ -146,6 +152,9 @@ static enum outcome find_disturbed(struct asked *asked, const struct change_set 
     for (size_t i = 0; i < all->count; i++) {
         const struct lyd_node *primitive = cluster_volumes_find_interrupted(
             asked->call->backend->schema, all->after, &all->changes[i]);
+        if (!primitive && cluster_interruptions_add(asked->call, &all->changes[i], all->after,
+                                                    asked->restores, err) != DONE)
+            return FAILED;
         if (!primitive)
             continue;
         char *name = strdup(leaf_value(primitive, "name"));
@@ -251,6 +260,16 @@ static bool starts_cluster(const struct asked *asked)
            cluster_has_nodes(cluster, asked->changes.after);
 }
 
+/* Whether the reply needs no word of the cluster. */
+static bool is_answered(const struct asked *asked)
+{
+    const struct cluster *cluster = asked->call->backend->data;
+    if (asked->for_commit)
+        return is_harmless(asked);
+    return starts_cluster(asked) ||
+           (takes_down(asked) && changes_nothing(asked) && !cluster_manager_runs(cluster));
+}
+
 static void ask(void *arg)
 {
     struct asked *asked = arg;
@@ -258,8 +277,10 @@ static void ask(void *arg)
     struct cluster *cluster = call->backend->data;
     const char *without = leaf_value(call->request, "without-node");
     struct error err = {0};
-    if (asked->for_commit ? is_harmless(asked) : starts_cluster(asked)) {
-        if (!asked->for_commit)
+    if (is_answered(asked)) {
+        if (asked->for_commit && takes_down(asked))
+            put(call->reply, "interrupts", "true");
+        if (!asked->for_commit && starts_cluster(asked))
             put(call->reply, "outcome",
                 "This commit starts the cluster. Only a running cluster can tell where resources "
                 "would run.");

@@ -166,7 +166,7 @@ static bool differ(const struct lyd_node *before, const struct lyd_node *after,
     return *leaves;
 }
 
-static bool loses_mount(const struct lyd_node *before, const struct lyd_node *after)
+bool cluster_volume_loses_mount(const struct lyd_node *before, const struct lyd_node *after)
 {
     static const char *const leaves[] = {"type", "mount-point", "mount-options", NULL};
     CHILDREN(before, "volume", former) {
@@ -180,7 +180,7 @@ static bool loses_mount(const struct lyd_node *before, const struct lyd_node *af
     return false;
 }
 
-static bool loses_service(const struct lyd_node *before, const struct lyd_node *after)
+bool cluster_volume_loses_service(const struct lyd_node *before, const struct lyd_node *after)
 {
     static const char *const leaves[] = {"name", "unit", "start-command", "user", NULL};
     const struct lyd_node *wanted = child_node(after, "service");
@@ -203,5 +203,8 @@ const struct lyd_node *cluster_volumes_find_interrupted(const struct schema *sch
                             .configuration = after,
                             .matches = is_rival,
                             .volume = leaf_value(wanted, "name")};
-    return loses_mount(former, wanted) || loses_service(former, wanted) ? find(&search) : NULL;
+    return cluster_volume_loses_mount(former, wanted) ||
+                   cluster_volume_loses_service(former, wanted)
+               ? find(&search)
+               : NULL;
 }

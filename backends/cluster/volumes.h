@@ -27,6 +27,10 @@ const char *cluster_volume_of(const struct schema *schema, const struct snapshot
 /** Refuse a change after which a resource cannot use its volume. Earlier mistakes pass. */
 enum outcome cluster_volumes_check(const struct cluster_volumes_change *change, struct error *err);
 
+/** Whether a primary unmounts a file system, or stops a service, between two configurations. */
+bool cluster_volume_loses_mount(const struct lyd_node *before, const struct lyd_node *after);
+bool cluster_volume_loses_service(const struct lyd_node *before, const struct lyd_node *after);
+
 /**
  * The primitive whose volume loses a mount or a service by one change, or NULL.
  * @param after The configuration after the change; it owns the result.

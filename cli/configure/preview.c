@@ -8,15 +8,23 @@
 #include "view/data.h"
 
 #define CLUSTER "xmlns=\"urn:noria:yang:noria-cluster\""
+#define VOLUME "xmlns=\"urn:noria:yang:noria-volume\""
+#define STORAGE "xmlns=\"urn:noria:yang:noria-storage\""
 
 /* Spares other nodes the loading of the schema, and a second validation of the candidate. */
-static bool may_have_cluster(struct session *session)
+static bool may_have_preview(struct session *session)
 {
     struct lyd_node *data = NULL;
+    bool found = false;
     session_get(session,
-                "<cluster " CLUSTER "><node><name/></node><status><engine/></status></cluster>",
+                "<cluster " CLUSTER "><node><name/></node><status><engine/></status></cluster>"
+                "<volumes " VOLUME "><resource><name/></resource></volumes>"
+                "<storage " STORAGE "><volume-group><name/></volume-group></storage>",
                 &data, NULL);
-    const bool found = data_find(data, "node") || (data && !data_is(data, "status/engine", "none"));
+    for (const struct lyd_node *top = data; top; top = top->next)
+        found = found || data_find(top, "node") || data_find(top, "resource") ||
+                data_find(top, "volume-group") ||
+                (data_find(top, "status") && !data_is(top, "status/engine", "none"));
     lyd_free_all(data);
     return found;
 }
@@ -31,7 +39,7 @@ static struct lyd_node *read_preview(struct session *session)
                      "<preview-changes " CLUSTER "><for-commit>true</for-commit></preview-changes>",
                      &reply, &err) == REFUSED &&
         err.tag == TAG_ACCESS_DENIED)
-        terminal_error("there is no preview for the cluster: %s", error_message(&err));
+        terminal_error("there is no preview: %s", error_message(&err));
     error_clear(&err);
     return reply;
 }
@@ -54,6 +62,10 @@ static void print_action(const struct lyd_node *action)
 /* @return Whether a person has to agree to it. */
 static bool show(const struct lyd_node *preview)
 {
+    if (data_find(preview, "taken-down"))
+        terminal_print(PLAIN, "This commit takes down, for a moment or for good:\n");
+    DATA_FOR(preview, "taken-down", what)
+        terminal_print(PLAIN, "  %s\n", lyd_get_value(what));
     if (data_find(preview, "unknown")) {
         terminal_print(WARNING, "This commit changes the cluster, and may interrupt services. %s\n",
                        data_text(preview, "unknown"));
@@ -89,7 +101,7 @@ static bool is_agreed(void)
 /* The cluster or the candidate may change while the person thinks, so the preview is read again. */
 bool preview_is_accepted(struct session *session)
 {
-    if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO) || !may_have_cluster(session))
+    if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO) || !may_have_preview(session))
         return true;
     struct lyd_node *preview = read_preview(session);
     bool accepted = true, holds = false;

@@ -11,7 +11,7 @@ import threading
 
 import pytest
 
-from cli import noria
+from cli import Terminal, in_terminal, noria
 from netconf import RpcError, items, wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
 from volume import REMOVAL, resource, run, volumes
@@ -105,6 +105,20 @@ def revision(node):
 def roll_back(node, number):
     assert noria(node.daemon, "rollback", number).status == 0
     return noria(node.daemon, "commit")
+
+
+def test_a_commit_at_a_terminal_asks_before_it_unmounts(node, disk):
+    words = "set storage volume-group vg logical-volume data".split()
+    commit(node, ext4(), disks=[disk])
+    assert not noria(node.daemon, *words, "size", "12M").status
+    assert in_terminal(node.daemon, "commit").out == "Committed.\n"
+    assert not noria(node.daemon, *words, "file-system", "mount-point", "/mnt/other").status
+    terminal = Terminal(node.daemon, "commit")
+    terminal.wait_for("[y/N]")
+    terminal.type("n\n")
+    assert "logical volume vg/data" in terminal.end().out and os.path.ismount("/mnt/data")
+    run("umount", "/mnt/data")
+    assert in_terminal(node.daemon, "commit").out == "Committed.\n"
 
 
 def test_only_proof_makes_a_disk_empty(node, disk):

@@ -7,6 +7,7 @@ import signal
 
 import pytest
 
+from cli import Terminal, in_terminal, noria
 from netconf import item, items
 from volume_host import fixture_host, fixture_router  # noqa: F401 (fixtures)
 from volume_host import (BASE, DEVICE, FOLLOWS, REMOVE, WEB, WWW, change, eventually, file_system,
@@ -43,6 +44,23 @@ def test_services_start_in_order_after_the_mount_and_stop_in_reverse_before_it_g
     assert host.has({"role": "Secondary"}) and not host.mounts()
     assert host.set(change(service("more"))) == ""
     assert host.calls() == [] and host.active() == {}, "a secondary starts nothing"
+
+
+def test_a_commit_at_a_terminal_asks_before_it_stops_a_service(host):
+    def do(line):
+        return noria(host.daemon, *line.split()).out
+    host.serve(service("db") + service("app"))
+    do("set volume r0 service db stop-timeout 20")
+    assert in_terminal(host.daemon, "commit").out == "Committed.\n"
+    do("delete volume r0 service app")
+    assert "services of the volume r0" in do("call preview-changes")
+    do(f"set volume r0 volume 0 file-system mount-point {WWW}")
+    terminal = Terminal(host.daemon, "commit")
+    terminal.wait_for("[y/N]")
+    terminal.type("n\n")
+    assert "a file system and the services of the volume r0" in terminal.end().out
+    assert host.pid_of("app") and host.call("<secondary/>") == ""
+    assert in_terminal(host.daemon, "commit").out == "Committed.\n"
 
 
 def test_services_follow_an_address(router, host):
