@@ -37,6 +37,11 @@ bool replica_reaches(const struct agent *agent, const char *node)
     return false;
 }
 
+bool replica_has_given_up(const struct agent *agent)
+{
+    return run_of(agent) && protocol_has_given_up(agent->replica->protocol);
+}
+
 const struct snapshot *replica_target(const struct agent *agent)
 {
     const struct run *run = run_of(agent);

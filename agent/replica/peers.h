@@ -25,6 +25,9 @@ bool replica_catches_up(const struct agent *agent);
  */
 bool replica_reaches(const struct agent *agent, const char *node);
 
+/** Whether the group has given the transaction up, so that a step need not wait any longer. */
+bool replica_has_given_up(const struct agent *agent);
+
 /**
  * The running datastore that the transaction leads to, with all members' values and entries.
  * @return Borrowed for the step; NULL if the transaction does not go through the group.

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/backup/folder.h"
 #include "agent/core/agent.h"
 #include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
@@ -129,7 +128,7 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     if (!cluster)
         return fail_memory(err);
     cluster->backend = backend;
-    cluster->restoring.next = backup_was_exchanged() ? RESTORE_NODE : RESTORE_NOTHING;
+    cluster_restoring_open(cluster, running);
     cluster_engines_init(cluster);
     uv_mutex_init(&cluster->lock);
     uv_timer_init(backend->loop, &cluster->due);

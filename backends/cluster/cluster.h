@@ -54,6 +54,7 @@ struct cluster {
     bool ending;
     bool configured; /**< The configuration has nodes or resources. */
     bool had_quorum; /**< Since the engine has started. */
+    bool is_new;     /**< The agent has started a new cluster, which has had no quorum yet. */
     bool followed;   /**< Another member of the device group applied the last change first. */
     /** The configuration of a commit that is applied, and not yet running; or NULL. Owned. */
     struct snapshot *applied;

@@ -89,9 +89,12 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
              "commit again; to remove them, stop them before you take it back: 'noria call "
              "cluster resource %s stop'.",
              changes->kept, changes->kept);
+    if (cluster->state && !cluster->state->engine &&
+        !cluster_has_nodes(cluster, step->changes->before))
+        cluster->is_new = cluster_has_nodes(cluster, step->changes->after);
     if (changes->defers_resources) {
-        cluster->restoring.next = RESTORE_RESOURCES;
         cluster->restoring.catches_up = changes->peers.catches_up;
+        cluster_restoring_plan(cluster, RESTORE_RESOURCES);
     }
     if (changes->defers_resources && !changes->peers.catches_up)
         step->notes = strdup("A new cluster gets its resources when all its nodes are online.\n");

@@ -18,6 +18,13 @@ struct founding {
     void (*done)(void *step, enum outcome outcome, struct error *err);
 };
 
+/* An agent that has died in such a commit has left its node running. */
+static bool is_half_built(const struct cluster *cluster, const struct cluster_changes *plan)
+{
+    return plan->peers.grouped && cluster_manager_runs(cluster) &&
+           !cluster->state->resource_count && cluster_find_absent(cluster, plan->set.after);
+}
+
 enum outcome cluster_founding_plan(struct backend_step *step)
 {
     const struct agent *agent = step->backend->agent;
@@ -31,13 +38,15 @@ enum outcome cluster_founding_plan(struct backend_step *step)
         cluster_engine_of(cluster, plan->set.after)->engine->by_files)
         return DONE;
     plan->defers_resources = plan->peers.catches_up && plan->peers.spares_manager;
-    if (plan->peers.catches_up || !cluster->state || cluster->state->engine)
+    if (plan->peers.catches_up || !cluster->state)
         return DONE;
-    plan->peers.founds = plan->peers.spares_manager = true;
     const char *unreached = NULL;
     for (size_t i = 0; nodes.count > 1 && i < nodes.count; i++)
         if (!replica_reaches(agent, leaf_value(nodes.entries[i]->node, "name")))
             unreached = leaf_value(nodes.entries[i]->node, "name");
+    if (cluster->state->engine && (unreached || step->on_trial || !is_half_built(cluster, plan)))
+        return DONE;
+    plan->peers.founds = plan->peers.spares_manager = true;
     if (!unreached && !step->on_trial)
         return DONE;
     if (step->keeps_data && !step->on_trial && !plan->peers.grouped) {
@@ -117,16 +126,32 @@ static const char *find_absent(const struct founding *founding)
     return cluster_find_absent(founding->step->backend->data, founding->step->changes->after);
 }
 
-static bool is_whole(void *founding)
+static bool is_given_up(const struct founding *founding)
 {
-    return !find_absent(founding);
+    const struct agent *agent = founding->step->backend->agent;
+    return agent->ending || replica_has_given_up(agent);
+}
+
+/* pacemaker ends only after its first election, and may miss an order that comes at its start. */
+static bool ends_waiting(void *arg)
+{
+    const struct founding *founding = arg;
+    const struct cluster *cluster = founding->step->backend->data;
+    return !find_absent(founding) ||
+           (is_given_up(founding) && cluster->state && cluster->state->coordinator);
 }
 
 static void write_resources(void *founding)
 {
     const char *absent = find_absent(founding);
     struct error err = {0};
-    if (absent)
+    if (is_given_up(founding))
+        end_cluster(founding,
+                    fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP,
+                         "An agent has ended or dropped out while the new cluster was starting. "
+                         "Commit again."),
+                    &err);
+    else if (absent)
         end_cluster(founding,
                     fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP "/node",
                          "Node %s has not joined the new cluster within %d seconds. Check the "
@@ -140,8 +165,10 @@ static void write_resources(void *founding)
 static void on_started(void *arg, enum outcome outcome, struct error *err)
 {
     struct founding *founding = arg;
-    founding->waiter = (struct cluster_waiter){
-        .passes = is_whole, .proceed = write_resources, .arg = founding, .patience_ms = ONLINE_MS};
+    founding->waiter = (struct cluster_waiter){.passes = ends_waiting,
+                                               .proceed = write_resources,
+                                               .arg = founding,
+                                               .patience_ms = ONLINE_MS};
     if (outcome == DONE)
         cluster_wait(founding->step->backend->data, &founding->waiter);
     else

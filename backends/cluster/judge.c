@@ -11,6 +11,9 @@
 /* Seconds for a node to join. pacemaker waits 20 s for a coordinator before it elects one. */
 #define JOINING_S 45
 
+/* Seconds for the other nodes of a new cluster to start. */
+#define FOUNDING_S 180
+
 #define TOPIC_DRIFT 1
 
 #define NODE(NAME) cluster_status_path("node", NAME).text
@@ -269,7 +272,8 @@ static void judge_fencings(const struct cluster_state *state, struct judgement *
 static void judge_lost_quorum(const struct cluster_facts *facts, struct judgement *judgement)
 {
     const struct cluster_state *state = facts->state;
-    const unsigned delay = facts->had_quorum || state->coordinator ? 0 : PASSING_S;
+    const unsigned usual = facts->had_quorum || state->coordinator ? 0 : PASSING_S;
+    const unsigned delay = facts->is_new ? FOUNDING_S : usual;
     if (state->votes_needed && state->votes_total >= state->votes_needed)
         judgement_add(judgement, KIND_QUORUM_LOST, CLUSTER_TOP,
                       "The cluster waits for all nodes after its start. Start it on the others.")

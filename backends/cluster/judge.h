@@ -77,6 +77,7 @@ struct cluster_facts {
     const char *standby;               /**< A node whose standby the engine does not report. */
     bool elects;                       /**< The engine needs a coordinator. */
     bool had_quorum;                   /**< The node has had quorum since the engine's start. */
+    bool is_new;                       /**< The agent has just started a new cluster. */
     bool committing;                   /**< The cluster may be ahead of the configuration. */
 };
 

@@ -69,6 +69,7 @@ void cluster_observe(struct cluster *cluster)
         cluster->applied ? snapshot_ref(cluster->applied) : agent_running(cluster->backend->agent);
     cluster->configured = cluster_is_configured(cluster->backend->schema, running);
     cluster->had_quorum = runs && (cluster->had_quorum || state->quorate == CLUSTER_YES);
+    cluster->is_new = cluster->is_new && !cluster->had_quorum;
     const struct cluster_facts facts = {.schema = cluster->backend->schema,
                                         .configuration = running,
                                         .state = state,
@@ -77,6 +78,7 @@ void cluster_observe(struct cluster *cluster)
                                         .standby = runs ? find_standby(cluster) : NULL,
                                         .elects = !cluster->engine->by_files,
                                         .had_quorum = cluster->had_quorum,
+                                        .is_new = cluster->is_new,
                                         .committing = cluster->drift.commits};
     struct judgement judgement = {.table = &cluster_conditions,
                                   .fresh_until = find_fresh_until(cluster)};

@@ -1,12 +1,57 @@
 #include "backends/cluster/restoring.h"
 
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "agent/backup/folder.h"
 #include "agent/replica/peers.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/founding.h"
 #include "backends/cluster/model/area.h"
+#include "base/file.h"
+#include "base/state_folder.h"
 
 /* A cluster that is forming may not answer in time. */
 #define FAILURES_MAX 5
+
+/* In the state folder while a step is left: its digit, and one for catches_up. */
+#define FILE_NAME "cluster-build"
+
+static bool change_file(int folder, const char *data, size_t size)
+{
+    return data ? file_replace(folder, FILE_NAME, FILE_NAME ".new", data, size)
+                : file_remove(folder, FILE_NAME);
+}
+
+void cluster_restoring_plan(struct cluster *cluster, enum cluster_restoring_step next)
+{
+    const char text[] = {(char)('0' + next), cluster->restoring.catches_up ? '1' : '0', '\n'};
+    if (next == cluster->restoring.next)
+        return;
+    cluster->restoring.next = next;
+    if (!state_folder_change(cluster->backend->agent->options.state_dir, FILE_NAME, text,
+                             next == RESTORE_NOTHING ? 0 : sizeof(text), change_file))
+        log_warning(AREA_CLUSTER, "cannot store how far the new cluster is built: %s",
+                    state_folder_strerror(errno));
+}
+
+void cluster_restoring_open(struct cluster *cluster, const struct snapshot *running)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/" FILE_NAME, cluster->backend->agent->options.state_dir);
+    char *text = file_read_at(AT_FDCWD, path, 16, NULL);
+    if (text && (*text == '0' + RESTORE_NODE || *text == '0' + RESTORE_RESOURCES)) {
+        cluster->restoring.next = (enum cluster_restoring_step)(*text - '0');
+        cluster->restoring.catches_up = text[1] == '1';
+    }
+    free(text);
+    if (backup_was_exchanged() && cluster_has_nodes(cluster, running)) {
+        cluster->restoring.catches_up = false;
+        cluster_restoring_plan(cluster, RESTORE_NODE);
+    }
+}
 
 static void finish(void *arg, enum outcome outcome, struct error *err)
 {
@@ -22,7 +67,7 @@ static void finish(void *arg, enum outcome outcome, struct error *err)
         cluster_expect_manager(cluster);
     cluster_changes_end(&restoring->changes);
     if (outcome != FAILED || ++restoring->failures == FAILURES_MAX)
-        restoring->next = started ? RESTORE_RESOURCES : RESTORE_NOTHING;
+        cluster_restoring_plan(cluster, started ? RESTORE_RESOURCES : RESTORE_NOTHING);
     restoring->busy = false;
     cluster_drift_resume(cluster);
 }
@@ -47,6 +92,7 @@ static void begin(struct cluster *cluster, const struct cluster_seat *seat)
     struct snapshot *empty = NULL;
     struct error err = {0};
     cluster->restoring.busy = true;
+    cluster->is_new = cluster->is_new || of_node;
     cluster_drift_hold(cluster);
     changes->peers = (struct cluster_peers){.grouped = replica_in_group(agent),
                                             .catches_up = cluster->restoring.catches_up,
@@ -81,10 +127,10 @@ void cluster_restoring_follow(struct cluster *cluster)
     const struct cluster_seat *seat = cluster_engine_of(cluster, agent->running);
     /* A machine that has its files is not new, and its cluster may be stopped on purpose. */
     if (state->engine || !cluster->drift.differs)
-        restoring->next = RESTORE_RESOURCES;
+        cluster_restoring_plan(cluster, RESTORE_RESOURCES);
     if (!cluster_has_nodes(cluster, agent->running) || state->resource_count ||
         (restoring->next == RESTORE_RESOURCES && seat->engine->by_files))
-        restoring->next = RESTORE_NOTHING;
+        cluster_restoring_plan(cluster, RESTORE_NOTHING);
     else if (restoring->next == RESTORE_NODE || !cluster_find_absent(cluster, agent->running))
         begin(cluster, seat);
 }

@@ -106,6 +106,9 @@ def test_a_cluster_is_brought_up_from_nothing(tmp_path, daemon_factory):
         for agent in agents:
             with agent.session() as session:
                 session.set(nodes(2, secure))
+            if agent is agents[0]:  # it has never had a quorum to lose
+                wait_for(lambda: look(agents[0], "coordinator"), "the first node", 90)
+                assert look(agent, "quorate") == "false" and "quorum-lost" not in agent.log()
         for agent in agents:
             wait_for(lambda one=agent: look(one, "coordinator") and
                      look(one, "node", "node-1", "state") == "online" and

@@ -1,5 +1,6 @@
 """The backups of a cluster's nodes build the whole cluster on new machines."""
 
+import concurrent.futures
 import contextlib
 import shutil
 
@@ -8,6 +9,7 @@ import pytest
 from cli import noria
 from cluster import Cluster, look
 from group_engines import MachineMember, group_on
+from group_sync import level
 from netconf import stays, wait_for
 from test_cluster import drift
 from test_cluster_nodes import nodes
@@ -21,7 +23,7 @@ WHOLE = nodes(2, f"{PAIR}<option><name>stonith-enabled</name><value>false</value
 
 
 def test_restores_build_a_cluster_and_leave_one_with_resources_alone(tmp_path, daemon_factory):
-    """With --force there is no commit, as on a member of a device group."""
+    """With --force there is no commit, as in a device group. Both agents restart as they wait."""
     def restore(agent, node, *options):
         done = noria(agent, "restore", "--yes", *options, str(tmp_path / f"{node.name}.backup"))
         assert done.status == 0, done
@@ -38,7 +40,13 @@ def test_restores_build_a_cluster_and_leave_one_with_resources_alone(tmp_path, d
         first, second = cluster.nodes
         assert not first.pids("corosync")
         restore(agents[0], first)
+        wait_for(lambda: first.pids("pacemakerd"), "the first node to start")
+        agents[0].stop()
+        agents[0].start()
         restore(agents[1], second, "--force")
+        wait_for(lambda: second.pids("pacemakerd"), "the second node to start")
+        agents[1].kill()
+        agents[1].start()
         for agent in agents:
             wait_for(lambda one=agent: look(one, "resource", "web", "state") == "started",
                      "the resource", 150)
@@ -67,6 +75,29 @@ def test_restores_build_the_cluster_of_a_device_group(tmp_path):
             member.start().do("restore", "--yes", str(tmp_path / node.name))
         wait_for(lambda: look(member, "resource", "web", "state") == "started", "the resource", 150)
         wait_for(lambda: not drift(member), "the end of the drift")
+
+
+@pytest.mark.named("cluster_restore")
+def test_a_first_commit_ends_with_an_agent_and_can_be_repeated(tmp_path):
+    """The dead agent leaves its node running, without a quorum."""
+    def commit(member):
+        with member.session(timeout=200) as session:
+            session.set(WHOLE)
+    with (Cluster(tmp_path, 2, start=False) as cluster,
+          group_on(tmp_path, cluster.nodes, ["10.98.0.1", "10.98.0.2"]) as (first, last),
+          concurrent.futures.ThreadPoolExecutor() as pool):
+        attempt = pool.submit(commit, first)
+        wait_for(lambda: last.node.pids("pacemakerd"), "the last node to start")
+        first.kill()
+        assert attempt.exception()
+        wait_for(lambda: "has ended or dropped out" in last.log(), "the end of the commit", 120)
+        wait_for(lambda: look(last, "engine") == "none", "the last node to stop")
+        first.start()
+        level(first, last)
+        commit(last)
+        wait_for(lambda: look(first, "resource", "web", "state") == "started", "the resource", 150)
+        wait_for(lambda: not drift(first) and "rollback-failed" not in first.alarms(), "no alarm")
+        assert "cluster-quorum-lost" not in last.log()
 
 
 @pytest.mark.named("cluster_restore")

@@ -234,6 +234,9 @@ bool protocol_conflicts_are_outdated(const struct protocol *protocol);
 /** Whether a member takes part in the commit under way, or is going to when it is proposed. */
 bool protocol_takes_part(const struct protocol *protocol, uint32_t member);
 
+/** Whether the commit under way has ended for the group, and will be taken back here. */
+bool protocol_has_given_up(const struct protocol *protocol);
+
 /** How many members would take part in a commit now, this one too. */
 size_t protocol_side_size(const struct protocol *protocol);
 

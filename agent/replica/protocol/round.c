@@ -277,6 +277,11 @@ bool protocol_takes_part(const struct protocol *protocol, uint32_t member)
     return false;
 }
 
+bool protocol_has_given_up(const struct protocol *protocol)
+{
+    return protocol->round.active && protocol->round.aborted;
+}
+
 void round_advance(struct protocol *protocol)
 {
     struct round *round = &protocol->round;
