@@ -192,6 +192,9 @@ void group_set_server(struct group *group, const struct group_server *server);
  */
 int group_open_tunnel(struct agent *agent, uint32_t member, const char *user, bool recovery);
 
+/** Whether it is certain that no interface of the node has an address. Any thread. */
+bool group_lacks_address(const char *address);
+
 /** Whether a password is that of an invitation, even a used or expired one. Any thread. */
 bool group_is_invited(const struct group *group, const char *user, const char *password);
 

@@ -345,9 +345,6 @@ void group_finish_leaving(struct group *group);
 /** The node's main address: the first one of the interface with the default route, or of any. */
 bool group_own_address(char address[GROUP_ADDRESS_SIZE]);
 
-/** Whether it is certain that no interface of the node has an address. */
-bool group_lacks_address(const char *address);
-
 /** Enter each address at which neighbours reach the node into an object, with a name as value. */
 void group_add_own_addresses(json_t *owners, const char *name);
 

@@ -3,8 +3,10 @@
  */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/utsname.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/group/group.h"
 #include "agent/replica/peers.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/founding.h"
@@ -147,6 +149,34 @@ static enum outcome check_volumes(struct backend_step *step)
     return cluster_volumes_check(&change, &step->error);
 }
 
+/*
+ * corosync also starts with a wrong address, and the cluster then fences the node as one that it
+ * has never seen. In a device group, that node can refuse before the others have the address.
+ */
+static enum outcome check_addresses(struct backend_step *step, const struct cluster_changes *plan)
+{
+    const struct schema *schema = step->backend->schema;
+    struct utsname own;
+    if (!plan->peers.grouped || plan->peers.catches_up || step->rollback || step->keeps_data ||
+        cluster_engine_of(step->backend->data, plan->set.after)->engine->by_files || uname(&own))
+        return DONE;
+    const struct lyd_node *former =
+        lookup_node(schema, plan->set.before, CLUSTER_TOP "/node", own.nodename);
+    CHILDREN(lookup_node(schema, plan->set.after, CLUSTER_TOP "/node", own.nodename), "link",
+             link) {
+        const char *address = leaf_value(link, "address");
+        bool known = false;
+        CHILDREN(former, "link", old)
+            known = known || leaf_is(old, "address", address);
+        if (!known && group_lacks_address(address))
+            return refuse(&step->error, TAG_INVALID_VALUE, CLUSTER_TOP "/node",
+                          "No interface of %s has the address %s of its link %s. Correct the link, "
+                          "or give the node that address first.",
+                          own.nodename, address, leaf_value(link, "number"));
+    }
+    return DONE;
+}
+
 static bool has_only_volumes(const struct change_set *changes)
 {
     for (size_t i = 0; i < changes->count; i++)
@@ -251,6 +281,8 @@ static void check_plan(struct backend_step *step, enum outcome outcome)
         changes->peers = cluster_peers_find(step);
         outcome = cluster_founding_plan(step);
     }
+    if (matters && outcome == DONE)
+        outcome = check_addresses(step, changes);
     if (matters && outcome == DONE)
         outcome = cluster_check_change(cluster, changes, &step->error);
     if (matters && outcome == DONE)

@@ -99,6 +99,18 @@ def test_a_member_of_a_group_that_is_no_node_says_that_it_has_no_preview(members
     assert "unknown" not in members[2].configure("set snmp-agent location here", ask).out
 
 
+def test_a_preview_after_the_commit_of_another_member_has_its_own_error(members):
+    members[1].commit("set snmp-agent location elsewhere")
+    done = members[0].configure("set cluster group empty description none", "call preview-changes")
+    assert "more entries of 'member'" in done.err, done
+
+
+def test_a_member_refuses_to_be_a_node_with_an_address_that_it_lacks(members):
+    done = members[0].configure("set cluster quorum two-node false",
+                                "set cluster node node-3 id 3 link 0 address 10.98.0.2", "commit")
+    assert "No interface of node-3 has the address 10.98.0.2" in done.err, done
+
+
 def test_a_group_refuses_nodes_that_would_take_the_quorum(members):
     first = members[0]
     assert "<ok/>" in edit(first, nodes(4, "<quorum><two-node>false</two-node></quorum>"),
