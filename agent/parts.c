@@ -9,6 +9,7 @@
 #include "agent/mail/backend.h"
 #include "agent/metrics/backend.h"
 #include "agent/metrics/history.h"
+#include "agent/netconf/operations/rpc.h"
 #include "agent/netconf/server.h"
 #include "agent/readiness/life.h"
 #include "agent/replica/replica.h"
@@ -30,4 +31,11 @@ const struct backend_ops *const agent_parts[] = {
     &replica_backend,
     &readiness_backend,
     NULL,
+};
+
+const struct extra_state extra_states[] = {
+    {"ietf-yang-library", library_read},
+    {"ietf-netconf-monitoring", monitoring_read},
+    {"nc-notifications", streams_read},
+    {NULL, NULL},
 };

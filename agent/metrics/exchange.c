@@ -3,7 +3,6 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <openssl/evp.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,8 +12,8 @@
 
 #include "agent/access/access.h"
 #include "agent/datastore/lookup.h"
+#include "agent/http/logins.h"
 #include "agent/metrics/http_messages.h"
-#include "agent/metrics/logins.h"
 #include "agent/metrics/pages.h"
 #include "agent/metrics/worker.h"
 #include "agent/program/companion.h"
@@ -23,10 +22,9 @@
 #include "base/log.h"
 
 #define METRICS "/noria-metrics:metrics"
-#define LOGINS_MOST 64      /* passwords that wait to be checked */
-#define PAGES_MOST 2048     /* requests that wait for a page */
-#define CREDENTIALS_MAX 512 /* octets of a name and its password */
-#define FULL_MS 1000        /* how long the process may take nothing before answers are lost */
+#define LOGINS_MOST 64  /* passwords that wait to be checked */
+#define PAGES_MOST 2048 /* requests that wait for a page */
+#define FULL_MS 1000    /* how long the process may take nothing before answers are lost */
 
 struct exchanges {
     struct agent *agent;
@@ -204,29 +202,6 @@ static void check_login(void *arg)
         ask_for_login(exchange);
 }
 
-/* Take name and password out of a header. */
-static bool read_credentials(struct exchange *exchange, const char *base64)
-{
-    size_t length = strlen(base64);
-    unsigned char *plain = length <= CREDENTIALS_MAX ? malloc(length + 4) : NULL;
-    int size = plain ? EVP_DecodeBlock(plain, (const unsigned char *)base64, (int)length) : -1;
-    while (size > 0 && length && base64[length - 1] == '=') {
-        size--; /* it counts the padding */
-        length--;
-    }
-    if (size > 0)
-        plain[size] = '\0';
-    char *colon = size > 0 ? memchr(plain, ':', (size_t)size) : NULL;
-    if (!colon || strlen((char *)plain) != (size_t)size) {
-        free(plain);
-        return false;
-    }
-    *colon = '\0';
-    exchange->user = (char *)plain;
-    exchange->password = colon + 1;
-    return true;
-}
-
 static bool is_this_node(const char *host)
 {
     struct in6_addr v6;
@@ -265,7 +240,7 @@ static void look_at_client(struct exchange *exchange)
     bool by_name = !strncasecmp(given, basic, strlen(basic));
     if (!strncasecmp(given, bearer, strlen(bearer)))
         secret = given + strlen(bearer);
-    else if (by_name && read_credentials(exchange, given + strlen(basic)))
+    else if (by_name && logins_decode(given + strlen(basic), &exchange->user, &exchange->password))
         secret = exchange->password;
     struct door door = find_door(all, strtoll(exchange->texts[HTTP_SERVER], NULL, 10), secret);
     exchange->request.open = true;

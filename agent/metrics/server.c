@@ -1,16 +1,15 @@
 #include "agent/metrics/server.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/http/identity.h"
+#include "agent/http/listen.h"
 #include "agent/metrics/exchange.h"
-#include "agent/metrics/identity.h"
 #include "base/log.h"
-#include "privilege/privilege.h"
 
 #define OPENMETRICS "/noria-metrics:metrics/openmetrics"
 #define RETIRED_NS UINT64_C(60000000000) /* after which clients of a retired server are cut */
@@ -23,30 +22,9 @@ struct metrics_server {
     uint64_t retired;                   /* Since when others listen (uv_hrtime()), or 0. */
 };
 
-/* A virtual address may come to this node later: it can be listened on all the same. */
-static int listen_at(const struct metrics_settings *settings)
+static struct identity_files files_of(const struct metrics_settings *settings)
 {
-    struct sockaddr_in6 v6 = {.sin6_family = AF_INET6, .sin6_port = htons(settings->port)};
-    struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_port = htons(settings->port)};
-    bool narrow = inet_pton(AF_INET, settings->address, &v4.sin_addr) == 1;
-    const struct sockaddr *address =
-        narrow ? (const struct sockaddr *)&v4 : (const struct sockaddr *)&v6;
-    int on = 1;
-    if (!narrow)
-        inet_pton(AF_INET6, settings->address, &v6.sin6_addr);
-    int fd = socket(address->sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_TCP);
-    if (fd < 0)
-        return -1;
-    setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-    setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &on, sizeof(on));
-    if (!narrow)
-        setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on));
-    if (!privilege_bind(fd, address, narrow ? sizeof(v4) : sizeof(v6)) && !listen(fd, SOMAXCONN))
-        return fd;
-    int reason = errno;
-    close(fd);
-    errno = reason;
-    return -1;
+    return (struct identity_files){OPENMETRICS "/tls", settings->certificate, settings->key, NULL};
 }
 
 static void server_free(struct metrics_server *server)
@@ -70,14 +48,15 @@ static enum outcome open_server(struct exchanges *exchanges,
         return fail_memory(err);
     server->exchanges = exchanges;
     server->site.socket = -1;
-    identity_stamp(settings, &server->served);
+    const struct identity_files files = files_of(settings);
+    identity_stamp(&files, &server->served);
     server->seen = server->served;
-    enum outcome outcome = identity_read(settings, &server->site.identity, err);
+    enum outcome outcome = identity_read(&files, &server->site.identity, err);
     if (outcome == DONE && settings->token && !(server->token = strdup(settings->token)))
         outcome = fail_memory(err);
     if (outcome == DONE) {
-        server->site.socket =
-            before ? fcntl(before->site.socket, F_DUPFD_CLOEXEC, 0) : listen_at(settings);
+        server->site.socket = before ? fcntl(before->site.socket, F_DUPFD_CLOEXEC, 0)
+                                     : http_listen(settings->address, settings->port);
         if (server->site.socket < 0)
             outcome =
                 fail(err, errno == EADDRINUSE ? TAG_IN_USE : TAG_OPERATION_FAILED, OPENMETRICS,
@@ -107,8 +86,9 @@ enum outcome metrics_server_open(struct exchanges *exchanges,
 bool metrics_server_is_outdated(struct metrics_server *server,
                                 const struct metrics_settings *settings)
 {
+    const struct identity_files files = files_of(settings);
     struct identity_stamp now;
-    if (!settings->certificate || !identity_stamp(settings, &now) ||
+    if (!settings->certificate || !identity_stamp(&files, &now) ||
         identity_stamp_same(&now, &server->served))
         return false;
     bool rests = identity_stamp_same(&now, &server->seen);

@@ -9,8 +9,8 @@
 
 #include "agent/event/notices.h"
 #include "agent/netconf/internal.h"
-#include "agent/netconf/wire/elements.h"
 #include "agent/netconf/wire/libnetconf2.h"
+#include "agent/rpc/selection/elements.h"
 #include "base/array.h"
 #include "base/log.h"
 #include "base/state_file.h"

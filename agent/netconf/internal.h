@@ -278,9 +278,6 @@ void session_count(struct session *session, enum counter counter);
 
 /* library.c */
 
-/** Have libnetconf2 advertise our content-id of the YANG library. Before the first session. */
-void library_register(struct agent *agent);
-
 /* capabilities.c */
 
 /** Tell subscribers if the server can do other things than when it last ran. Before sessions. */

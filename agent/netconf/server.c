@@ -17,6 +17,7 @@
 #include "agent/group/group.h"
 #include "agent/netconf/internal.h"
 #include "agent/netconf/wire/libnetconf2.h"
+#include "agent/rpc/reading.h"
 #include "agent/schema/libyang.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -177,7 +178,7 @@ static enum outcome begin_library(struct netconf_server *server, struct error *e
         return fail_memory(err);
     nc_server_set_capab_withdefaults(NC_WD_EXPLICIT, NC_WD_ALL | NC_WD_ALL_TAG | NC_WD_TRIM);
     nc_server_set_capability("urn:ietf:params:netconf:capability:with-operational-defaults:1.0");
-    library_register(server->agent);
+    nc_server_set_content_id_clb(library_content_id, server->agent, NULL);
     /* Beside what it finds in the modules (RFC 5277, 3.1.3 and 6.4). */
     nc_server_set_capability("urn:ietf:params:netconf:capability:notification:1.0");
     nc_server_set_capability("urn:ietf:params:netconf:capability:interleave:1.0");

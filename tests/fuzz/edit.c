@@ -42,7 +42,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct snapshot *edited = NULL, *valid = NULL;
     char *xml = string_of(data, size);
     enum outcome outcome = REFUSED;
-    if (!frame_look(xml, size).wild)
+    if (!xml_look(xml, size).wild)
         outcome = edit_by_xml(base, xml, EDIT_MERGE, &edited, &error);
     if (outcome == DONE)
         outcome = transaction_validate(schema, base, edited, &valid, &error);

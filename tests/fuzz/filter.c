@@ -5,8 +5,8 @@
 
 #include <sanitizer/lsan_interface.h>
 
-#include "agent/netconf/selection/filter.h"
 #include "agent/netconf/wire/frame.h"
+#include "agent/rpc/selection/filter.h"
 #include "agent/schema/libyang.h"
 #include "base/text.h"
 
@@ -73,7 +73,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     char *message = request_of(data, size);
     if (!bare && ly_ctx_new(NULL, LY_CTX_NO_YANGLIBRARY, &bare))
         abort();
-    if (!frame_look(message, strlen(message)).wild &&
+    if (!xml_look(message, strlen(message)).wild &&
         !libyang_parse_operation(schema->ctx, message, LYD_TYPE_RPC_NETCONF, &envelope, &request) &&
         !lyd_find_path(request, "filter", 0, &node) &&
         filter_read(schema, node, message, bare, &filter, &error) == DONE)

@@ -23,7 +23,7 @@ static struct text cut_all(const char *bytes, size_t size, size_t piece, bool ch
         bytes += part;
         size -= part;
         while ((result = frame_next(&reader, chunked, &message)) == FRAME_MESSAGE) {
-            struct frame_look look = frame_look(message.data, message.length);
+            struct xml_look look = xml_look(message.data, message.length);
             text_add(&all, message.data, message.length);
             text_add(&all, look.wild ? "\1w" : "\1", look.wild ? 2 : 1);
             text_free(&message);

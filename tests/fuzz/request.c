@@ -135,7 +135,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         return -1;
     session.chunked = data[0] == '1';
     text_add(&message, (const char *)data + 1, size - 1);
-    struct frame_look look = frame_look(message.data, message.length);
+    struct xml_look look = xml_look(message.data, message.length);
     if (look.has_remarks)
         frame_strip(&message);
     if (message.length) { /* a wild one is nothing for libyang, which check_reply() would ask */

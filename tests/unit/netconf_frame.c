@@ -340,7 +340,7 @@ static void check_stripped(const struct ly_ctx *bare, const char *text)
     char *before = tree_of(bare, text), *after = tree_of(bare, message.data);
     assert_string_equal(after, before);
     assert_int_equal(message.length, strlen(message.data));
-    assert_false(frame_look(message.data, message.length).has_remarks);
+    assert_false(xml_look(message.data, message.length).has_remarks);
     free(before);
     free(after);
     text_free(&message);
@@ -361,14 +361,14 @@ static void a_look_finds_what_libyang_finds(void **state)
         write_element(out, pick(10) ? pick(5) : 240 + pick(40));
         write_between(out);
         fclose(out);
-        struct frame_look look = frame_look(text, size);
+        struct xml_look look = xml_look(text, size);
         if (!lyd_parse_data_mem(bare, text, LYD_XML, LYD_PARSE_ONLY | LYD_PARSE_OPAQ, 0, &tree)) {
             parsed++;
             with_id += has_id(tree);
-            deep += depth_of(tree) > FRAME_DEPTH_MAX;
+            deep += depth_of(tree) > XML_DEPTH_MAX;
             if (!look.wild)
                 check_stripped(bare, text);
-            if (look.wild != (depth_of(tree) > FRAME_DEPTH_MAX) ||
+            if (look.wild != (depth_of(tree) > XML_DEPTH_MAX) ||
                 (!look.wild && look.has_message_id != has_id(tree)))
                 fail_msg("depth %zu, wild %d; id %d, found %d: %.2000s", depth_of(tree), look.wild,
                          has_id(tree), look.has_message_id, text);

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/netconf/operations/reading.h"
+#include "agent/netconf/operations/rpc.h"
 #include "agent/netconf/wire/libnetconf2.h"
 #include "agent/transaction/locks.h"
 #include "agent/transaction/private_candidates.h"
@@ -242,7 +242,7 @@ enum outcome monitoring_read(struct rpc *rpc, struct lyd_node **tree)
     const struct lys_module *module = ly_ctx_get_module_implemented(ctx, "ietf-netconf-monitoring");
     if (!lyd_new_inner(NULL, module, "netconf-state", 0, tree) && add_capabilities(rpc, *tree) &&
         add_datastores(rpc, *tree) && add_schemas(rpc, *tree) &&
-        add_sessions(rpc->session->server, *tree))
+        add_sessions(rpc->agent->netconf, *tree))
         return DONE;
     const char *message = ly_errmsg(ctx);
     fail(&rpc->error, TAG_OPERATION_FAILED, NULL, "The state of NETCONF cannot be read: %s",

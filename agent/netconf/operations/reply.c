@@ -76,7 +76,7 @@ void reply_write_error(const struct ly_ctx *ctx, const struct lyd_node *envelope
                        const struct error *err, bool protocol, struct text *reply)
 {
     struct text content = {0};
-    rpc_error_write(ctx, err, protocol, &content);
+    rpc_error_write(ctx, err, protocol, RPC_ERROR_NETCONF, &content);
     print_around(ctx, envelope, (const char *[]){content.data, NULL}, reply);
     reply->failed |= content.failed;
     text_free(&content);

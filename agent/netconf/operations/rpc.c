@@ -9,12 +9,12 @@
 
 #include "agent/datastore/bulk.h"
 #include "agent/netconf/operations/rpc_namespace.h"
-#include "agent/netconf/wire/elements.h"
+#include "agent/rpc/selection/elements.h"
 #include "agent/schema/libyang.h"
 #include "base/log.h"
 #include "base/xml_scan.h"
 
-/* An operation that the agent has. */
+/* An operation that only NETCONF has. */
 struct operation {
     const char *module;
     const char *name;
@@ -39,13 +39,9 @@ static const struct operation operations[] = {
     {"ietf-netconf-nmda", "get-data", rpc_get_data},
     {"ietf-netconf-nmda", "edit-data", rpc_edit_data},
     {"notifications", "create-subscription", rpc_create_subscription},
-    {"noria-agent", "emit-self-test", rpc_emit_self_test},
     {"noria-device-group", "forward-session", rpc_forward_session},
     {"noria-agent", "backup", rpc_backup},
     {"noria-agent", "restore", rpc_restore},
-    {"noria-history", "get-revision", rpc_get_revision},
-    {"noria-history", "compare-revision", rpc_compare_revision},
-    {"noria-history", "rollback", rpc_rollback},
     {"noria-private-candidate", "update", rpc_update},
 };
 
@@ -55,33 +51,7 @@ static enum outcome run(struct rpc *rpc)
         if (!strcmp(operations[i].name, LYD_NAME(rpc->request)) &&
             !strcmp(operations[i].module, rpc->request->schema->module->name))
             return operations[i].run(rpc);
-    return rpc_backend(rpc);
-}
-
-/* RFC 8341, 3.1.3: whether the user may ask for this at all. */
-static enum outcome check_access(struct rpc *rpc)
-{
-    struct session *session = rpc->session;
-    const struct lysc_node *operation = rpc->request->schema;
-    const char *module = operation->module->name;
-    char *what;
-    if (access_begin_for(rpc->agent, &rpc->origin, &rpc->access, &rpc->error) != DONE)
-        return FAILED;
-    if (access_executes(&rpc->access, rpc->request))
-        return DONE;
-    if (asprintf(&what, "execute %s:%s", module, operation->name) < 0)
-        return fail_memory(&rpc->error);
-    access_denied(&rpc->access, DENIED_OPERATIONS, what);
-    free(what);
-    rpc_refuse(rpc, TAG_ACCESS_DENIED, NULL,
-               "The user %s may not execute %s: ask for a rule in /ietf-netconf-acm:nacm that "
-               "permits it.",
-               session->user, operation->name);
-    if (lyd_parent(rpc->request))
-        rpc->error.path = lyd_path(rpc->request, LYD_PATH_STD, NULL, 0);
-    else if (asprintf(&rpc->error.path, "/ietf-netconf:rpc/%s:%s", module, operation->name) < 0)
-        rpc->error.path = NULL;
-    return REFUSED;
+    return rpc_run(rpc);
 }
 
 /* libyang does not mind, RFC 6241, 4.1, does. */
@@ -112,6 +82,7 @@ static void serve(struct session *session, const struct lyd_node *envelope,
     struct netconf_server *server = session->server;
     struct rpc rpc = {.session = session, .agent = server->agent, .request = operation_in(request)};
     rpc.origin = session_origin(session);
+    rpc.asker = session->link->far;
     bool without_id;
     link_message(session->link, &without_id);
     log_debug(AREA_NETCONF, "session %u: %s", session->id, LYD_NAME(rpc.request));
@@ -120,7 +91,7 @@ static void serve(struct session *session, const struct lyd_node *envelope,
     session_count(session, without_id ? COUNT_IN_BAD_RPCS : COUNT_IN_RPCS);
     if (without_id)
         outcome = refuse_without_id(&rpc);
-    else if ((outcome = check_access(&rpc)) == DONE)
+    else if ((outcome = rpc_check_access(&rpc)) == DONE)
         outcome = run(&rpc);
     if (outcome != DONE)
         session_count(session, COUNT_OUT_RPC_ERRORS);
@@ -129,10 +100,7 @@ static void serve(struct session *session, const struct lyd_node *envelope,
                  error_tag_name(rpc.error.tag), error_message(&rpc.error));
     session->closed = rpc.close;
     reply_write(&rpc, outcome, envelope, reply);
-    free(rpc.data);
-    lyd_free_all(rpc.output);
-    access_end(&rpc.access);
-    error_clear(&rpc.error);
+    rpc_clear(&rpc);
 }
 
 /*
@@ -359,7 +327,7 @@ static struct lyd_node *parse_envelope(const struct session *session)
 }
 
 /* Reply to a message that goes beyond a limit, or has what no XML has. @return As explain(). */
-static bool refuse_wild(struct session *session, const struct frame_look *look, struct text *reply)
+static bool refuse_wild(struct session *session, const struct xml_look *look, struct text *reply)
 {
     struct rpc rpc = {.session = session};
     struct lyd_node *envelope = parse_envelope(session);
@@ -374,12 +342,12 @@ static bool refuse_wild(struct session *session, const struct frame_look *look, 
                    "The request is not well-formed: it has a NUL byte.");
     else if (look->too_deep)
         rpc_refuse(&rpc, TAG_TOO_BIG, NULL, "The request has elements nested deeper than %d.",
-                   FRAME_DEPTH_MAX);
+                   XML_DEPTH_MAX);
     else
         rpc_refuse(&rpc, TAG_TOO_BIG, NULL,
                    "A start tag of the request is longer than %d bytes: shorten the attributes, as "
                    "by several requests instead of one XPath, or by a subtree filter.",
-                   FRAME_TAG_MAX);
+                   XML_TAG_MAX);
     session_count(session, COUNT_IN_BAD_RPCS);
     log_info(AREA_NETCONF, "session %u: bad request: %s", session->id, error_message(&rpc.error));
     if (answers) {
@@ -529,31 +497,12 @@ static struct bulk *parse_in_bulk(const struct session *session, const struct te
     return NULL;
 }
 
-/* A parser reads a bare carriage return as a line feed (XML 1.0, 2.11); libyang prints it bare. */
-static void escape_returns(struct text *reply)
-{
-    struct text escaped = {0};
-    if (reply->failed || !reply->length || !memchr(reply->data, '\r', reply->length))
-        return;
-    for (const char *at = reply->data; *at;) {
-        const size_t plain = strcspn(at, "\r");
-        text_add(&escaped, at, plain);
-        at += plain;
-        if (!*at)
-            break;
-        text_add_string(&escaped, "&#13;");
-        at++;
-    }
-    text_free(reply);
-    *reply = escaped;
-}
-
 bool rpc_serve(struct session *session, struct text *reply)
 {
     struct lyd_node *envelope = NULL, *request = NULL;
     bool without_id, answered = true;
     const struct text *message = link_message(session->link, &without_id);
-    const struct frame_look *look = link_look(session->link);
+    const struct xml_look *look = link_look(session->link);
     if (look->wild)
         return refuse_wild(session, look, reply);
     /* Of a message that is blank libyang has no complaint. */
@@ -565,7 +514,7 @@ bool rpc_serve(struct session *session, struct text *reply)
         answered = explain(session, NULL, reply);
     else
         serve(session, envelope, request, reply);
-    escape_returns(reply);
+    xml_escape_returns(reply);
     lyd_free_tree(envelope);
     lyd_free_all(request);
     bulk_free(bulk);

@@ -6,26 +6,10 @@
 #ifndef NORIA_NETCONF_RPC_H
 #define NORIA_NETCONF_RPC_H
 
-#include "agent/access/access.h"
 #include "agent/netconf/internal.h"
-#include "agent/transaction/operations.h"
+#include "agent/rpc/reading.h"
 
 #define NETCONF_BASE "urn:ietf:params:xml:ns:netconf:base:1.0"
-
-/** A request at work. */
-struct rpc {
-    struct session *session;
-    struct agent *agent;
-    struct origin origin;
-    struct access access;           /**< What its user may do. */
-    const struct lyd_node *request; /**< The node of the rpc or action. Borrowed. */
-    struct error error;             /**< Why it was not done. */
-    bool protocol;                  /**< The error is in the request, not in the data. */
-    bool close;                     /**< The session ends after the reply. */
-    char *data;                     /**< For the output node "data", where there is one. Owned. */
-    bool data_is_text;              /**< It is text, else XML. */
-    struct lyd_node *output;        /**< The operation's node with its output. Owned. */
-};
 
 /**
  * Serve the message that a session's link holds. The session's thread.
@@ -76,33 +60,15 @@ enum outcome rpc_get_schema(struct rpc *rpc);
 enum outcome rpc_get_data(struct rpc *rpc);
 enum outcome rpc_edit_data(struct rpc *rpc);
 
-/** The operations of notifications (RFC 5277, 2.1.1; noria-agent). */
+/** create-subscription (RFC 5277, 2.1.1). */
 enum outcome rpc_create_subscription(struct rpc *rpc);
-enum outcome rpc_emit_self_test(struct rpc *rpc);
 
 /** backup and restore (noria-agent). */
 enum outcome rpc_backup(struct rpc *rpc);
 enum outcome rpc_restore(struct rpc *rpc);
 
-/** The operations of noria-history. */
-enum outcome rpc_get_revision(struct rpc *rpc);
-enum outcome rpc_compare_revision(struct rpc *rpc);
-enum outcome rpc_rollback(struct rpc *rpc);
-
-/** An operation that a backend serves (backend.h); refuses what none does. */
-enum outcome rpc_backend(struct rpc *rpc);
-
-/* rpc_parameter.c */
-
-/** A parameter of the request by name, or NULL. */
-const struct lyd_node *rpc_parameter(const struct rpc *rpc, const char *name);
-
-/** The value of a parameter that is a leaf, or a fallback. */
-const char *rpc_value(const struct rpc *rpc, const char *name, const char *fallback);
-
-/** refuse() for an error in the request: error-type protocol. */
-enum outcome rpc_refuse(struct rpc *rpc, enum error_tag tag, const char *element,
-                        const char *format, ...) __attribute__((format(printf, 4, 5)));
+/** netconf-state (RFC 6022), as extra_state.read, for a reader on any wire. monitoring.c */
+enum outcome monitoring_read(struct rpc *rpc, struct lyd_node **tree);
 
 /* rpc_place.c */
 
@@ -166,16 +132,5 @@ void reply_write(struct rpc *rpc, enum outcome outcome, const struct lyd_node *e
  */
 void reply_write_error(const struct ly_ctx *ctx, const struct lyd_node *envelope,
                        const struct error *err, bool protocol, struct text *reply);
-
-/* rpc_error.c */
-
-/**
- * Write an error as an <rpc-error>, in the default namespace. Of long names and paths, which
- * clients gave, a part is told.
- * @param ctx The modules whose names are prefixes in the error's paths.
- * @param protocol As in reply_write_error().
- */
-void rpc_error_write(const struct ly_ctx *ctx, const struct error *err, bool protocol,
-                     struct text *text);
 
 #endif

@@ -9,7 +9,7 @@
 
 #include "agent/backup/folder.h"
 #include "agent/backup/restore.h"
-#include "agent/netconf/operations/reading.h"
+#include "agent/netconf/operations/rpc.h"
 #include "agent/schema/libyang.h"
 #include "base/clock.h"
 #include "base/log.h"

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "agent/datastore/document.h"
-#include "agent/netconf/operations/reading.h"
+#include "agent/netconf/operations/rpc.h"
 #include "agent/transaction/url.h"
 
 enum default_operation rpc_default_operation(const struct rpc *rpc)

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "agent/netconf/operations/rpc.h"
-#include "agent/netconf/wire/elements.h"
+#include "agent/rpc/selection/elements.h"
 #include "base/xml_scan.h"
 
 /* Corrected names get this prefix, so the default namespace stays as it is. */

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/netconf/operations/reading.h"
+#include "agent/netconf/operations/rpc.h"
 
 #define IS_OPERATIONAL(name) (!strcmp(name, "ietf-datastores:operational"))
 

@@ -1,5 +1,5 @@
 /*
- * create-subscription (RFC 5277, 2.1.1) and emit-self-test (noria-agent).
+ * create-subscription (RFC 5277, 2.1.1).
  */
 #include <string.h>
 
@@ -77,10 +77,4 @@ enum outcome rpc_create_subscription(struct rpc *rpc)
         return subscription_begin(rpc->session, &terms, &rpc->error);
     filter_free(&terms.filter);
     return outcome;
-}
-
-enum outcome rpc_emit_self_test(struct rpc *rpc)
-{
-    event_self_test(rpc->agent, rpc_value(rpc, "message", "This is a test."));
-    return DONE;
 }

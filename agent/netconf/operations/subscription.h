@@ -8,7 +8,7 @@
 #define NORIA_NETCONF_SUBSCRIPTION_H
 
 #include "agent/netconf/internal.h"
-#include "agent/netconf/selection/filter.h"
+#include "agent/rpc/selection/filter.h"
 
 /** What is subscribed to. */
 struct subscription_terms {

@@ -161,7 +161,7 @@ static bool shows_its_tag(const struct frame_reader *reader)
 {
     const char *start = reader->received.data + reader->start;
     size_t length = reader->message - reader->start;
-    return !reader->remaining || length > FRAME_TAG_MAX || end_of_first_tag(start, start + length);
+    return !reader->remaining || length > XML_TAG_MAX || end_of_first_tag(start, start + length);
 }
 
 /* Chunks are put together in place: the message grows where it begins in what was received. */
@@ -218,23 +218,12 @@ bool frame_envelope(const struct text *message, struct text *envelope)
     const char *start = message->data, *end = start + message->length;
     const char *tag = message->length ? xml_first_tag(start, end) : NULL;
     end = tag ? end_of_first_tag(tag, end) : NULL;
-    if (!end || end - tag > FRAME_TAG_MAX)
+    if (!end || end - tag > XML_TAG_MAX)
         return false;
     size_t length = (size_t)(end - tag) - 1;
     text_add(envelope, tag, length - (tag[length - 1] == '/'));
     text_add_string(envelope, "/>");
     return !envelope->failed;
-}
-
-size_t frame_undeclared(const char *message, size_t length)
-{
-    struct xml_tag found = {0};
-    const char *tag = xml_first_tag(message, message + length);
-    if (tag)
-        xml_behind_tag(tag, message + length, &found);
-    if (!found.whole || found.has_namespace)
-        return 0;
-    return (size_t)(tag - message) + strcspn(tag, " \t\r\n/>");
 }
 
 bool frame_is_safe(const char *message, size_t length, bool (*well_formed)(void *arg), void *arg)
@@ -255,42 +244,6 @@ bool frame_is_safe(const char *message, size_t length, bool (*well_formed)(void 
     bool text =
         !found.empty && (at == end || *at != '<' || (end - at > 8 && !memcmp(at, "<![", 3)));
     return !text && well_formed(arg);
-}
-
-void frame_drop_mark(struct text *message)
-{
-    if (message->length >= 3 && !memcmp(message->data, "\xef\xbb\xbf", 3))
-        text_drop(message, 3);
-}
-
-struct frame_look frame_look(const char *message, size_t length)
-{
-    struct frame_look look = {.has_nul = memchr(message, '\0', length) != NULL};
-    const char *end = message + length, *at = message;
-    size_t depth = 0;
-    bool first = true;
-    look.wild = look.has_nul;
-    while (!look.wild && (at = memchr(at, '<', (size_t)(end - at))) && end - at > 1) {
-        struct xml_tag found = {0};
-        const char *other = xml_behind_other(at, end);
-        if (other) {
-            depth -= at[1] == '/' && depth > 0;
-            look.has_remarks |= depth && xml_is_remark(at);
-            at = other;
-            continue;
-        }
-        const char *tag = at;
-        at = xml_behind_tag(at, end, &found);
-        look.has_message_id |= first && found.has_id;
-        if (!first && !look.edits)
-            look.edits = found.edits;
-        first = false;
-        look.outermost += !depth;
-        depth += !found.empty;
-        look.too_deep = depth + found.empty > FRAME_DEPTH_MAX;
-        look.wild = look.too_deep || at - tag > FRAME_TAG_MAX;
-    }
-    return look;
 }
 
 void frame_strip(struct text *message)

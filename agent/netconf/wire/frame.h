@@ -10,13 +10,7 @@
 #define NORIA_NETCONF_FRAME_H
 
 #include "base/text.h"
-
-/** The deepest nesting of elements that is taken. */
-#define FRAME_DEPTH_MAX 256
-
-/** The longest start tag that is taken: libyang's time for an XPath in one grows with its square.
- */
-#define FRAME_TAG_MAX 16384
+#include "base/xml_look.h"
 
 /** What has been received and not yet cut. Zero-initialise it and set the limit; end it with
  * text_free(&received). */
@@ -54,18 +48,6 @@ enum frame_result {
  */
 enum frame_result frame_next(struct frame_reader *reader, bool chunked, struct text *message);
 
-/** What a look at a message found. */
-struct frame_look {
-    bool wild;           /**< Not to be parsed: it has what follows, or too long a start tag. */
-    bool has_nul;        /**< It has a NUL byte. */
-    bool too_deep;       /**< Elements are nested deeper than FRAME_DEPTH_MAX. */
-    bool too_long;       /**< It is the beginning of a message beyond the limit (link.c). */
-    bool has_message_id; /**< The outermost element has the attribute message-id. */
-    const char *edits;   /**< Another has this attribute of edits without a prefix; or NULL. */
-    size_t outermost;    /**< How many elements are in no other one. */
-    bool has_remarks;    /**< Elements have comments or processing instructions in them. */
-};
-
 /**
  * Whether libyang may have a message. Where the element in the outermost one is an <action>, it
  * frees what it has not set if there is anything wrong in that start tag, or a text behind it.
@@ -73,25 +55,13 @@ struct frame_look {
  */
 bool frame_is_safe(const char *message, size_t length, bool (*well_formed)(void *arg), void *arg);
 
-/** Look at a message without parsing it. What is not well-formed is left for the parser to find. */
-struct frame_look frame_look(const char *message, size_t length);
-
 /**
  * The outermost element of a message without its content, "<rpc .../>", so that a message which is
  * not to be parsed can be replied to.
  * @param[in,out] envelope Empty; to be freed with text_free().
- * @return false if the start tag is not whole, or longer than FRAME_TAG_MAX.
+ * @return false if the start tag is not whole, or longer than XML_TAG_MAX.
  */
 bool frame_envelope(const struct text *message, struct text *envelope);
-
-/**
- * Where the start tag of the outermost element has room for a declaration of the default namespace.
- * @return An offset in the message; 0: there is such a declaration, or no whole start tag.
- */
-size_t frame_undeclared(const char *message, size_t length);
-
-/** Take away a byte order mark at the beginning (XML 1.0, 4.3.3), which libyang does not know. */
-void frame_drop_mark(struct text *message);
 
 /** Take out comments and processing instructions, which libyang does not know within a text. */
 void frame_strip(struct text *message);

@@ -177,13 +177,13 @@ static void advance(struct link *link)
         link_cut(link);
         return;
     }
-    struct frame_look look = {0};
+    struct xml_look look = {0};
     if (result == FRAME_TOO_LONG) {
         count_long(link);
         look.wild = look.too_long = true;
     } else if (result == FRAME_MESSAGE) {
-        frame_drop_mark(&message);
-        look = frame_look(message.data, message.length);
+        xml_drop_mark(&message);
+        look = xml_look(message.data, message.length);
     }
     if (look.has_remarks && !look.wild)
         frame_strip(&message);
@@ -310,7 +310,7 @@ const struct text *link_message(struct link *link, bool *without_id)
     return &link->message;
 }
 
-const struct frame_look *link_look(const struct link *link)
+const struct xml_look *link_look(const struct link *link)
 {
     return &link->look;
 }

@@ -1,4 +1,4 @@
-#include "agent/netconf/selection/xpath_scan.h"
+#include "agent/rpc/selection/xpath_scan.h"
 
 #include <ctype.h>
 #include <string.h>

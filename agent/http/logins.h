@@ -4,13 +4,20 @@
  * A password's hash takes its time by design, so passwords that were right are remembered for some
  * minutes, as digests with a secret of this server, until the user is changed. Any thread.
  */
-#ifndef NORIA_METRICS_LOGINS_H
-#define NORIA_METRICS_LOGINS_H
+#ifndef NORIA_HTTP_LOGINS_H
+#define NORIA_HTTP_LOGINS_H
 
 #include "agent/core/agent.h"
 
 /** What is remembered. */
 struct logins;
+
+/**
+ * Take name and password out of the text behind "Basic " (RFC 7617).
+ * @param[out] user To be freed; it holds the password, too.
+ * @return false: the text has none.
+ */
+bool logins_decode(const char *base64, char **user, char **password);
 
 /** Begin. @return To be ended with logins_free(); NULL: no memory, or no secret. */
 struct logins *logins_new(void);

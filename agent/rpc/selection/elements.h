@@ -1,8 +1,8 @@
 /*
  * A message as elements, whatever the schema says of them.
  */
-#ifndef NORIA_NETCONF_ELEMENTS_H
-#define NORIA_NETCONF_ELEMENTS_H
+#ifndef NORIA_RPC_ELEMENTS_H
+#define NORIA_RPC_ELEMENTS_H
 
 #include <libyang/libyang.h>
 #include <stdbool.h>

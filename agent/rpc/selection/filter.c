@@ -6,14 +6,14 @@
  * inherited that of the operation, where it could match nothing. One with an attribute matches
  * nothing, since no data here has attributes.
  */
-#include "agent/netconf/selection/filter.h"
+#include "agent/rpc/selection/filter.h"
 
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/netconf/wire/elements.h"
+#include "agent/rpc/selection/elements.h"
 #include "base/array.h"
 
 static const struct lyd_node_opaq *as_element(const struct lyd_node *node)
@@ -394,7 +394,7 @@ static void find_units(struct filter *filter)
 
 bool filter_wants_top(const struct filter *filter, const struct lysc_node *top)
 {
-    if (filter->kind == FILTER_XPATH)
+    if (filter->kind == FILTER_XPATH || filter->kind == FILTER_PATH)
         return !filter->xpath_top || !strcmp(filter->xpath_top, top->name);
     if (filter->kind == FILTER_NONE)
         return true;

@@ -1,8 +1,8 @@
 /*
  * What the tokens of an XPath expression say before it is evaluated. A pure function; any thread.
  */
-#ifndef NORIA_NETCONF_XPATH_SCAN_H
-#define NORIA_NETCONF_XPATH_SCAN_H
+#ifndef NORIA_RPC_XPATH_SCAN_H
+#define NORIA_RPC_XPATH_SCAN_H
 
 #include <stdbool.h>
 

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/netconf/operations/reading.h"
+#include "agent/rpc/reading.h"
 
 /* FNV-1a; the end of the string counts, too. */
 static uint64_t hash_string(uint64_t hash, const char *string)
@@ -41,7 +41,7 @@ static const char *const datastores[] = {"running", "candidate", "startup", "int
                                          "operational"};
 #define DATASTORES (sizeof(datastores) / sizeof(*datastores))
 
-static char *content_id(void *agent)
+char *library_content_id(void *agent)
 {
     const struct schema *schema = ((struct agent *)agent)->schema;
     const struct lys_module *module;
@@ -53,11 +53,6 @@ static char *content_id(void *agent)
     for (size_t i = 0; i < DATASTORES; i++)
         hash = hash_string(hash, datastores[i]);
     return asprintf(&text, "%016" PRIx64, hash) < 0 ? NULL : text;
-}
-
-void library_register(struct agent *agent)
-{
-    nc_server_set_content_id_clb(content_id, agent, NULL);
 }
 
 /* libyang knows of the modules alone. */
@@ -77,7 +72,7 @@ static bool add_datastores(struct lyd_node *tree)
 enum outcome library_read(struct rpc *rpc, struct lyd_node **tree)
 {
     struct ly_ctx *ctx = rpc->agent->schema->ctx;
-    char *id = content_id(rpc->agent);
+    char *id = library_content_id(rpc->agent);
     if (!id)
         return fail_memory(&rpc->error);
     LY_ERR result = ly_ctx_get_yanglib_data(ctx, tree, "%s", id);

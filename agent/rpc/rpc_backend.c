@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
-#include "agent/netconf/operations/rpc.h"
+#include "agent/rpc/rpc.h"
 #include "base/log.h"
 
 /* A call, with copies of all that the session would take with it. */
@@ -207,8 +207,7 @@ static void run_on_core(void *arg)
 /* Wait for the backend, or for the session's end. Returns whether the backend is done. */
 static bool wait_for_backend(const struct rpc *rpc, const struct pending *pending)
 {
-    struct pollfd ready[] = {{.fd = pending->bell, .events = POLLIN},
-                             {.fd = rpc->session->link->far}};
+    struct pollfd ready[] = {{.fd = pending->bell, .events = POLLIN}, {.fd = rpc->asker}};
     uint64_t count;
     while (poll(ready, 2, -1) < 0 && errno == EINTR) {
     }
@@ -228,22 +227,22 @@ static enum outcome carry_out(struct rpc *rpc, struct pending *pending, const st
         return fail(&rpc->error, TAG_OPERATION_FAILED, NULL, "The agent is ending.");
     }
     if (!wait_for_backend(rpc, pending)) {
-        log_notice(AREA_NETCONF, "session %u: ends while %s runs, which goes on", rpc->session->id,
-                   pending->operation->path);
+        log_notice(AREA_NETCONF, "session %u: ends while %s runs, which goes on",
+                   rpc->origin.session, pending->operation->path);
         return fail(&rpc->error, TAG_OPERATION_FAILED, NULL,
                     "The session was ended while the operation ran.");
     }
     return finish(rpc, pending, entry);
 }
 
-static const struct backend_operation *find_operation(const struct rpc *rpc,
-                                                      struct backend **backend)
+const struct backend_operation *rpc_backend_find(struct agent *agent, const struct lysc_node *node,
+                                                 struct backend **backend)
 {
     char path[512];
-    if (!lysc_path(rpc->request->schema, LYSC_PATH_LOG, path, sizeof(path)))
+    if (!lysc_path(node, LYSC_PATH_LOG, path, sizeof(path)))
         return NULL;
-    for (size_t i = 0; i < rpc->agent->backend_count; i++) {
-        *backend = &rpc->agent->backends[i];
+    for (size_t i = 0; i < agent->backend_count; i++) {
+        *backend = &agent->backends[i];
         const struct backend_operation *operation = (*backend)->ops->operations;
         for (; operation && operation->path; operation++)
             if (!strcmp(operation->path, path))
@@ -255,7 +254,8 @@ static const struct backend_operation *find_operation(const struct rpc *rpc,
 enum outcome rpc_backend(struct rpc *rpc)
 {
     struct backend *backend;
-    const struct backend_operation *operation = find_operation(rpc, &backend);
+    const struct backend_operation *operation =
+        rpc_backend_find(rpc->agent, rpc->request->schema, &backend);
     if (!operation)
         return rpc_refuse(rpc, TAG_OPERATION_NOT_SUPPORTED, NULL, "There is no operation %s here.",
                           LYD_NAME(rpc->request));

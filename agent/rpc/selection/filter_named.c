@@ -1,7 +1,7 @@
 /*
  * Which nodes a filter named: what libyang leaves to its users in each node says it.
  */
-#include "agent/netconf/selection/filter.h"
+#include "agent/rpc/selection/filter.h"
 
 static char named;
 

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "agent/datastore/history.h"
-#include "agent/netconf/operations/reading.h"
+#include "agent/rpc/reading.h"
 #include "agent/schema/libyang.h"
 
 /* The revision that the request names. */
@@ -34,10 +34,8 @@ static enum outcome fetch(struct rpc *rpc, struct snapshot **snapshot)
 static enum outcome print(struct rpc *rpc, const struct snapshot *snapshot)
 {
     struct reading reading = {0};
-    bool without_id;
-    const char *message = link_message(rpc->session->link, &without_id)->data;
-    enum outcome outcome = filter_read(rpc->agent->schema, NULL, message,
-                                       rpc->session->server->bare, &reading.filter, &rpc->error);
+    enum outcome outcome =
+        filter_read(rpc->agent->schema, NULL, NULL, NULL, &reading.filter, &rpc->error);
     reading.view.defaults = reading.filter.defaults = LYD_PRINT_WD_EXPLICIT;
     if (outcome == DONE)
         outcome = reading_snapshot(rpc, &reading, snapshot);
@@ -120,6 +118,9 @@ enum outcome rpc_rollback(struct rpc *rpc)
     enum outcome outcome = read_number(rpc, &number);
     if (outcome != DONE)
         return outcome;
+    if (!commits && !rpc->origin.session)
+        return rpc_refuse(rpc, TAG_MISSING_ELEMENT, "commit",
+                          "Only a NETCONF session can edit the candidate: add the element commit.");
     if (!commits && rpc_parameter(rpc, "comment"))
         return rpc_refuse(rpc, TAG_MISSING_ELEMENT, "commit",
                           "A comment is for a commit: add the element commit, or give the comment "

@@ -4,9 +4,9 @@
  * All configuration that is in use was set (or:intended), or is a default (or:default). Containers
  * and lists count as set; so the origin of a node is that of its parent, unless it is a default.
  */
-#include "agent/netconf/selection/view.h"
+#include "agent/rpc/selection/view.h"
 
-#include "agent/netconf/selection/filter.h"
+#include "agent/rpc/selection/filter.h"
 
 bool view_is_plain(const struct view *view)
 {

@@ -1,11 +1,11 @@
 /*
  * Messages as elements.
  */
-#include "agent/netconf/wire/elements.h"
+#include "agent/rpc/selection/elements.h"
 
 #include <string.h>
 
-#include "agent/netconf/wire/frame.h"
+#include "base/xml_look.h"
 
 static LY_ERR parse(const struct ly_ctx *bare, const char *message, struct lyd_node **tree)
 {
@@ -16,7 +16,7 @@ bool elements_read(const struct ly_ctx *bare, const char *message, struct lyd_no
 {
     static const char declaration[] = " xmlns=\"\"";
     struct text declared = {0};
-    size_t place = frame_undeclared(message, strlen(message));
+    size_t place = xml_undeclared(message, strlen(message));
     LY_ERR result;
     *tree = NULL;
     if (place) {

@@ -4,8 +4,8 @@
  * A filter first says which entries can matter at all, so that asking for one of ten thousand
  * touches one; then what of each is to be shown. A plain value of one thread.
  */
-#ifndef NORIA_NETCONF_FILTER_H
-#define NORIA_NETCONF_FILTER_H
+#ifndef NORIA_RPC_FILTER_H
+#define NORIA_RPC_FILTER_H
 
 #include "agent/datastore/snapshot.h"
 
@@ -15,14 +15,14 @@ enum selection { SELECT_NOTHING, SELECT_PART, SELECT_ALL };
 /** A filter. */
 struct filter {
     const struct schema *schema;
-    enum { FILTER_NONE, FILTER_SUBTREE, FILTER_XPATH } kind;
+    enum { FILTER_NONE, FILTER_SUBTREE, FILTER_XPATH, FILTER_PATH } kind;
     struct lyd_node *message;     /**< The request, for a subtree filter. Owned. */
     const struct lyd_node *first; /**< Its first element, or NULL. */
     char *xpath;                  /**< With module names as prefixes. Owned. */
     struct entry_choice *units;   /**< Which entries can matter, by rank. Owned. */
     uint32_t defaults;            /**< LYD_PRINT_WD_*: which defaults are data to it (RFC 6243). */
-    char *xpath_top; /**< The only top-level node that the expression can concern. NULL: any. Owned.
-                      */
+    char
+        *xpath_top; /**< The only top-level node that XPath or a path concerns; NULL: any. Owned. */
 };
 
 /**
@@ -48,6 +48,15 @@ enum outcome filter_read_subtree(const struct schema *schema, const char *name, 
 /** Make a filter of an XPath expression. @param expression With module names as prefixes. */
 enum outcome filter_read_xpath(const struct schema *schema, const char *expression,
                                struct filter *filter, struct error *err);
+
+/**
+ * Make a filter of the path to one node, as RESTCONF names it. filter_path.c
+ * @param node The node; NULL: all data.
+ * @param tree Instances of its ancestors, and perhaps of the node, from the top on; or NULL.
+ */
+enum outcome filter_read_path(const struct schema *schema, const struct lysc_node *node,
+                              const struct lyd_node *tree, struct filter *filter,
+                              struct error *err);
 
 /**
  * Whether a node is data to the filter. Values that nobody has set are in the trees of what was

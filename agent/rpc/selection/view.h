@@ -3,8 +3,8 @@
  *
  * A plain value of one thread.
  */
-#ifndef NORIA_NETCONF_VIEW_H
-#define NORIA_NETCONF_VIEW_H
+#ifndef NORIA_RPC_VIEW_H
+#define NORIA_RPC_VIEW_H
 
 #include <libyang/libyang.h>
 #include <stdbool.h>

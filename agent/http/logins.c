@@ -1,4 +1,4 @@
-#include "agent/metrics/logins.h"
+#include "agent/http/logins.h"
 
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
@@ -12,7 +12,8 @@
 #include "base/log.h"
 
 #define KNOWN 64
-#define DIGEST 32 /* octets of SHA-256 */
+#define CREDENTIALS_MAX 512 /* octets of a name and its password */
+#define DIGEST 32           /* octets of SHA-256 */
 #define LIFETIME_NS UINT64_C(300000000000)
 
 /* A login that was right. */
@@ -41,6 +42,28 @@ static bool make_digest(const struct logins *logins, const char *user, const cha
         explicit_bzero(both, (size_t)length);
     free(both);
     return made;
+}
+
+bool logins_decode(const char *base64, char **user, char **password)
+{
+    size_t length = strlen(base64);
+    unsigned char *plain = length <= CREDENTIALS_MAX ? malloc(length + 4) : NULL;
+    int size = plain ? EVP_DecodeBlock(plain, (const unsigned char *)base64, (int)length) : -1;
+    while (size > 0 && length && base64[length - 1] == '=') {
+        size--; /* it counts the padding */
+        length--;
+    }
+    if (size > 0)
+        plain[size] = '\0';
+    char *colon = size > 0 ? memchr(plain, ':', (size_t)size) : NULL;
+    if (!colon || strlen((char *)plain) != (size_t)size) {
+        free(plain);
+        return false;
+    }
+    *colon = '\0';
+    *user = (char *)plain;
+    *password = colon + 1;
+    return true;
 }
 
 struct logins *logins_new(void)

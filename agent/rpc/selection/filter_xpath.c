@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/netconf/selection/filter.h"
-#include "agent/netconf/selection/xpath_scan.h"
+#include "agent/rpc/selection/filter.h"
+#include "agent/rpc/selection/xpath_scan.h"
 
 /* One step with its key predicates, "/module:name[key='value']...". */
 struct step {

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/netconf/operations/rpc.h"
+#include "agent/rpc/rpc.h"
 
 const struct lyd_node *rpc_parameter(const struct rpc *rpc, const char *name)
 {

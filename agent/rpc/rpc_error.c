@@ -1,11 +1,11 @@
 /*
- * Errors as <rpc-error> (RFC 6241, 4.3 and appendix B; RFC 7950, 15).
+ * Errors as XML (RFC 6241, 4.3 and appendix B; RFC 7950, 15; RFC 8040, 7.1).
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/netconf/operations/rpc.h"
+#include "agent/rpc/rpc.h"
 #include "agent/schema/secret_keys.h"
 #include "base/yang_string.h"
 
@@ -18,21 +18,21 @@
 /* -- Texts ---------------------------------------------------------------------------------------
  */
 
-static void add_escaped(struct text *text, const char *string, size_t limit)
+void rpc_add_escaped(struct text *xml, const char *string, size_t limit)
 {
     char *mended = strndup(string, limit);
     if (!mended) {
-        text->failed = true;
+        xml->failed = true;
         return;
     }
     yang_string_mend(mended);
     for (const char *at = mended; *at; at++) {
         size_t plain = strcspn(at, "&<>");
-        text_add(text, at, plain);
+        text_add(xml, at, plain);
         at += plain;
         if (!*at)
             break;
-        text_add_string(text, *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : "&gt;");
+        text_add_string(xml, *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : "&gt;");
     }
     free(mended);
 }
@@ -42,7 +42,7 @@ static void add_element(struct text *text, const char *name, const char *value)
     text_add_string(text, "<");
     text_add_string(text, name);
     text_add_string(text, ">");
-    add_escaped(text, value, yang_string_length(value, NAME_MOST) ?: NAME_MOST);
+    rpc_add_escaped(text, value, yang_string_length(value, NAME_MOST) ?: NAME_MOST);
     text_add_string(text, "</");
     text_add_string(text, name);
     text_add_string(text, ">");
@@ -117,7 +117,7 @@ static void add_path(struct text *text, const struct ly_ctx *ctx, const char *na
     }
     declare_prefixes(text, ctx, path, length);
     text_add_string(text, ">");
-    add_escaped(text, path, length);
+    rpc_add_escaped(text, path, length);
     text_add_string(text, "</");
     text_add_string(text, name);
     text_add_string(text, ">");
@@ -202,7 +202,7 @@ static void add_broken_rule(struct text *info, const struct ly_ctx *ctx, const s
 {
     if (err->missing_choice) {
         text_add_string(info, "<missing-choice xmlns=\"" YANG "\">");
-        add_escaped(info, err->missing_choice, NAME_MOST);
+        rpc_add_escaped(info, err->missing_choice, NAME_MOST);
         text_add_string(info, "</missing-choice>");
     }
     for (const char *at = err->non_unique; at && *at;) {
@@ -219,7 +219,7 @@ static void add_broken_rule(struct text *info, const struct ly_ctx *ctx, const s
 /* -- The error -----------------------------------------------------------------------------------
  */
 
-static const char *type_of(const struct error *err, bool protocol)
+const char *rpc_error_type(const struct error *err, bool protocol)
 {
     if (err->tag == TAG_MALFORMED_MESSAGE || err->tag == TAG_TOO_BIG ||
         (err->tag == TAG_MISSING_ATTRIBUTE && protocol)) /* of the message-id */
@@ -231,23 +231,42 @@ static const char *type_of(const struct error *err, bool protocol)
     return protocol ? "protocol" : "application";
 }
 
-void rpc_error_write(const struct ly_ctx *ctx, const struct error *err, bool protocol,
-                     struct text *text)
+char *rpc_error_path(const struct error *err)
 {
-    struct text info = {0};
-    text_add_string(text, "<rpc-error>");
-    add_element(text, "error-type", type_of(err, protocol));
-    add_element(text, "error-tag", error_tag_name(err->tag));
-    add_element(text, "error-severity", "error");
-    if (err->app_tag)
-        add_element(text, "error-app-tag", err->app_tag);
     char *path = err->path ? strdup(err->path) : NULL;
     secret_keys_remove(path);
     if (path)
-        add_path(text, ctx, "error-path", NULL, path);
+        path[reported_length(path)] = '\0';
+    return path;
+}
+
+/* RESTCONF's error-path is an instance-identifier, NETCONF's is any XPath. */
+static void add_error_path(struct text *text, const struct ly_ctx *ctx, const struct error *err,
+                           enum rpc_error_form form)
+{
+    char *path = rpc_error_path(err);
+    char *whole = path && form == RPC_ERROR_RESTCONF ? with_all_prefixes(path) : NULL;
+    if (path)
+        add_path(text, ctx, "error-path", NULL, whole ? whole : path);
+    free(whole);
     free(path);
-    text_add_string(text, "<error-message xml:lang=\"en\">");
-    add_escaped(text, error_message(err), strlen(error_message(err)));
+}
+
+void rpc_error_write(const struct ly_ctx *ctx, const struct error *err, bool protocol,
+                     enum rpc_error_form form, struct text *text)
+{
+    const bool netconf = form == RPC_ERROR_NETCONF;
+    struct text info = {0};
+    text_add_string(text, netconf ? "<rpc-error>" : "<error>");
+    add_element(text, "error-type", rpc_error_type(err, protocol));
+    add_element(text, "error-tag", error_tag_name(err->tag));
+    if (netconf)
+        add_element(text, "error-severity", "error");
+    if (err->app_tag)
+        add_element(text, "error-app-tag", err->app_tag);
+    add_error_path(text, ctx, err, form);
+    text_add_string(text, netconf ? "<error-message xml:lang=\"en\">" : "<error-message>");
+    rpc_add_escaped(text, error_message(err), strlen(error_message(err)));
     text_add_string(text, "</error-message>");
     add_what_is_bad(&info, err);
     add_broken_rule(&info, ctx, err);
@@ -257,6 +276,6 @@ void rpc_error_write(const struct ly_ctx *ctx, const struct error *err, bool pro
         text_add_string(text, "</error-info>");
     }
     text->failed |= info.failed;
-    text_add_string(text, "</rpc-error>");
+    text_add_string(text, netconf ? "</rpc-error>" : "</error>");
     text_free(&info);
 }

@@ -1,0 +1,55 @@
+/*
+ * Filters of a path: only the entries on the way to one node are read.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/rpc/selection/filter.h"
+
+/* The ancestor of a node, or the node itself, that is a child of another one; or NULL. */
+static const struct lysc_node *child_towards(const struct lysc_node *parent,
+                                             const struct lysc_node *node)
+{
+    while (node && lysc_data_parent(node) != parent)
+        node = lysc_data_parent(node);
+    return node;
+}
+
+/* @param instance Of a list right below the unit's container. @return false: no memory. */
+static bool want_instance(const struct unit *unit, const struct lyd_node *instance,
+                          struct entry_choice *choice)
+{
+    char *key = entry_key_of(instance);
+    if (key && unit->list && (choice->keys = malloc(sizeof(*choice->keys)))) {
+        choice->keys[choice->key_count++] = key;
+        choice->all = false;
+        return true;
+    }
+    if (key && !unit->list && asprintf(&choice->within, "%s%s", LYD_NAME(instance), key) < 0)
+        choice->within = NULL;
+    free(key);
+    return choice->within;
+}
+
+enum outcome filter_read_path(const struct schema *schema, const struct lysc_node *node,
+                              const struct lyd_node *tree, struct filter *filter, struct error *err)
+{
+    const struct lysc_node *top = child_towards(NULL, node);
+    const struct lysc_node *child = top ? child_towards(top, node) : NULL;
+    const struct lyd_node *instance = child && child->nodetype == LYS_LIST ? lyd_child(tree) : NULL;
+    *filter = (struct filter){.schema = schema, .kind = FILTER_PATH};
+    filter->units = calloc(schema->unit_count, sizeof(*filter->units));
+    if (!filter->units || (top && !(filter->xpath_top = strdup(top->name))))
+        return fail_memory(err);
+    for (size_t i = 0; i < schema->unit_count; i++) {
+        const struct unit *unit = &schema->units[i];
+        struct entry_choice *choice = &filter->units[i];
+        if ((top && unit->top != top) || (child && unit->list && unit->list != child))
+            continue;
+        *choice = (struct entry_choice){.wanted = true, .all = true, .named = top != NULL};
+        if (instance && !want_instance(unit, instance, choice))
+            return fail_memory(err);
+    }
+    return DONE;
+}
