@@ -24,6 +24,7 @@
 #include "agent/netconf/server.h"
 #include "agent/readiness/life.h"
 #include "agent/replica/replica.h"
+#include "agent/restconf/backend.h"
 #include "agent/snmp/agent.h"
 #include "agent/status.h"
 #include "agent/steering/steering.h"
@@ -263,6 +264,8 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
         outcome = snmp_agent_start(agent, err);
     if (outcome == DONE)
         metrics_start(agent);
+    if (outcome == DONE)
+        restconf_start(agent);
     return outcome;
 }
 
@@ -301,6 +304,11 @@ void life_end(struct agent *agent)
         return;
     agent->ending = true;
     calls_close(&agent->calls);
+    if (!restconf_stop(agent)) {
+        /* It may read anything, NETCONF's state included. */
+        log_warning(AREA_AGENT, "ending with a RESTCONF request under way");
+        return;
+    }
     metrics_stop(agent);
     snmp_agent_stop(agent);
     netconf_server_stop(agent);

@@ -13,6 +13,7 @@
 #include "agent/netconf/server.h"
 #include "agent/readiness/life.h"
 #include "agent/replica/replica.h"
+#include "agent/restconf/backend.h"
 #include "agent/snmp/agent.h"
 #include "agent/steering/backend.h"
 #include "agent/transaction/history_state.h"
@@ -30,6 +31,7 @@ const struct backend_ops *const agent_parts[] = {
     &group_backend,
     &replica_backend,
     &readiness_backend,
+    &restconf_backend,
     NULL,
 };
 

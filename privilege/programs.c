@@ -27,13 +27,10 @@
 
 /* The agent's own child programs. An engine lists its programs in backends/NAME/grants.c. */
 static const struct granted_program agent_programs[] = {
-    {.name = "noria-group", .companion = true},
-    {.name = "noria-history", .companion = true},
-    {.name = "noria-http", .companion = true},
-    {.name = "noria-root", .companion = true},
-    {.name = "noria-snmp", .companion = true},
-    {.name = "noria-ssh", .companion = true},
-    {.name = NULL},
+    {.name = "noria-group", .companion = true}, {.name = "noria-history", .companion = true},
+    {.name = "noria-http", .companion = true},  {.name = "noria-restconf", .companion = true},
+    {.name = "noria-root", .companion = true},  {.name = "noria-snmp", .companion = true},
+    {.name = "noria-ssh", .companion = true},   {.name = NULL},
 };
 
 /* Whether nobody but root, or the agent's own user, can have put a program there. */

@@ -15,6 +15,7 @@ struct leaf_name {
 
 static const struct leaf_name own_leaves[] = {
     {"noria-metrics", "openmetrics", "address"},
+    {"noria-restconf", "restconf", "address"},
     {"noria-vrrp", "instance", "source-address"},
     {"noria-health", NULL, "bind-address"},
     {0},

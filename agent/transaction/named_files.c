@@ -26,9 +26,17 @@ static const struct named_leaf metrics_leaves[] = {
     {.name = NULL},
 };
 
+static const struct named_leaf restconf_leaves[] = {
+    {"tls", "certificate", NAMED_OWN_FILE},
+    {"tls", "key", NAMED_OWN_FILE},
+    {"tls", "client-ca", NAMED_OWN_FILE},
+    {.name = NULL},
+};
+
 static const struct named_files *const parts[] = {
     &(const struct named_files){"noria-mail", mail_leaves},
     &(const struct named_files){"noria-metrics", metrics_leaves},
+    &(const struct named_files){"noria-restconf", restconf_leaves},
     NULL,
 };
 

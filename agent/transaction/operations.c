@@ -78,13 +78,18 @@ enum outcome datastore_check_shown(struct agent *agent, const struct lyd_node *e
     return outcome;
 }
 
+enum edit_operation edit_operation_by_default(enum default_operation operation)
+{
+    static const enum edit_operation operations[] = {
+        [DEFAULT_MERGE] = EDIT_MERGE, [DEFAULT_REPLACE] = EDIT_REPLACE, [DEFAULT_NONE] = EDIT_NONE};
+    return operations[operation];
+}
+
 enum outcome datastore_edit(struct agent *agent, enum datastore datastore,
                             const struct origin *origin, struct lyd_node *edit,
                             enum default_operation operation, bool test_only, struct error *err)
 {
-    static const enum edit_operation operations[] = {
-        [DEFAULT_MERGE] = EDIT_MERGE, [DEFAULT_REPLACE] = EDIT_REPLACE, [DEFAULT_NONE] = EDIT_NONE};
-    struct edit_arguments arguments = {edit, operations[operation],
+    struct edit_arguments arguments = {edit, edit_operation_by_default(operation),
                                        datastore == DATASTORE_CANDIDATE && !test_only};
     return change_datastore(agent, datastore, origin, &arguments, test_only, err);
 }

@@ -5,6 +5,7 @@
 #ifndef NORIA_TRANSACTION_RUNNING_H
 #define NORIA_TRANSACTION_RUNNING_H
 
+#include "agent/datastore/edit.h"
 #include "agent/transaction/confirmed.h"
 #include "agent/transaction/operations.h"
 
@@ -24,6 +25,9 @@ struct change_maker {
 enum outcome running_make_target(struct agent *agent, const struct change_maker *maker,
                                  const struct origin *origin, const struct snapshot *base,
                                  struct snapshot **target, struct error *err);
+
+/** A default operation as edit_snapshot() takes it. operations.c */
+enum edit_operation edit_operation_by_default(enum default_operation operation);
 
 /** A maker of a given snapshot, its arg. */
 enum outcome make_given(const struct schema *schema, const struct snapshot *base, const void *arg,

@@ -23,6 +23,7 @@ from daemon import AGENT, SOURCE, free_port, nacm
 from health import check, health
 from netconf import RpcError, real, server, servers, wait_for
 from processes import children
+from restconf import settings
 from schema_nodes import schema_secrets
 from shared_storage import storage
 from test_ssh import hash_of
@@ -111,6 +112,7 @@ def configuration(daemon, http_port, target_port):
             + storage("<lock-manager><fencing>agent</fencing><fence-agent>/bin/true</fence-agent>"
                       f"<fence-secret><name>passwd</name><value>{WORD}-fence</value></fence-secret>"
                       "</lock-manager>")
+            + settings(f"<token><name>t</name><user>eve</user><hash>{'a7' * 32}</hash></token>")
             + cluster() + nacm())
 
 

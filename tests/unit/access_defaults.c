@@ -1,6 +1,7 @@
 /*
  * What a user without a rule may do, over all operations and all leaves of all modules: a new one
- * that has an effect cannot be left open by mistake.
+ * that has an effect cannot be left open by mistake. system/test_restconf_server.py reads the list
+ * of open operations, and makes the same walk by RESTCONF.
  */
 #include "tests/unit/access_given.h"
 #include "tests/unit/random_edit.h"
@@ -59,25 +60,6 @@ static bool is_listed(const char *name, const char *const *list)
     return list && *list;
 }
 
-/* An instance of a node, below instances of its ancestors. */
-static struct lyd_node *make_instance(const struct lysc_node *node)
-{
-    const struct lysc_node *above = lysc_data_parent(node);
-    struct lyd_node *parent = above ? make_instance(above) : NULL, *made = NULL;
-    char keys[2048] = "", value[512];
-    for (const struct lysc_node *key = lysc_node_child(node); lysc_is_key(key); key = key->next) {
-        if (!strcmp(key->name, "alarm-type-id"))
-            snprintf(value, sizeof(value), "noria-alarms:quorum-lost");
-        else
-            assert_true(random_value(schema, key, value, sizeof(value)));
-        snprintf(keys + strlen(keys), sizeof(keys) - strlen(keys), "[%s='%s']", key->name, value);
-    }
-    if (node->nodetype == LYS_LIST ? lyd_new_list2(parent, node->module, node->name, keys, 0, &made)
-                                   : lyd_new_inner(parent, node->module, node->name, 0, &made))
-        fail_msg("cannot make %s%s: %s", node->name, keys, ly_errmsg(schema->ctx));
-    return made;
-}
-
 static void report(struct walk *walk, const struct lysc_node *node, const char *fault)
 {
     char path[512];
@@ -90,7 +72,7 @@ static LY_ERR try_operation(struct lysc_node *node, void *arg, ly_bool *skip)
     struct walk *walk = arg;
     if (!(node->nodetype & (LYS_RPC | LYS_ACTION)))
         return LY_SUCCESS;
-    struct lyd_node *call = make_instance(node);
+    struct lyd_node *call = random_instance(node);
     const bool open =
         is_listed(node->name, open_operations) || is_listed(node->name, walk->also_open);
     if (access_executes(&walk->access, call) != open)

@@ -36,6 +36,7 @@ static const char *const random_texts[] = {
     "00:11:22:33:44:55:66:77:88:99:aa:bb:cc:dd:ee:ff",
     "00:11:22:33:44:55:66:77:88:99:aa:bb:cc:dd:ee:ff:00:11:22:33",
     "d41d8cd98f00b204e9800998ecf8427e",
+    "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
     /* Base64 of 129 octets. */
     "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
     "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"};
@@ -122,6 +123,25 @@ static inline bool random_value(const struct schema *of, const struct lysc_node 
     }
     ly_err_clean(of->ctx, NULL);
     return !error;
+}
+
+/** An instance of a node, below instances of its ancestors. To be freed with lyd_free_all(). */
+static inline struct lyd_node *random_instance(const struct lysc_node *node)
+{
+    const struct lysc_node *above = lysc_data_parent(node);
+    struct lyd_node *parent = above ? random_instance(above) : NULL, *made = NULL;
+    char keys[2048] = "", value[512];
+    for (const struct lysc_node *key = lysc_node_child(node); lysc_is_key(key); key = key->next) {
+        if (!strcmp(key->name, "alarm-type-id"))
+            snprintf(value, sizeof(value), "noria-alarms:quorum-lost");
+        else if (!random_value(schema, key, value, sizeof(value)))
+            abort();
+        snprintf(keys + strlen(keys), sizeof(keys) - strlen(keys), "[%s='%s']", key->name, value);
+    }
+    if (node->nodetype == LYS_LIST ? lyd_new_list2(parent, node->module, node->name, keys, 0, &made)
+                                   : lyd_new_inner(parent, node->module, node->name, 0, &made))
+        abort();
+    return made;
 }
 
 static inline void random_leaf(const struct schema *of, FILE *out, const struct lysc_node *node)

@@ -21,6 +21,7 @@ static const struct exemption {
     {"/noria-vrrp:*/@(static|virtual)-@(route|rule)*", "the agent does not read routes and rules"},
     {"/ietf-netconf-acm:*", "access rules are settings"},
     {"/noria-agent:*/@(host-key|user|community|view|target)", "settings of a protocol"},
+    {"/noria-restconf:restconf/token", "a setting of a protocol"},
     {"/noria-mail:mail/recipient", "a message that is not sent raises mail-failed"},
     {"/noria-metrics*", "settings of what is measured and kept"},
     {"/noria-group-sync:*", "settings of other objects, for single members"},

@@ -1,0 +1,192 @@
+/*
+ * POST, PUT, PATCH and DELETE of data (RFC 8040, 4.4 to 4.7; RFC 8072). Each request is one commit
+ * to running; the candidate is left alone.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/restconf/answer.h"
+#include "agent/restconf/syntax/decode.h"
+#include "agent/restconf/syntax/step.h"
+#include "agent/restconf/version.h"
+#include "base/yang_string.h"
+
+#define COMMENT_SIZE 256 /* as in noria-history */
+
+struct commit {
+    struct request *request;
+    struct edit_steps steps;
+};
+
+static bool has_existed(const struct edit_step *step)
+{
+    return step->existed || !step->target || lysc_is_np_cont(step->target->schema);
+}
+
+static enum outcome check_version(void *arg, const struct snapshot *base, struct error *err)
+{
+    const struct commit *commit = arg;
+    const bool exists = commit->request->method == METHOD_POST || has_existed(commit->steps.all);
+    return version_compare(commit->request, base, exists) == PRECONDITION_HOLDS
+               ? DONE
+               : version_refuse(err);
+}
+
+/* RFC 8040, 1.4. Without --from-startup running lasts by itself, and startup is the operator's. */
+static enum outcome save_startup(struct rpc *rpc)
+{
+    struct error cause = {0};
+    if (!rpc->agent->options.from_startup ||
+        datastore_copy(rpc->agent, DATASTORE_STARTUP, DATASTORE_RUNNING, &rpc->origin, &cause) ==
+            DONE)
+        return DONE;
+    fail(&rpc->error, TAG_OPERATION_FAILED, NULL,
+         "The edit is committed, but will be lost at the next start, as startup cannot be written: "
+         "%s",
+         error_message(&cause));
+    error_clear(&cause);
+    return FAILED;
+}
+
+/* @param[out] made As edit_steps.made. */
+static enum outcome commit_steps(struct request *request, struct edit_step *all, size_t count,
+                                 size_t *made)
+{
+    struct rpc *rpc = &request->rpc;
+    struct commit commit = {request, {all, count, check_version, &commit, 0, 0}};
+    const enum outcome outcome =
+        datastore_edit_steps(rpc->agent, &rpc->origin, &commit.steps, &rpc->error);
+    *made = commit.steps.made;
+    /* A missing target is 404; what validation misses is a conflict. */
+    if (outcome == REFUSED && *made < count && rpc->error.tag == TAG_DATA_MISSING)
+        request->answer.status = 404;
+    if (outcome != DONE)
+        return outcome;
+    struct snapshot *running = agent_configured(rpc->agent);
+    if (running->revision == commit.steps.revision)
+        version_tell(request, running);
+    snapshot_unref(running);
+    return save_startup(rpc);
+}
+
+/* YANG Patch. */
+
+/* A line for the history. */
+static void make_comment(const char *text, char comment[COMMENT_SIZE])
+{
+    snprintf(comment, COMMENT_SIZE, "%.*s", (int)yang_string_length(text, COMMENT_SIZE - 1), text);
+    for (; *comment; comment++)
+        if ((unsigned char)*comment < ' ' || *comment == '\x7f')
+            *comment = ' ';
+}
+
+static enum outcome edit_by_patch(struct request *request)
+{
+    struct rpc *rpc = &request->rpc;
+    struct patch patch = {0};
+    char comment[COMMENT_SIZE];
+    size_t made = 1;
+    enum outcome outcome =
+        patch_read(request->models, request->path, request->body.top, &patch, &rpc->error);
+    if (outcome == DONE) {
+        make_comment(patch.comment ? patch.comment : patch.id, comment);
+        rpc->origin.comment = *comment ? comment : NULL;
+        outcome = commit_steps(request, patch.steps, patch.count, &made);
+        rpc->origin.comment = NULL;
+        patch.refused = made < patch.count ? patch.edit_ids[made] : NULL;
+    }
+    if (patch.id && made) /* else there is no patch, or no resource for it */
+        answer_patch_status(request, &patch);
+    patch_clear(&patch);
+    return outcome;
+}
+
+/* One edit. */
+
+/*
+ * A POST names the parent. Ansible before netcommon 5.1 posts a missing resource to its own path,
+ * which is taken, too, unless that could be a child of the same name.
+ */
+static enum outcome decode_new(struct request *request)
+{
+    struct target *target = &request->target;
+    const struct lysc_node *schema = target->schema;
+    const struct element *top = request->body.top;
+    struct error *err = &request->rpc.error;
+    const bool has_children =
+        !schema || (target_is_instance(target) && schema->nodetype & LYD_NODE_INNER);
+    if (has_children && (!schema || !decode_is_target(target, top) ||
+                         lys_find_child(schema, schema->module, schema->name, 0, 0, 0)))
+        return decode_child(request->models, target, top, err);
+    if (!target_is_whole_list(target) && step_check_target(target, err) != DONE)
+        return REFUSED;
+    return decode_target(request->models, target, top, err);
+}
+
+static enum outcome make_step(struct request *request, struct edit_step *step)
+{
+    const char *point_path = request->query.values[QUERY_POINT];
+    struct error *err = &request->rpc.error;
+    struct target point = {0};
+    const struct step_order order = {.operation = request->method == METHOD_POST    ? "create"
+                                                  : request->method == METHOD_PUT   ? "replace"
+                                                  : request->method == METHOD_PATCH ? "merge"
+                                                                                    : "delete",
+                                     .must_exist = request->method == METHOD_PATCH,
+                                     .where = request->query.values[QUERY_INSERT],
+                                     .point = point_path ? &point : NULL};
+    enum outcome outcome = DONE;
+    if (request->method == METHOD_POST)
+        outcome = decode_new(request);
+    else if (request->method != METHOD_DELETE)
+        outcome = decode_target(request->models, &request->target, request->body.top, err);
+    if (outcome == DONE && point_path)
+        outcome = path_follow(request->models, point_path, &point, err);
+    if (outcome == DONE)
+        outcome = step_make(&request->target, &order, step, err);
+    target_clear(&point);
+    return outcome;
+}
+
+static void tell_location(struct request *request)
+{
+    struct text location = {0};
+    text_add_string(&location, request->store == STORE_DATA ? RESTCONF_ROOT "/data"
+                                                            : RESTCONF_ROOT
+                                   "/ds/ietf-datastores:running");
+    path_write(request->target.node, &location);
+    if (!location.failed)
+        answer_header(&request->answer, "Location", location.data);
+    text_free(&location);
+}
+
+static enum outcome edit_target(struct request *request)
+{
+    struct edit_step step;
+    size_t made;
+    enum outcome outcome = make_step(request, &step);
+    if (outcome == DONE)
+        outcome = commit_steps(request, &step, 1, &made);
+    if (outcome != DONE)
+        return outcome;
+    if (request->method == METHOD_POST)
+        tell_location(request);
+    const bool created =
+        request->method == METHOD_POST || (request->method == METHOD_PUT && !has_existed(&step));
+    request->answer.status = created ? 201 : 204;
+    return DONE;
+}
+
+enum outcome request_edit(struct request *request)
+{
+    const struct media *type = media_find(request->texts[ASK_CONTENT_TYPE]);
+    const bool is_patch = request->method == METHOD_PATCH && type && type->patch;
+    enum outcome outcome = request_check_access(request, "edit-config");
+    if (outcome == DONE && request->method != METHOD_POST)
+        outcome = step_check_target(&request->target, &request->rpc.error);
+    if (outcome == DONE && request->method != METHOD_DELETE)
+        outcome = request_read_body(request, is_patch);
+    if (outcome != DONE)
+        return outcome;
+    return is_patch ? edit_by_patch(request) : edit_target(request);
+}

@@ -1,0 +1,181 @@
+#include "agent/restconf/login.h"
+
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/access/login.h"
+#include "agent/datastore/lookup.h"
+#include "agent/http/logins.h"
+#include "agent/restconf/answer.h"
+#include "agent/restconf/attempts.h"
+#include "agent/restconf/token.h"
+#include "base/milliseconds.h"
+
+struct gate {
+    struct logins *logins;
+    pthread_mutex_t hashing; /* Held while a password is checked. */
+    atomic_uint waiting;     /* Requests that hold it, or wait for it. */
+    pthread_mutex_t lock;    /* Guards the attempts. */
+    struct attempts attempts;
+};
+
+/* A login by name and password. */
+struct trial {
+    struct gate *gate;
+    struct request *request;
+    const struct lyd_node *limits;
+    const char *host;
+    char *user, *password; /* Owned, in one piece. */
+};
+
+struct gate *gate_new(void)
+{
+    struct gate *gate = calloc(1, sizeof(*gate));
+    if (!gate || !(gate->logins = logins_new())) {
+        free(gate);
+        return NULL;
+    }
+    pthread_mutex_init(&gate->hashing, NULL);
+    pthread_mutex_init(&gate->lock, NULL);
+    return gate;
+}
+
+void gate_free(struct gate *gate)
+{
+    if (!gate)
+        return;
+    logins_free(gate->logins);
+    pthread_mutex_destroy(&gate->hashing);
+    pthread_mutex_destroy(&gate->lock);
+    free(gate);
+}
+
+static enum outcome ask_for_login(struct request *request, const char *message)
+{
+    answer_header(&request->answer, "WWW-Authenticate", "Basic realm=\"Noria\", charset=\"UTF-8\"");
+    answer_header(&request->answer, "WWW-Authenticate", "Bearer realm=\"Noria\"");
+    return answer_refuse(request, 401, TAG_ACCESS_DENIED, "%s", message);
+}
+
+/* Passwords. */
+
+static enum outcome refuse_rate(const struct trial *trial, const char *limit)
+{
+    char seconds[16];
+    snprintf(seconds, sizeof(seconds), "%d", ATTEMPTS_SECONDS);
+    answer_header(&trial->request->answer, "Retry-After", seconds);
+    return answer_refuse(trial->request, 429, TAG_RESOURCE_DENIED,
+                         "The limit %s is reached: try again in %d seconds.", limit,
+                         ATTEMPTS_SECONDS);
+}
+
+static bool is_barred(const struct trial *trial)
+{
+    pthread_mutex_lock(&trial->gate->lock);
+    const unsigned failures =
+        attempts_count(&trial->gate->attempts, trial->host, trial->user, milliseconds_now());
+    pthread_mutex_unlock(&trial->gate->lock);
+    return failures >= leaf_number(trial->limits, "login-attempts");
+}
+
+static void count_failure(const struct trial *trial)
+{
+    pthread_mutex_lock(&trial->gate->lock);
+    attempts_add(&trial->gate->attempts, trial->host, trial->user, milliseconds_now());
+    pthread_mutex_unlock(&trial->gate->lock);
+}
+
+static enum outcome hash_password(const struct trial *trial)
+{
+    if (is_barred(trial)) /* by those who were before it in the queue */
+        return refuse_rate(trial, "login-attempts");
+    if (logins_check(trial->gate->logins, trial->request->rpc.agent, trial->user, trial->password,
+                     trial->host))
+        return DONE;
+    count_failure(trial);
+    return ask_for_login(trial->request, "The user or the password is wrong.");
+}
+
+static enum outcome check_password(const struct trial *trial)
+{
+    struct gate *gate = trial->gate;
+    enum outcome outcome;
+    if (is_barred(trial))
+        return refuse_rate(trial, "login-attempts");
+    if (logins_know(gate->logins, trial->request->rpc.agent, trial->user, trial->password))
+        return DONE;
+    if (atomic_fetch_add(&gate->waiting, 1) < leaf_number(trial->limits, "max-logins")) {
+        pthread_mutex_lock(&gate->hashing);
+        outcome = hash_password(trial);
+        pthread_mutex_unlock(&gate->hashing);
+    } else {
+        count_failure(trial); /* the client has learnt that it is not the remembered password */
+        outcome = refuse_rate(trial, "max-logins");
+    }
+    atomic_fetch_sub(&gate->waiting, 1);
+    return outcome;
+}
+
+/* Who asks. */
+
+/* @param name May be NULL. @param means How the client has shown it, for the refusal. */
+static enum outcome admit_known(struct request *request, const struct snapshot *running,
+                                const char *name, const char *means, char **user)
+{
+    if (name && login_find_user(request->rpc.agent->schema, running, name))
+        return (*user = strdup(name)) ? DONE : fail_memory(&request->rpc.error);
+    log_notice(AREA_RESTCONF, "login from %s by a %s failed", request->texts[ASK_HOST], means);
+    return ask_for_login(request, "The token or certificate is void, or is of no user.");
+}
+
+/* A user's token is taken as the password, too: some clients know no other way. */
+static enum outcome admit_basic(struct gate *gate, struct request *request,
+                                const struct snapshot *running, const char *base64, char **user)
+{
+    const struct schema *schema = request->rpc.agent->schema;
+    struct trial trial = {
+        gate, request, lookup_container(schema, running, LOGIN_LIMITS), request->texts[ASK_HOST],
+        NULL, NULL};
+    if (!logins_decode(base64, &trial.user, &trial.password))
+        return ask_for_login(request, "The header Authorization has no name and password.");
+    const char *owner = token_find_user(schema, running, trial.password);
+    enum outcome outcome = owner && !strcmp(owner, trial.user) ? DONE : check_password(&trial);
+    if (outcome == DONE)
+        outcome = admit_known(request, running, trial.user, "token", user);
+    explicit_bzero(trial.password, strlen(trial.password));
+    free(trial.user);
+    return outcome;
+}
+
+/* What follows a scheme in the header Authorization; NULL: it has another one. */
+static const char *credentials_of(const struct request *request, const char *scheme)
+{
+    const char *header = request->texts[ASK_AUTHORIZATION];
+    const size_t length = strlen(scheme);
+    return !strncasecmp(header, scheme, length) && header[length] == ' '
+               ? header + length + strspn(header + length, " ")
+               : NULL;
+}
+
+enum outcome gate_admit(struct gate *gate, struct request *request, const struct snapshot *running,
+                        char **user)
+{
+    const struct schema *schema = request->rpc.agent->schema;
+    const char *token = credentials_of(request, "Bearer"),
+               *basic = credentials_of(request, "Basic");
+    const char *certified = request->texts[ASK_CERTIFIED];
+    if (token)
+        return admit_known(request, running, token_find_user(schema, running, token), "token",
+                           user);
+    /* A browser sends passwords and certificates by itself, also for a foreign page. */
+    if (*request->texts[ASK_ORIGIN] && !(request->method & (METHOD_GET | METHOD_HEAD)))
+        return answer_refuse(request, 403, TAG_ACCESS_DENIED,
+                             "A request with the header Origin needs a token.");
+    if (basic)
+        return admit_basic(gate, request, running, basic, user);
+    if (*certified && leaf_value(lookup_container(schema, running, RESTCONF), "tls/client-ca"))
+        return admit_known(request, running, certified, "certificate", user);
+    return ask_for_login(request, "Log in by a password, a token, or a valid client certificate.");
+}

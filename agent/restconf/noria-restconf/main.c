@@ -1,0 +1,213 @@
+/*
+ * noria-restconf: speaks HTTP and TLS for noriad's RESTCONF, as a user without rights.
+ *
+ * The agent starts it with a socket for messages as standard input (../messages.h). When that
+ * socket ends, so does this process. One thread serves all clients, and waits for none.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "agent/restconf/messages.h"
+#include "agent/restconf/noria-restconf/relay.h"
+#include "base/milliseconds.h"
+#include "base/sandbox.h"
+
+#define HEAD_MAX 32768    /* octets of a request's line and headers, with the library's notes */
+#define SOCKETS_MAX 20000 /* above each max-connections: clients.c has the limit */
+#define TURN_MAX 32       /* new clients, or messages, that are taken before others have a turn */
+#define SWEEP_MS 1000     /* between looks at deadlines */
+#define PRIORITIES "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"
+
+static struct {
+    struct MHD_Daemon *daemon; /* NULL until the first identity */
+    int listener;
+    bool resting; /* No client can be accepted until the next sweep. */
+    struct clients clients;
+    struct relay relay;
+} server;
+
+/* The library's calls. */
+
+static void on_connection(void *arg, struct MHD_Connection *connection, void **context,
+                          enum MHD_ConnectionNotificationCode code)
+{
+    if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
+        client_remove(&server.clients, *context);
+        return;
+    }
+    const int socket =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+    struct client *client = *context = client_add(
+        &server.clients, socket,
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr);
+    if (client)
+        client->identity = identity_attach(
+            server.clients.identity,
+            MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session);
+    else
+        shutdown(socket, SHUT_RDWR);
+}
+
+/* Only this call sees the URI before the library has decoded it. */
+static void *on_uri(void *arg, const char *uri, struct MHD_Connection *connection)
+{
+    struct client *client =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+    return client ? relay_begin(&server.relay, connection, client, uri ? uri : "") : NULL;
+}
+
+static enum MHD_Result on_request(void *arg, struct MHD_Connection *connection, const char *url,
+                                  const char *method, const char *version, const char *data,
+                                  size_t *size, void **request)
+{
+    return *request ? relay_go_on(*request, method, data, size) : MHD_NO;
+}
+
+static void on_end(void *arg, struct MHD_Connection *connection, void **request,
+                   enum MHD_RequestTerminationCode code)
+{
+    relay_end(&server.relay, *request);
+    *request = NULL;
+}
+
+/* The library wants a certificate for its start; on_connection() gives each client the newest. */
+static struct MHD_Daemon *start_library(const struct identity *identity)
+{
+    return MHD_start_daemon(
+        MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_TLS, 0, NULL,
+        NULL, on_request, NULL, MHD_OPTION_HTTPS_MEM_CERT, identity->text, MHD_OPTION_HTTPS_MEM_KEY,
+        identity->key, MHD_OPTION_HTTPS_PRIORITIES, PRIORITIES, MHD_OPTION_CONNECTION_LIMIT,
+        SOCKETS_MAX, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)HEAD_MAX,
+        MHD_OPTION_CONNECTION_TIMEOUT, CLIENT_IDLE_SECONDS, MHD_OPTION_NOTIFY_CONNECTION,
+        on_connection, NULL, MHD_OPTION_URI_LOG_CALLBACK, on_uri, NULL, MHD_OPTION_NOTIFY_COMPLETED,
+        on_end, NULL, MHD_OPTION_END);
+}
+
+/* The agent. */
+
+static void set_listener(int socket)
+{
+    if (server.listener >= 0)
+        close(server.listener);
+    server.listener = socket;
+}
+
+static void take_terms(struct ipc_message *message)
+{
+    if (!ipc_text(message, SERVE_LOGIN_SECONDS))
+        return;
+    struct identity *identity = identity_load(message->files[1]);
+    server.clients.most = (unsigned)strtoul(ipc_text(message, SERVE_CONNECTIONS), NULL, 10);
+    server.clients.login_ms = 1000 * strtoll(ipc_text(message, SERVE_LOGIN_SECONDS), NULL, 10);
+    set_listener(message->files[0]);
+    message->files[0] = -1;
+    if (identity) {
+        identity_unref(server.clients.identity);
+        server.clients.identity = identity;
+    }
+    if (identity && !server.daemon)
+        server.daemon = start_library(identity);
+    ipc_close(message);
+    ipc_begin(message, RESTCONF_SERVING, identity && server.daemon);
+    ipc_send(server.relay.agent, message);
+}
+
+/* @return false: the agent has ended. */
+static bool hear_agent(void)
+{
+    static struct ipc_message message;
+    for (size_t i = 0; i < TURN_MAX; i++) {
+        const int got = ipc_receive(server.relay.agent, &message);
+        if (got <= 0)
+            return got < 0 && (errno == EAGAIN || errno == EBADMSG);
+        if (message.kind == RESTCONF_SERVE)
+            take_terms(&message);
+        else if (message.kind == RESTCONF_ANSWER)
+            relay_take_answer(&server.relay, &message);
+        ipc_close(&message);
+    }
+    return true;
+}
+
+/* Clients. */
+
+static void accept_clients(void)
+{
+    for (size_t i = 0; i < TURN_MAX && server.listener >= 0; i++) {
+        struct sockaddr_storage address;
+        socklen_t size = sizeof(address);
+        const int socket =
+            accept4(server.listener, (struct sockaddr *)&address, &size, SOCK_NONBLOCK);
+        if (socket < 0 && errno == EINVAL) /* the agent has shut it down */
+            set_listener(-1);
+        if (socket < 0) {
+            server.resting = errno == EMFILE || errno == ENFILE || errno == ENOMEM;
+            return;
+        }
+        setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+        if (server.daemon && clients_make_room(&server.clients))
+            MHD_add_connection(server.daemon, socket, (struct sockaddr *)&address, size);
+        else
+            close(socket);
+    }
+}
+
+/* Wait until there is something to do, and do it. @return false: the agent has ended. */
+static bool take_turn(void)
+{
+    const bool all_sent = relay_send(&server.relay);
+    struct pollfd waits[] = {
+        {.fd = server.relay.agent, .events = all_sent ? POLLIN : POLLIN | POLLOUT},
+        {.fd = server.resting ? -1 : server.listener, .events = POLLIN},
+        {.fd = -1, .events = POLLIN}};
+    MHD_UNSIGNED_LONG_LONG timeout = SWEEP_MS;
+    if (server.daemon) {
+        waits[2].fd = MHD_get_daemon_info(server.daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
+        if (MHD_get_timeout(server.daemon, &timeout) != MHD_YES || timeout > SWEEP_MS)
+            timeout = SWEEP_MS;
+    }
+    poll(waits, sizeof(waits) / sizeof(*waits), (int)timeout);
+    if (waits[0].revents && !hear_agent())
+        return false;
+    if (waits[1].revents)
+        accept_clients();
+    if (server.daemon)
+        MHD_run(server.daemon);
+    return true;
+}
+
+int main(void)
+{
+    struct rlimit files;
+    signal(SIGPIPE, SIG_IGN);
+    if (!getrlimit(RLIMIT_NOFILE, &files)) {
+        files.rlim_cur = files.rlim_max;
+        setrlimit(RLIMIT_NOFILE, &files);
+    }
+    fcntl(STDIN_FILENO, F_SETFL, O_NONBLOCK);
+    if (!sandbox_enter(SANDBOX_CLIENTS)) {
+        fprintf(stderr, "cannot give up its rights: %s\n", strerror(errno));
+        return 1;
+    }
+    server.listener = -1;
+    /* Answers for an earlier process may still come, so requests have other numbers than its. */
+    server.relay = (struct relay){
+        .agent = STDIN_FILENO, .clients = &server.clients, .last = (int64_t)getpid() << 32};
+    for (int64_t swept = milliseconds_now(); take_turn();) {
+        if (milliseconds_now() - swept < SWEEP_MS)
+            continue;
+        swept = milliseconds_now();
+        server.resting = false;
+        clients_cut_late(&server.clients);
+        relay_give_up(&server.relay);
+    }
+    return 0;
+}

@@ -1,0 +1,255 @@
+#include "agent/restconf/noria-restconf/relay.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/restconf/messages.h"
+#include "base/milliseconds.h"
+#include "base/text.h"
+
+#define NAME_SIZE 256 /* of a common name */
+
+enum stage { BEGUN, ANNOUNCED, RECEIVING, ASKED };
+
+struct relayed {
+    struct relayed *next;
+    struct MHD_Connection *connection;
+    struct client *client;
+    int64_t number;
+    enum stage stage;
+    bool unsent;        /* The message of this stage is still to go to the agent. */
+    const char *method; /* The library's. */
+    uint64_t length;    /* Of the body: as it is declared until it comes, and then so far. */
+    uint64_t limit;
+    struct text body;
+    int file;        /* Takes the body in place of the text, or -1. */
+    unsigned status; /* Of the agent's last answer; 0: there is none. */
+    struct MHD_Response *response;
+    char uri[];
+};
+
+static const char *header_of(const struct relayed *request, const char *name)
+{
+    const char *value = MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, name);
+    return value ? value : "";
+}
+
+struct relayed *relay_begin(struct relay *relay, struct MHD_Connection *connection,
+                            struct client *client, const char *uri)
+{
+    struct relayed **place = &relay->first, *request = malloc(sizeof(*request) + strlen(uri) + 1);
+    if (!request)
+        return NULL;
+    *request = (struct relayed){.connection = connection,
+                                .client = client,
+                                .number = ++relay->last,
+                                .limit = RESTCONF_SHORT_BODY,
+                                .file = -1};
+    strcpy(request->uri, uri);
+    while (*place)
+        place = &(*place)->next;
+    return *place = request;
+}
+
+void relay_end(struct relay *relay, struct relayed *request)
+{
+    struct relayed **place = &relay->first;
+    if (!request)
+        return;
+    while (*place != request)
+        place = &(*place)->next;
+    *place = request->next;
+    request->client->deadline = milliseconds_now() + (int64_t)CLIENT_IDLE_SECONDS * 1000;
+    if (request->response)
+        MHD_destroy_response(request->response);
+    if (request->file >= 0)
+        close(request->file);
+    text_free(&request->body);
+    free(request);
+}
+
+/* To the agent. */
+
+static void hold(struct relayed *request, enum stage stage)
+{
+    request->stage = stage;
+    request->status = 0;
+    request->unsent = request->client->waiting = true;
+    request->client->deadline = milliseconds_now() + CLIENT_WORK_MS;
+    MHD_suspend_connection(request->connection);
+}
+
+static void let_go(struct relayed *request)
+{
+    request->unsent = request->client->waiting = false;
+    request->client->deadline = milliseconds_now() + CLIENT_WORK_MS;
+    MHD_resume_connection(request->connection);
+}
+
+/* @return false with errno. */
+static bool send_request(const struct relay *relay, const struct relayed *request)
+{
+    static const char *const headers[ASK_TEXTS] = {
+        [ASK_AUTHORIZATION] = "Authorization",
+        [ASK_ACCEPT] = "Accept",
+        [ASK_CONTENT_TYPE] = "Content-Type",
+        [ASK_ORIGIN] = "Origin",
+        [ASK_IF_MATCH] = "If-Match",
+        [ASK_IF_NONE_MATCH] = "If-None-Match",
+        [ASK_IF_MODIFIED_SINCE] = "If-Modified-Since",
+        [ASK_IF_UNMODIFIED_SINCE] = "If-Unmodified-Since",
+    };
+    static struct ipc_message message;
+    char name[NAME_SIZE], length[24];
+    const union MHD_ConnectionInfo *tls =
+        MHD_get_connection_info(request->connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
+    identity_name_client(relay->clients->identity, tls->tls_session, name, sizeof(name));
+    snprintf(length, sizeof(length), "%llu", (unsigned long long)request->length);
+    const char *texts[ASK_TEXTS] = {
+        [ASK_METHOD] = request->method,
+        [ASK_URI] = request->uri,
+        [ASK_HOST] = request->client->host,
+        [ASK_CERTIFIED] = name,
+        [ASK_LENGTH] = length,
+        [ASK_BODY] = request->body.length ? request->body.data : "",
+    };
+    bool fits = true;
+    ipc_begin(&message, request->stage == ASKED ? RESTCONF_ASK : RESTCONF_ANNOUNCE,
+              request->number);
+    for (size_t i = 0; i < ASK_TEXTS && fits; i++)
+        fits = ipc_add(&message, headers[i] ? header_of(request, headers[i]) : texts[i]);
+    message.files[0] = request->file;
+    errno = EMSGSIZE;
+    const bool sent = fits && ipc_send(relay->agent, &message);
+    explicit_bzero(message.texts, message.length);
+    return sent;
+}
+
+bool relay_send(struct relay *relay)
+{
+    for (struct relayed *request = relay->first; request; request = request->next) {
+        if (!request->unsent)
+            continue;
+        if (send_request(relay, request))
+            request->unsent = false;
+        else if (errno == EAGAIN)
+            return false;
+        else
+            let_go(request);
+    }
+    return true;
+}
+
+/* From the agent. */
+
+static struct MHD_Response *new_response(struct ipc_message *message, uint64_t length)
+{
+    const char *body = ipc_text(message, ANSWER_BODY), *name, *value;
+    const int file = message->files[0];
+    struct MHD_Response *response =
+        file < 0
+            ? MHD_create_response_from_buffer(strlen(body), (char *)body, MHD_RESPMEM_MUST_COPY)
+            : MHD_create_response_from_fd64(length, file);
+    if (!response)
+        return NULL;
+    message->files[0] = -1;
+    for (size_t i = ANSWER_HEADERS;
+         (name = ipc_text(message, i)) && (value = ipc_text(message, i + 1)); i += 2)
+        MHD_add_response_header(response, name, value);
+    return response;
+}
+
+void relay_take_answer(struct relay *relay, struct ipc_message *message)
+{
+    struct relayed *request = relay->first;
+    while (request && request->number != message->number)
+        request = request->next;
+    if (!request || !request->client->waiting || !ipc_text(message, ANSWER_BODY))
+        return;
+    const uint64_t length = strtoull(ipc_text(message, ANSWER_LENGTH), NULL, 10);
+    request->status = (unsigned)strtoul(ipc_text(message, ANSWER_STATUS), NULL, 10);
+    if (*ipc_text(message, ANSWER_USER))
+        request->client->logged_in = true;
+    if (request->status == MHD_HTTP_CONTINUE) {
+        request->limit = length;
+        request->file = message->files[0];
+        message->files[0] = -1;
+    } else if (!(request->response = new_response(message, length))) {
+        request->status = 0;
+    }
+    let_go(request);
+}
+
+void relay_give_up(struct relay *relay)
+{
+    for (struct relayed *request = relay->first; request; request = request->next)
+        if (request->client->waiting && request->client->cut)
+            let_go(request);
+}
+
+/* From the client. */
+
+static void take_headers(struct relayed *request, const char *method)
+{
+    const uint64_t declared = strtoull(header_of(request, "Content-Length"), NULL, 10);
+    request->method = method;
+    request->stage = RECEIVING;
+    if (declared > RESTCONF_SHORT_BODY || *header_of(request, "Transfer-Encoding")) {
+        request->length = declared;
+        hold(request, ANNOUNCED);
+    }
+}
+
+/* The library takes no response amid a body: the rest of a refused one is dropped. */
+static bool take_body(struct relayed *request, const char *data, size_t size)
+{
+    request->length += size;
+    if (request->response || request->length > request->limit)
+        return true;
+    if (request->file >= 0)
+        return write(request->file, data, size) == (ssize_t)size;
+    text_add(&request->body, data, size);
+    return !request->body.failed;
+}
+
+static enum MHD_Result respond(struct relayed *request)
+{
+    return request->response
+               ? MHD_queue_response(request->connection, request->status, request->response)
+               : MHD_NO;
+}
+
+/* A client that is sending would miss an early refusal, as the connection ends with that. */
+static enum MHD_Result after_announcement(struct relayed *request)
+{
+    const bool listens = *header_of(request, "Expect");
+    request->stage = RECEIVING;
+    request->length = 0;
+    if (request->status == MHD_HTTP_CONTINUE ||
+        (request->response && !listens && request->status != MHD_HTTP_CONTENT_TOO_LARGE))
+        return MHD_YES;
+    return respond(request);
+}
+
+enum MHD_Result relay_go_on(struct relayed *request, const char *method, const char *data,
+                            size_t *size)
+{
+    if (request->stage == BEGUN) {
+        take_headers(request, method);
+        return MHD_YES;
+    }
+    if (request->stage == ANNOUNCED)
+        return after_announcement(request);
+    if (*size) {
+        const bool taken = take_body(request, data, *size);
+        *size = 0;
+        return taken ? MHD_YES : MHD_NO;
+    }
+    if (request->stage == ASKED || request->response)
+        return respond(request);
+    hold(request, ASKED);
+    return MHD_YES;
+}

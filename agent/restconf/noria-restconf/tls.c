@@ -1,0 +1,100 @@
+#include "agent/restconf/noria-restconf/tls.h"
+
+#include <gnutls/x509.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define CHAIN_MAX 8 /* certificates of a client */
+
+static gnutls_datum_t datum_of(const char *text)
+{
+    return (gnutls_datum_t){(unsigned char *)text, (unsigned)strlen(text)};
+}
+
+/* @return Below 0: an error of GnuTLS. */
+static int make_credentials(struct identity *identity)
+{
+    const gnutls_datum_t certificate = datum_of(identity->text), key = datum_of(identity->key),
+                         issuers = datum_of(identity->client_ca);
+    int result = gnutls_certificate_allocate_credentials(&identity->credentials);
+    if (result >= 0)
+        result = gnutls_certificate_set_x509_key_mem(identity->credentials, &certificate, &key,
+                                                     GNUTLS_X509_FMT_PEM);
+    if (result >= 0 && issuers.size)
+        result = gnutls_certificate_set_x509_trust_mem(identity->credentials, &issuers,
+                                                       GNUTLS_X509_FMT_PEM);
+    return result;
+}
+
+struct identity *identity_load(int file)
+{
+    const off_t size = lseek(file, 0, SEEK_END);
+    struct identity *identity = size > 0 ? calloc(1, sizeof(*identity) + (size_t)size + 3) : NULL;
+    if (!identity || pread(file, identity->text, (size_t)size, 0) != size) {
+        fprintf(stderr, "cannot read the certificate\n");
+        free(identity);
+        return NULL;
+    }
+    identity->refs = 1;
+    identity->key = identity->text + strlen(identity->text) + 1;
+    identity->client_ca = identity->key + strlen(identity->key) + 1;
+    const int result = make_credentials(identity);
+    if (result >= 0)
+        return identity;
+    fprintf(stderr, "cannot use the certificate: %s\n", gnutls_strerror(result));
+    identity_unref(identity);
+    return NULL;
+}
+
+void identity_unref(struct identity *identity)
+{
+    if (!identity || --identity->refs)
+        return;
+    if (identity->credentials)
+        gnutls_certificate_free_credentials(identity->credentials);
+    explicit_bzero((char *)identity->key, strlen(identity->key));
+    free(identity);
+}
+
+struct identity *identity_attach(struct identity *identity, gnutls_session_t session)
+{
+    gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, identity->credentials);
+    if (*identity->client_ca)
+        gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUEST);
+    identity->refs++;
+    return identity;
+}
+
+static bool is_trusted(const struct identity *identity, gnutls_x509_crt_t *chain, unsigned length)
+{
+    gnutls_typed_vdata_st purpose = {.type = GNUTLS_DT_KEY_PURPOSE_OID,
+                                     .data = (unsigned char *)GNUTLS_KP_TLS_WWW_CLIENT};
+    gnutls_x509_trust_list_t issuers;
+    unsigned faults = GNUTLS_CERT_INVALID;
+    gnutls_certificate_get_trust_list(identity->credentials, &issuers);
+    return !gnutls_x509_trust_list_verify_crt2(issuers, chain, length, &purpose, 1, 0, &faults,
+                                               NULL) &&
+           !faults;
+}
+
+void identity_name_client(const struct identity *identity, gnutls_session_t session, char *name,
+                          size_t size)
+{
+    gnutls_x509_crt_t chain[CHAIN_MAX];
+    unsigned length = 0, made = 0;
+    const gnutls_datum_t *given = gnutls_certificate_get_peers(session, &length);
+    bool valid = given && *identity->client_ca && length && length <= CHAIN_MAX;
+    while (valid && made < length && (valid = !gnutls_x509_crt_init(&chain[made]))) {
+        valid = !gnutls_x509_crt_import(chain[made], &given[made], GNUTLS_X509_FMT_DER);
+        made++;
+    }
+    if (!valid || !is_trusted(identity, chain, length) ||
+        gnutls_x509_crt_get_dn_by_oid(chain[0], GNUTLS_OID_X520_COMMON_NAME, 0, 0, name, &size) ||
+        strlen(name) != size)
+        *name = '\0';
+    while (made)
+        gnutls_x509_crt_deinit(chain[--made]);
+}

@@ -1,0 +1,336 @@
+/*
+ * GET and HEAD of data (RFC 8040, 4.3).
+ *
+ * agent/rpc reads the entries on the path, as far as the user may. The target is found in those
+ * trees, reduced to what the query asks for, and printed.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/edit.h"
+#include "agent/restconf/answer.h"
+#include "agent/restconf/api.h"
+#include "agent/restconf/syntax/fields.h"
+#include "agent/restconf/version.h"
+#include "agent/rpc/reading.h"
+#include "base/memory.h"
+
+static bool is_given(const struct request *request, enum parameter parameter, const char *value)
+{
+    const char *given = request->query.values[parameter];
+    return given && !strcmp(given, value);
+}
+
+static bool is_config(const struct lysc_node *schema)
+{
+    return !schema || schema->flags & LYS_CONFIG_W;
+}
+
+static struct view view_of(const struct request *request)
+{
+    const struct lysc_node *schema = request->target.schema;
+    const char *const *values = request->query.values;
+    struct view view = {.depth = request->query.depth, .with_origin = values[QUERY_WITH_ORIGIN]};
+    view.nodes = is_given(request, QUERY_CONTENT, "config")      ? VIEW_CONFIG
+                 : is_given(request, QUERY_CONTENT, "nonconfig") ? VIEW_STATE
+                                                                 : VIEW_ALL;
+    /* A leaf gives its default (3.5.4), and so does the operational datastore (RFC 8342, 5.3). */
+    if ((schema && schema->nodetype & LYD_NODE_TERM) ||
+        (values[QUERY_WITH_DEFAULTS] ? is_given(request, QUERY_WITH_DEFAULTS, "report-all")
+                                     : request->store == STORE_OPERATIONAL))
+        view.defaults = LYD_PRINT_WD_ALL;
+    else if (is_given(request, QUERY_WITH_DEFAULTS, "trim"))
+        view.defaults = LYD_PRINT_WD_TRIM;
+    return view;
+}
+
+/* Finding and printing. */
+
+/* The twin of an instance on the path among some top-level trees, or NULL. */
+static struct lyd_node *find_instance(struct lyd_node *trees, const struct lyd_node *instance)
+{
+    if (lyd_parent(instance))
+        return edit_twin(instance, find_instance(trees, lyd_parent(instance)));
+    while (trees && trees->schema != instance->schema)
+        trees = trees->next;
+    return trees;
+}
+
+/* A container without presence is there, though empty, wherever its parent is. */
+static bool is_there(struct lyd_node *trees, const struct lyd_node *instance)
+{
+    return !instance || find_instance(trees, instance) ||
+           (lysc_is_np_cont(instance->schema) && is_there(trees, lyd_parent(instance)));
+}
+
+/* The target, or the first entry of a whole list; NULL: there is none. */
+static struct lyd_node *find_target(struct lyd_node *trees, const struct target *target)
+{
+    struct lyd_node *found = target->node ? find_instance(trees, target->node) : NULL;
+    if (target_is_instance(target))
+        return found;
+    found = target->node ? lyd_child(found) : trees;
+    while (found && found->schema != target->schema)
+        found = found->next;
+    return found;
+}
+
+/* @param[in,out] node NULL if nothing is left of it. */
+static enum outcome reduce(const struct view *view, const struct fields *fields, uint32_t above,
+                           struct lyd_node **node, struct error *err)
+{
+    if (fields)
+        fields_apply(fields, *node);
+    return view_apply(view, view_levels(view, above), node, err);
+}
+
+static enum outcome refuse_missing(struct request *request)
+{
+    return answer_refuse(request, 404, TAG_INVALID_VALUE, "There is no such %s.",
+                         request->target.schema->name);
+}
+
+static enum outcome print(struct request *request, const struct lyd_node *node, uint32_t options)
+{
+    char *text = answer_print(request, node, options);
+    if (text)
+        text_add_string(&request->answer.body, text);
+    free(text);
+    return DONE;
+}
+
+/*
+ * One container, list entry or leaf. Where the query leaves nothing, the instance of the path is
+ * shown. @param node Taken, unless it is a key; NULL is an empty container.
+ */
+static enum outcome show_instance(struct request *request, struct lyd_node *node,
+                                  const struct view *view, const struct fields *fields)
+{
+    const uint32_t options = view_print_options(view);
+    if (node && lysc_is_key(node->schema))
+        return print(request, node, options);
+    if (node)
+        lyd_unlink_tree(node);
+    enum outcome outcome = node ? reduce(view, fields, 0, &node, &request->rpc.error) : DONE;
+    if (outcome == DONE && node && lyd_node_should_print(node, options))
+        outcome = print(request, node, options);
+    else if (outcome == DONE && request->target.schema->nodetype & LYD_NODE_INNER)
+        outcome = print(request, request->target.node, LYD_PRINT_KEEPEMPTYCONT | LYD_PRINT_WD_ALL);
+    else if (outcome == DONE)
+        outcome = refuse_missing(request);
+    lyd_free_tree(node);
+    return outcome;
+}
+
+static enum outcome show_list(struct request *request, struct lyd_node *node,
+                              const struct view *view, const struct fields *fields)
+{
+    struct lyd_node *first = NULL, *last = NULL, *next;
+    for (; node && node->schema == request->target.schema; node = next) {
+        next = node->next;
+        if (reduce(view, fields, 0, &node, &request->rpc.error) != DONE)
+            return FAILED;
+        first = first ? first : node;
+        last = node ? node : last;
+    }
+    if (!last)
+        return refuse_missing(request);
+    if (first != last && request->format == FORMAT_XML)
+        return answer_refuse(
+            request, 400, TAG_INVALID_VALUE,
+            "XML cannot hold several entries: read their parent, or ask for JSON.");
+    while (last->next)
+        lyd_free_tree(last->next);
+    return print(request, first, view_print_options(view) | LYD_PRINT_WITHSIBLINGS);
+}
+
+/* Add a top-level tree to the datastore's envelope. @param node Taken. */
+static enum outcome show_top(struct request *request, struct lyd_node *node,
+                             const struct view *view, const struct fields *fields)
+{
+    const struct fields *wanted = fields ? fields_find(fields, node->schema) : NULL;
+    struct text *body = &request->answer.body;
+    enum outcome outcome = DONE;
+    if (!fields || wanted)
+        outcome = reduce(view, wanted, 1, &node, &request->rpc.error);
+    char *text = outcome == DONE && node && (!fields || wanted)
+                     ? answer_print(request, node, view_print_options(view))
+                     : NULL;
+    if (text && request->format == FORMAT_XML) {
+        text_add_string(body, text);
+    } else if (text && strlen(text) > strlen("{}") && !body->failed) {
+        text_add_string(body, body->data[body->length - 1] == '{' ? "" : ",");
+        text_add(body, text + 1, (size_t)(strrchr(text, '}') - text - 1));
+    }
+    free(text);
+    lyd_free_tree(node);
+    return outcome;
+}
+
+static enum outcome show_datastore(struct request *request, struct lyd_node **trees,
+                                   struct lyd_node **own, const struct view *view,
+                                   const struct fields *fields)
+{
+    const bool json = request->format == FORMAT_JSON;
+    enum outcome outcome = DONE;
+    answer_add(&request->answer, "%s",
+               json ? "{\"ietf-restconf:data\":{" : "<data xmlns=\"" RESTCONF_NAMESPACE "\">");
+    while (outcome == DONE && (*trees || *own)) {
+        struct lyd_node **first = *trees ? trees : own, *node = *first;
+        *first = node->next;
+        lyd_unlink_tree(node);
+        outcome = show_top(request, node, view, fields);
+    }
+    answer_add(&request->answer, "%s", json ? "}}" : "</data>");
+    return outcome;
+}
+
+/* @param[in,out] trees What is left of them is the caller's to free. */
+static enum outcome show_target(struct request *request, struct lyd_node **trees,
+                                const struct view *view, const struct fields *fields)
+{
+    const struct target *target = &request->target;
+    struct lyd_node *node = find_target(*trees, target);
+    if (!node && !(target_is_instance(target) && is_there(*trees, target->node)))
+        return refuse_missing(request);
+    if (target_is_whole_list(target))
+        return show_list(request, node, view, fields);
+    if (node && node == *trees)
+        *trees = node->next;
+    return show_instance(request, node, view, fields);
+}
+
+/* @param trees, own Of the agent's modules and of RESTCONF's own; taken. */
+static enum outcome show(struct request *request, struct lyd_node *trees, struct lyd_node *own)
+{
+    const char *expression = request->query.values[QUERY_FIELDS];
+    const struct lysc_node *schema = request->target.schema;
+    const struct view view = view_of(request);
+    struct fields top = {.schema = schema};
+    const struct fields *fields = expression ? &top : NULL;
+    enum outcome outcome =
+        expression ? fields_read(request->models, expression, &top, &request->rpc.error) : DONE;
+    request->rpc.protocol = outcome == REFUSED;
+    if (outcome == DONE)
+        outcome = schema ? show_target(request, own ? &own : &trees, &view, fields)
+                         : show_datastore(request, &trees, &own, &view, fields);
+    if (outcome == DONE)
+        request->answer.status = 200;
+    fields_clear(&top);
+    lyd_free_all(trees);
+    lyd_free_all(own);
+    return outcome;
+}
+
+enum outcome request_read_tree(struct request *request, struct lyd_node *tree)
+{
+    return tree ? show(request, NULL, tree) : fail_memory(&request->rpc.error);
+}
+
+/* Reading. */
+
+static bool reads_state(const struct request *request)
+{
+    return request->store == STORE_OPERATIONAL ||
+           (request->store == STORE_DATA && !is_given(request, QUERY_CONTENT, "config"));
+}
+
+/* It is asked of the path, so the answer does not tell what exists. */
+static enum outcome check_target(struct request *request)
+{
+    struct rpc *rpc = &request->rpc;
+    const struct target *target = &request->target;
+    /* Rules look at the schema of a leaf, and at the keys above it. */
+    const struct lyd_node leaf = {.schema = target->schema,
+                                  .parent = (struct lyd_node_inner *)target->node};
+    const bool is_leaf = target->schema && target->schema->nodetype == LYS_LEAF;
+    if (!access_reads(&rpc->access, is_leaf && !lysc_is_key(target->schema) ? &leaf : target->node))
+        return refuse(&rpc->error, TAG_ACCESS_DENIED, NULL,
+                      "The user %s may not read this resource: ask for a rule in "
+                      "/ietf-netconf-acm:nacm that permits it.",
+                      rpc->origin.user);
+    if (!is_config(target->schema) &&
+        (!reads_state(request) || is_given(request, QUERY_CONTENT, "config")))
+        return answer_refuse(request, 404, TAG_INVALID_VALUE,
+                             "%s is state, and only configuration is asked for.",
+                             target->schema->name);
+    return DONE;
+}
+
+/* The trees of the entries on the path, in rpc->output. */
+static enum outcome gather(struct request *request, const struct snapshot *running)
+{
+    struct rpc *rpc = &request->rpc;
+    struct reading reading = {.view = view_of(request)};
+    struct snapshot *other = NULL;
+    size_t entries = 0;
+    enum outcome outcome = filter_read_path(rpc->agent->schema, request->target.schema,
+                                            request->target.tree, &reading.filter, &rpc->error);
+    if (request->store == STORE_INTENDED)
+        other = agent_running(rpc->agent);
+    if (outcome == DONE && (request->store == STORE_CANDIDATE || request->store == STORE_STARTUP))
+        outcome = datastore_fetch(
+            rpc->agent, request->store == STORE_STARTUP ? DATASTORE_STARTUP : DATASTORE_CANDIDATE,
+            rpc->origin.session, &other, &rpc->error);
+    if (outcome == DONE)
+        outcome = reads_state(request) ? reading_operational(rpc, &reading)
+                                       : reading_snapshot(rpc, &reading, other ? other : running);
+    for (const struct lyd_node *top = rpc->output; top; top = top->next)
+        for (const struct lyd_node *child = lyd_child(top); child; child = child->next)
+            entries++;
+    memory_freed(entries);
+    snapshot_unref(other);
+    filter_free(&reading.filter);
+    return outcome;
+}
+
+static enum outcome read_data(struct request *request, const struct snapshot *running)
+{
+    const struct lysc_node *schema = request->target.schema;
+    const struct ly_ctx *ctx = request->models->own;
+    struct rpc *rpc = &request->rpc;
+    const bool is_own = schema && schema->module->ctx == ctx;
+    struct lyd_node *own = NULL;
+    const enum outcome outcome = is_own ? DONE : gather(request, running);
+    if (outcome != DONE)
+        return outcome;
+    if (!api_add_modules(ctx, rpc->output) ||
+        ((is_own || (!schema && reads_state(request))) && !(own = api_state_new(ctx))))
+        return fail_memory(&rpc->error);
+    if (own && !access_prune(&rpc->access, own))
+        own = NULL;
+    struct lyd_node *trees = rpc->output;
+    rpc->output = NULL;
+    return show(request, trees, own);
+}
+
+/* The version is that of running, so it says nothing of state and of other datastores. */
+static enum outcome compare_version(struct request *request, const struct snapshot *running)
+{
+    if ((request->store != STORE_DATA && request->store != STORE_RUNNING) ||
+        !is_config(request->target.schema) || is_given(request, QUERY_CONTENT, "nonconfig"))
+        return DONE;
+    const enum precondition precondition = version_compare(request, running, true);
+    version_tell(request, running);
+    if (precondition == PRECONDITION_KNOWN) {
+        request->answer.status = 304;
+        text_free(&request->answer.body);
+    }
+    return precondition == PRECONDITION_FAILED ? version_refuse(&request->rpc.error) : DONE;
+}
+
+enum outcome request_read_data(struct request *request)
+{
+    /* Taken first, so that the version is never newer than the data. */
+    struct snapshot *running = agent_configured(request->rpc.agent);
+    enum outcome outcome =
+        request_check_access(request, reads_state(request) ? "get" : "get-config");
+    if (outcome == DONE)
+        outcome = check_target(request);
+    if (outcome == DONE)
+        outcome = read_data(request, running);
+    if (outcome == DONE)
+        outcome = compare_version(request, running);
+    snapshot_unref(running);
+    return outcome;
+}

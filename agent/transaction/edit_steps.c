@@ -1,0 +1,88 @@
+#include "agent/transaction/edit_steps.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/edit.h"
+#include "agent/transaction/locks.h"
+#include "agent/transaction/running.h"
+
+struct sequence {
+    struct agent *agent;
+    const struct origin *origin;
+    struct edit_steps *steps;
+};
+
+/* The twin of a node of an edit in an entry, or NULL. @param own The entry's node in the edit. */
+static const struct lyd_node *find_twin(const struct entry *entry, const struct lyd_node *own,
+                                        const struct lyd_node *node)
+{
+    if (node == own)
+        return entry->node;
+    const struct lyd_node *parent = find_twin(entry, own, lyd_parent(node));
+    return parent ? edit_twin(node, parent) : NULL;
+}
+
+static enum outcome look_for_target(const struct schema *schema, const struct snapshot *base,
+                                    struct edit_step *step, struct error *err)
+{
+    const struct unit *unit;
+    const struct lyd_node *own = schema_own_node(schema, step->target, &unit);
+    char *key = entry_key_of(own);
+    if (!key)
+        return fail_memory(err);
+    const struct entry *entry = unit ? snapshot_find(base, unit, key) : NULL;
+    free(key);
+    step->existed = entry && edit_exists(find_twin(entry, own, step->target));
+    if (step->existed || !step->must_exist)
+        return DONE;
+    return edit_refuse(step->target, TAG_DATA_MISSING, err,
+                       "There is no such %s to change: create it first.", LYD_NAME(step->target));
+}
+
+static enum outcome make_step(const struct schema *schema, const struct snapshot *base,
+                              const void *arg, struct snapshot **target, struct error *err)
+{
+    struct edit_step *step = (struct edit_step *)arg;
+    const enum outcome outcome = step->target ? look_for_target(schema, base, step, err) : DONE;
+    return outcome == DONE ? edit_snapshot(schema, base, step->edit,
+                                           edit_operation_by_default(step->operation), target, err)
+                           : outcome;
+}
+
+static bool differ(const struct snapshot *a, const struct snapshot *b)
+{
+    return a->count != b->count ||
+           memcmp(a->entries, b->entries, a->count * sizeof(*a->entries)) != 0;
+}
+
+/* Access control sees each edit, so that one which a later one undoes tells nothing either. */
+static enum outcome make_all(const struct schema *schema, const struct snapshot *base,
+                             const void *arg, struct snapshot **target, struct error *err)
+{
+    const struct sequence *sequence = arg;
+    struct edit_steps *steps = sequence->steps;
+    *target = snapshot_ref(base);
+    for (steps->made = 0; steps->made < steps->count; steps->made++) {
+        const struct edit_step *step = &steps->all[steps->made];
+        const struct change_maker maker = {make_step, step, step->edit};
+        struct snapshot *before = *target;
+        const enum outcome outcome =
+            running_make_target(sequence->agent, &maker, sequence->origin, before, target, err);
+        snapshot_unref(before);
+        if (outcome != DONE)
+            return outcome;
+    }
+    steps->revision = base->revision + differ(base, *target);
+    return steps->check ? steps->check(steps->arg, base, err) : DONE;
+}
+
+enum outcome datastore_edit_steps(struct agent *agent, const struct origin *origin,
+                                  struct edit_steps *steps, struct error *err)
+{
+    const struct sequence sequence = {agent, origin, steps};
+    const struct change_maker maker = {make_all, &sequence, NULL};
+    steps->made = steps->count; /* a lock refuses no single edit */
+    const enum outcome outcome = locks_check(agent->locks, DATASTORE_RUNNING, origin->session, err);
+    return outcome == DONE ? running_change(agent, &maker, origin, NULL, false, err) : outcome;
+}

@@ -1,0 +1,118 @@
+/*
+ * RESTCONF without its server: every leaf of the modules by its path and in both formats, the count
+ * of wrong passwords, and the judge.
+ */
+#include "tests/unit/given.h"
+
+#include "agent/restconf/api.h"
+#include "agent/restconf/attempts.h"
+#include "agent/restconf/judge.h"
+#include "agent/restconf/syntax/decode.h"
+
+#include <cmocka.h>
+
+#include "tests/unit/random_edit.h"
+
+#define DAY INT64_C(86400000000000)
+
+static struct models models;
+
+/* What libyang prints of a node is read back, by the node's path, as the same value. */
+static void check_format(const struct lyd_node *leaf, enum format format)
+{
+    struct text path = {0}, content = {0};
+    struct target target = {0};
+    struct body body = {0};
+    struct error error = {0};
+    char *printed = NULL;
+    assert_false(lyd_print_mem(&printed, leaf, format == FORMAT_JSON ? LYD_JSON : LYD_XML,
+                               LYD_PRINT_WD_ALL | LYD_PRINT_SHRINK));
+    text_add_string(&content, printed);
+    path_write(leaf, &path);
+    if (path_follow(&models, path.data, &target, &error) != DONE ||
+        body_read(models.own, format, &content, &body, &error) != DONE ||
+        decode_target(&models, &target, body.top, &error) != DONE)
+        fail_msg("%s %s: %s", path.data, printed, error_message(&error));
+    assert_ptr_equal(target.node->schema, leaf->schema);
+    assert_string_equal(lyd_get_value(target.node), lyd_get_value(leaf));
+    body_clear(&body);
+    target_clear(&target);
+    text_free(&content);
+    text_free(&path);
+    free(printed);
+}
+
+static LY_ERR check_leaf(struct lysc_node *node, void *count, ly_bool *skip)
+{
+    struct lyd_node *leaf = NULL;
+    char value[512];
+    if (!(node->nodetype & LYD_NODE_TERM) || !(node->flags & LYS_CONFIG_W) || lysc_is_key(node) ||
+        strncmp(node->module->name, "noria-", strlen("noria-")) != 0 ||
+        !random_value(schema, node, value, sizeof(value)))
+        return LY_SUCCESS;
+    assert_false(lyd_new_term(random_instance(lysc_data_parent(node)), node->module, node->name,
+                              value, 0, &leaf));
+    check_format(leaf, FORMAT_JSON);
+    check_format(leaf, FORMAT_XML);
+    lyd_free_all(leaf);
+    ++*(size_t *)count;
+    return LY_SUCCESS;
+}
+
+static void test_each_leaf_is_read_as_it_is_printed(void **state)
+{
+    const struct lys_module *module;
+    uint32_t index = 0;
+    size_t count = 0;
+    models = (struct models){schema->ctx, api_context_new()};
+    while ((module = ly_ctx_get_module_iter(schema->ctx, &index)))
+        if (module->implemented)
+            lysc_module_dfs_full(module, check_leaf, &count);
+    assert_true(count > 500);
+    ly_ctx_destroy((struct ly_ctx *)models.own);
+}
+
+static void test_other_names_do_not_push_a_high_count_out(void **state)
+{
+    static struct attempts attempts;
+    const int64_t now = 1000000;
+    attempts_add(&attempts, "192.0.2.1", "admin", now);
+    attempts_add(&attempts, "192.0.2.1", "admin", now);
+    for (int i = 0; i < 2 * ATTEMPTS_PAIRS; i++) {
+        char name[16];
+        snprintf(name, sizeof(name), "%d", i);
+        attempts_add(&attempts, "192.0.2.1", name, now);
+    }
+    assert_int_equal(attempts_count(&attempts, "192.0.2.1", "admin", now + 9999), 2);
+    assert_int_equal(attempts_count(&attempts, "192.0.2.2", "admin", now), 0);
+    assert_int_equal(attempts_count(&attempts, "192.0.2.1", "admin", now + 10000), 0);
+}
+
+static void test_the_end_of_the_certificate_is_a_warning_and_then_major(void **state)
+{
+    static const struct {
+        int64_t end;
+        int severity;
+    } cases[] = {{0, 0},
+                 {INT64_MAX, 0},
+                 {122 * DAY, 0},
+                 {120 * DAY, ALARM_WARNING},
+                 {100 * DAY, ALARM_MAJOR}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct judgement judgement = {.table = &restconf_conditions};
+        restconf_judge(&(struct restconf_observation){.now = 100 * DAY, .end = cases[i].end},
+                       &judgement);
+        assert_int_equal(judgement.count ? judgement.conditions->severity : 0, cases[i].severity);
+        judgement_free(&judgement);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_each_leaf_is_read_as_it_is_printed),
+        cmocka_unit_test(test_other_names_do_not_push_a_high_count_out),
+        cmocka_unit_test(test_the_end_of_the_certificate_is_a_warning_and_then_major),
+    };
+    return cmocka_run_group_tests(tests, given_schema, forget_schema);
+}
