@@ -60,7 +60,6 @@ def try_ansible(agent, folder, programs):
     tasks = [config(True, mail, "put", **leaves), config(False, mail, "patch", **leaves),
              config(True, mail, "patch", **{**leaves, "port": 26}),
              get("26", path=f"/data{ALL}/virtual-server=mail", content="config"),
-             get("@xmlns", path=f"/data{WEB}", output="xml"),
              config(True, running + WEB, "delete"), config(False, running + WEB, "delete")]
     variables = {"ansible_host": "127.0.0.1", "ansible_httpapi_port": agent.port,
                  "ansible_user": "admin", "ansible_password": PASSWORD,

@@ -132,15 +132,22 @@ static const struct lysc_node *find_in_xml(const struct models *models,
     return NULL;
 }
 
+/* An outermost member has to name its module; any other takes its parent's. */
+static const struct lysc_node *find_in_json(const struct models *models,
+                                            const struct lysc_node *parent,
+                                            const struct element *element, struct error *err)
+{
+    const char *module = element->space || !element->outermost ? element->space : "";
+    return node_find(models, parent, module, element->name, err);
+}
+
 /* @return NULL with a refusal. */
 static const struct lysc_node *find_schema(const struct models *models,
                                            const struct lysc_node *parent,
                                            const struct element *element, struct error *err)
 {
-    const char *module = element->space || !element->outermost ? element->space : "";
-    const struct lysc_node *schema = element->xml
-                                         ? find_in_xml(models, parent, element, err)
-                                         : node_find(models, parent, module, element->name, err);
+    const struct lysc_node *schema = element->xml ? find_in_xml(models, parent, element, err)
+                                                  : find_in_json(models, parent, element, err);
     if (!schema)
         return NULL;
     if (schema->nodetype & (LYS_RPC | LYS_ACTION) || schema->module->ctx != models->agent)

@@ -38,12 +38,13 @@ static const struct lys_module *find_module(const struct models *models,
 const struct lysc_node *node_find(const struct models *models, const struct lysc_node *parent,
                                   const char *module, const char *name, struct error *err)
 {
+    const struct ly_ctx *ctx = parent ? parent->module->ctx : models->agent;
     const struct lys_module *owner = find_module(models, parent, module);
     const struct lysc_node *node =
         owner ? lys_find_child(parent, owner, name, 0, NAMEABLE, 0) : NULL;
     if (node)
         return node;
-    node = find_namesake(parent ? parent->module->ctx : models->agent, parent, name);
+    node = find_namesake(ctx, parent, name);
     if (node)
         refuse(err, TAG_UNKNOWN_ELEMENT, NULL, "%s needs the name of its module: write %s:%s.",
                name, node->module->name, name);

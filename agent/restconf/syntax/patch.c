@@ -138,7 +138,7 @@ static enum outcome read_edit(const struct models *models, const char *resource,
     enum outcome outcome = sort_children(edit, edit_names, EDIT_TARGET + 1, parts, err);
     const char *id = patch->refused = text_of(parts[EDIT_ID]);
     for (size_t i = 1; outcome == DONE && id && i < patch->count; i++)
-        if (!strcmp(patch->edit_ids[i], id))
+        if (patch->edit_ids[i] && !strcmp(patch->edit_ids[i], id))
             outcome = refuse(err, TAG_INVALID_VALUE, NULL, "Two edits have this edit-id.");
     if (outcome != DONE)
         return outcome;
