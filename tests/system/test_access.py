@@ -275,8 +275,10 @@ def test_notifications_are_kept_from_those_who_may_not_read_them(daemon, login):
         before = counters(daemon)
         root.set(items(item("new")))
         root.rpc(f'<emit-self-test xmlns="{AGENT}"/>')
-        reads, all_there_is = [list(iter(lambda client=client: received(client), "self-test"))
-                               for client in subscribers]
+        # The start of a session may be announced between the two subscriptions.
+        reads, all_there_is = [[name for name in iter(lambda client=client: received(client),
+                                                      "self-test")
+                                if name != "netconf-session-start"] for client in subscribers]
     assert "netconf-config-change" in all_there_is
     assert [name for name in all_there_is if name != "netconf-config-change"] == reads
     assert counters(daemon) == [*before[:2], before[2] + 1]
