@@ -52,6 +52,7 @@ static const int allowed[] = {
     SCMP_SYS(getrandom),
     SCMP_SYS(clock_gettime),
     SCMP_SYS(gettimeofday),
+    SCMP_SYS(time), /* a system call only where the kernel has no vDSO for it */
     SCMP_SYS(nanosleep),
     SCMP_SYS(rt_sigaction),
     SCMP_SYS(rt_sigprocmask),

@@ -168,6 +168,13 @@ def test_a_client_certificate_logs_in_the_user_that_it_names(agent, tmp_path):
         assert client.ask("GET", DATA + WEB).status == 401
 
 
+@pytest.mark.kernel
+def test_the_child_knows_the_time_on_a_kernel_without_a_vdso(agent):
+    """The lab's kernel is one. Without the time, no client certificate is valid."""
+    with agent.client() as admin:
+        assert admin.ask("GET", OWN).headers["Date"]
+
+
 def test_a_token_has_the_rights_of_its_user_until_it_ends_or_is_revoked(agent):
     with agent.client() as admin:
         def create(name, **more):
