@@ -189,6 +189,10 @@ static enum outcome serve_data(struct request *request, const char *path, char *
                             !editable            ? "Only the datastore running can be edited."
                             : allowed == READING ? "It is state."
                                                  : "");
+    /* An empty variable in a script must not make the parent the target. */
+    if (request->method & (METHOD_PUT | METHOD_DELETE) && *path && path[strlen(path) - 1] == '/')
+        return answer_refuse(request, 400, TAG_INVALID_VALUE,
+                             "The path ends with a slash: remove it, or name what is below it.");
     if (read_query(request, query, parameters_of(request)) != DONE)
         return REFUSED;
     return request->method & READING ? request_read_data(request) : request_edit(request);

@@ -229,6 +229,10 @@ enum outcome element_expect(const struct element *element, const struct element_
 {
     if (element_is(element, name))
         return DONE;
+    if (!strcmp(element->name, "yang-patch") && strcmp(name->name, "yang-patch") != 0)
+        return refuse(err, TAG_INVALID_VALUE, NULL,
+                      "Send a YANG Patch by PATCH, with Content-Type: application/yang-patch+%s.",
+                      element->xml ? "xml" : "json");
     if (element->xml)
         return refuse(err, TAG_INVALID_VALUE, NULL,
                       "This resource is written as <%s xmlns=\"%s\">, not as the <%s> of the body.",
