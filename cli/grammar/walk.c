@@ -42,10 +42,10 @@ static enum outcome read_key(const struct lysc_node *list, const struct lysc_nod
     struct error told = {0};
     enum outcome outcome = value_check(key, word, value, err);
     const struct place inside = {.ctx = list->module->ctx, .in = list};
-    const struct lysc_node *named = outcome == REFUSED ? place_find(&inside, word) : NULL;
-    if (!named || (named != key && lysc_is_key(named)))
+    const bool is_named = !strcmp(word, key->name);
+    if (outcome != REFUSED || (!is_named && !place_find(&inside, word)))
         return outcome;
-    if (named == key)
+    if (is_named)
         refuse(&told, TAG_INVALID_VALUE, NULL,
                "Leave out '%s': the %s of '%s' stands behind it without a name.", word, key->name,
                list->name);
