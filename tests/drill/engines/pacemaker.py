@@ -444,7 +444,8 @@ class Cluster(Engine):
             self.notes.pop(name, None)
             self.forget_places(name)
         if f"{PLACES[name]} type" in node.configuration:
-            self.change(node, Change(deletes=[PLACES[name]], when_final=forget), way)
+            self.change(node, Change(deletes=[PLACES[name]], when_final=forget), way,
+                        also=[name] if way == "rolled-back" else [])  # it comes back without orders
         else:
             self.change(node, Change(describe(name)), way)
 
