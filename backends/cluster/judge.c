@@ -200,6 +200,9 @@ static void judge_node(const struct cluster_facts *facts, const struct cluster_n
     }
 }
 
+/* Heartbeat calls a node active at its first beat, which may have come by one link only. */
+#define LINK_S 3
+
 /* One condition names all links to a node that are down. Those of a new member come up in turn. */
 static void judge_links(const struct cluster_node *node, struct judgement *judgement)
 {
@@ -215,7 +218,7 @@ static void judge_links(const struct cluster_node *node, struct judgement *judge
         judgement_add(judgement, KIND_LINK_DOWN, NODE(node->name),
                       "%zu of %zu links to node %s are down: %s.", down, node->link_count,
                       node->name, numbers)
-            ->delay = node->state == CLUSTER_NODE_ONLINE ? 0 : PASSING_S;
+            ->delay = node->state == CLUSTER_NODE_ONLINE ? LINK_S : PASSING_S;
 }
 
 /* Heartbeat writes names in lower case. */
