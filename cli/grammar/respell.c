@@ -300,7 +300,7 @@ static void take_main_leaf(struct speller *speller)
         if (!leaf || leaf->nodetype != LYS_LEAF)
             continue;
         speller->shortened |= row->in != NULL; /* also alone: "persistence scheduler wrr" */
-        const bool named = name_follows(speller);
+        const bool named = word && name_follows(speller);
         if (word && !named && !(is_boolean(leaf) && isdigit((unsigned char)*word)) &&
             (value_fits(leaf, word) || endpoint_split(leaf, word, &endpoint))) {
             put(speller, leaf->name);
