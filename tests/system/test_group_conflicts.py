@@ -132,6 +132,12 @@ def test_a_person_decides_only_the_conflicts_of_a_group_that_were_shown(pair):
         terminal.type(word + "\n")
         return terminal.end()
     configure(alpha, *(f"set null item {name}" for name in ("seen", "late")))
+    merges = {member.name: member.log().count("merged with") for member in pair}
+    apart(pair, ["set null item seen value 1"], ["set null item seen value 2"])
+    assert not resolve(bravo, "alpha")
+    level(*pair)
+    # The members' random numbers decide which of them merges.
+    other, merger = sorted(pair, key=lambda one: one.log().count("merged with") - merges[one.name])
     apart(pair, ["set null item seen value a", "set null item late value a"],
           ["set null item seen value b"])
     terminal = ask()
@@ -145,17 +151,17 @@ def test_a_person_decides_only_the_conflicts_of_a_group_that_were_shown(pair):
     assert "no conflict in 'lame'" in cli.in_terminal(
         bravo, "group", "resolve", "--take", "alpha", "lame").out
 
-    with alpha.session() as session:  # the lock keeps alpha, which merges, at its old list
+    with merger.session() as session:  # the lock keeps it at its old list
         session.rpc("<lock><target><running/></target></lock>")
-        bravo.do("set", "null", "item", "late", "value", "c")
-        bravo.do("commit", "--without", "alpha")
-        decided = bravo.log().count("decides conflicts")
-        terminal = cli.Terminal(bravo, "group", "resolve", "--take", "alpha", "--yes", "late")
-        wait_for(lambda: bravo.log().count("decides conflicts") > decided, "the decision")
+        other.do("set", "null", "item", "late", "value", "again")
+        other.do("commit", "--without", merger.name)
+        decided = other.log().count("decides conflicts")
+        terminal = cli.Terminal(other, "group", "resolve", "--take", "alpha", "--yes", "late")
+        wait_for(lambda: other.log().count("decides conflicts") > decided, "the decision")
     assert "The decision has lapsed" in terminal.end().out
     assert "are merged" in answer(ask(), "y").out
     assert all("value a" in bravo.do("config", "null", "item", name) for name in ("seen", "late"))
-    assert re.search(r"\broot\b.*\bmerge\b", alpha.do("history"))
+    assert re.search(r"\broot\b.*\bmerge\b", merger.do("history"))
     configure(alpha, "delete null item seen", "delete null item late")
 
 
