@@ -404,6 +404,7 @@ def test_access_rules_hold(agent, admin):
 @pytest.mark.once
 def test_a_stock_validator_accepts_the_description_and_the_data_fit_it(admin, tmp_path):
     text = admin.ask("GET", "/restconf/openapi.json").text
+    state = admin.get(OPERATIONAL)  # the validator may take longer than an idle connection lasts
     (tmp_path / "openapi.json").write_text(text)
     judged = subprocess.run(
         ["perl", "-MJSON::Validator::Schema::OpenAPIv3", "-e",
@@ -418,7 +419,7 @@ def test_a_stock_validator_accepts_the_description_and_the_data_fit_it(admin, tm
     for path, found in paths.items():
         names = re.findall("{(.*?)}", path)
         assert names == list({one["name"]: 0 for one in found.get("parameters", [])}), path
-    for name, data in admin.get(OPERATIONAL)["ietf-restconf:data"].items():
+    for name, data in state["ietf-restconf:data"].items():
         schema = paths[f"/data/{name}"]["get"]["responses"]["200"]["content"][JSON]["schema"]
         jsonschema.Draft4Validator({**schema,
                                     "components": description["components"]}).validate({name: data})
