@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/access/access.h"
+#include "agent/rpc/rpc.h"
 #include "agent/transaction/operations.h"
 #include "base/log.h"
 
@@ -85,23 +86,6 @@ static void run_on_core(void *arg)
     waiter->operation->run(waiter->call.backend, &waiter->call);
 }
 
-static const struct backend_operation *
-find_operation(struct agent *agent, const struct lysc_node *node, struct backend **backend)
-{
-    char path[512];
-
-    if (!lysc_path(node, LYSC_PATH_LOG, path, sizeof(path)))
-        return NULL;
-    for (size_t i = 0; i < agent->backend_count; i++) {
-        *backend = &agent->backends[i];
-        const struct backend_operation *operation = (*backend)->ops->operations;
-        for (; operation && operation->path; operation++)
-            if (!strcmp(operation->path, path))
-                return operation;
-    }
-    return NULL;
-}
-
 /* The waiter lives as long as the call: nothing but its end ends the waiting. */
 static enum outcome wait_for(struct agent *agent, struct waiter *waiter, struct error *err)
 {
@@ -122,7 +106,7 @@ static enum outcome run(struct agent *agent, const struct origin *origin,
     struct backend *backend = NULL;
     struct snapshot *running = agent_running(agent);
 
-    waiter.operation = find_operation(agent, node->schema, &backend);
+    waiter.operation = rpc_backend_find(agent, node->schema, &backend);
     waiter.call = (struct backend_call){.backend = backend,
                                         .running = running,
                                         .origin = origin,
