@@ -33,7 +33,7 @@ const char command_common_options[] =
     "  -h, --help                this text; after a command, more about it\n"
     "  -V, --version             name and version\n";
 
-/* What people type who know other programs, and what to use for it. */
+/* Commands of other programs, each with advice on the command of Noria. */
 static const struct {
     const char *word, *advice;
 } guesses[] = {

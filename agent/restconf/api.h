@@ -1,5 +1,5 @@
 /*
- * What RESTCONF tells of itself: its root, its operations and its capabilities.
+ * The resources that describe the server: the root, the operations and the capabilities.
  *
  * Their modules are in a context of their own, so NETCONF does not announce them, and they take no
  * memory while RESTCONF is off. Any thread.

@@ -36,7 +36,7 @@ enum outcome exchange_serve(struct exchange *exchange, uint64_t limit);
 /** Send the answer; unless the outcome is DONE, that is the request's error. */
 void exchange_reply(struct exchange *exchange, enum outcome outcome);
 
-/** Free it, on the thread that has served it. */
+/** Free an exchange. Call this on the thread that has served the request. */
 void exchange_free(struct exchange *exchange);
 
 #endif

@@ -16,7 +16,7 @@
 struct gate {
     struct logins *logins;
     pthread_mutex_t hashing; /* Held while a password is checked. */
-    atomic_uint waiting;     /* Requests that hold it, or wait for it. */
+    atomic_uint waiting;     /* Requests that hold or await that mutex. */
     pthread_mutex_t lock;    /* Guards the attempts. */
     struct attempts attempts;
 };
@@ -89,7 +89,7 @@ static void count_failure(const struct trial *trial)
 
 static enum outcome hash_password(const struct trial *trial)
 {
-    if (is_barred(trial)) /* by those who were before it in the queue */
+    if (is_barred(trial)) /* earlier requests in the queue may have failed */
         return refuse_rate(trial, "login-attempts");
     if (logins_check(trial->gate->logins, trial->request->rpc.agent, trial->user, trial->password,
                      trial->host))

@@ -28,7 +28,7 @@ static json_t *new_integer(const struct lysc_type *type)
     return json_pack("{sssIsI}", "type", "integer", "minimum", least, "maximum", most);
 }
 
-/* @param names An object whose keys they are, so that each is there once. */
+/* @param names A JSON object that gets each derived identity as a key, and so only once. */
 static void add_derived(json_t *names, const struct lysc_ident *base)
 {
     for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(base->derived); i++) {

@@ -304,7 +304,7 @@ static enum outcome read_data(struct request *request, const struct snapshot *ru
     return show(request, trees, own);
 }
 
-/* The version is that of running, so it says nothing of state and of other datastores. */
+/* The version covers only the running configuration, not state or other datastores. */
 static enum outcome compare_version(struct request *request, const struct snapshot *running)
 {
     if ((request->store != STORE_DATA && request->store != STORE_RUNNING) ||

@@ -1,5 +1,5 @@
 /*
- * One request at work, from its texts to its answer. It belongs to the thread that serves it.
+ * An HTTP request with its answer. Only the serving thread uses the request.
  *
  * The functions that serve a method return DONE with request->answer, or REFUSED or FAILED with
  * request->rpc.error, of which answer_error() makes the answer.

@@ -36,7 +36,7 @@ bool restconf_server_end_if_idle(struct restconf_server *server);
 
 /**
  * End a server when the core runs no more transactions, and wait some seconds for its requests.
- * @return false: one goes on, so what it uses must not be freed.
+ * @return false: a request still runs, so the caller must not free the agent's data.
  */
 bool restconf_server_end(struct restconf_server *server);
 

@@ -56,7 +56,7 @@ static bool differ(const struct snapshot *a, const struct snapshot *b)
            memcmp(a->entries, b->entries, a->count * sizeof(*a->entries)) != 0;
 }
 
-/* Access control sees each edit, so that one which a later one undoes tells nothing either. */
+/* Access control checks each edit, so an edit that a later edit undoes reveals no data. */
 static enum outcome make_all(const struct schema *schema, const struct snapshot *base,
                              const void *arg, struct snapshot **target, struct error *err)
 {

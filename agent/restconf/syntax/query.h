@@ -26,7 +26,7 @@ enum parameter {
 /** What a parameter is. */
 struct parameter_kind {
     const char *name;
-    const char *values[5]; /**< All that it can have, ended by NULL; none: other rules hold. */
+    const char *values[5]; /**< The allowed values, ended by NULL; empty: no fixed set. */
 };
 
 /** By enum parameter. */
