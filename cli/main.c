@@ -9,7 +9,7 @@
 
 #include "cli/command.h"
 #include "cli/configure/complete.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "cli/subsystem.h"
 #include "cli/terminal.h"
 

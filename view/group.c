@@ -28,7 +28,7 @@ static const struct view_column columns[] = {
     {"MEMBER", "{name}[{local=true} (this)]", .ink = INK_NAME},
     {"STATE", "{*}", .ink = INK_STATE},
     {"FOR", .text = "{since:age}"},
-    {"VERDICT", "{verdict}", .ink = INK_VERDICT},
+    {"STATUS", "{verdict}", .ink = INK_STATUS},
     {"MASTER OF", "{master-of}{master-of:more}", .shrinks = SHRINK_CUT},
     {"PRIMARY OF", "{primary-of}{primary-of:more}", .shrinks = SHRINK_CUT},
     {"VERSION", .cell = write_version},
@@ -81,9 +81,11 @@ static const struct view_column service_columns[] = {
     {0},
 };
 
+#define DUTY "[{duty=handed-over}, handed over][{duty=maintenance}, maintenance]"
+
 static const struct view_table tables[] = {
     {.objects = "device-group/status/member[name]",
-     .state = "{state}[{duty=handed-over}, handed over][{duty=maintenance}, maintenance]",
+     .state = "{state=level}in sync" DUTY "|{state}" DUTY,
      .wording = WORD_FOLLOWS,
      .columns = columns,
      .name = "{name}",

@@ -56,11 +56,11 @@ const struct view_section view_servers = {
     .nothing = "No virtual server is configured.",
 };
 
-size_t view_faulty_servers(const struct view_verdict *verdict, char **names, size_t most)
+size_t view_faulty_servers(const struct view_status *node_status, char **names, size_t most)
 {
     size_t count = 0;
-    for (size_t i = 0; i < verdict->count && count < most; i++) {
-        const struct view_condition *condition = &verdict->conditions[i];
+    for (size_t i = 0; i < node_status->count && count < most; i++) {
+        const struct view_condition *condition = &node_status->conditions[i];
         if (condition->tone < TONE_WARNING || !view_path_is_within(condition->path, SERVERS_PATH))
             continue;
         const char *rest = condition->path + strlen(SERVERS_PATH);

@@ -149,7 +149,7 @@ char *view_text(const struct view_row *row, const char *template)
 struct walk {
     struct view_rows *rows;
     const struct view_table *table;
-    const struct view_verdict *verdict;
+    const struct view_status *node_status;
 };
 
 static void add_row(struct view_rows *rows, struct view_row row)
@@ -167,7 +167,7 @@ static void add_object(const struct walk *walk, const struct lyd_node *object, c
     struct view_row row = {.table = walk->table, .object = object};
     if (walk->table->when && !template_write(NULL, walk->table->when, write_leaf, &row))
         return;
-    row.standing = view_standing_of(walk->verdict, path);
+    row.standing = view_standing_of(walk->node_status, path);
     if (row.standing.tone == TONE_WELL && walk->table->well &&
         !template_write(NULL, walk->table->well, write_leaf, &row))
         row.standing.tone = TONE_NONE;
@@ -216,10 +216,10 @@ static void walk_node(const struct walk *walk, const struct lyd_node *node, cons
 }
 
 void view_rows_add(struct view_rows *rows, const struct view_table *table,
-                   const struct lyd_node *top, const struct view_verdict *verdict)
+                   const struct lyd_node *top, const struct view_status *node_status)
 {
     if (top)
-        walk_node(&(struct walk){rows, table, verdict}, top, table->objects, "");
+        walk_node(&(struct walk){rows, table, node_status}, top, table->objects, "");
 }
 
 static int compare_rows(const void *a, const void *b)

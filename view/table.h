@@ -9,7 +9,7 @@
  *   {a/b=VALUE} writes nothing, and is missing unless the leaf has the value; != is the opposite
  *   {#HEADING}  the text of a column
  *   {*}         the row's state: the word of its condition, else the table's `state`
- *   {!}         writes nothing, and is missing unless the verdict would name a fault of the row
+ *   {!}         writes nothing, and is missing unless the status would name a fault of the row
  *
  * Pure functions, apart from the clock; any thread.
  */
@@ -18,7 +18,7 @@
 
 #include <stdio.h>
 
-#include "view/verdict.h"
+#include "view/node_status.h"
 
 /** What becomes of a text for which a narrow terminal has no room. */
 enum shrink {
@@ -34,8 +34,8 @@ enum shrink {
 enum ink {
     INK_PLAIN,
     INK_NAME,
-    INK_STATE,   /**< The row's tone. */
-    INK_VERDICT, /**< The tone that its text names: another node's verdict. */
+    INK_STATE,  /**< The row's tone. */
+    INK_STATUS, /**< The tone that its text names: another node's status. */
 };
 
 /** How a condition's word and the engine's own state make a row's state. */
@@ -89,7 +89,7 @@ struct event_sentence {
 /** All that is shown of an engine, which defines it in backends/NAME/status/view.c. */
 struct view_section {
     const char *container; /**< The path of its top-level container. */
-    const char *areas[2];  /**< Of the verdict, which give its status. The second may be NULL. */
+    const char *areas[2];  /**< Of the status, which give its status. The second may be NULL. */
     const char *filter;    /**< A subtree filter for what its tables read. */
     const struct view_table *tables;        /**< Ended by one without objects. */
     const char *id, *title;                 /**< On the page. */
@@ -115,7 +115,7 @@ extern const struct view_table view_real_servers;
  * @param[out] names Those of the heaviest faults, each to be freed.
  * @return How many there are.
  */
-size_t view_faulty_servers(const struct view_verdict *verdict, char **names, size_t most);
+size_t view_faulty_servers(const struct view_status *node_status, char **names, size_t most);
 
 /** What the table of virtual servers reads of one, behind its name. */
 #define FILTER_SERVER                                                                              \
@@ -144,7 +144,7 @@ struct view_rows {
 
 /** Add the rows that a table has in a tree. @param top A top-level node; may be NULL. */
 void view_rows_add(struct view_rows *rows, const struct view_table *table,
-                   const struct lyd_node *top, const struct view_verdict *verdict);
+                   const struct lyd_node *top, const struct view_status *node_status);
 
 /** Put the rows that need a look first, and those without a fault in their former order. */
 void view_rows_sort(struct view_rows *rows);

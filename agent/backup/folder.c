@@ -101,7 +101,7 @@ static enum outcome fail_in(const char *what, const char *state_dir, struct erro
 struct pass {
     struct backup *backup; /* gets the files; NULL: they are not read */
     uint64_t sum;          /* of their names and inodes */
-    bool on_trial;         /* a confirmed commit was pending when a file had been read */
+    bool unconfirmed;      /* a confirmed commit was pending when a file had been read */
 };
 
 static bool look_at(int state, const char *path, void *arg)
@@ -121,7 +121,7 @@ static bool look_at(int state, const char *path, void *arg)
     for (const char *at = path; *at; at++)
         pass->sum = pass->sum * 31 + (unsigned char)*at;
     char *data = pass->backup ? file_read_at(state, path, FILE_MAX, &size) : NULL;
-    pass->on_trial = pass->on_trial || (data && !faccessat(state, STORED_CONFIRM, F_OK, 0));
+    pass->unconfirmed = pass->unconfirmed || (data && !faccessat(state, STORED_CONFIRM, F_OK, 0));
     return !pass->backup || (data && backup_add(pass->backup, path, data, size));
 }
 
@@ -144,20 +144,20 @@ static bool is_damaged(const struct backup_file *file)
 enum outcome backup_collect(const char *state_dir, struct backup *backup, struct error *err)
 {
     const int state = open_folder(AT_FDCWD, state_dir);
-    bool whole = false, on_trial = false;
+    bool whole = false, unconfirmed = false;
     for (int i = 0; i < TRIES && state >= 0 && !whole; i++) {
         struct pass reading = {.backup = backup}, after = {.backup = NULL};
         backup_clear(backup);
         if (each_name(state, "", look_at, &reading) && each_name(state, "", look_at, &after)) {
             whole = reading.sum == after.sum;
-            on_trial = reading.on_trial;
+            unconfirmed = reading.unconfirmed;
             errno = EAGAIN;
         }
     }
     if (!closing(state, whole))
         return fail_in("read the files", state_dir, err);
-    if (on_trial)
-        return refuse(err, TAG_OPERATION_FAILED, NULL, BACKUP_ON_TRIAL);
+    if (unconfirmed)
+        return refuse(err, TAG_OPERATION_FAILED, NULL, BACKUP_UNCONFIRMED);
     for (size_t i = 0; i < backup->count; i++)
         if (is_damaged(&backup->files[i]))
             return fail(err, TAG_OPERATION_FAILED, NULL,

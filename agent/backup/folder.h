@@ -16,7 +16,7 @@
 #define BACKUP_FORMER "before-restore"
 
 /** The refusal of a backup or a restore during a confirmed commit. */
-#define BACKUP_ON_TRIAL "A commit waits to be confirmed: confirm it or cancel it first."
+#define BACKUP_UNCONFIRMED "A commit waits to be confirmed: confirm it or cancel it first."
 
 /**
  * Read the files of a state folder as they were at one moment, while the agent works in it.

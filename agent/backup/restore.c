@@ -233,7 +233,7 @@ enum outcome restore_finish(struct restore *restore, const struct origin *origin
 {
     struct agent *agent = restore->agent;
     if (state_has(agent, STORED_CONFIRM))
-        return refuse(err, TAG_OPERATION_FAILED, NULL, BACKUP_ON_TRIAL);
+        return refuse(err, TAG_OPERATION_FAILED, NULL, BACKUP_UNCONFIRMED);
     enum outcome outcome = datastore_lock(agent, DATASTORE_RUNNING, origin, err);
     if (outcome != DONE)
         return outcome;

@@ -71,7 +71,7 @@ struct agent {
     struct conditions *conditions; /**< What the judges say; the alarms follow from it. */
     struct metrics *metrics;       /**< Serves metrics by HTTP. */
     struct sampler *sampler;       /**< The last values of all metrics. */
-    struct steering *steering;     /**< Verdicts and orders on real servers. */
+    struct steering *steering;     /**< Check results and orders on real servers. */
     struct group *group;       /**< The members of the device group, and the ring between them. */
     struct replica *replica;   /**< Keeps the configuration alike on those members. */
     struct services *services; /**< Who serves, and who is ready (agent/readiness). */

@@ -56,10 +56,10 @@ struct backend_step {
      * all the same: apply fills the error and ends with DONE, which is told as rollback-failed.
      */
     bool rollback;
-    bool ends_trial; /**< The rollback is that of a confirmed commit. */
+    bool ends_unconfirmed; /**< The rollback is that of a confirmed commit. */
     /** No data are destroyed: in a rollback, also in one that was edited before its commit. */
     bool keeps_data;
-    bool on_trial; /**< A confirmed commit: it may be taken back later. */
+    bool unconfirmed; /**< A confirmed commit: it may be taken back later. */
     /**
      * Where nodes share the engine's state (sharing.h), members apply one after the other. These
      * say that another member has applied the change, and that another will. Set from apply on.
@@ -197,7 +197,7 @@ struct backend_ops {
                                 struct error *err);
 
     /**
-     * Observe and judge for one verdict, where that costs too much to do all the time. Such
+     * Observe and judge for one status, where that costs too much to do all the time. Such
      * conditions have no delay and no alarm, and none of them is published, too (conditions.h).
      * Any thread, as operational(). May be NULL.
      * @param judgement Has the backend's table. Its objects are nodes of running, and each covers

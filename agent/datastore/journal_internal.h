@@ -20,7 +20,7 @@ struct journal_deferred {
     struct text remains;    /**< Its content. */
     struct text commits;    /**< One record; its header is filled last. */
     uint64_t before, after; /**< The revisions around those commits. */
-    bool ends_trial;        /**< The rollback point is to be removed. */
+    bool ends_unconfirmed;  /**< The rollback point is to be removed. */
 };
 
 /** A journal. */

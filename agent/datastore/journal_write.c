@@ -140,16 +140,16 @@ static bool flush(struct journal *journal)
     if ((deferred->loss && !keep_remains(journal)) || (*journal->name && !continue_file(journal)) ||
         (journal->acknowledged_fd < 0 && !open_acknowledged(journal)) ||
         (deferred->commits.length && !append_deferred(journal)) ||
-        (deferred->ends_trial && !file_remove(journal->folder_fd, STORED_CONFIRM)))
+        (deferred->ends_unconfirmed && !file_remove(journal->folder_fd, STORED_CONFIRM)))
         return false;
-    deferred->ends_trial = false;
+    deferred->ends_unconfirmed = false;
     return true;
 }
 
 bool journal_has_deferred(const struct journal *journal)
 {
     return journal->acknowledged_fd < 0 || journal->uncut || journal->deferred.commits.length ||
-           journal->deferred.ends_trial;
+           journal->deferred.ends_unconfirmed;
 }
 
 enum outcome journal_flush(struct journal *journal, struct error *err)
@@ -163,7 +163,7 @@ enum outcome journal_flush(struct journal *journal, struct error *err)
 
 void journal_end_trial(struct journal *journal)
 {
-    journal->deferred.ends_trial = true;
+    journal->deferred.ends_unconfirmed = true;
 }
 
 /* Commits. */

@@ -144,8 +144,8 @@ static int compare_range(const char *device, const struct range *range, const at
     return run(compare, hurry, answer);
 }
 
-static enum disk_verdict read_for_zeroes(const char *device, const struct target *target,
-                                         const atomic_bool *hurry, struct command *answer)
+static enum disk_state read_for_zeroes(const char *device, const struct target *target,
+                                       const atomic_bool *hurry, struct command *answer)
 {
     for (size_t i = 0; i < target->range_count; i++)
         if (compare_range(device, &target->ranges[i], hurry, answer))
@@ -163,7 +163,7 @@ void disk_judge(const char *device, const atomic_bool *hurry, struct disk_conten
     struct target target;
     struct command answer = {0};
     const char *fault = find_target(device, &target);
-    *content = (struct disk_content){.verdict = DISK_UNKNOWN};
+    *content = (struct disk_content){.state = DISK_UNKNOWN};
     if (target.number)
         disk_find_user(target.number, content->user);
     if (fault || run(flush, hurry, &answer) || run(list, hurry, &answer)) {
@@ -173,18 +173,18 @@ void disk_judge(const char *device, const atomic_bool *hurry, struct disk_conten
     }
     content->signatures = read_signatures(answer.output, found);
     if (content->signatures) {
-        content->verdict = DISK_HOLDS;
+        content->state = DISK_HOLDS;
         name_signatures(found, content);
         free(answer.output);
         return;
     }
-    content->verdict = read_for_zeroes(device, &target, hurry, &answer);
-    if (content->verdict == DISK_HOLDS)
+    content->state = read_for_zeroes(device, &target, hurry, &answer);
+    if (content->state == DISK_HOLDS)
         snprintf(content->name, sizeof(content->name), DISK_NO_SIGNATURE);
     snprintf(content->text, sizeof(content->text), "%.199s",
-             content->verdict == DISK_HOLDS   ? "data that no signature names"
-             : content->verdict == DISK_EMPTY ? "nothing"
-                                              : answer.text);
+             content->state == DISK_HOLDS   ? "data that no signature names"
+             : content->state == DISK_EMPTY ? "nothing"
+                                            : answer.text);
     free(answer.output);
 }
 

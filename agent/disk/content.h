@@ -14,7 +14,7 @@
 #include "agent/disk/user.h"
 
 /** What a look at a device has shown. */
-enum disk_verdict {
+enum disk_state {
     DISK_UNKNOWN, /**< The look has failed, or nobody has looked. */
     DISK_EMPTY,
     DISK_HOLDS,
@@ -25,7 +25,7 @@ enum disk_verdict {
 
 /** What a device holds, and what uses it. A plain value. */
 struct disk_content {
-    enum disk_verdict verdict;
+    enum disk_state state;
     /**
      * The word that permits overwriting it: "ext4", "dos", "ext4-swap" for two signatures,
      * DISK_NO_SIGNATURE. "" unless the verdict is DISK_HOLDS.

@@ -1,7 +1,7 @@
 /*
  * The conditions that stand now. Judges publish their judgements (judgement.h) here, and the core
  * does the rest: it waits for delays, raises and clears alarms, notices old observations, and makes
- * the node's verdict.
+ * the node's status.
  *
  * A judgement has a scope: an instance path. It replaces the previous judgement with the same
  * table, topic and scope. Scopes of one table and topic do not overlap. A scope is as small as an

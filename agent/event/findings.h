@@ -1,6 +1,6 @@
 /*
  * Findings: all conditions and active alarms at the moment when somebody asks, the heaviest first.
- * The node's verdict is made of them.
+ * The node's status is made of them.
  *
  * A collection belongs to the thread that makes it.
  */

@@ -1,5 +1,5 @@
 /*
- * A judgement that was published, for those who make alarms and the verdict of it.
+ * A judgement that was published, for those who make alarms and the status of it.
  *
  * It is immutable and counted by reference, so that a reader holds no judge up. Any thread.
  */

@@ -162,8 +162,8 @@ static size_t listed(size_t count)
     return count < LISTED_MOST ? count : LISTED_MOST;
 }
 
-static void add_verdict(struct state_writer *writer, struct lyd_node *top,
-                        const struct findings *findings)
+static void add_status(struct state_writer *writer, struct lyd_node *top,
+                       const struct findings *findings)
 {
     const size_t notes = findings->count - findings->reason_count;
     state_write(writer, top, "status", status_names[findings_status(findings)]);
@@ -181,15 +181,15 @@ static void add_verdict(struct state_writer *writer, struct lyd_node *top,
 }
 
 enum outcome verdict_add_state(struct agent *agent, const struct snapshot *running,
-                               struct lyd_node *verdict, struct lyd_node *conditions,
+                               struct lyd_node *node_status, struct lyd_node *conditions,
                                struct error *err)
 {
     struct state_writer writer = {.err = err};
     struct findings *findings = findings_collect(agent, running);
     if (!findings)
         return fail_memory(err);
-    if (verdict)
-        add_verdict(&writer, verdict, findings);
+    if (node_status)
+        add_status(&writer, node_status, findings);
     if (conditions) {
         state_write_number(&writer, conditions, "number-of-conditions", findings->count);
         add_rows(&writer, conditions, "condition", findings, 0, findings->count);
@@ -215,16 +215,16 @@ static enum outcome read_verdict(struct backend *backend, const struct snapshot 
     return DONE;
 }
 
-static const struct metric verdict_metrics[] = {
+static const struct metric status_metrics[] = {
     {"status", NULL, METRIC_GAUGE, "How the node is: 0 well, 1 warning, 2 critical.", false},
     {"reasons", NULL, METRIC_GAUGE, "Reasons why the node is not well.", false},
     {0},
 };
 
-const struct metric_source verdict_source = {
+const struct metric_source node_status_source = {
     .resource = "verdict",
     .labels = (const char *const[]){NULL},
-    .metrics = verdict_metrics,
+    .metrics = status_metrics,
     .costly = true,
     .read = read_verdict,
 };

@@ -1,5 +1,5 @@
 /*
- * The node's verdict, made from the findings (findings.h), as state and as a metric. Any thread
+ * The node's status, made from the findings (findings.h), as state and as a metric. Any thread
  * that may read the operational state.
  */
 #ifndef NORIA_EVENT_VERDICT_H
@@ -13,7 +13,7 @@
 
 /**
  * Fill the two containers from one collection of findings.
- * @param verdict,conditions Each may be NULL.
+ * @param status,conditions Each may be NULL.
  * @return FAILED for want of memory.
  */
 enum outcome verdict_add_state(struct agent *agent, const struct snapshot *running,
@@ -21,6 +21,6 @@ enum outcome verdict_add_state(struct agent *agent, const struct snapshot *runni
                                struct error *err);
 
 /** The status and the number of its reasons. */
-extern const struct metric_source verdict_source;
+extern const struct metric_source node_status_source;
 
 #endif

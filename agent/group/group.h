@@ -65,7 +65,7 @@ enum outcome group_check_own_settings(const struct group *group, const struct ch
 /** Whether a member is in the ring, and its agent has stopped answering. */
 bool group_member_hangs(struct group *group, uint32_t member);
 
-/** Say whether a member's heartbeats have stopped. Its verdict is then unknown. Core thread. */
+/** Say whether a member's heartbeats have stopped. Its status is then unknown. Core thread. */
 void group_set_stalled(struct group *group, uint32_t member, bool stalled);
 
 /** Say whether commits pass a member over, as it does not answer. Core thread. */
@@ -85,7 +85,8 @@ bool group_is_unreadable(const struct group *group);
  * @param state "level", "joining", "behind", "held" or "conflict". Copied.
  * @param reason For a person, or NULL. Copied.
  */
-void group_set_level(struct group *group, uint32_t member, const char *state, const char *reason);
+void group_set_sync_state(struct group *group, uint32_t member, const char *state,
+                          const char *reason);
 
 /** What another member has last said of its maintenance. It holds while the member is away. */
 enum group_duty { GROUP_DUTY_UNKNOWN, GROUP_IN_SERVICE, GROUP_IN_MAINTENANCE };
@@ -111,7 +112,7 @@ void group_set_role(struct group *group, enum group_role role, const char *name,
 bool group_member_holds(struct group *group, uint32_t member, enum group_role role,
                         const char *name);
 
-/** Whether another member has lately told a verdict that is well, or only a warning. */
+/** Whether another member has lately told a status that is well, or only a warning. */
 bool group_member_works(struct group *group, uint32_t member);
 
 /** Read the state of backends no more, and wait for a reading under way. Before backends stop. */

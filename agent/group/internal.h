@@ -47,12 +47,12 @@ struct group_peer {
     uint32_t id;
     char name[GROUP_NAME_SIZE];
     bool present;
-    bool was_present; /**< At any time since the agent's start. */
-    int64_t since;    /**< Of `present`, in nanoseconds since 1970 UTC. */
-    int64_t since_ms; /**< The same by milliseconds_now(). */
-    uint32_t links;   /**< A bit for each link that reaches it. */
-    char level[12];   /**< Of group_set_level(); "": nothing was said. */
-    char level_reason[512];
+    bool was_present;    /**< At any time since the agent's start. */
+    int64_t since;       /**< Of `present`, in nanoseconds since 1970 UTC. */
+    int64_t since_ms;    /**< The same by milliseconds_now(). */
+    uint32_t links;      /**< A bit for each link that reaches it. */
+    char sync_state[12]; /**< Of group_set_sync_state(); "": nothing was said. */
+    char sync_reason[512];
     enum group_duty duty;
     bool stalled;          /**< Of group_set_stalled(). */
     bool passed_over;      /**< Of group_set_passed_over(). */
@@ -72,7 +72,7 @@ struct group_summaries {
     json_t *own;  /**< One reference. */
     bool changed; /**< Since it was sent. */
     unsigned unsent_ticks;
-    uv_work_t work; /**< Finds the node's verdict. */
+    uv_work_t work; /**< Finds the node's status. */
     bool working;
     json_t *judged;     /**< Its result. */
     int64_t judge_ms;   /**< When it may run again. */

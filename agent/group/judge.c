@@ -271,22 +271,22 @@ static void judge_summary(const struct group_seen_member *member, const char *pa
                       "%s runs Noria %.64s, and this node " NORIA_VERSION ".", peer->name, version);
 }
 
-static void judge_level(const struct group_peer *peer, bool self, const char *path,
-                        struct judgement *judgement)
+static void judge_sync_state(const struct group_peer *peer, bool self, const char *path,
+                             struct judgement *judgement)
 {
-    if (!strcmp(peer->level, "behind"))
+    if (!strcmp(peer->sync_state, "behind"))
         judgement_add(judgement, BEHIND, path, "%s lacks commits of the group. %s", peer->name,
-                      *peer->level_reason
-                          ? peer->level_reason
+                      *peer->sync_reason
+                          ? peer->sync_reason
                           : "It catches up by itself; 'noria group' shows whether a member hangs.");
-    else if (!strcmp(peer->level, "held"))
+    else if (!strcmp(peer->sync_state, "held"))
         judgement_add(judgement, HELD, path, "%s keeps its own configuration: %s", peer->name,
-                      peer->level_reason)
+                      peer->sync_reason)
             ->readiness = self ? READINESS_NOT : READINESS_READY;
-    else if (!strcmp(peer->level, "conflict"))
+    else if (!strcmp(peer->sync_state, "conflict"))
         judgement_add(judgement, CONFLICT, path, "%s has changes that cannot be merged.",
                       peer->name);
-    else if (strcmp(peer->level, "level") != 0)
+    else if (strcmp(peer->sync_state, "level") != 0)
         judgement_add(judgement, JOINING, path,
                       "%s does not have the group's configuration. If that lasts, run 'noria group "
                       "leave' there, invite it again, and add --take-group to the join.",
@@ -303,7 +303,7 @@ static void judge_member(const struct group_observation *seen,
         if (peer->silent_ticks > GROUP_SILENT_SECONDS)
             judgement_add(judgement, RING_SILENT, GROUP_PATH,
                           "corosync delivers no messages, so the members' states are unknown.");
-        judge_level(peer, true, path, judgement);
+        judge_sync_state(peer, true, path, judgement);
         judge_name(seen, peer, path, judgement);
         judge_metrics_address(seen, path, judgement);
         return;
@@ -314,7 +314,7 @@ static void judge_member(const struct group_observation *seen,
     } else {
         if (!member->summary || peer->stalled)
             judge_silence(seen, peer, path, judgement);
-        judge_level(peer, false, path, judgement);
+        judge_sync_state(peer, false, path, judgement);
         judge_links(seen, peer, path, judgement);
     }
     judge_summary(member, path, judgement);

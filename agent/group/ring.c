@@ -74,15 +74,16 @@ bool group_is_unreadable(const struct group *group)
     return group->unreadable;
 }
 
-void group_set_level(struct group *group, uint32_t member, const char *state, const char *reason)
+void group_set_sync_state(struct group *group, uint32_t member, const char *state,
+                          const char *reason)
 {
     struct group_peer *peer = group_peer(group, member);
     reason = reason ? reason : "";
-    if (!peer || (!strcmp(peer->level, state) && !strcmp(peer->level_reason, reason)))
+    if (!peer || (!strcmp(peer->sync_state, state) && !strcmp(peer->sync_reason, reason)))
         return;
     uv_mutex_lock(&group->lock);
-    snprintf(peer->level, sizeof(peer->level), "%s", state);
-    snprintf(peer->level_reason, sizeof(peer->level_reason), "%s", reason);
+    snprintf(peer->sync_state, sizeof(peer->sync_state), "%s", state);
+    snprintf(peer->sync_reason, sizeof(peer->sync_reason), "%s", reason);
     uv_mutex_unlock(&group->lock);
     group_observe(group);
 }

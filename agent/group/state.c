@@ -67,11 +67,11 @@ static void add_member(struct state_writer *writer, struct lyd_node *status,
     state_write_number(writer, row, "id", peer->id);
     state_write_flag(writer, row, "local", peer->id == group->membership.self);
     state_write(writer, row, "state",
-                !peer->present ? "away"
-                : *peer->level ? peer->level
-                               : "present");
-    if (peer->present && *peer->level_reason)
-        state_write(writer, row, "reason", peer->level_reason);
+                !peer->present      ? "away"
+                : *peer->sync_state ? peer->sync_state
+                                    : "present");
+    if (peer->present && *peer->sync_reason)
+        state_write(writer, row, "reason", peer->sync_reason);
     state_write_time(writer, row, "since", peer->since);
     add_links(writer, row, group, peer);
     add_summary(writer, row, peer);

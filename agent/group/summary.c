@@ -21,7 +21,7 @@
 /* A summary is sent after so many ticks, even if nothing has changed. */
 #define REPEAT_TICKS 5
 
-/* The verdict of a large node takes long: it gets no more than this part of the time. */
+/* The status of a large node takes long: it gets no more than this part of the time. */
 #define SHARE 100
 
 /* A ring that does not deliver the node's own summary for so many ticks is started anew. */
@@ -32,7 +32,7 @@ const char *const group_role_keys[] = {[GROUP_MASTER] = "masters",
                                        [GROUP_STANDBY] = "standbys",
                                        [GROUP_RIVAL] = "rivals"};
 
-/* The node's own verdict, on a helper thread. */
+/* The node's own status, on a helper thread. */
 
 static json_int_t count_alarms(struct agent *agent)
 {
@@ -50,19 +50,19 @@ static json_t *judge_node(struct agent *agent)
 {
     struct snapshot *running = agent_running(agent);
     const struct unit *unit = schema_unit_find(agent->schema, GROUP_SERVERS);
-    struct lyd_node *verdict = NULL;
+    struct lyd_node *node_status = NULL;
     struct error err = {0};
     size_t servers = 0;
     json_t *json = NULL;
     if (unit)
         snapshot_range(running, unit, &servers);
-    if (!lyd_new_path(NULL, agent->schema->ctx, VERDICT_TOP, NULL, 0, &verdict) &&
-        verdict_add_state(agent, running, verdict, NULL, &err) == DONE)
-        json = json_pack("{ss* ss* sI sI so*}", "verdict", leaf_value(verdict, "status"), "summary",
-                         leaf_value(verdict, "summary"), "alarms", count_alarms(agent),
-                         "virtual-servers", (json_int_t)servers, GROUP_ADDRESSES,
-                         group_bound_addresses(agent->schema, running));
-    lyd_free_all(verdict);
+    if (!lyd_new_path(NULL, agent->schema->ctx, VERDICT_TOP, NULL, 0, &node_status) &&
+        verdict_add_state(agent, running, node_status, NULL, &err) == DONE)
+        json = json_pack("{ss* ss* sI sI so*}", "verdict", leaf_value(node_status, "status"),
+                         "summary", leaf_value(node_status, "summary"), "alarms",
+                         count_alarms(agent), "virtual-servers", (json_int_t)servers,
+                         GROUP_ADDRESSES, group_bound_addresses(agent->schema, running));
+    lyd_free_all(node_status);
     error_clear(&err);
     snapshot_unref(running);
     return json;
@@ -210,9 +210,9 @@ bool group_member_holds(struct group *group, uint32_t member, enum group_role ro
 bool group_member_works(struct group *group, uint32_t member)
 {
     const struct group_peer *peer = group_peer(group, member);
-    const char *verdict =
+    const char *node_status =
         peer ? json_string_value(json_object_get(group_summary_of(peer), "verdict")) : NULL;
-    return verdict && (!strcmp(verdict, "well") || !strcmp(verdict, "warning"));
+    return node_status && (!strcmp(node_status, "well") || !strcmp(node_status, "warning"));
 }
 
 bool group_summaries_open(struct group *group)

@@ -289,7 +289,7 @@ static const struct metric_source *const sources[] = {
     &node_file_system_source,
     &node_interface_source,
     &own_source,
-    &verdict_source,
+    &node_status_source,
     NULL,
 };
 

@@ -106,10 +106,10 @@ void page_put_alarms(struct page_writer *page)
 
 static void put_conditions(struct page_writer *page, bool notes)
 {
-    const struct view_verdict *verdict = &page->state->verdict;
+    const struct view_status *node_status = &page->state->node_status;
     size_t count = 0;
-    for (size_t i = 0; i < verdict->count; i++) {
-        const struct view_condition *condition = &verdict->conditions[i];
+    for (size_t i = 0; i < node_status->count; i++) {
+        const struct view_condition *condition = &node_status->conditions[i];
         if (condition->alarm || (condition->tone == TONE_NOTED) != notes || count++ >= ALARMS_MOST)
             continue;
         if (count == 1) {

@@ -53,7 +53,7 @@ void page_begin_section(struct page_writer *page, const char *id, const char *ti
 
 /* The head. */
 
-/* The beginning of the verdict's line. An outage is told by name: "web does not serve". */
+/* The beginning of the status's line. An outage is told by name: "web does not serve". */
 static struct shown title_of(const char *headline)
 {
     static const char outage[] = "Something does not serve: ";
@@ -69,7 +69,7 @@ static void put_head(const struct page_writer *page, const char *host, enum tone
                      struct text *html)
 {
     const struct page_state *state = page->state;
-    const char *headline = view_headline(&state->verdict, tone);
+    const char *headline = view_headline(&state->node_status, tone);
     const char *rest = headline + strcspn(headline, ":;"), *separator = "";
     html_put(html,
              "<header class=\"%s\" id=\"summary\"><div><p class=\"host\">%s</p><h1>%s</h1>"
@@ -148,9 +148,9 @@ enum outcome page_write(struct agent *agent, const char *user, const struct page
         if (!state.metrics)
             page.graphs = NULL;
         put_sections(&page);
-        const enum tone tone = view_node_tone(&state.verdict, state.alarms);
+        const enum tone tone = view_node_tone(&state.node_status, state.alarms);
         const char *file = copy_until(html, page_file, "<!-- title -->");
-        html_put(html, "%s: %s", host, view_headline(&state.verdict, tone));
+        html_put(html, "%s: %s", host, view_headline(&state.node_status, tone));
         file = copy_until(html, file, "<!-- state -->");
         put_head(&page, host, tone, html);
         text_add(html, page.body.data, page.body.length);

@@ -24,11 +24,11 @@ void page_put_state(struct page_writer *page, const struct view_row *row, const 
     text_add_string(&page->body, "</span>");
 }
 
-/* The tone of another node's verdict that a row has, or TONE_NONE. */
+/* The tone of another node's status that a row has, or TONE_NONE. */
 static enum tone foreign_tone(const struct view_row *row)
 {
     const struct view_column *column = row->table->columns;
-    while (column && column->heading && column->ink != INK_VERDICT)
+    while (column && column->heading && column->ink != INK_STATUS)
         column++;
     char *text = column && column->heading ? view_cell(row, column) : NULL;
     const enum tone tone = text ? view_tone(text) : TONE_NONE;
@@ -49,7 +49,7 @@ static void put_row(struct page_writer *page, const struct view_row *given)
     page_put_text(page, "<span class=\"where\">%s</span>", row, row->table->about);
     page_put_text(page, "<span class=\"reason\">%s</span>", row, row->table->why);
     text_add_string(&page->body, "</div>");
-    page_put_state(page, row, is_worse ? "{*}, {#VERDICT}" : "{*}");
+    page_put_state(page, row, is_worse ? "{*}, {#STATUS}" : "{*}");
     text_add_string(&page->body, "</li>");
 }
 

@@ -111,7 +111,7 @@ static void put_server(struct page_writer *page, const struct view_row *row, str
              page_class(row->standing.tone), name);
     page_put_text(page, "<span class=\"where\">%s</span>", row, "{#ADDRESS}");
     page_put_text(page, "<bdi class=\"about\">%s</bdi>", row, "{#DESCRIPTION}");
-    view_rows_add(&reals, &view_real_servers, lyd_parent(server), &page->state->verdict);
+    view_rows_add(&reals, &view_real_servers, lyd_parent(server), &page->state->node_status);
     view_rows_sort(&reals);
     put_faults(page, row, &reals);
     put_reals(page, name, &reals, listing);

@@ -7,11 +7,11 @@
 #include "agent/access/access.h"
 
 #define SERVER_LIST "/noria-virtual-server:virtual-servers/virtual-server"
-#define VERDICT "/noria-alarms:verdict"
+#define NODE_STATUS "/noria-alarms:verdict"
 #define CONDITIONS "/noria-alarms:conditions"
 
 /* What is read beside virtual servers and the containers of the engines' sections. */
-static const char *const containers[] = {"/noria-agent:agent", "/ietf-alarms:alarms", VERDICT,
+static const char *const containers[] = {"/noria-agent:agent", "/ietf-alarms:alarms", NODE_STATUS,
                                          NULL};
 
 /* Choices. */
@@ -57,7 +57,7 @@ static int compare_keys(const void *a, const void *b)
 static bool choose_faulty(const struct page_state *state, struct entry_choice *choice)
 {
     char *names[PAGE_SERVERS_MOST];
-    const size_t count = view_faulty_servers(&state->verdict, names, PAGE_SERVERS_MOST);
+    const size_t count = view_faulty_servers(&state->node_status, names, PAGE_SERVERS_MOST);
     choice->keys = calloc(count + 1, sizeof(char *));
     for (size_t i = 0; i < count; i++) {
         const char quote = strchr(names[i], '\'') ? '"' : '\'';
@@ -111,7 +111,7 @@ static enum outcome read_part(struct agent *agent, struct access *access, const 
     for (size_t u = 0; u < schema->unit_count; u++) {
         choices[u].named = is_below(&schema->units[u], named);
         choices[u].wanted = choices[u].all =
-            choices[u].named || (!strcmp(named, VERDICT) && is_shown(&schema->units[u]));
+            choices[u].named || (!strcmp(named, NODE_STATUS) && is_shown(&schema->units[u]));
     }
     enum outcome outcome = operational_read(agent, choices, part, err);
     choices_free(schema, choices);
@@ -123,17 +123,17 @@ static enum outcome read_part(struct agent *agent, struct access *access, const 
 static enum outcome read_node(struct agent *agent, struct access *access, struct page_state *state,
                               struct error *err)
 {
-    enum outcome outcome = read_part(agent, access, VERDICT, &state->parts[0], err);
+    enum outcome outcome = read_part(agent, access, NODE_STATUS, &state->parts[0], err);
     if (outcome != DONE)
         return outcome;
-    const struct lyd_node *verdict = find_container(&state->parts[0], VERDICT);
+    const struct lyd_node *node_status = find_container(&state->parts[0], NODE_STATUS);
     state->agent = find_container(&state->parts[0], "/noria-agent:agent");
     state->alarms = find_container(&state->parts[0], "/ietf-alarms:alarms");
-    if (view_verdict_is_cut(verdict))
+    if (view_status_is_cut(node_status))
         outcome = read_part(agent, access, CONDITIONS, &state->parts[2], err);
     if (outcome == DONE &&
-        !view_verdict_read(&state->verdict, verdict, find_container(&state->parts[2], CONDITIONS),
-                           state->alarms))
+        !view_status_read(&state->node_status, node_status,
+                          find_container(&state->parts[2], CONDITIONS), state->alarms))
         return fail_memory(err);
     return outcome;
 }
@@ -199,12 +199,12 @@ void page_state_rows(const struct page_state *state, const struct view_table *ta
     for (const struct operational *part = state->parts; part < state->parts + 2; part++)
         for (size_t i = 0; i < part->count; i++)
             if (part->nodes[i])
-                view_rows_add(rows, table, part->trees[i], &state->verdict);
+                view_rows_add(rows, table, part->trees[i], &state->node_status);
 }
 
 void page_state_free(struct page_state *state)
 {
-    view_verdict_free(&state->verdict);
+    view_status_free(&state->node_status);
     for (size_t i = 0; i < 3; i++)
         operational_free(&state->parts[i]);
     *state = (struct page_state){0};

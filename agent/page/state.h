@@ -15,11 +15,11 @@
 
 /** The state. Trees belong to it. */
 struct page_state {
-    /** Most of the node; the virtual servers; and all conditions, if the verdict's are cut. */
+    /** Most of the node; the virtual servers; and all conditions, if the status's are cut. */
     struct operational parts[3];
     const struct lyd_node *agent;  /**< /noria-agent:agent, or NULL where it may not be read. */
     const struct lyd_node *alarms; /**< Likewise. */
-    struct view_verdict verdict;
+    struct view_status node_status;
     size_t server_count; /**< All that the user may know of. */
     bool metrics;        /**< The user may read metrics. */
 };

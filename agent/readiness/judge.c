@@ -62,7 +62,7 @@ static void survey_gateway(struct survey *survey, enum service_kind kind, const 
     }
 }
 
-/* A fault that all members have is in their own verdicts, and an order is no fault. */
+/* A fault that all members have is in their own statuses, and an order is no fault. */
 static void survey_service(void *arg, enum service_kind kind, const char *name)
 {
     struct survey *survey = arg;

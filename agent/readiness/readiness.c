@@ -94,7 +94,7 @@ void services_drop_gates(struct services *services, bool all)
     }
 }
 
-/* An earlier version tells no readiness. Its verdict protects it from being preempted. */
+/* An earlier version tells no readiness. Its status protects it from being preempted. */
 static void count_earlier_masters(const struct services *services, const char *instance,
                                   struct service_peers *peers)
 {

@@ -69,11 +69,11 @@ struct protocol_local replica_local(struct replica *replica)
     int64_t since;
     if (replica->view->grouped)
         update_digest(replica);
-    const bool on_trial = confirmed_is_pending(agent->confirmed);
-    replica->shared_trial = replica->shared_trial && on_trial;
+    const bool unconfirmed = confirmed_is_pending(agent->confirmed);
+    replica->shared_unconfirmed = replica->shared_unconfirmed && unconfirmed;
     return (struct protocol_local){
         .locked = locks_holder(agent->locks, DATASTORE_RUNNING, &session, &since),
-        .on_trial = on_trial,
+        .unconfirmed = unconfirmed,
         .needs_session = confirmed_needs_session(agent->confirmed),
         .digest = replica->digest};
 }
@@ -92,9 +92,9 @@ bool replica_is_idle(const struct replica *replica)
 static bool has_caught_up(const struct replica *replica)
 {
     const char *reason;
-    const enum member_level level = protocol_level(replica->protocol, replica->self, &reason);
-    return !replica_has_group(replica) || level == LEVEL_HELD || level == LEVEL_CONFLICT ||
-           (level == LEVEL_EVEN &&
+    const enum sync_state sync = protocol_sync_state(replica->protocol, replica->self, &reason);
+    return !replica_has_group(replica) || sync == MEMBER_HELD || sync == MEMBER_CONFLICT ||
+           (sync == MEMBER_IN_SYNC &&
             2 * protocol_side_size(replica->protocol) > replica->member_count);
 }
 

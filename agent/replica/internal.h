@@ -86,7 +86,7 @@ struct shown_state {
     bool grouped, writable;
     struct text conflicts; /**< As conflicts.c has written them. */
     char holders[PROTOCOL_MEMBERS_MAX * 66], lacking[PROTOCOL_MEMBERS_MAX * 66];
-    size_t level, conflict_count;
+    size_t in_sync, conflict_count;
     uint64_t commits, commit_ns, refusals; /**< Of this member's clients. */
     uint64_t catch_ups, merges;            /**< Those that were stored. */
 };
@@ -107,7 +107,7 @@ struct replica {
     uint32_t self;
     struct snapshot *digested; /**< Of which the digest is. One reference, or NULL. */
     uint64_t digest;
-    bool shared_trial;               /**< The commit on trial is the group's. */
+    bool shared_unconfirmed;         /**< The unconfirmed commit is the group's. */
     bool take_back;                  /**< It is to be taken back. */
     struct waiting_request *waiting; /**< The first is the protocol's, if asked is set. Owned. */
     bool asked;
@@ -138,7 +138,7 @@ void replica_follow_members(struct replica *replica);
 /** What only the host knows of this member, as it is now. */
 struct protocol_local replica_local(struct replica *replica);
 
-/** Running without a commit on trial. @param replica A struct replica. @return Borrowed. */
+/** Running without an unconfirmed commit. @param replica A struct replica. @return Borrowed. */
 const struct snapshot *replica_committed(void *replica);
 
 /** The id of a member by its name; 0 if there is none. */

@@ -421,7 +421,7 @@ static enum outcome refuse_busy(struct replica *replica, struct error *err)
                       "A session has locked running: try again when that has ended. 'noria call "
                       "kill-session session-id %u' on %s ends it.",
                       (unsigned)session, replica->view->member);
-    if (replica_local(replica).on_trial)
+    if (replica_local(replica).unconfirmed)
         return refuse(err, TAG_IN_USE, NULL,
                       "A confirmed commit is pending: try again when that has ended. 'noria commit "
                       "--cancel' on %s ends it.",

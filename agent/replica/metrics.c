@@ -19,7 +19,7 @@ static enum outcome read_group(struct backend *backend, const struct snapshot *r
     row[0] = metric_whole(count);
     row[1] = metric_whole(present);
     uv_mutex_lock(&shown->lock);
-    row[2] = metric_whole(shown->level);
+    row[2] = metric_whole(shown->in_sync);
     row[3] = metric_whole(shown->conflict_count);
     row[4] = metric_whole(shown->commits);
     row[5] = metric_whole(shown->commit_ns) / 1e9;

@@ -32,7 +32,7 @@ static void wait_for_effect(struct replica *replica, struct backend_call *call, 
         const uint32_t id = i < replica->member_count ? replica->members[i].id : 0;
         const char *reason;
         replica->held_before[i] =
-            id && protocol_level(replica->protocol, id, &reason) == LEVEL_HELD ? id : 0;
+            id && protocol_sync_state(replica->protocol, id, &reason) == MEMBER_HELD ? id : 0;
     }
     replica_wake(replica);
 }
@@ -62,7 +62,8 @@ static void accept_changes(struct backend *backend, struct backend_call *call)
     struct replica *replica = backend->data;
     const char *reason;
     enum outcome outcome = refuse_busy(replica, &call->error);
-    if (outcome == DONE && protocol_level(replica->protocol, replica->self, &reason) != LEVEL_HELD)
+    if (outcome == DONE &&
+        protocol_sync_state(replica->protocol, replica->self, &reason) != MEMBER_HELD)
         outcome = refuse(&call->error, TAG_OPERATION_FAILED, NULL,
                          "This member is not held, so there is nothing to accept: 'noria group' "
                          "shows which member is.");
@@ -88,7 +89,7 @@ static bool is_carried_out(const struct replica *replica, const char **member, c
         if (id == replica->held_before[i])
             continue;
         *member = replica->members[i].name;
-        behind = protocol_level(replica->protocol, id, reason) == LEVEL_BEHIND || behind;
+        behind = protocol_sync_state(replica->protocol, id, reason) == MEMBER_BEHIND || behind;
     }
     return *reason || !(edition ? protocol_conflicts_are_outdated(replica->protocol) : behind);
 }
@@ -101,7 +102,7 @@ void replica_operations_advance(struct replica *replica)
     if (!call)
         return;
     if (!strcmp(LYD_NAME(call->request), "accept-changes")) {
-        ended = protocol_level(replica->protocol, replica->self, &reason) != LEVEL_HELD ||
+        ended = protocol_sync_state(replica->protocol, replica->self, &reason) != MEMBER_HELD ||
                 replica->catch_ups > replica->call_mark;
     } else {
         ended = is_carried_out(replica, &member, &reason);

@@ -33,11 +33,12 @@ static enum outcome judge(const struct replica *replica, const struct transactio
     const bool shared = changes.count > 0;
     wish->needs_all = changes.destroy || replica_needs_all(replica);
     shared_changes_clear(&changes);
-    wish->kind = part->terms && part->terms->confirmed ? ROUND_TRIAL : ROUND_COMMIT;
+    wish->kind = part->terms && part->terms->confirmed ? ROUND_CONFIRMED_COMMIT : ROUND_COMMIT;
     wish->kind = part->locks ? ROUND_LOCK : wish->kind;
-    /* A lock beside one's own commit on trial has nothing to wait for: all refuse others already.
+    /* A lock beside one's own unconfirmed commit has nothing to wait for: all refuse others
+     * already.
      */
-    *concerns = shared || (part->locks && !pending) || (part->terms && replica->shared_trial);
+    *concerns = shared || (part->locks && !pending) || (part->terms && replica->shared_unconfirmed);
     if (!found)
         return fail_memory(err);
     if (group_is_unreadable(replica->agent->group)) {
@@ -47,7 +48,7 @@ static enum outcome judge(const struct replica *replica, const struct transactio
                         "This member cannot read its list of members, and commits no shared "
                         "entries: 'noria group' shows the ways out.");
     }
-    if (shared && pending && !replica->shared_trial)
+    if (shared && pending && !replica->shared_unconfirmed)
         return refuse(err, TAG_IN_USE, NULL,
                       "A confirmed commit of this member's local entries is pending: it has to be "
                       "confirmed or cancelled before shared entries change.");
@@ -100,7 +101,7 @@ bool replica_requests_take(void *arg, struct transaction_request *request)
     struct protocol_request wish = {0};
     struct error error = {0};
     bool concerns = false;
-    /* Each member takes a commit on trial back by itself: it may be what has cut them apart. */
+    /* Each member takes an unconfirmed commit back by itself: it may be what has cut them apart. */
     if (!replica_has_group(replica) || request->rollback == ROLLBACK_TRIAL)
         return false;
     if (request->only_check)

@@ -39,8 +39,8 @@ static void end_run(struct run *run, enum job_end end, struct error *error)
         note_catch_up(&replica->shown, run->job);
     if (run->job && run->job->replaces)
         replica_sync_ended(replica, end, &taken);
-    replica->shared_trial =
-        replica->shared_trial || (end == JOB_STORED && run->kind == ROUND_TRIAL);
+    replica->shared_unconfirmed =
+        replica->shared_unconfirmed || (end == JOB_STORED && run->kind == ROUND_CONFIRMED_COMMIT);
     snapshot_unref(run->job_request.base);
     snapshot_unref(run->job_request.target);
     confirmed_part_clear(&run->part);
@@ -91,7 +91,7 @@ static void read_terms(struct run *run)
     request->recovery = wire_number(&run->reader);
     run->terms.timeout = (uint32_t)wire_number(&run->reader);
     run->terms.persist = wire_string(&run->reader);
-    run->terms.confirmed = run->kind == ROUND_TRIAL;
+    run->terms.confirmed = run->kind == ROUND_CONFIRMED_COMMIT;
     run->part.terms = run->kind == ROUND_LOCK ? NULL : &run->terms;
 }
 
@@ -123,7 +123,7 @@ static void prepared(struct transaction_gate *gate, struct transaction *transact
     run->transaction = transaction;
     run->changes = changes;
     run->common = common;
-    if (run->job && (run->kind == ROUND_COMMIT || run->kind == ROUND_TRIAL)) {
+    if (run->job && (run->kind == ROUND_COMMIT || run->kind == ROUND_CONFIRMED_COMMIT)) {
         reserve(run);
         return;
     }

@@ -36,34 +36,35 @@ static struct obstacle find_obstacle(const struct replica *replica)
     return obstacle;
 }
 
-/* @param[out] seen Gets a held member. @return How many members are level. */
-static size_t show_levels(struct replica *replica, struct replica_observation *seen)
+/* @param[out] seen Gets a held member. @return How many members are in sync. */
+static size_t show_sync_states(struct replica *replica, struct replica_observation *seen)
 {
-    static const char *const names[] = {[LEVEL_JOINING] = "joining",
-                                        [LEVEL_BEHIND] = "behind",
-                                        [LEVEL_HELD] = "held",
-                                        [LEVEL_CONFLICT] = "conflict",
-                                        [LEVEL_EVEN] = "level"};
-    size_t even = 0;
+    static const char *const names[] = {[MEMBER_JOINING] = "joining",
+                                        [MEMBER_BEHIND] = "behind",
+                                        [MEMBER_HELD] = "held",
+                                        [MEMBER_CONFLICT] = "conflict",
+                                        [MEMBER_IN_SYNC] = "level"};
+    size_t in_sync = 0;
     for (size_t i = 0; i < replica->member_count; i++) {
         const char *reason;
-        const enum member_level level =
-            protocol_level(replica->protocol, replica->members[i].id, &reason);
-        even += level == LEVEL_EVEN;
+        const enum sync_state sync =
+            protocol_sync_state(replica->protocol, replica->members[i].id, &reason);
+        in_sync += sync == MEMBER_IN_SYNC;
         group_set_passed_over(replica->agent->group, replica->members[i].id,
                               wire_same(reason, PROTOCOL_SILENT));
-        if (level == LEVEL_BEHIND)
-            group_set_level(replica->agent->group, replica->members[i].id, names[level],
-                            find_obstacle(replica).text);
-        else if (level != LEVEL_AWAY)
-            group_set_level(replica->agent->group, replica->members[i].id, names[level], reason);
+        if (sync == MEMBER_BEHIND)
+            group_set_sync_state(replica->agent->group, replica->members[i].id, names[sync],
+                                 find_obstacle(replica).text);
+        else if (sync != MEMBER_AWAY)
+            group_set_sync_state(replica->agent->group, replica->members[i].id, names[sync],
+                                 reason);
         if (reason && (!seen->held || replica->members[i].id == replica->self)) {
             seen->held = replica->members[i].name;
             seen->held_reason = reason;
             seen->ahead = protocol_sync_source(replica->protocol, replica->members[i].id);
         }
     }
-    return even;
+    return in_sync;
 }
 
 void replica_state_show(struct replica *replica)
@@ -75,7 +76,7 @@ void replica_state_show(struct replica *replica)
                                        .side = protocol_side_size(replica->protocol),
                                        .needs_all = replica_needs_all(replica),
                                        .open = protocol_conflicts(replica->protocol)};
-    const size_t level = show_levels(replica, &seen);
+    const size_t in_sync = show_sync_states(replica, &seen);
     replica_judge(&seen, &judgement);
     conditions_publish(replica->agent, GROUP_SYNC, &judgement);
     replica_conflicts_write(&seen.open, &conflicts);
@@ -83,7 +84,7 @@ void replica_state_show(struct replica *replica)
     text_free(&shown->conflicts);
     shown->conflicts = conflicts;
     shown->writable = replica_is_writable(&seen);
-    shown->level = level;
+    shown->in_sync = in_sync;
     shown->conflict_count = seen.open.total;
     shown->grouped = replica->view->grouped;
     uv_mutex_unlock(&shown->lock);

@@ -22,7 +22,7 @@ struct gate {
 };
 
 /* A login by name and password. */
-struct trial {
+struct login {
     struct gate *gate;
     struct request *request;
     const struct lyd_node *limits;
@@ -61,58 +61,58 @@ static enum outcome ask_for_login(struct request *request, const char *message)
 
 /* Passwords. */
 
-static enum outcome refuse_rate(const struct trial *trial, const char *limit)
+static enum outcome refuse_rate(const struct login *login, const char *limit)
 {
     char seconds[16];
     snprintf(seconds, sizeof(seconds), "%d", ATTEMPTS_SECONDS);
-    answer_header(&trial->request->answer, "Retry-After", seconds);
-    return answer_refuse(trial->request, 429, TAG_RESOURCE_DENIED,
+    answer_header(&login->request->answer, "Retry-After", seconds);
+    return answer_refuse(login->request, 429, TAG_RESOURCE_DENIED,
                          "The limit %s is reached: try again in %d seconds.", limit,
                          ATTEMPTS_SECONDS);
 }
 
-static bool is_barred(const struct trial *trial)
+static bool is_barred(const struct login *login)
 {
-    pthread_mutex_lock(&trial->gate->lock);
+    pthread_mutex_lock(&login->gate->lock);
     const unsigned failures =
-        attempts_count(&trial->gate->attempts, trial->host, trial->user, milliseconds_now());
-    pthread_mutex_unlock(&trial->gate->lock);
-    return failures >= leaf_number(trial->limits, "login-attempts");
+        attempts_count(&login->gate->attempts, login->host, login->user, milliseconds_now());
+    pthread_mutex_unlock(&login->gate->lock);
+    return failures >= leaf_number(login->limits, "login-attempts");
 }
 
-static void count_failure(const struct trial *trial)
+static void count_failure(const struct login *login)
 {
-    pthread_mutex_lock(&trial->gate->lock);
-    attempts_add(&trial->gate->attempts, trial->host, trial->user, milliseconds_now());
-    pthread_mutex_unlock(&trial->gate->lock);
+    pthread_mutex_lock(&login->gate->lock);
+    attempts_add(&login->gate->attempts, login->host, login->user, milliseconds_now());
+    pthread_mutex_unlock(&login->gate->lock);
 }
 
-static enum outcome hash_password(const struct trial *trial)
+static enum outcome hash_password(const struct login *login)
 {
-    if (is_barred(trial)) /* earlier requests in the queue may have failed */
-        return refuse_rate(trial, "login-attempts");
-    if (logins_check(trial->gate->logins, trial->request->rpc.agent, trial->user, trial->password,
-                     trial->host))
+    if (is_barred(login)) /* earlier requests in the queue may have failed */
+        return refuse_rate(login, "login-attempts");
+    if (logins_check(login->gate->logins, login->request->rpc.agent, login->user, login->password,
+                     login->host))
         return DONE;
-    count_failure(trial);
-    return ask_for_login(trial->request, "The user or the password is wrong.");
+    count_failure(login);
+    return ask_for_login(login->request, "The user or the password is wrong.");
 }
 
-static enum outcome check_password(const struct trial *trial)
+static enum outcome check_password(const struct login *login)
 {
-    struct gate *gate = trial->gate;
+    struct gate *gate = login->gate;
     enum outcome outcome;
-    if (is_barred(trial))
-        return refuse_rate(trial, "login-attempts");
-    if (logins_know(gate->logins, trial->request->rpc.agent, trial->user, trial->password))
+    if (is_barred(login))
+        return refuse_rate(login, "login-attempts");
+    if (logins_know(gate->logins, login->request->rpc.agent, login->user, login->password))
         return DONE;
-    if (atomic_fetch_add(&gate->waiting, 1) < leaf_number(trial->limits, "max-logins")) {
+    if (atomic_fetch_add(&gate->waiting, 1) < leaf_number(login->limits, "max-logins")) {
         pthread_mutex_lock(&gate->hashing);
-        outcome = hash_password(trial);
+        outcome = hash_password(login);
         pthread_mutex_unlock(&gate->hashing);
     } else {
-        count_failure(trial); /* the client has learnt that it is not the remembered password */
-        outcome = refuse_rate(trial, "max-logins");
+        count_failure(login); /* the client has learnt that it is not the remembered password */
+        outcome = refuse_rate(login, "max-logins");
     }
     atomic_fetch_sub(&gate->waiting, 1);
     return outcome;
@@ -135,17 +135,17 @@ static enum outcome admit_basic(struct gate *gate, struct request *request,
                                 const struct snapshot *running, const char *base64, char **user)
 {
     const struct schema *schema = request->rpc.agent->schema;
-    struct trial trial = {
+    struct login login = {
         gate, request, lookup_container(schema, running, LOGIN_LIMITS), request->texts[ASK_HOST],
         NULL, NULL};
-    if (!logins_decode(base64, &trial.user, &trial.password))
+    if (!logins_decode(base64, &login.user, &login.password))
         return ask_for_login(request, "The header Authorization has no name and password.");
-    const char *owner = token_find_user(schema, running, trial.password);
-    enum outcome outcome = owner && !strcmp(owner, trial.user) ? DONE : check_password(&trial);
+    const char *owner = token_find_user(schema, running, login.password);
+    enum outcome outcome = owner && !strcmp(owner, login.user) ? DONE : check_password(&login);
     if (outcome == DONE)
-        outcome = admit_known(request, running, trial.user, "token", user);
-    explicit_bzero(trial.password, strlen(trial.password));
-    free(trial.user);
+        outcome = admit_known(request, running, login.user, "token", user);
+    explicit_bzero(login.password, strlen(login.password));
+    free(login.user);
     return outcome;
 }
 

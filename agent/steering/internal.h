@@ -45,7 +45,7 @@ struct hosts {
     size_t count, room;
 };
 
-/** A write of the verdicts that does not wait for further changes. verdicts.c */
+/** A write of the check results that does not wait for further changes. verdicts.c */
 struct steering_haste {
     struct state_file_waiter waiter; /**< First. */
     struct steering *steering;       /**< NULL while no such write is under way. */
@@ -79,7 +79,7 @@ struct steering {
     struct shared_orders
         *shared;             /**< Of both kinds, in a device group. NULL until the first turn. */
     struct serving *serving; /**< Orders on whole virtual servers. Owned. */
-    struct state_file *verdicts; /**< The file of verdicts. */
+    struct state_file *verdicts; /**< The file of check results. */
     struct steering_haste haste;
     bool unconfirmed; /**< Something in the table is. */
     bool stopping;

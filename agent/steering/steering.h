@@ -1,17 +1,17 @@
 /*
  * Steering: what is to hold for real servers beside their configuration.
  *
- * Health checks give verdicts and operators give orders; the engine that forwards (IPVS) asks for
- * the sum of both. None of them knows another: they meet here. Verdicts and orders outlive a
- * restart of the agent, so that nothing flaps; an order is on stable storage before its giver is
+ * Health checks give check results and operators give orders; the engine that forwards (IPVS) asks
+ * for the sum of both. None of them knows another: they meet here. Check results and orders outlive
+ * a restart of the agent, so that nothing flaps; an order is on stable storage before its giver is
  * told so.
  *
  * What is said of a virtual server or a real server that is not configured is dropped, and what is
  * known of one that is deleted is forgotten.
  *
  * The core thread writes; any thread may read. Changes are told to those who follow once per turn
- * of the event loop, so that thousands of verdicts make one batch. A verdict that changes the
- * table is stored at once, others every few seconds and at the end.
+ * of the event loop, so that thousands of check results make one batch. A check result that changes
+ * the table is stored at once, others every few seconds and at the end.
  *
  * What is said while a transaction runs may be of servers that it configures: it is kept, and
  * dropped at the transaction's end if they are not configured then.
@@ -54,7 +54,7 @@ enum steering_health {
     STEERING_DOWN,
 };
 
-/** A verdict on a real server. */
+/** A check result on a real server. */
 struct steering_verdict {
     enum steering_health health;
     int32_t weight; /**< While it is up: dynamic weights, slow start; or as configured. */
@@ -113,7 +113,7 @@ struct steering_sum {
     bool inhibited; /**< It is down, and present for connections that it has, with weight 0. */
 };
 
-/** The sum of verdict and order: a pure function. Any thread. */
+/** The sum of check result and order: a pure function. Any thread. */
 struct steering_sum steering_sum(const struct steering_server *server);
 
 /** The name of a kind of order, as noria-operations has it ("drain"). A static string. */
@@ -135,7 +135,7 @@ void steering_read(struct agent *agent, const struct steering_key *key,
 /** steering_sum() of what is known of a real server, without copying it. Any thread. */
 struct steering_sum steering_sum_of(struct agent *agent, const struct steering_key *key);
 
-/** Whether a virtual server, or one of its real servers, may have a verdict or an order. */
+/** Whether a virtual server, or one of its real servers, may have a check result or an order. */
 bool steering_knows(struct agent *agent, const char *virtual_server);
 
 /** A real server with an order. */
@@ -172,13 +172,13 @@ void steering_names_free(char **names, size_t count);
  */
 bool steering_quorum_lost(struct agent *agent, const char *virtual_server);
 
-/** Set the verdict on a real server. Core thread. */
+/** Set the check result on a real server. Core thread. */
 void steering_set_verdict(struct agent *agent, const struct steering_key *key,
                           const struct steering_verdict *verdict);
 
 /**
  * Set whether the quorum of a virtual server is lost. Core thread.
- * @param otherwise As of a verdict.
+ * @param otherwise As of a check result.
  */
 void steering_set_quorum_lost(struct agent *agent, const char *virtual_server, bool lost,
                               bool otherwise);
@@ -265,8 +265,8 @@ struct steering_follower {
     /** @param names Virtual servers of which anything changed, each once. Core thread. */
     void (*changed)(void *arg, const char *const *names, size_t count);
     /**
-     * A verdict on a real server has become fresh. Called at once, also if nothing else changes;
-     * it must not call steering. May be NULL. @param name Of the virtual server.
+     * A check result on a real server has become fresh. Called at once, also if nothing else
+     * changes; it must not call steering. May be NULL. @param name Of the virtual server.
      */
     void (*proven)(void *arg, const char *name);
     /** The health checks' part of steering_check_now(). May be NULL. */

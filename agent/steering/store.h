@@ -3,7 +3,7 @@
  * folder. Both are lines,
  *
  *     order KIND WEIGHT MARKS SINCE UNTIL TARGET LENGTH OWNER LENGTH REASON
- *     verdict HEALTH WEIGHT MARKS SINCE TARGET
+ *     check result HEALTH WEIGHT MARKS SINCE TARGET
  *     lost LENGTH NAME              a virtual server whose quorum is lost
  *     otherwise-lost LENGTH NAME    the same, not by checks that are configured
  *
@@ -35,11 +35,11 @@ void steering_print_order(FILE *stream, const char *target, const struct order *
 const char *steering_parse_order(const char *line, const char *end, char target[ORDER_TARGET_SIZE],
                                  struct order *order);
 
-/** Print all verdicts and lost quorums. @return false for want of memory. */
+/** Print all check results and lost quorums. @return false for want of memory. */
 bool steering_write_verdicts(FILE *stream, const struct steering_table *table);
 
 /**
- * Add what the lines of verdicts say to a table.
+ * Add what the lines of check results say to a table.
  * @return FAILED if one is not understood; what was read until then is in the table.
  */
 enum outcome steering_read_verdicts(struct steering_table *table, const char *data, size_t size,

@@ -21,7 +21,7 @@ struct steering_record {
     struct steering_record *next_of_service;
     struct steering_record **at_service; /**< What points to it in that list. */
     struct steering_verdict verdict;
-    bool recalled;                /**< The verdict is of before a restart. */
+    bool recalled;                /**< The check result is of before a restart. */
     struct steering_order *order; /**< NULL: none. Owned. */
     int64_t connections;          /**< While it drains; -1: not counted yet. */
     uint64_t told;                /**< When its drain was last told of (uv_hrtime()). */
@@ -34,7 +34,7 @@ struct steering_service {
     char *name;       /**< Owned. */
     bool unconfirmed; /**< As of a record. */
     bool quorum_lost;
-    bool otherwise; /**< Likewise, as of a verdict. */
+    bool otherwise; /**< Likewise, as of a check result. */
     bool recalled;  /**< It is of before a restart. */
     bool changed;   /**< It is to be told of. */
     struct steering_service *next_changed;

@@ -348,7 +348,7 @@ static enum outcome begin(struct transaction_request *request, struct error *err
         part->role = terms->confirmed ? ROLE_FOLLOW_UP : ROLE_CONFIRM;
     else if (terms->confirmed)
         part->role = ROLE_BEGIN;
-    request->on_trial = terms->confirmed;
+    request->unconfirmed = terms->confirmed;
     return outcome;
 }
 

@@ -127,9 +127,9 @@ static enum outcome share_out(struct transaction *transaction, struct error *err
         part->step = (struct backend_step){.backend = &agent->backends[b],
                                            .changes = own,
                                            .rollback = request->rollback >= ROLLBACK_REVISION,
-                                           .ends_trial = request->rollback == ROLLBACK_TRIAL,
+                                           .ends_unconfirmed = request->rollback == ROLLBACK_TRIAL,
                                            .keeps_data = request->rollback != ROLLBACK_NONE,
-                                           .on_trial = request->on_trial,
+                                           .unconfirmed = request->unconfirmed,
                                            .done = transaction_step_ended,
                                            .transaction = transaction};
         for (size_t i = 0; i < all->count; i++)

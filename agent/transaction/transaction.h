@@ -58,9 +58,9 @@ struct transaction_request {
     const char *comment;                   /**< What for, or NULL. */
     uint32_t session;                      /**< NETCONF session-id, or 0. */
     enum rollback_kind rollback;
-    bool on_trial; /**< It is to be confirmed; the hook begin says so. */
-    bool recovery; /**< Access control does not concern the asker. */
-    bool stored;   /**< Set before finished(): the change holds, whatever the outcome says. */
+    bool unconfirmed; /**< It is to be confirmed; the hook begin says so. */
+    bool recovery;    /**< Access control does not concern the asker. */
+    bool stored;      /**< Set before finished(): the change holds, whatever the outcome says. */
     struct transaction_gate *gate; /**< Set by a device group (gate.h); else NULL. */
 
     /**

@@ -30,7 +30,7 @@ static void end_change(struct backend_step *step, enum outcome outcome, bool bac
         cluster->applied = snapshot_ref(undone ? step->changes->before : step->changes->after);
         cluster_watch(cluster, cluster->applied);
     }
-    if (changes->count && !back && !step->ends_trial && outcome == DONE &&
+    if (changes->count && !back && !step->ends_unconfirmed && outcome == DONE &&
         cluster_has_nodes(cluster, changes->after) && !cluster_manager_runs(cluster) &&
         may_start_manager(step))
         cluster_expect_manager(cluster);
@@ -45,7 +45,7 @@ static void on_configured(struct backend_step *step, enum outcome outcome, struc
 {
     if (outcome != DONE)
         error_move(&step->error, err);
-    end_change(step, step->ends_trial && !back ? DONE : outcome, back);
+    end_change(step, step->ends_unconfirmed && !back ? DONE : outcome, back);
 }
 
 static void on_applied(void *arg, enum outcome outcome, struct error *err)
@@ -101,14 +101,14 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
     if (cluster_ends_watching(step))
         step->notes = strdup("The cluster is not watched any more, and keeps what the commit has "
                              "configured there.\n");
-    else if (step->ends_trial && cluster_has_nodes(cluster, step->changes->before) &&
+    else if (step->ends_unconfirmed && cluster_has_nodes(cluster, step->changes->before) &&
              !cluster_has_nodes(cluster, step->changes->after))
         step->notes = strdup("Noria does not stop a cluster that the commit has started, and "
                              "leaves its files.\n");
     /* After a crash, only the member that has patched the shared configuration takes that back. */
     const bool follows =
         changes->peers.before && !seat->engine->by_files && cluster_is_for_manager(&changes->set);
-    if (!step->ends_trial && !follows)
+    if (!step->ends_unconfirmed && !follows)
         cluster_undo_note(cluster, step,
                           changes->set.count && seat->watcher && seat->engine->base
                               ? seat->engine->base(seat->watcher)

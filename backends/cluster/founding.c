@@ -33,7 +33,7 @@ enum outcome cluster_founding_plan(struct backend_step *step)
     const struct entry_list nodes =
         lookup_list(agent->schema, plan->set.after, CLUSTER_TOP "/node");
     /* A member that becomes a node of the group's cluster finds nodes in agent->configured. */
-    if (!nodes.count || cluster_has_nodes(cluster, agent->configured) || step->ends_trial ||
+    if (!nodes.count || cluster_has_nodes(cluster, agent->configured) || step->ends_unconfirmed ||
         !cluster_is_for_manager(&plan->set) ||
         cluster_engine_of(cluster, plan->set.after)->engine->by_files)
         return DONE;
@@ -44,12 +44,12 @@ enum outcome cluster_founding_plan(struct backend_step *step)
     for (size_t i = 0; nodes.count > 1 && i < nodes.count; i++)
         if (!replica_reaches(agent, leaf_value(nodes.entries[i]->node, "name")))
             unreached = leaf_value(nodes.entries[i]->node, "name");
-    if (cluster->state->engine && (unreached || step->on_trial || !is_half_built(cluster, plan)))
+    if (cluster->state->engine && (unreached || step->unconfirmed || !is_half_built(cluster, plan)))
         return DONE;
     plan->peers.founds = plan->peers.spares_manager = true;
-    if (!unreached && !step->on_trial)
+    if (!unreached && !step->unconfirmed)
         return DONE;
-    if (step->keeps_data && !step->on_trial && !plan->peers.grouped) {
+    if (step->keeps_data && !step->unconfirmed && !plan->peers.grouped) {
         plan->peers.founds = false;
         plan->defers_resources = true;
         return DONE;
@@ -57,7 +57,7 @@ enum outcome cluster_founding_plan(struct backend_step *step)
     if (unreached && plan->peers.grouped)
         return refuse(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,
                       "The cluster does not run yet, and its node %s takes no part in this commit. "
-                      "Commit again when 'noria group' shows that member as level, or commit the "
+                      "Commit again when 'noria group' shows that member in sync, or commit the "
                       "nodes first.",
                       unreached);
     return refuse(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,

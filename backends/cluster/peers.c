@@ -42,14 +42,14 @@ static bool stops_being_node(const struct backend_step *step)
     const struct snapshot *target = replica_target(step->backend->agent);
     if (cluster_has_nodes(cluster, step->changes->after))
         return false;
-    return step->ends_trial ? cluster_has_nodes(cluster, step->changes->before)
-                            : target && cluster_has_nodes(cluster, target);
+    return step->ends_unconfirmed ? cluster_has_nodes(cluster, step->changes->before)
+                                  : target && cluster_has_nodes(cluster, target);
 }
 
 static bool spares_manager(const struct backend_step *step)
 {
     const struct cluster *cluster = step->backend->data;
-    if (step->ends_trial)
+    if (step->ends_unconfirmed)
         return cluster->followed && (!has_current_copy(cluster) || stops_being_node(step));
     if (stops_being_node(step))
         return true;
@@ -66,8 +66,8 @@ struct cluster_peers cluster_peers_find(const struct backend_step *step)
         return (struct cluster_peers){0};
     return (struct cluster_peers){
         .grouped = true,
-        .catches_up = !step->ends_trial && replica_catches_up(agent),
-        .together = !step->on_trial && !step->ends_trial &&
+        .catches_up = !step->ends_unconfirmed && replica_catches_up(agent),
+        .together = !step->unconfirmed && !step->ends_unconfirmed &&
                     reaches_all_nodes(step->backend, after) &&
                     (replica_catches_up(agent) || all_nodes_run(step->backend, after)),
         .spares_manager = spares_manager(step)};
@@ -86,7 +86,7 @@ enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peer
 {
     struct cluster *cluster = step->backend->data;
     const struct change_set *changes = &((const struct cluster_changes *)step->plan)->set;
-    if (!peers->grouped || step->ends_trial)
+    if (!peers->grouped || step->ends_unconfirmed)
         return DONE;
     if ((peers->together || peers->founds) &&
         !reaches_all_nodes(step->backend, step->changes->after))

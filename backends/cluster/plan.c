@@ -144,7 +144,7 @@ static enum outcome check_volumes(struct backend_step *step)
                                                   .after = whole ? whole : step->changes->after,
                                                   .grouped = grouped,
                                                   .partial = grouped && !whole};
-    if (step->rollback || step->ends_trial || step->keeps_data || replica_catches_up(agent))
+    if (step->rollback || step->ends_unconfirmed || step->keeps_data || replica_catches_up(agent))
         return DONE;
     return cluster_volumes_check(&change, &step->error);
 }
@@ -202,7 +202,7 @@ enum outcome cluster_check_change(const struct cluster *cluster, const struct cl
 bool cluster_ends_watching(const struct backend_step *step)
 {
     const struct cluster_changes *changes = step->plan;
-    return step->ends_trial && changes->set.count &&
+    return step->ends_unconfirmed && changes->set.count &&
            check_watched(step->backend->data, &changes->set, NULL) != DONE;
 }
 
@@ -214,7 +214,7 @@ bool cluster_has_nodes(const struct cluster *cluster, const struct snapshot *sna
 bool cluster_leaves_engine(const struct backend_step *step)
 {
     const struct cluster *cluster = step->backend->data;
-    return step->ends_trial && !cluster_has_nodes(cluster, step->changes->after) &&
+    return step->ends_unconfirmed && !cluster_has_nodes(cluster, step->changes->after) &&
            cluster_engine_of(cluster, step->changes->before)->engine->by_files &&
            !cluster_engine_of(cluster, step->changes->after)->engine->by_files;
 }
@@ -223,9 +223,9 @@ bool cluster_leaves_engine(const struct backend_step *step)
 static void on_reviewed(void *arg, enum outcome outcome, struct error *err)
 {
     struct backend_step *step = arg;
-    if (outcome != DONE && !step->ends_trial)
+    if (outcome != DONE && !step->ends_unconfirmed)
         error_move(&step->error, err);
-    step_done(step, step->ends_trial ? DONE : outcome);
+    step_done(step, step->ends_unconfirmed ? DONE : outcome);
 }
 
 static void review(struct backend_step *step, const struct cluster_changes *plan)
@@ -235,9 +235,9 @@ static void review(struct backend_step *step, const struct cluster_changes *plan
     const struct cluster_seat *seat = cluster_engine_of(cluster, changes->after);
     const bool interrupted = step == &cluster->undo.step;
     const struct cluster_review asked = {.changes = changes,
-                                         .guarded = !step->ends_trial,
-                                         .on_trial = step->on_trial,
-                                         .ends_trial = step->ends_trial,
+                                         .guarded = !step->ends_unconfirmed,
+                                         .unconfirmed = step->unconfirmed,
+                                         .ends_unconfirmed = step->ends_unconfirmed,
                                          .restores = step->keeps_data,
                                          .interrupted = interrupted,
                                          .peers = plan->peers,

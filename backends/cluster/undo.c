@@ -22,8 +22,9 @@ static void store(struct cluster *cluster, bool durable)
 {
     struct cluster_undo *undo = &cluster->undo;
     struct error err = {0};
-    if (cluster_tried_store(&undo->left, &undo->current, cluster->backend->agent->options.state_dir,
-                            durable, &err) != DONE)
+    if (cluster_unconfirmed_store(&undo->left, &undo->current,
+                                  cluster->backend->agent->options.state_dir, durable,
+                                  &err) != DONE)
         log_warning(AREA_CLUSTER, "%s If the agent ends now, the cluster keeps the change.",
                     error_message(&err));
     error_clear(&err);
@@ -37,10 +38,10 @@ void cluster_undo_note(struct cluster *cluster, const struct backend_step *step,
                        bool matters)
 {
     struct cluster_undo *undo = &cluster->undo;
-    if (!cluster_tried_add(&undo->current, step->changes, base))
+    if (!cluster_unconfirmed_add(&undo->current, step->changes, base))
         log_warning(AREA_CLUSTER, "no memory to note a commit for the next start");
     if (matters)
-        store(cluster, step->on_trial || base || undo->left.count);
+        store(cluster, step->unconfirmed || base || undo->left.count);
 }
 
 static void drop_changes(struct cluster_undo *undo)
@@ -55,14 +56,14 @@ static enum outcome find_changes(struct cluster *cluster, struct error *err)
 {
     struct cluster_undo *undo = &cluster->undo;
     undo->after = agent_running(cluster->backend->agent);
-    undo->before = cluster_tried_on(&undo->left, undo->after);
+    undo->before = cluster_unconfirmed_on(&undo->left, undo->after);
     return undo->before ? change_set_make(undo->before, undo->after, &undo->changes, err)
                         : fail_memory(err);
 }
 
 static void forget_left(struct cluster *cluster)
 {
-    cluster_tried_clear(&cluster->undo.left);
+    cluster_unconfirmed_clear(&cluster->undo.left);
     store(cluster, true);
     uv_timer_stop(&cluster->undo.due);
 }
@@ -142,7 +143,7 @@ static void attempt(struct cluster *cluster)
     undo->step = (struct backend_step){.backend = cluster->backend,
                                        .changes = &undo->changes,
                                        .rollback = true,
-                                       .ends_trial = true,
+                                       .ends_unconfirmed = true,
                                        .keeps_data = true,
                                        .done = on_prepared};
     if (find_changes(cluster, &undo->step.error) == DONE)
@@ -179,9 +180,10 @@ static void on_due(uv_timer_t *timer)
         attempt(cluster);
     else if ((state && state->manager == CLUSTER_SERVICE_STOPPED) ||
              uv_now(timer->loop) - cluster->undo.since > PATIENCE_MS)
-        backend_report_not_restored(cluster->backend,
-                                    "The agent ended during a commit or a trial. It takes the "
-                                    "change back in the cluster when that runs and has quorum.");
+        backend_report_not_restored(
+            cluster->backend,
+            "The agent ended during a commit, or before its confirmation. It takes the "
+            "change back in the cluster when that runs and has quorum.");
 }
 
 static void on_transaction(void *arg, const struct change_set *changes)
@@ -190,7 +192,7 @@ static void on_transaction(void *arg, const struct change_set *changes)
     struct cluster_undo *undo = &cluster->undo;
     const size_t left = undo->left.count;
     if (changes && !undo->busy)
-        cluster_tried_forget(&undo->left, changes);
+        cluster_unconfirmed_forget(&undo->left, changes);
     if (left != undo->left.count && !survey(cluster)) {
         forget_left(cluster);
         backend_report_restored(cluster->backend);
@@ -198,7 +200,7 @@ static void on_transaction(void *arg, const struct change_set *changes)
     if (!undo->current.count || cluster->drift.commits ||
         confirmed_is_pending(cluster->backend->agent->confirmed))
         return;
-    cluster_tried_clear(&undo->current);
+    cluster_unconfirmed_clear(&undo->current);
     store(cluster, true);
 }
 
@@ -213,8 +215,8 @@ void cluster_undo_open(struct cluster *cluster)
     undo->since = uv_now(backend->loop);
     undo->follower = (struct transactions_follower){.ended = on_transaction, .arg = cluster};
     transactions_follow(backend->agent->transactions, &undo->follower);
-    if (cluster_tried_load(&undo->left, backend->schema, backend->agent->options.state_dir, &err) !=
-        DONE)
+    if (cluster_unconfirmed_load(&undo->left, backend->schema, backend->agent->options.state_dir,
+                                 &err) != DONE)
         log_warning(AREA_CLUSTER, "%s The cluster may keep a change that was not stored.",
                     error_message(&err));
     if (undo->left.count && survey(cluster))
@@ -231,6 +233,6 @@ void cluster_undo_close(struct cluster *cluster)
     while (undo->busy)
         uv_run(cluster->backend->loop, UV_RUN_ONCE);
     transactions_unfollow(cluster->backend->agent->transactions, &undo->follower);
-    cluster_tried_clear(&undo->left);
-    cluster_tried_clear(&undo->current);
+    cluster_unconfirmed_clear(&undo->left);
+    cluster_unconfirmed_clear(&undo->current);
 }

@@ -8,14 +8,15 @@
 
 #include "agent/core/backend.h"
 #include "agent/transaction/transaction.h"
-#include "backends/cluster/tried.h"
+#include "backends/cluster/unconfirmed.h"
 
 struct cluster;
 
 /** What may have to be taken back. */
 struct cluster_undo {
-    struct cluster_tried left;    /**< By an earlier agent. */
-    struct cluster_tried current; /**< By this one, until the commits are stored and confirmed. */
+    struct cluster_unconfirmed left; /**< By an earlier agent. */
+    struct cluster_unconfirmed
+        current; /**< By this one, until the commits are stored and confirmed. */
     struct transactions_follower follower;
     uv_timer_t due;           /**< Of the next attempt. The backend closes it. */
     uint64_t since;           /**< When the agent began to wait for the cluster, by uv_now(). */

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "backends/compute/model/leaves.h"
-#include "backends/compute/model/make.h"
+#include "backends/compute/model/wanted_conf.h"
 #include "base/log.h"
 
 /* What is being taken over. */

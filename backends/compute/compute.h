@@ -21,7 +21,7 @@
 #include "agent/steering/steering.h"
 #include "backends/compute/model/area.h"
 #include "backends/compute/model/host_list.h"
-#include "backends/compute/model/make.h"
+#include "backends/compute/model/wanted_conf.h"
 #include "backends/compute/slurm/console.h"
 #include "backends/compute/slurm/reason.h"
 #include "base/text.h"

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backends/compute/model/make.h"
+#include "backends/compute/model/wanted_conf.h"
 
 #define JOB_FIELDS 6
 

@@ -1,6 +1,6 @@
 /*
- * Announcements: changed verdicts and quorums wait here to be told (log, alarm, event, command)
- * until the kernel has been told.
+ * Announcements: changed check results and quorums wait here to be told (log, alarm, event,
+ * command) until the kernel has been told.
  *
  * Where thousands of real servers fail at once, telling of one takes longer than deciding on it. So
  * the turn of the loop in which they are noted is left to those who steer, and then they are told
@@ -20,7 +20,7 @@ struct announcements *announcements_new(uv_loop_t *loop);
 /** End; what still waits is told. What is freed is freed while the loop runs out. NULL is legal. */
 void announcements_free(struct announcements *announcements);
 
-/** Tell of the verdict on a real server as it is now, soon. */
+/** Tell of the check result on a real server as it is now, soon. */
 void announce_server(const struct health_server *server, const struct health_occasion *occasion);
 
 /** Tell of the quorum as it is now, soon. */

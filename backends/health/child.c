@@ -224,7 +224,7 @@ static bool start_process(struct health_child *child)
     const struct companion_options options = {.name = "noria-checks",
                                               .argument = child->backend->agent->options.yang_dirs,
                                               .area = AREA_HEALTH,
-                                              .loss = "verdicts stay as they are until then",
+                                              .loss = "check results stay as they are until then",
                                               .urgent = true,
                                               .ended = on_process_ended,
                                               .arg = child};

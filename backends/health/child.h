@@ -40,8 +40,8 @@ struct child_check {
     uint32_t run;    /**< Of the last run. */
     uint32_t known;  /**< The process that knows the check, by child.c's count. */
     bool running;
-    bool awaited;     /**< The next result may change a verdict, whatever it is. The probe's. */
-    bool lost;        /**< The last run ended for want of the process, and says nothing. */
+    bool awaited; /**< The next result may change a check result, whatever it is. The probe's. */
+    bool lost;    /**< The last run ended for want of the process, and says nothing. */
     uint64_t latency; /**< Of the run whose result is being told, in nanoseconds; else 0. */
     struct health_child *child;
     struct check_job *job;

@@ -1,5 +1,5 @@
 /*
- * FIFOs that are told of verdicts and quorums, a line each, as keepalived writes them.
+ * FIFOs that are told of check results and quorums, a line each, as keepalived writes them.
  *
  * A FIFO is made where there is none, and left in the end. Who does not read loses lines, and
  * nothing waits. Core thread.

@@ -60,8 +60,8 @@ static const char *explain_down(const struct health_real_observation *real)
                            : "Its checks have not passed yet.";
 }
 
-/* A standby cannot know whether its verdicts still hold, and no client depends on them. */
-static void judge_verdict(const struct health_observation *observation, struct judgement *judgement)
+/* A standby cannot know whether its check results still hold, and no client depends on them. */
+static void judge_state(const struct health_observation *observation, struct judgement *judgement)
 {
     const struct health_real_observation *real = &observation->real;
     if (real->health == STEERING_DOWN && !observation->suspended &&
@@ -125,8 +125,8 @@ static void judge_engine(const struct health_observation *observation, struct ju
 void health_judge(const struct health_observation *observation, struct judgement *judgement)
 {
     switch (observation->topic) {
-    case HEALTH_TOPIC_VERDICT:
-        judge_verdict(observation, judgement);
+    case HEALTH_TOPIC_STATE:
+        judge_state(observation, judgement);
         break;
     case HEALTH_TOPIC_QUORUM:
         judge_quorum(observation, judgement);

@@ -19,10 +19,11 @@ enum health_kind {
 
 /** What an observation is about. */
 enum health_topic {
-    HEALTH_TOPIC_VERDICT, /**< What the checks of a real server have come to. Published. */
+    HEALTH_TOPIC_STATE,   /**< What the checks of a real server have come to. Published. */
     HEALTH_TOPIC_QUORUM,  /**< Published. */
     HEALTH_TOPIC_ENGINE,  /**< Whether checks can be run. Published. */
-    HEALTH_TOPIC_RESULTS, /**< Whether a real server has fresh results. For each verdict. */
+    HEALTH_TOPIC_RESULTS, /**< Whether a real server has fresh results. For each reading of the
+                             status. */
 };
 
 /** What is known of a real server. */

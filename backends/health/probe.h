@@ -19,7 +19,7 @@ struct health_probe;
 struct probe_timing {
     uint64_t interval;
     uint64_t timeout;
-    uint64_t retry; /**< In place of interval while a subscriber's verdict may change. */
+    uint64_t retry; /**< In place of interval while a subscriber's check result may change. */
 };
 
 /** What came back in a run that has failed. */

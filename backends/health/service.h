@@ -2,7 +2,7 @@
  * Virtual servers and real servers as health checks see them.
  *
  * A service is made from an entry by plan.c, without effect; service_begin() puts it to work
- * in place of another one. server.c turns results of checks into verdicts. Core thread; what
+ * in place of another one. server.c turns results of checks into check results. Core thread; what
  * readers look at changes under health_engine.lock.
  */
 #ifndef NORIA_HEALTH_SERVICE_H
@@ -30,15 +30,15 @@ struct health_check {
     uint32_t number; /**< Unique in the virtual server, and kept. */
     struct verdict_rule rule;
     struct verdict_check verdict;
-    int64_t since;     /**< Of the verdict's state, in nanoseconds since 1970 UTC; 0: not known. */
-    bool alpha;        /**< It counts as failed until it has passed once. */
+    int64_t since; /**< Of the check result's state, in nanoseconds since 1970 UTC; 0: not known. */
+    bool alpha;    /**< It counts as failed until it has passed once. */
     bool log_failures; /**< Each failure is logged while it does not count as failed. */
     bool by_way;       /**< It goes by way of the virtual address. */
     int32_t weight;    /**< What it wants the weight to be, or CHECK_WEIGHT_NONE. */
     int32_t adjust;    /**< What it wants to be added to the weight. */
 };
 
-/** Why a verdict changes. */
+/** Why a check result changes. */
 enum health_cause {
     HEALTH_BY_CHECK,         /**< A check has said so. */
     HEALTH_BY_CONFIGURATION, /**< What is configured has changed. */
@@ -46,12 +46,12 @@ enum health_cause {
     HEALTH_BY_STOP,          /**< The agent ends; only commands are told. */
 };
 
-/** A change of a verdict, and what has made it. */
+/** A change of a check result, and what has made it. */
 struct health_occasion {
     enum health_cause cause;
     const struct health_check *check;  /**< Or NULL. */
     const struct probe_result *result; /**< Of the check, or NULL. */
-    enum steering_health health;       /**< The new verdict. */
+    enum steering_health health;       /**< The new check result. */
     bool first;                        /**< There was none before. */
 };
 
@@ -61,7 +61,7 @@ struct health_quorum {
     uint64_t weight_up; /**< Of servers that serve. */
 };
 
-/** A change of the verdict on a real server. */
+/** A change of the check result on a real server. */
 struct health_change {
     int64_t time; /**< Nanoseconds since 1970 UTC; 0: none. */
     enum steering_health health;
@@ -84,7 +84,7 @@ struct health_server {
     size_t check_count;
     struct health_check *checks;    /**< Owned. */
     enum steering_health raw;       /**< What its checks come to. */
-    enum steering_health health;    /**< The verdict: down, too, while it is flapping. */
+    enum steering_health health;    /**< The check result: down, too, while it is flapping. */
     enum steering_order_kind order; /**< What an operator has ordered. */
     int32_t order_weight;           /**< Of an order of a weight. */
     int64_t since;                  /**< Of health, in nanoseconds since 1970 UTC. */
@@ -233,7 +233,7 @@ static inline void service_for_each_check(struct health_service *service,
             act(&service->servers[i].checks[c].subscriber);
 }
 
-/** Run the command for a verdict. service_hooks.c */
+/** Run the command for a check result. service_hooks.c */
 void hook_server(const struct health_server *server, const struct health_occasion *occasion);
 
 /** Run the commands for the quorum. service_hooks.c */
@@ -241,7 +241,7 @@ void hook_quorum(const struct health_service *service, const struct health_quoru
 
 /* Events, notices.c: */
 
-/** A verdict and a cause as noria-health names them. Static strings. names.c */
+/** A check result and a cause as noria-health names them. Static strings. names.c */
 const char *health_state_name(enum steering_health health);
 const char *health_cause_name(enum health_cause cause);
 

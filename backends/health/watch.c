@@ -57,7 +57,7 @@ void watch_server(const struct health_server *server)
 {
     const struct health_engine *engine = server->service->engine;
     struct health_observation observation =
-        name_observation(HEALTH_TOPIC_VERDICT, server->service, server);
+        name_observation(HEALTH_TOPIC_STATE, server->service, server);
     struct health_real_observation *real = &observation.real;
     char resource[HEALTH_RESOURCE_SIZE];
     real->health = server->health;
@@ -118,7 +118,7 @@ void watch_service(struct health_service *service)
 void watch_end(const struct health_service *service, const struct health_server *server)
 {
     const struct health_observation observation =
-        name_observation(server ? HEALTH_TOPIC_VERDICT : HEALTH_TOPIC_QUORUM, service, server);
+        name_observation(server ? HEALTH_TOPIC_STATE : HEALTH_TOPIC_QUORUM, service, server);
     publish(service->engine, &observation);
 }
 

@@ -12,7 +12,8 @@
 
 /** What the kernel's table has of a real server. */
 enum ipvs_holding {
-    IPVS_HOLDING_UNREAD, /**< The table is too large for each verdict; comparisons watch it. */
+    IPVS_HOLDING_UNREAD, /**< The table is too large for each reading of the status; comparisons
+                            watch it. */
     IPVS_HOLDING_ACTIVE,
     IPVS_HOLDING_QUIET, /**< It has weight 0. */
     IPVS_HOLDING_ABSENT,

@@ -8,7 +8,7 @@
 
 /** A kind of condition. */
 enum kind {
-    /* Of a virtual server, for each verdict. */
+    /* Of a virtual server, for each reading of the status. */
     UNKNOWN,
     CHANGING,
     ABSENT,
@@ -30,7 +30,7 @@ enum kind {
     NOT_EXPORTED,
     LEARNING,
     UNPREPARED,
-    /* Of a director, for each verdict. */
+    /* Of a director, for each reading of the status. */
     DRAINED,
     /* Published. */
     DIRECTOR_DOWN,

@@ -34,7 +34,7 @@
 #define READING_AGE UINT64_C(2000000000)
 
 /* How long the kernel may lag behind a verdict on a real server, in nanoseconds. */
-#define VERDICT_LAG INT64_C(2000000000)
+#define RESULT_LAG INT64_C(2000000000)
 
 /* The addresses of VRRP instances that are enabled; sorted. */
 struct moving {
@@ -182,7 +182,7 @@ static bool is_changing(const struct survey *survey, const struct entry *entry,
         struct steering_server known;
         steering_read(survey->engine->backend->agent, &key, &known);
         if (server->reals[i].holding > IPVS_HOLDING_ACTIVE &&
-            llabs(clock_since(known.verdict.since)) < VERDICT_LAG)
+            llabs(clock_since(known.verdict.since)) < RESULT_LAG)
             return true;
     }
     return ipvs_directors_are_changing(survey->engine->directors, entry);

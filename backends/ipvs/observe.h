@@ -1,5 +1,5 @@
 /*
- * What each verdict reads from the kernel: the services, addresses and routes of all virtual
+ * What each status reads from the kernel: the services, addresses and routes of all virtual
  * servers. That costs too much to be watched all the time. Any thread.
  */
 #ifndef NORIA_IPVS_OBSERVE_H

@@ -9,7 +9,7 @@
 /** The operations of noria-null, for struct backend_ops. */
 extern const struct backend_operation null_operations[];
 
-/* steering.c: verdicts in place of health checks, and what they come to. */
+/* steering.c: check results in place of health checks, and what they come to. */
 
 void null_judge(struct backend *backend, struct backend_call *call);
 void null_sum(struct backend *backend, struct backend_call *call);

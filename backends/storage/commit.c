@@ -152,9 +152,9 @@ static bool add_parts(struct plan *plan, struct storage *storage)
             return false;
         part->terms =
             (struct storage_terms){.rollback = step->rollback,
-                                   .ends_trial = step->ends_trial,
+                                   .ends_unconfirmed = step->ends_unconfirmed,
                                    .keeps_data = step->keeps_data,
-                                   .on_trial = step->on_trial,
+                                   .unconfirmed = step->unconfirmed,
                                    .catches_up = replica_catches_up(step->backend->agent)};
         part->keeps = step->rollback;
         /* A catch-up skips commits, such as the one that has set when-removed. */
@@ -421,9 +421,9 @@ void storage_release(struct backend *backend, void *data)
         some = some || part->removal;
         storage_removal_leave(storage, part->removal);
         part->removal = NULL;
-        if (part->terms.on_trial)
-            storage_cleanup_add(storage, part->after, STORAGE_CLEANUP_ON_TRIAL);
-        storage->trial = storage->trial || part->terms.on_trial;
+        if (part->terms.unconfirmed)
+            storage_cleanup_add(storage, part->after, STORAGE_CLEANUP_UNCONFIRMED);
+        storage->unconfirmed = storage->unconfirmed || part->terms.unconfirmed;
     }
     if (plan && plan->mounts_noted)
         storage_cleanups_forget(storage, STORAGE_CLEANUP_APPLYING);
@@ -439,10 +439,10 @@ void storage_transaction_ended(void *arg, const struct change_set *changes)
 {
     struct storage *storage = arg;
     struct agent *agent = storage->backend->agent;
-    if (!storage->trial || confirmed_is_pending(agent->confirmed))
+    if (!storage->unconfirmed || confirmed_is_pending(agent->confirmed))
         return;
-    storage->trial = false;
-    storage_removals_end_trial(storage, !confirmed_was_taken_back(agent->confirmed));
-    storage_cleanups_forget(storage, STORAGE_CLEANUP_ON_TRIAL);
+    storage->unconfirmed = false;
+    storage_removals_end_unconfirmed(storage, !confirmed_was_taken_back(agent->confirmed));
+    storage_cleanups_forget(storage, STORAGE_CLEANUP_UNCONFIRMED);
     agent_post(agent, tidy_up, storage->backend);
 }

@@ -12,7 +12,7 @@ static const char *find_objection(const struct storage_terms *terms)
                "'blkdiscard --zeroout --force'.";
     if (terms->keeps_data)
         return "A rollback overwrites nothing: make this change by a commit of its own.";
-    if (terms->on_trial)
+    if (terms->unconfirmed)
         return "That cannot be taken back: commit it without a confirmation.";
     return NULL;
 }
@@ -21,16 +21,16 @@ bool storage_may_take_disk(const struct storage_terms *terms, const struct stora
                            const struct disk_content *content, char text[512])
 {
     const char *objection = find_objection(terms);
-    if (content->verdict == DISK_UNKNOWN)
+    if (content->state == DISK_UNKNOWN)
         snprintf(text, 512, "%.200s cannot be read, and so may hold data: %.250s.", disk->device,
                  content->text);
     else if (*content->user)
         snprintf(text, 512, "%.200s holds %.100s and is in use: %s. End that use first.",
                  disk->device, content->text, content->user);
-    else if (content->verdict == DISK_HOLDS && objection)
+    else if (content->state == DISK_HOLDS && objection)
         snprintf(text, 512, "%.200s holds data (%.100s), which would be lost. %s", disk->device,
                  content->text, objection);
-    else if (content->verdict == DISK_HOLDS && strcmp(content->name, disk->overwrite) != 0)
+    else if (content->state == DISK_HOLDS && strcmp(content->name, disk->overwrite) != 0)
         snprintf(text, 512,
                  "%.200s holds data (%.100s), which would be lost. Set its leaf overwrite to %s if "
                  "they may be.",
@@ -45,7 +45,7 @@ bool storage_has_file_system(const struct storage_volume *volume,
                              const struct disk_content *content)
 {
     const char *name = content->name + (strncmp(content->name, "dos-", 4) ? 0 : 4);
-    return content->verdict == DISK_HOLDS && !strcmp(name, storage_type_name(volume->type));
+    return content->state == DISK_HOLDS && !strcmp(name, storage_type_name(volume->type));
 }
 
 bool storage_is_held(const char *group, const char *volume, char text[512])
@@ -67,13 +67,13 @@ bool storage_may_format(const struct storage_terms *terms, const char *group,
                         const struct storage_volume *volume, const struct disk_content *content,
                         char text[512])
 {
-    const bool blank = content->verdict == DISK_EMPTY;
+    const bool blank = content->state == DISK_EMPTY;
     const char *word = blank ? DISK_NO_SIGNATURE : content->name,
                *objection = find_objection(terms);
     char finding[400];
     if (storage_is_held(group, volume->name, text))
         return false;
-    if (content->verdict == DISK_UNKNOWN) {
+    if (content->state == DISK_UNKNOWN) {
         snprintf(text, 512, "%.100s/%s cannot be read, and so may hold data: %.250s.", group,
                  volume->name, content->text);
         return false;

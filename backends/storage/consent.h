@@ -8,7 +8,7 @@
 
 /** What kind of transaction a change is; see struct backend_step. All false outside of commits. */
 struct storage_terms {
-    bool rollback, ends_trial, keeps_data, on_trial;
+    bool rollback, ends_unconfirmed, keeps_data, unconfirmed;
     bool catches_up; /**< The device group has made the commit without this node. */
     bool creates;    /**< No transaction, but the action create. */
 };

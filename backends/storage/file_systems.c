@@ -56,7 +56,7 @@ static int is_to_make(struct storage *storage, const struct storage_part *part,
                       const struct storage_step *step, struct disk_content *content, char text[512])
 {
     char device[STORAGE_PATH_SIZE];
-    *content = (struct disk_content){.verdict = DISK_EMPTY};
+    *content = (struct disk_content){.state = DISK_EMPTY};
     if (step->is_new)
         return 1;
     storage_device_path(&part->wide, step->volume, device);
@@ -88,7 +88,7 @@ static bool format(struct storage *storage, const struct storage_part *part,
     step->overwrote = !is_left_to_mkfs(content);
     if (!make(storage, part, step->volume, device, text))
         return false;
-    step->overwrote = content->verdict == DISK_HOLDS;
+    step->overwrote = content->state == DISK_HOLDS;
     storage_volume_mark_formatted(storage, part, step->volume);
     return true;
 }

@@ -253,7 +253,7 @@ static enum outcome check(struct storage *storage, struct storage_part *part,
         judge_volumes(storage, of, part->after);
     }
     const enum outcome outcome = storage_check(of, err);
-    return outcome == DONE && !of->there && !part->before && !part->terms.ends_trial
+    return outcome == DONE && !of->there && !part->before && !part->terms.ends_unconfirmed
                ? check_name(storage, part->after, err)
                : outcome;
 }

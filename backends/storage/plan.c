@@ -165,14 +165,15 @@ static bool plan_size(struct way *way)
             ? storage_extents(way->after, extent, group ? group->size : way->of->capacity)
             : 0;
     if (!way->there) {
-        if (!way->of->change || way->before || way->of->terms.ends_trial)
+        if (!way->of->change || way->before || way->of->terms.ends_unconfirmed)
             return false;
         add(way->plan, STORAGE_CREATE_VOLUME, way->after)->extents = way->after->size ? extents : 0;
         way->mode = STORAGE_EXCLUSIVE;
         way->is_new = true;
         return true;
     }
-    if (way->of->change && !way->of->terms.ends_trial && extents * extent > way->there->size) {
+    if (way->of->change && !way->of->terms.ends_unconfirmed &&
+        extents * extent > way->there->size) {
         struct storage_step *step = add(way->plan, STORAGE_EXTEND_VOLUME, way->after);
         step->extents = extents;
         way->is_extended = true;
@@ -368,7 +369,7 @@ static bool formats_old_volume(const struct storage_plan *plan)
 void storage_plan_make(const struct storage_case *of, struct storage_plan *plan, char fault[512])
 {
     *fault = 0;
-    if (!of->there && (!of->after || !of->change || of->before || of->terms.ends_trial)) {
+    if (!of->there && (!of->after || !of->change || of->before || of->terms.ends_unconfirmed)) {
         if (of->after)
             snprintf(fault, 512, "LVM finds no volume group %s on its disks.", of->after->name);
         return;

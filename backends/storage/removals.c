@@ -26,11 +26,11 @@ struct mark {
 struct storage_pending_removal {
     struct storage_pending_removal *next;
     struct mark group;
-    bool whole;      /* the group is removed, with all these volumes */
-    bool held;       /* by a transaction, or by a job of the worker */
-    bool on_trial;   /* its commit is not confirmed yet */
-    bool inherited;  /* from an earlier agent, and not tried since */
-    char fault[512]; /* why the last attempt has failed, or "" */
+    bool whole;       /* the group is removed, with all these volumes */
+    bool held;        /* by a transaction, or by a job of the worker */
+    bool unconfirmed; /* its commit is not confirmed yet */
+    bool inherited;   /* from an earlier agent, and not tried since */
+    char fault[512];  /* why the last attempt has failed, or "" */
     bool shared, sanlock;
     struct storage_disk *disks;
     struct mark *volumes;
@@ -106,7 +106,7 @@ enum outcome storage_removal_note(struct storage *storage, struct storage_part *
         memcpy(removal->group.uuid, there->uuid, sizeof(there->uuid));
         removal->whole = whole;
         removal->held = true;
-        removal->on_trial = part->terms.on_trial;
+        removal->unconfirmed = part->terms.unconfirmed;
         removal->shared = part->wide.shared;
         removal->sanlock = part->wide.sanlock;
         note_disks(removal, part);
@@ -183,14 +183,14 @@ void storage_removal_end(struct storage *storage, struct storage_pending_removal
     publish(storage);
 }
 
-void storage_removals_end_trial(struct storage *storage, bool confirmed)
+void storage_removals_end_unconfirmed(struct storage *storage, bool confirmed)
 {
     for (struct storage_pending_removal *removal = storage->removals, *next; removal;
          removal = next) {
         next = removal->next;
-        if (!removal->on_trial || removal->held)
+        if (!removal->unconfirmed || removal->held)
             continue;
-        removal->on_trial = false;
+        removal->unconfirmed = false;
         if (confirmed)
             state_file_changed(storage->removals_file);
         else
@@ -402,7 +402,7 @@ void storage_removals_retry(struct storage *storage)
     for (struct storage_pending_removal *removal = storage->removals; removal;
          removal = removal->next) {
         struct attempt *attempt =
-            removal->held || removal->on_trial ? NULL : calloc(1, sizeof(*attempt));
+            removal->held || removal->unconfirmed ? NULL : calloc(1, sizeof(*attempt));
         if (!attempt)
             continue;
         attempt->job = (struct storage_job){.run = run, .done = on_done};
@@ -422,7 +422,7 @@ static bool write_removals(FILE *stream, const void *arg)
     const struct storage *storage = arg;
     for (const struct storage_pending_removal *removal = storage->removals; removal;
          removal = removal->next) {
-        if (removal->on_trial)
+        if (removal->unconfirmed)
             continue;
         fprintf(stream, "%s %s %s %s\n", removal->whole ? "group" : "volumes", removal->group.name,
                 removal->group.uuid,

@@ -46,11 +46,11 @@ static bool prepare_disk(struct storage *storage, const struct storage_part *par
                          struct storage_step *step, const struct storage_disk *disk, char text[512])
 {
     struct disk_content content = disk->content;
-    if (content.verdict != DISK_EMPTY)
+    if (content.state != DISK_EMPTY)
         disk_judge(disk->device, &storage->ending, &content);
     if (!storage_may_take_disk(&part->terms, disk, &content, text))
         return false;
-    if (content.verdict == DISK_EMPTY || !strcmp(content.name, "LVM2_member"))
+    if (content.state == DISK_EMPTY || !strcmp(content.name, "LVM2_member"))
         return true;
     if (!disk_clear(disk->device, &storage->ending, text))
         return false;

@@ -93,7 +93,7 @@ struct storage {
     struct state_file *cleanups_file;
     atomic_uint cleanups_due; /**< Cleanups that are to be retried. */
     struct transactions_follower follower;
-    bool trial;               /**< A pending confirmed commit has changed storage. Core thread. */
+    bool unconfirmed;         /**< A pending confirmed commit has changed storage. Core thread. */
     struct storage_job *left; /**< The worker's: jobs whose done() is still due. */
     unsigned turn;            /**< The worker's: how many jobs it has begun. */
     struct storage_answers answers; /**< The watcher's. */
@@ -407,15 +407,15 @@ void storage_removal_end(struct storage *storage, struct storage_pending_removal
 void storage_removals_retry(struct storage *storage);
 
 /** A confirmed commit has ended: its removals become due, or are cancelled. */
-void storage_removals_end_trial(struct storage *storage, bool confirmed);
+void storage_removals_end_unconfirmed(struct storage *storage, bool confirmed);
 
 /* cleanup.c: on the core thread */
 
 /** When a cleanup runs. After a restart, all are due. */
 enum storage_cleanup_state {
     STORAGE_CLEANUP_DUE,
-    STORAGE_CLEANUP_APPLYING, /**< Dormant: its commit is not stored yet. */
-    STORAGE_CLEANUP_ON_TRIAL, /**< Dormant: its commit waits to be confirmed. */
+    STORAGE_CLEANUP_APPLYING,    /**< Dormant: its commit is not stored yet. */
+    STORAGE_CLEANUP_UNCONFIRMED, /**< Dormant: its commit waits to be confirmed. */
 };
 
 /** Read the stored cleanups. @return false for want of memory. */

@@ -34,7 +34,7 @@ static bool is_below_drbd(struct storage *storage, const char *device)
 {
     struct disk_content content;
     disk_judge(device, &storage->ending, &content);
-    return content.verdict != DISK_HOLDS || strstr(content.name, "drbd") ||
+    return content.state != DISK_HOLDS || strstr(content.name, "drbd") ||
            !strncmp(content.user, "drbd", 4);
 }
 

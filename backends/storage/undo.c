@@ -80,7 +80,7 @@ static bool is_written(struct storage *storage, const struct storage_part *part,
     char device[STORAGE_PATH_SIZE];
     storage_device_path(&part->wide, step->volume, device);
     disk_judge(device, &storage->ending, &content);
-    return content.verdict != DISK_EMPTY || kernel_sectors_written(device) > step->sectors_written;
+    return content.state != DISK_EMPTY || kernel_sectors_written(device) > step->sectors_written;
 }
 
 static bool undo_creation(struct storage *storage, const struct storage_part *part,

@@ -361,7 +361,7 @@ enum outcome storage_check(const struct storage_case *of, struct error *err)
                          "See 'vgchange --lock-type' in lvmlockd(8).",
                          of->after->name);
     if (of->terms.rollback)
-        return of->before || of->terms.ends_trial ? DONE : check_disks(of, err);
+        return of->before || of->terms.ends_unconfirmed ? DONE : check_disks(of, err);
     enum outcome outcome = check_removed_volumes(of, err);
     if (outcome == DONE)
         outcome = check_disks(of, err);

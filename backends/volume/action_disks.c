@@ -57,7 +57,7 @@ struct creation {
 static bool look(struct creation *creation, const char *device, struct disk_content *content)
 {
     disk_judge(device, creation->place.hurry, content);
-    if (content->verdict == DISK_UNKNOWN)
+    if (content->state == DISK_UNKNOWN)
         return volume_fail(creation->fault, "Nobody can tell what %s holds: %s", device,
                            content->text);
     return !*content->user || (creation->shared && device == creation->place.meta) ||
@@ -77,7 +77,7 @@ static bool clear(struct creation *creation, const char *device)
 static bool has_foreign_meta(const struct creation *creation)
 {
     const struct disk_content *meta = &creation->meta;
-    return creation->place.meta && meta->verdict == DISK_HOLDS && !creation->shared &&
+    return creation->place.meta && meta->state == DISK_HOLDS && !creation->shared &&
            (meta->signatures || !creation->valid);
 }
 
@@ -127,7 +127,7 @@ static bool can_keep(struct creation *creation)
 static bool settle_meta(struct creation *creation)
 {
     const struct drbd_place *place = &creation->place;
-    const bool holds = creation->data.verdict == DISK_HOLDS;
+    const bool holds = creation->data.state == DISK_HOLDS;
     if (creation->word != OVERWRITE_DISK)
         return volume_fail(creation->fault,
                            "The meta-disk %s holds %s. Call this with confirm overwrite-disk to "
@@ -144,7 +144,7 @@ static bool settle_meta(struct creation *creation)
 static bool settle(struct creation *creation)
 {
     const struct drbd_place *place = &creation->place;
-    const bool holds = creation->data.verdict == DISK_HOLDS;
+    const bool holds = creation->data.state == DISK_HOLDS;
     if (has_foreign_meta(creation))
         return settle_meta(creation);
     if (holds && creation->word == NO_WORD)

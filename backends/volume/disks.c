@@ -114,9 +114,9 @@ static const char *find_doubt(const struct drbd_place *place, const struct volum
     if (disk->identity && !disk->used)
         return NULL;
     disk_judge(place->disk, place->hurry, &content);
-    return content.verdict == DISK_EMPTY     ? "it is empty"
-           : content.verdict == DISK_UNKNOWN ? "it cannot be read"
-                                             : NULL;
+    return content.state == DISK_EMPTY     ? "it is empty"
+           : content.state == DISK_UNKNOWN ? "it cannot be read"
+                                           : NULL;
 }
 
 const char *volume_disk_version_advice(const struct drbd_place *place)

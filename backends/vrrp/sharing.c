@@ -58,7 +58,7 @@ static enum outcome check_ready(struct backend_step *step, const struct entry *i
 enum outcome vrrp_check_new_owner(struct backend_step *step)
 {
     const struct agent *agent = step->backend->agent;
-    if (!replica_in_group(agent) || replica_catches_up(agent) || step->ends_trial)
+    if (!replica_in_group(agent) || replica_catches_up(agent) || step->ends_unconfirmed)
         return DONE;
     for (size_t i = 0; i < step->changes->count; i++) {
         const struct change *change = &step->changes->changes[i];

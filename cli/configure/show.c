@@ -10,7 +10,7 @@
 #include "cli/grammar/lines.h"
 #include "cli/grammar/withheld.h"
 #include "cli/group/group.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "cli/terminal.h"
 
 bool configure_print_difference(const struct lyd_node *old, const struct lyd_node *new)

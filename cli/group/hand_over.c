@@ -11,7 +11,7 @@
 #include "cli/grammar/quantity.h"
 #include "cli/group/duty.h"
 #include "cli/group/group.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "cli/operate/drain_director.h"
 #include "cli/operate/fail_over.h"
 #include "cli/operate/gateway.h"
@@ -187,7 +187,7 @@ static const struct lyd_node *find_member(const struct lyd_node *status, const c
     return NULL;
 }
 
-/* Each member that can win has to be level. If it tells no readiness, its verdict counts. */
+/* Each member that can win has to be in sync. If it tells no readiness, its status counts. */
 static enum outcome check_fitness(const struct survey *survey, const char *command,
                                   struct error *err)
 {
@@ -203,7 +203,7 @@ static enum outcome check_fitness(const struct survey *survey, const char *comma
                           "%s could get the addresses, but %s: 'noria group' says why. Nothing was "
                           "moved; 'noria group %s %s --force' moves them anyway.",
                           survey->names[i],
-                          lags ? "has another configuration" : "its verdict is critical", command,
+                          lags ? "has another configuration" : "its status is critical", command,
                           survey->names[0]);
     }
     return DONE;

@@ -5,7 +5,7 @@
 
 #include "base/milliseconds.h"
 #include "cli/group/group.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 
 #define WHOLE_MS 30000
@@ -55,10 +55,13 @@ void group_show_line(const struct lyd_node *data)
     const struct lyd_node *status = data_find(data_sibling(data, "device-group"), "status");
     const char *before = "Group: ";
     DATA_FOR(status, "member", member) {
-        /* The verdict of a member in any other state may be old. */
-        const bool told = data_find(member, "verdict") && (data_is(member, "state", "level") ||
-                                                           data_is(member, "state", "present"));
-        const char *word = data_text(member, told ? "verdict" : "state");
+        /* The status of a member in any other state may be old. */
+        const bool in_sync = data_is(member, "state", "level");
+        const bool told =
+            data_find(member, "verdict") && (in_sync || data_is(member, "state", "present"));
+        const char *word = told      ? data_text(member, "verdict")
+                           : in_sync ? "in sync"
+                                     : data_text(member, "state");
         terminal_print(PLAIN, "%s%s ", before, data_text(member, "name"));
         terminal_print(look_colour_of(view_tone(word)), "%s", word);
         terminal_print(PLAIN, "%s", data_next(member) ? "" : "\n");

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/path_name.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 #include "view/format.h"
 
@@ -82,15 +82,15 @@ void look_warn_of_unstored_orders(struct session *session)
 /* A condition may wait for its alarm, or have none. */
 static void show_no_alarms(struct session *session)
 {
-    struct look_verdict verdict;
-    if (!look_verdict_read(session, NULL, &verdict))
+    struct look_node_status node_status;
+    if (!look_node_status_read(session, NULL, &node_status))
         return;
-    if (view_area_tone(&verdict.view, NULL) >= TONE_WARNING)
+    if (view_area_tone(&node_status.view, NULL) >= TONE_WARNING)
         terminal_print(WARNING,
                        "No alarm is raised, but the node is not well: 'noria' says why.\n");
     else
-        terminal_print(verdict.view.node ? GOOD : PLAIN, "No alarms.\n");
-    look_verdict_free(&verdict);
+        terminal_print(node_status.view.node ? GOOD : PLAIN, "No alarms.\n");
+    look_node_status_free(&node_status);
 }
 
 static enum status show_all(const struct lyd_node *data, void *session)

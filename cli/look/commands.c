@@ -1,7 +1,7 @@
 /*
  * The commands that look.
  */
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 
 #include <stdio.h>
 

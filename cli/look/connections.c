@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 #include "view/format.h"
 

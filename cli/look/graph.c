@@ -9,7 +9,7 @@
 
 #include "base/clock.h"
 #include "cli/grammar/quantity.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 #include "view/format.h"
 

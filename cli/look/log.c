@@ -10,7 +10,7 @@
 #include "base/array.h"
 #include "base/clock.h"
 #include "cli/grammar/quantity.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "cli/look/sentence.h"
 #include "view/format.h"
 

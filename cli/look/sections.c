@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 
 #define COLUMNS_MOST 16
@@ -16,10 +16,10 @@ static void add_cell(struct table *table, const struct view_row *row,
     char *text = view_cell(row, column);
     const char *shown = text ? text : "";
     table_cell(table,
-               column->ink == INK_NAME      ? STRONG
-               : column->ink == INK_STATE   ? look_colour_of(row->standing.tone)
-               : column->ink == INK_VERDICT ? look_colour_of(view_tone(shown))
-                                            : PLAIN,
+               column->ink == INK_NAME     ? STRONG
+               : column->ink == INK_STATE  ? look_colour_of(row->standing.tone)
+               : column->ink == INK_STATUS ? look_colour_of(view_tone(shown))
+                                           : PLAIN,
                "%s", shown);
     free(text);
 }
@@ -59,14 +59,14 @@ static void show_table(const struct view_section *section, const struct view_tab
 }
 
 bool show_section(const struct view_section *section, const struct lyd_node *data,
-                  const struct view_verdict *verdict, bool brief)
+                  const struct view_status *node_status, bool brief)
 {
     const struct lyd_node *top = data_sibling(data, strchr(section->container, ':') + 1);
     bool any = false, gap = brief;
     for (const struct view_table *table = section->tables; table->objects; table++) {
         struct view_rows rows = {0};
         if (!brief || !table->detail)
-            view_rows_add(&rows, table, top, verdict);
+            view_rows_add(&rows, table, top, node_status);
         if (look_has_memory(!rows.failed) && rows.count) {
             terminal_print(PLAIN, "%s", gap ? "\n" : "");
             show_table(section, table, &rows, brief);
@@ -79,38 +79,39 @@ bool show_section(const struct view_section *section, const struct lyd_node *dat
 }
 
 static enum tone tone_of_areas(const struct view_section *section,
-                               const struct view_verdict *verdict)
+                               const struct view_status *node_status)
 {
-    const enum tone first = view_area_tone(verdict, section->areas[0]);
-    const enum tone second = section->areas[1] ? view_area_tone(verdict, section->areas[1]) : first;
+    const enum tone first = view_area_tone(node_status, section->areas[0]);
+    const enum tone second =
+        section->areas[1] ? view_area_tone(node_status, section->areas[1]) : first;
     return first > second ? first : second;
 }
 
 /* What the command of a section shows. */
 struct asked {
     const struct view_section *section;
-    struct look_verdict verdict;
+    struct look_node_status node_status;
 };
 
 static enum status show_asked(const struct lyd_node *data, void *arg)
 {
     const struct asked *asked = arg;
-    const struct view_verdict *verdict = &asked->verdict.view;
-    const enum tone tone = tone_of_areas(asked->section, verdict);
-    if (!show_section(asked->section, data, verdict, false))
+    const struct view_status *node_status = &asked->node_status.view;
+    const enum tone tone = tone_of_areas(asked->section, node_status);
+    if (!show_section(asked->section, data, node_status, false))
         terminal_print(PLAIN, "%s\n", asked->section->nothing);
-    show_conditions(verdict, &(struct look_choice){.section = asked->section});
-    show_missing_reasons(verdict, tone);
+    show_conditions(node_status, &(struct look_choice){.section = asked->section});
+    show_missing_reasons(node_status, tone);
     return look_status_of(tone);
 }
 
 enum status look_section(struct session *session, const struct view_section *section)
 {
     struct asked asked = {.section = section};
-    if (!look_verdict_read(session, section, &asked.verdict))
+    if (!look_node_status_read(session, section, &asked.node_status))
         return STATUS_UNKNOWN;
     const enum status status = look_at(session, section->filter, show_asked, &asked);
-    look_verdict_free(&asked.verdict);
+    look_node_status_free(&asked.node_status);
     return status;
 }
 

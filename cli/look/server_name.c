@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 
 /* Virtual servers with a name, with an address, or with a real server of that address. */

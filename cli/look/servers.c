@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 #include "view/format.h"
 
@@ -42,15 +42,15 @@ static void show_rules(const struct lyd_node *server)
 /* What 'noria servers NAME' asks for. */
 struct asked {
     const char *name;
-    struct look_verdict verdict;
+    struct look_node_status node_status;
 };
 
-static void show_details(const struct view_row *row, const struct view_verdict *verdict)
+static void show_details(const struct view_row *row, const struct view_status *node_status)
 {
     const struct lyd_node *server = row->object;
     struct view_rows reals = {0};
     show_rows(row->table->columns, row, 1);
-    view_rows_add(&reals, &view_real_servers, lyd_parent(server), verdict);
+    view_rows_add(&reals, &view_real_servers, lyd_parent(server), node_status);
     terminal_print(PLAIN, "\n");
     if (look_has_memory(!reals.failed))
         show_rows(view_real_servers.columns, reals.list, reals.count);
@@ -67,9 +67,9 @@ static void show_details(const struct view_row *row, const struct view_verdict *
 static enum status show_one(const struct lyd_node *data, void *arg)
 {
     const struct asked *asked = arg;
-    const struct view_verdict *verdict = &asked->verdict.view;
+    const struct view_status *node_status = &asked->node_status.view;
     struct view_rows rows = {0};
-    view_rows_add(&rows, view_servers.tables, data_sibling(data, "virtual-servers"), verdict);
+    view_rows_add(&rows, view_servers.tables, data_sibling(data, "virtual-servers"), node_status);
     if (!rows.count || !*asked->name) { /* a filter without a name fits all */
         terminal_error("there is no virtual server '%s'; 'noria servers' lists them", asked->name);
         free(rows.list);
@@ -78,11 +78,11 @@ static enum status show_one(const struct lyd_node *data, void *arg)
     const struct format path = look_server_path(asked->name);
     const struct view_standing *standing = &rows.list->standing;
     const enum tone tone = standing->tone != TONE_NONE ? standing->tone
-                           : verdict->node             ? view_area_tone(verdict, path.text)
+                           : node_status->node         ? view_area_tone(node_status, path.text)
                                                        : TONE_NONE;
-    show_details(rows.list, verdict);
-    show_conditions(verdict, &(struct look_choice){.path = path.text});
-    show_missing_reasons(verdict, tone);
+    show_details(rows.list, node_status);
+    show_conditions(node_status, &(struct look_choice){.path = path.text});
+    show_missing_reasons(node_status, tone);
     if (standing->tone >= TONE_WARNING)
         terminal_print(PLAIN, "\n'noria diagnose %s' says what to do.\n", asked->name);
     free(rows.list);
@@ -102,7 +102,7 @@ enum status look_servers(struct session *session, int argc, char **argv)
         return look_section(session, &view_servers);
     struct format room;
     struct asked asked = {.name = look_server_name(session, argv[0], argv[1], &room)};
-    if (!asked.name || !look_verdict_read(session, &view_servers, &asked.verdict))
+    if (!asked.name || !look_node_status_read(session, &view_servers, &asked.node_status))
         return STATUS_UNKNOWN;
     char *name = format_xml(asked.name), *filter = NULL;
     enum status status = STATUS_UNKNOWN;
@@ -111,7 +111,7 @@ enum status look_servers(struct session *session, int argc, char **argv)
                          "<virtual-server><name>%s</name></virtual-server>" FILTER_SERVERS_END,
                          name) > 0)
         status = look_at(session, filter, show_one, &asked);
-    look_verdict_free(&asked.verdict);
+    look_node_status_free(&asked.node_status);
     free(filter);
     free(name);
     return status;

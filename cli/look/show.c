@@ -10,7 +10,7 @@
 #include "cli/grammar/draft.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 
 /* An anydata holds a tree of its own. */

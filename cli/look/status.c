@@ -10,7 +10,7 @@
 
 #include "base/path_name.h"
 #include "cli/group/group.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 #include "view/format.h"
 
@@ -31,8 +31,8 @@ static const char filter_editors[] =
 struct node_state {
     struct lyd_node *data, *servers, *conditions;
     const struct lyd_node *agent, *alarms;
-    struct view_verdict verdict;
-    struct view_verdict uncut; /* if the verdict's lists are cut: all conditions of the rows */
+    struct view_status node_status;
+    struct view_status uncut; /* if the status's lists are cut: all conditions of the rows */
     uint64_t server_count;
 };
 
@@ -53,7 +53,7 @@ static bool read_faulty_servers(struct session *session, struct node_state *stat
     FILE *stream = open_memstream(&filter, &size);
     if (!look_has_memory(stream))
         return false;
-    const size_t count = view_faulty_servers(&state->verdict, names, LINES_MOST);
+    const size_t count = view_faulty_servers(&state->node_status, names, LINES_MOST);
     fputs(FILTER_SERVERS_BEGIN, stream);
     for (size_t i = 0; i < count; i++) {
         fputs("<virtual-server>", stream);
@@ -74,23 +74,23 @@ static bool has_all_servers(const struct node_state *state)
 }
 
 /* Read the conditions of the rows that may be cut off. Of many virtual servers, only those are
- * drawn whose heaviest condition the verdict lists. */
+ * drawn whose heaviest condition the status lists. */
 static bool read_uncut(struct session *session, struct node_state *state)
 {
     const struct view_section *sections[SECTIONS_MOST + 1] = {0};
     size_t count = 0;
-    if (!view_verdict_is_cut(state->verdict.node))
+    if (!view_status_is_cut(state->node_status.node))
         return true;
     if (has_all_servers(state))
         sections[count++] = &view_servers;
     terminal.mute = true;
     for (size_t i = 0; view_registry[i] && count < SECTIONS_MOST; i++)
-        if (show_section(view_registry[i], state->data, &state->verdict, true))
+        if (show_section(view_registry[i], state->data, &state->node_status, true))
             sections[count++] = view_registry[i];
     terminal.mute = false;
     return !count || (look_read_conditions(session, sections, &state->conditions) &&
-                      look_has_memory(view_verdict_read(&state->uncut, state->verdict.node,
-                                                        state->conditions, NULL)));
+                      look_has_memory(view_status_read(&state->uncut, state->node_status.node,
+                                                       state->conditions, NULL)));
 }
 
 /* Ask for all but the virtual servers. @return To be freed; NULL for want of memory. */
@@ -101,7 +101,7 @@ static char *filter_of_node(void)
     FILE *stream = open_memstream(&filter, &size);
     if (!stream)
         return NULL;
-    fprintf(stream, "%s%s%s%s%s", filter_agent, filter_editors, filter_verdict, filter_alarms,
+    fprintf(stream, "%s%s%s%s%s", filter_agent, filter_editors, filter_node_status, filter_alarms,
             GROUP_FILTER);
     for (const struct view_section *const *section = view_registry; *section; section++)
         fputs((*section)->filter, stream);
@@ -119,8 +119,8 @@ static bool read_state(struct session *session, struct node_state *state)
     state->agent = data_sibling(state->data, "agent");
     state->alarms = data_sibling(state->data, "alarms");
     state->server_count = length_of(state->agent, SERVER_LIST);
-    if (!look_has_memory(view_verdict_read(&state->verdict, data_sibling(state->data, "verdict"),
-                                           NULL, state->alarms)) ||
+    if (!look_has_memory(view_status_read(&state->node_status, data_sibling(state->data, "verdict"),
+                                          NULL, state->alarms)) ||
         !read_uncut(session, state))
         return false;
     return has_all_servers(state) ? look_read(session, view_servers.filter, &state->servers)
@@ -142,10 +142,10 @@ static void break_line(char *line)
 static void write_headline(FILE *out, const struct node_state *state, enum tone tone)
 {
     const size_t alarms = data_count(data_find(state->alarms, "alarm-list"), "alarm");
-    fputs(view_headline(&state->verdict, tone), out);
-    if (!state->verdict.node && state->verdict.count) {
-        char *resource = path_name(state->verdict.conditions->resource, false);
-        fprintf(out, ": %s (%s)", resource ? resource : "", state->verdict.conditions->kind);
+    fputs(view_headline(&state->node_status, tone), out);
+    if (!state->node_status.node && state->node_status.count) {
+        char *resource = path_name(state->node_status.conditions->resource, false);
+        fprintf(out, ": %s (%s)", resource ? resource : "", state->node_status.conditions->kind);
         free(resource);
     }
     if (alarms)
@@ -189,7 +189,7 @@ static void show_unconfirmed(const struct lyd_node *agent)
     const char *user = data_text(commit, "user"), *session = data_text(commit, "session-id");
     if (!commit)
         return;
-    terminal_print(WARNING, "The last commit is on trial: it is taken back in %s unless %s ",
+    terminal_print(WARNING, "The last commit is not confirmed: it is taken back in %s unless %s ",
                    format_rest(data_text(commit, "expires")).text, *user ? user : "its user");
     if (*session)
         terminal_print(WARNING, "confirms it in session %s.\n", session);
@@ -211,21 +211,21 @@ static void show_uncommitted(const struct lyd_node *data)
 
 static void show_state(const struct node_state *state, enum tone tone)
 {
-    const struct view_verdict *verdict = &state->verdict;
-    const struct view_verdict *uncut = state->conditions ? &state->uncut : verdict;
+    const struct view_status *node_status = &state->node_status;
+    const struct view_status *uncut = state->conditions ? &state->uncut : node_status;
     if (data_find(state->alarms, "alarm-list/alarm") ||
         !data_find(state->alarms, "alarm-list/number-of-alarms"))
         terminal_print(PLAIN, "\n");
     show_alarms(state->alarms, LINES_MOST);
-    show_conditions(verdict, &(struct look_choice){0});
-    show_section(&view_servers, state->servers, has_all_servers(state) ? uncut : verdict, true);
+    show_conditions(node_status, &(struct look_choice){0});
+    show_section(&view_servers, state->servers, has_all_servers(state) ? uncut : node_status, true);
     for (const struct view_section *const *section = view_registry; *section; section++)
         show_section(*section, state->data, uncut, true);
-    if (!verdict->node && data_is(state->agent, "has-verdict", "true"))
-        terminal_print(BAD, "\nThe verdict is hidden from you: access control has to permit "
+    if (!node_status->node && data_is(state->agent, "has-verdict", "true"))
+        terminal_print(BAD, "\nThe status is hidden from you: access control has to permit "
                             "reading noria-alarms.\n");
     else
-        show_missing_reasons(verdict, tone);
+        show_missing_reasons(node_status, tone);
 }
 
 /* With --json, all that was read as one document. */
@@ -242,7 +242,7 @@ enum status look_status(struct session *session, int argc, char **argv)
 {
     struct node_state state = {0};
     const bool read = read_state(session, &state);
-    const enum tone tone = read ? view_node_tone(&state.verdict, state.alarms) : TONE_NONE;
+    const enum tone tone = read ? view_node_tone(&state.node_status, state.alarms) : TONE_NONE;
     if (read && !write_json(&state)) {
         show_headline(&state, tone);
         show_agent(state.agent);
@@ -251,8 +251,8 @@ enum status look_status(struct session *session, int argc, char **argv)
         show_uncommitted(state.data);
         show_state(&state, tone);
     }
-    view_verdict_free(&state.uncut);
-    view_verdict_free(&state.verdict);
+    view_status_free(&state.uncut);
+    view_status_free(&state.node_status);
     lyd_free_all(state.conditions);
     lyd_free_all(state.servers);
     lyd_free_all(state.data);

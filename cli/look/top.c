@@ -13,7 +13,7 @@
 
 #include "base/clock.h"
 #include "cli/grammar/quantity.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 
 #define REST 4 /* times as long as a look took, the next one waits at least */
@@ -49,7 +49,7 @@ static int compare(const void *one, const void *other, void *order)
 }
 
 /* @param lines How many there is room for; 0: all. */
-static void show_busiest(const struct lyd_node *servers, const struct view_verdict *verdict,
+static void show_busiest(const struct lyd_node *servers, const struct view_status *node_status,
                          const char *order, size_t lines)
 {
     static const struct view_column columns[] = {
@@ -61,7 +61,7 @@ static void show_busiest(const struct lyd_node *servers, const struct view_verdi
         {"OUT/S", "{#OUT/S}|0 B", .right = true},
         {0}};
     struct view_rows rows = {0};
-    view_rows_add(&rows, view_servers.tables, servers, verdict);
+    view_rows_add(&rows, view_servers.tables, servers, node_status);
     if (look_has_memory(!rows.failed) && rows.count)
         qsort_r(rows.list, rows.count, sizeof(*rows.list), compare, (void *)order);
     show_rows(columns, rows.list, lines && lines < rows.count ? lines : rows.count);
@@ -72,20 +72,20 @@ static void show_busiest(const struct lyd_node *servers, const struct view_verdi
 static bool look_once(struct session *session, const struct top *top)
 {
     struct lyd_node *data;
-    struct look_verdict verdict;
-    if (!look_verdict_read(session, &view_servers, &verdict))
+    struct look_node_status node_status;
+    if (!look_node_status_read(session, &view_servers, &node_status))
         return false;
     const bool answered = look_read(session, view_servers.filter, &data);
     if (answered && !look_json(data)) {
         bool live = terminal.live && top->rounds != 1;
         if (live)
             fputs("\033[H\033[J", stdout);
-        show_busiest(data_sibling(data, "virtual-servers"), &verdict.view, top->order,
+        show_busiest(data_sibling(data, "virtual-servers"), &node_status.view, top->order,
                      live && terminal.height > 3 ? (size_t)terminal.height - 2 : 0);
     }
     fflush(stdout);
     lyd_free_all(data);
-    look_verdict_free(&verdict);
+    look_node_status_free(&node_status);
     return answered;
 }
 

@@ -8,7 +8,7 @@
 #include "cli/grammar/change.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/place.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "cli/operate/operate.h"
 #include "cli/terminal.h"
 #include "view/data.h"

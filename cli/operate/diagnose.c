@@ -79,8 +79,8 @@ static bool is_shortage(const char *kind)
            !strcmp(kind, "descriptors-low");
 }
 
-/* The findings of the agent's verdict for which there is no other line. */
-static void check_findings(struct diagnosis *diagnosis, const struct view_verdict *verdict)
+/* The findings of the agent's status for which there is no other line. */
+static void check_findings(struct diagnosis *diagnosis, const struct view_status *node_status)
 {
     static const struct {
         const char *kind, *what, *advice;
@@ -94,8 +94,8 @@ static void check_findings(struct diagnosis *diagnosis, const struct view_verdic
         {"partly-full", "limits", "raise upper-threshold, or choose the scheduler lblcr"},
     };
     const struct format path = look_server_path(diagnosis->name);
-    for (size_t k = 0; k < verdict->count; k++) {
-        const struct view_condition *condition = &verdict->conditions[k];
+    for (size_t k = 0; k < node_status->count; k++) {
+        const struct view_condition *condition = &node_status->conditions[k];
         if (!strcmp(condition->kind, "replies-missing"))
             diagnosis->silence = condition->text;
         diagnosis->unanswered |=
@@ -109,13 +109,13 @@ static void check_findings(struct diagnosis *diagnosis, const struct view_verdic
     }
 }
 
-/* The diagnosis is never better than the verdict on the virtual server. */
-static void check_verdict(struct diagnosis *diagnosis, const struct view_verdict *verdict)
+/* The diagnosis is never better than the status on the virtual server. */
+static void check_node_status(struct diagnosis *diagnosis, const struct view_status *node_status)
 {
     const struct view_condition *cause =
-        view_standing_of(verdict, look_server_path(diagnosis->name).text).cause;
+        view_standing_of(node_status, look_server_path(diagnosis->name).text).cause;
     if (cause && look_status_of(cause->tone) > diagnosis->worst)
-        SAY(diagnosis, look_status_of(cause->tone), "verdict", "see 'noria status'", "%s",
+        SAY(diagnosis, look_status_of(cause->tone), "status", "see 'noria status'", "%s",
             cause->text);
 }
 
@@ -495,8 +495,8 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     free(only);
     if (!read)
         return STATUS_UNKNOWN;
-    struct look_verdict verdict;
-    if (!look_verdict_read(session, &view_servers, &verdict)) {
+    struct look_node_status node_status;
+    if (!look_node_status_read(session, &view_servers, &node_status)) {
         lyd_free_all(found.data);
         return STATUS_UNKNOWN;
     }
@@ -507,7 +507,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
                                   .table = table_new(columns)};
     check_table(&diagnosis);
     diagnosis_check_rules(&diagnosis);
-    check_findings(&diagnosis, &verdict.view);
+    check_findings(&diagnosis, &node_status.view);
     struct lyd_node *surroundings = read_surroundings(&diagnosis);
     const bool local = enter_director(&diagnosis);
     if (local) {
@@ -525,7 +525,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     }
     check_ways(&diagnosis, local);
     diagnosis_check_ecmp(&diagnosis, local);
-    check_verdict(&diagnosis, &verdict.view);
+    check_node_status(&diagnosis, &node_status.view);
     if (terminal.json)
         table_json(diagnosis.table);
     else
@@ -535,7 +535,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
                              "the clients to this node.\n");
     if (!terminal.json)
         diagnosis_print_direct_routing(&diagnosis);
-    look_verdict_free(&verdict);
+    look_node_status_free(&node_status);
     lyd_free_all(surroundings);
     lyd_free_all(found.data);
     return diagnosis.worst;

@@ -4,7 +4,7 @@
 #ifndef NORIA_CLIENT_DIAGNOSIS_H
 #define NORIA_CLIENT_DIAGNOSIS_H
 
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "cli/operate/node.h"
 #include "cli/terminal.h"
 

@@ -10,7 +10,7 @@
 
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "cli/operate/drain_director.h"
 #include "cli/operate/fail_over.h"
 #include "cli/operate/operate.h"

@@ -9,7 +9,7 @@
 
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "cli/operate/node.h"
 #include "view/data.h"
 #include "view/format.h"

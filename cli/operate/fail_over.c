@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "base/milliseconds.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "cli/operate/giver.h"
 #include "cli/operate/operate.h"
 #include "view/data.h"

@@ -18,7 +18,7 @@ from commit_scale import (LARGE, REALS, SMALL, WARM_UP, Changer, check_weight,  
                           configuration, edit, get, get_config, local, name, subtree)
 from daemon import BUILD  # noqa: E402
 from group import Network  # noqa: E402
-from group_sync import level, sync_status  # noqa: E402
+from group_sync import in_sync, sync_status  # noqa: E402
 from netconf import real, server, servers  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, show, spread, timed  # noqa: E402
 
@@ -49,10 +49,10 @@ def load(member, size):
 
 
 def grow(network, members, size):
-    """Add an empty node. Returns the seconds from the start of its command until all are level."""
+    """Add an empty node. Returns the seconds from its command until all are in sync."""
     new, token = start(network), members[0].invite()
     members.append(new)
-    took = timed(new.do, "group", "join", token, "--yes") + timed(level, *members)
+    took = timed(new.do, "group", "join", token, "--yes") + timed(in_sync, *members)
     check_size(new, size)
     return took
 
@@ -93,7 +93,7 @@ def survive(pair):
         survivor.wait_for_present()
         peer.wait_for_present()
         peer.mend()
-        level(*pair)
+        in_sync(*pair)
         check_weight(local(peer), *changer.changed)
     print(f"first commit of the survivor, after its peer is cut off: {spread(took, 's')}")
 

@@ -83,7 +83,7 @@ def drain(operator):
 
 
 def try_out(operator):
-    say("A change on trial, which nobody confirms, is taken back")
+    say("A confirmed commit is taken back unless somebody confirms it")
     operator.type("noria set virtual-server web enabled false")
     operator.type("noria commit --confirm 4")
     show_requests({"nobody"})

@@ -181,7 +181,7 @@ def bring_back(alpha, bravo, client):
     step("alpha returns, catches up by itself, and is the master again")
     since = len(client.answers)
     power_switch().touch()
-    bravo.wait("noria group", "alpha level")
+    bravo.wait("noria group", "alpha in sync")
     wait_for_master(alpha)
     bravo.wait("noria vrrp", "web backup")
     client.check(["web1", "web2"], since)

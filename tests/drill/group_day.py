@@ -32,7 +32,7 @@ from world import HELD, STUCK, TOLD, Failure, NotNow, need, step
 from cli import advice_of
 from faults import fill
 from group import Network
-from group_sync import SYNC, call, commit, item, level, lose_journal, obey, state
+from group_sync import SYNC, call, commit, in_sync, item, lose_journal, obey, state
 from netconf import AGENT, real, server, servers, wait_for
 
 NODES = ("1", "2", "3")
@@ -112,7 +112,7 @@ class Day(Members, LocalDay):
         member.start()
         if self.nodes:
             member.join(self.nodes[0].member)
-            level(member, *(node.member for node in self.nodes))
+            in_sync(member, *(node.member for node in self.nodes))
         self.nodes.append(Node(member, read_view(member)))
 
     def send(self, node: Node, edit: str, terms: str = "") -> bool:
@@ -147,7 +147,7 @@ class Day(Members, LocalDay):
         write.fate = ACKNOWLEDGED if accepted else REFUSED
         write.may_have_known = read_view(node.member).marks
         if not accepted and self.calm:
-            raise Failure(STUCK, "answer", f"{node.name} refuses a valid commit, and all are level")
+            raise Failure(STUCK, "answer", f"{node.name} refuses a valid commit though in sync")
         return accepted
 
     def spoil(self, node: Node, other: Node, write: Write, edit: str) -> None:
@@ -316,7 +316,7 @@ class Day(Members, LocalDay):
             obey(other.member, reply)
         write.fate = ACKNOWLEDGED
         (node.member.state.parent / "filler").unlink()
-        level(*(each.member for each in self.nodes))
+        in_sync(*(each.member for each in self.nodes))
 
     def wait_until_away(self, node: Node, seen_by: Node) -> None:
         wait_for(lambda: node.name not in seen_by.member.present(), f"{node.name} to be away",
@@ -330,7 +330,7 @@ class Day(Members, LocalDay):
     def join_anew(self, node: Node, inviter: Node) -> None:
         self.note(node, "noria group join --take-group")
         node.member.join(inviter.member, "--take-group")
-        level(*(each.member for each in self.nodes))
+        in_sync(*(each.member for each in self.nodes))
         for each in self.nodes:
             self.save(each)
 
@@ -456,14 +456,14 @@ class Day(Members, LocalDay):
 
     @step(0)
     def all_well(self) -> None:
-        """The faults end and a person follows the advice. Then all are level, and can commit."""
+        """The faults end and a person follows the advice. Then all are in sync, and can commit."""
         for node in self.nodes:
             with contextlib.suppress(NotNow):
                 self.mend(node, "go-on")
         deadline = time.monotonic() + LONGEST_REST + SLACK
         while self.check() or not self.calm:
             if time.monotonic() > deadline:
-                raise Failure(STUCK, "level", "the members do not become level")
+                raise Failure(STUCK, "level", "the members do not become in sync")
             for node in self.nodes:
                 with contextlib.suppress(NotNow):
                     self.follow_advice(node)

@@ -117,7 +117,7 @@ class Members:
 
     @property
     def calm(self) -> bool:
-        """There is no fault, and all were level at the last look."""
+        """There is no fault, and all were in sync at the last look."""
         return len(self.connected) == len(self.nodes) and all(
             node.view.states.get(other.name) == "level" and node.view.orders == other.view.orders
             for node in self.nodes for other in self.nodes)
@@ -146,7 +146,7 @@ class Members:
                     yield TOLD, "level", f"{node.name} sees {other.name} as {state}, without alarm"
                 differing = node.view.settings.items() ^ other.view.settings.items()
                 if state == node.view.states.get(node.name) == "level" and differing:
-                    yield HELD, "equal", f"{node.name} and {other.name} are level, but: {differing}"
+                    yield HELD, "equal", f"{node.name} and {other.name} are in sync: {differing}"
                 if node.view.orders != other.view.orders:
                     yield HELD, "orders", f"{node.name} and {other.name} have different orders"
             for address, kind in self.orders.items():

@@ -79,7 +79,7 @@ class MemberSite(Site):
 
     def commit(self, *lines: str) -> None:
         if not wait_until(self.is_calm, LONGEST_REST + SLACK):
-            raise Failure(STUCK, "level", "the members do not become level")
+            raise Failure(STUCK, "level", "the members do not become in sync")
         self.note("; ".join(lines))
         done = self.member.noria("configure", text="\n".join([*lines, "commit", ""]))
         if done.status:

@@ -321,8 +321,8 @@ class World:
         self.engines: list[Engine] = []
         self.separated = False  # the switch passes nothing between the nodes
         self.grouped = False  # the nodes are a device group
-        self.level = False  # both members have said so at the last look
-        self.agreed: Configuration = {}  # the shared settings when the members were last level
+        self.in_sync = False  # both members have said so at the last look
+        self.agreed: Configuration = {}  # the shared settings when the members were last in sync
         self.fault = ""  # one that this step has injected, or that an earlier step has left
         self.heading = "the morning"  # of the present step, in the log
         self.commands: list[str] = []  # of the present step
@@ -341,14 +341,14 @@ class World:
         return len(self.nodes) == 2 or self.in_touch
 
     def wait_for_group(self) -> None:
-        """Wait until members that are in touch are level."""
+        """Wait until members that are in touch are in sync."""
         deadline = time.monotonic() + 90
         while self.grouped and self.in_touch:
             self.look()
-            if self.level:
+            if self.in_sync:
                 return
             if time.monotonic() > deadline:
-                raise Failure(STUCK, "group", "the members do not become level")
+                raise Failure(STUCK, "group", "the members do not become in sync")
             time.sleep(1)
 
     def note(self, text: str) -> None:

@@ -119,7 +119,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         milliseconds += 300;
         protocol_receive(protocol, 2, at, (size_t)(end - at));
         run_transaction(protocol);
-        protocol_level(protocol, 2, &reason);
+        protocol_sync_state(protocol, 2, &reason);
         protocol_resolve(protocol, 2, NULL, 0, "root", NULL);
     }
     protocol_free(protocol);

@@ -12,7 +12,7 @@ import sys
 import tempfile
 
 from group import Member, Network
-from group_sync import edit, level, no_server, server
+from group_sync import edit, in_sync, no_server, server
 
 
 def commit(member: Member, configuration: str) -> None:
@@ -22,7 +22,7 @@ def commit(member: Member, configuration: str) -> None:
 
 def work(alpha: Member, bravo: Member) -> None:
     """A member value, a placement and an order; then each side has commits that the other lacks."""
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     commit(alpha, server("web", 1) + server("old", 2) + server("own", 3))
     alpha.do("set", "--member", "bravo", "virtual-server", "web", "description", "of bravo")
     alpha.do("set", "--member", "alpha", "virtual-server", "own")

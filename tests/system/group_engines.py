@@ -4,7 +4,7 @@ import contextlib
 
 from daemon import AGENT, Daemon
 from group import GROUP, PATIENT_MS, Member
-from group_sync import level
+from group_sync import in_sync
 
 
 def listening(failure_timeout=PATIENT_MS):
@@ -49,5 +49,5 @@ def group_on(folder, machines, addresses):
             member.start()
         for member in members[1:]:
             member.do("group", "join", members[0].invite(*members[0].address_options()), "--yes")
-        level(*members)
+        in_sync(*members)
         yield members

@@ -86,7 +86,7 @@ def remove(first, second):
     assert second.has_device()
     second.do(*cli.advice_of(second.noria("alarms")[1], "noria group").split()[1:])
     assert not second.has_device()
-    until(lambda: first.noria("group")[0] == 0, "both to be level")
+    until(lambda: first.noria("group")[0] == 0, "both to be in sync")
     print("ok removed", flush=True)
 
 
@@ -111,7 +111,7 @@ def share(first, second):
 def found(first, second):
     token = first.do("group", "invite", "--address", "10.99.0.1").split()[-1]
     second.do("group", "join", token, "--yes")
-    until(lambda: first.noria("group")[1].count("level") == 2, "both to be level")
+    until(lambda: first.noria("group")[1].count("in sync") == 2, "both to be in sync")
 
 
 def play(first, second):

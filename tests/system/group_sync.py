@@ -98,12 +98,12 @@ def sync_status(member):
     return tree.find("group-sync/status")
 
 
-def level(*members):
-    """Wait until each of these members sees all of them as level."""
+def in_sync(*members):
+    """Wait until each of these members sees all of them as in sync."""
     names = {(member.name, "level") for member in members}
     for member in members:
         wait_for(lambda member=member: names <= member.states().items(),
-                 f"{member.name} to be level", pause=0.1)
+                 f"{member.name} to be in sync", pause=0.1)
 
 
 def lose_journal(member):

@@ -282,7 +282,7 @@ def test_a_confirmed_commit_holds_only_while_the_verdict_is_well(node):
         assert node.apply(checked % listener.getsockname()[1], confirm=120, watch=1)
         kept = node.running()
         assert not (node.daemon.state / "confirm").exists()
-        with pytest.raises(Failure, match="was taken back: The verdict is warning.*127.0.0.1"):
+        with pytest.raises(Failure, match="was taken back: The status is warning.*127.0.0.1"):
             node.apply(checked % 1, confirm=240, watch=100)
         assert node.running() == kept
 

@@ -91,10 +91,10 @@ def test_cli_takes_a_commit_back_that_is_not_confirmed(daemon):
     assert do(daemon, "commit") == "There was nothing to commit.\n"
     do(daemon, "set virtual-server web address 192.0.2.80 port 80")
     do(daemon, "commit --confirm 600")
-    trial = [line for line in do(daemon, "status").splitlines() if "on trial" in line]
+    trial = [line for line in do(daemon, "status").splitlines() if "is not confirmed" in line]
     assert re.search(r"back in 5\d\d s unless root confirms it by 'noria commit'", trial[0])
     assert do(daemon, "commit") == "Confirmed.\n"
-    assert "on trial" not in do(daemon, "status")
+    assert "is not confirmed" not in do(daemon, "status")
     do(daemon, "set virtual-server web port 81")
     do(daemon, "commit --confirm 600")
     do(daemon, "commit --cancel")

@@ -284,7 +284,7 @@ def test_cli_does_not_say_that_all_is_well_to_whom_alarms_are_hidden(elsewhere):
 
 def test_cli_does_not_say_that_all_is_well_to_whom_the_verdict_is_hidden(elsewhere):
     found = elsewhere("eva")
-    assert found.status == 3 and "The verdict is hidden from you" in found.out
+    assert found.status == 3 and "The status is hidden from you" in found.out
 
 
 def test_cli_goes_by_the_areas_of_a_verdict_whose_reasons_are_hidden(elsewhere):

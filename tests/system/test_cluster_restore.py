@@ -9,7 +9,7 @@ import pytest
 from cli import noria
 from cluster import Cluster, look
 from group_engines import MachineMember, group_on
-from group_sync import level
+from group_sync import in_sync
 from netconf import stays, wait_for
 from test_cluster import drift
 from test_cluster_nodes import nodes
@@ -93,7 +93,7 @@ def test_a_first_commit_ends_with_an_agent_and_can_be_repeated(tmp_path):
         wait_for(lambda: "has ended or dropped out" in last.log(), "the end of the commit", 120)
         wait_for(lambda: look(last, "engine") == "none", "the last node to stop")
         first.start()
-        level(first, last)
+        in_sync(first, last)
         commit(last)
         wait_for(lambda: look(first, "resource", "web", "state") == "started", "the resource", 150)
         wait_for(lambda: not drift(first) and "rollback-failed" not in first.alarms(), "no alarm")

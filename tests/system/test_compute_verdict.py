@@ -107,7 +107,7 @@ def test_the_verdict_needs_each_daemon(pool, agent, program):
 
 
 def test_the_verdict_needs_slurmd_with_the_timers_of_a_new_file(tmp_path, daemon_factory):
-    source = (SOURCE / "backends/compute/model/make.c").read_text(encoding="utf-8")
+    source = (SOURCE / "backends/compute/model/wanted_conf.c").read_text(encoding="utf-8")
     timers = "\n".join(re.findall(r"\w+(?:Interval|Timeout)=\d+", source))
     settings = SETTINGS.replace("MessageTimeout=5\nSlurmdTimeout=10", timers)
     with Pool(tmp_path / "pool", nodes=2, settings=settings) as pool:

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from group import Network
-from group_sync import level
+from group_sync import in_sync
 from netconf import wait_for
 from vrrp import Node
 
@@ -22,7 +22,7 @@ set --member alpha vrrp instance web priority 150 initial-state master
 def fixture_pair(tmp_path_factory):
     with Network(tmp_path_factory.mktemp("pair")) as network:
         members = network(2)
-        level(*members)
+        in_sync(*members)
         for member in members:
             shell(member, "cd /proc/sys/net/ipv4; echo 1 >ip_nonlocal_bind; echo 0 >ip_forward; "
                           "echo 1 >conf/all/rp_filter; ip route add default via 192.0.2.254; "

@@ -6,7 +6,7 @@ import pytest
 
 from daemon import AGENT, PERMIT_ADMIN, make_user
 from group import Network
-from group_sync import SYNC, edit, item, level, server, servers, weight
+from group_sync import SYNC, edit, in_sync, item, server, servers, weight
 from netconf import wait_for
 from playbooks import fleet_player, host, player
 from test_snmp import REAL, run
@@ -20,7 +20,7 @@ SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>all</name><address>127.0.0.1
 def fixture_pair(tmp_path_factory):
     with Network(tmp_path_factory.mktemp("clients")) as network:
         members = network(2, configuration=SNMP + PERMIT_ADMIN)
-        level(*members)
+        in_sync(*members)
         yield members
 
 

@@ -8,7 +8,7 @@ import pytest
 from cli import advice_of
 from cluster import CLUSTER, Cluster, look, order
 from group_engines import group_on
-from group_sync import SYNC, call, commit, edit, item, level
+from group_sync import SYNC, call, commit, edit, in_sync, item
 from netconf import RpcError, wait_for
 from test_cluster_nodes import nodes
 
@@ -140,7 +140,7 @@ def test_a_returning_member_of_a_group_does_not_repeat_commits_in_the_cib(member
     first.node.run("cibadmin", "--delete", "--xml-text", '<primitive id="tmp"/>')
     before = epoch(first)
     second.start()
-    level(*members)
+    in_sync(*members)
     assert "resource tmp" in second.do("config") and epoch(first) == before
     first.commit("delete cluster option batch-limit", "delete cluster resource tmp")
 
@@ -250,7 +250,7 @@ def test_a_member_of_a_group_catches_up_with_the_key_of_its_cluster(members):
     first.wait_for_present(third)
     assert "<ok/>" in edit(first, new_key(8))
     second.start()
-    level(*members)
+    in_sync(*members)
     wait_for_online(first, second)
     assert (key_of(first), key_of(second)) == (8, 8)
 
@@ -266,4 +266,4 @@ def test_a_member_of_a_group_becomes_a_node_and_stops_being_one(members):
                            "--alone").status == 0
     assert 'id="stays"' in cib(first)
     stop_cluster(third)
-    level(*members)
+    in_sync(*members)

@@ -6,7 +6,7 @@ import pytest
 
 from cli import advice_of, follow_advice
 from group import Network
-from group_sync import (call, commit, edit, item, items, level, running, server, servers, state,
+from group_sync import (call, commit, edit, in_sync, item, items, running, server, servers, state,
                         sync_status, weight)
 from netconf import wait_for
 
@@ -17,7 +17,7 @@ REVISION = '<agent xmlns="urn:noria:yang:noria-agent"><revision/></agent>'
 def fixture_trio(tmp_path_factory):
     with Network(tmp_path_factory.mktemp("trio")) as network:
         members = network(3)
-        level(*members)
+        in_sync(*members)
         yield members
 
 
@@ -85,7 +85,7 @@ def test_clients_on_all_members_of_a_group_commit_at_once(trio):
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
         replies = [reply for some in pool.map(work, range(3)) for reply in some]
     assert all("<ok/>" in reply for reply in replies), replies
-    level(*trio)
+    in_sync(*trio)
     assert [sum("busy" in name for name in servers(member)) for member in trio] == [24] * 3
 
 
@@ -139,7 +139,7 @@ def test_a_confirmed_commit_is_confirmed_on_any_member_of_the_group(trio):
     assert "<ok/>" in commit(bravo, "", "<persist-id>t</persist-id>")
     assert "<ok/>" in edit(charlie, item("afterwards"))
     charlie.restart()
-    level(*trio)
+    in_sync(*trio)
     assert all({"kept", "afterwards"} <= set(items(member)) for member in trio)
 
 
@@ -155,7 +155,7 @@ def test_an_unconfirmed_commit_ends_in_the_whole_group(trio, end):
         alpha.kill()
         alpha.start()
     wait_for(lambda: not any("tried" in items(member) for member in trio), "the rollback")
-    level(*trio)
+    in_sync(*trio)
     assert "<ok/>" in edit(trio[1], item(f"after-{end}"))
 
 
@@ -176,4 +176,4 @@ def test_a_member_of_the_group_that_hangs_is_passed_over_and_catches_up(trio):
         wait_for(lambda: alpha.states()["charlie"] == "held", "charlie to be held")
         assert "does not answer" in alpha.noria("alarms").out
     wait_for(lambda: "while-hanging" in items(charlie), "the catch-up")
-    level(*trio)
+    in_sync(*trio)

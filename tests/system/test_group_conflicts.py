@@ -7,7 +7,7 @@ import pytest
 
 import cli
 from group import Network
-from group_sync import items, level, running, servers, sync_status, weight
+from group_sync import in_sync, items, running, servers, sync_status, weight
 from netconf import wait_for
 from vrrp import Node
 
@@ -18,7 +18,7 @@ FIRST, SECOND = "real-server 198.51.100.11 80", "real-server 198.51.100.12 80"
 def fixture_pair(tmp_path_factory):
     with Network(tmp_path_factory.mktemp("pair")) as network:
         members = network(2)
-        level(*members)
+        in_sync(*members)
         yield members
         for member in members:
             member.stop()
@@ -32,7 +32,7 @@ def configure(member, *lines):
 def apart(pair, on_alpha, on_bravo):
     """Each member commits while the other is down. Returns what 'conflicts' then prints."""
     alpha, bravo = pair
-    level(*pair)
+    in_sync(*pair)
     bravo.stop()
     configure(alpha, *on_alpha)
     alpha.stop()
@@ -135,7 +135,7 @@ def test_a_person_decides_only_the_conflicts_of_a_group_that_were_shown(pair):
     merges = {member.name: member.log().count("merged with") for member in pair}
     apart(pair, ["set null item seen value 1"], ["set null item seen value 2"])
     assert not resolve(bravo, "alpha")
-    level(*pair)
+    in_sync(*pair)
     # The members' random numbers decide which of them merges.
     other, merger = sorted(pair, key=lambda one: one.log().count("merged with") - merges[one.name])
     apart(pair, ["set null item seen value a", "set null item late value a"],
@@ -207,7 +207,7 @@ def test_rules_between_entries_hold_for_a_member_of_a_group_that_is_away(pair):
     alpha.do("set", "virtual-server", "alt", "port", "8080")
     alpha.do("set", "--member", "alpha", "virtual-server", "alt")
     alpha.do("commit")
-    level(alpha, bravo.start())
+    in_sync(alpha, bravo.start())
 
 
 def test_a_merge_of_a_group_keeps_the_rules_of_vrrp_within_and_between_members(pair):
@@ -222,5 +222,5 @@ def test_a_merge_of_a_group_keeps_the_rules_of_vrrp_within_and_between_members(p
     assert re.search(r"'mail'\], changed by root on bravo at \S+ 'noria",
                      wait_for(lambda: alpha.alarms().get("group-conflict"), "the alarm"))
     assert "are merged" in follow_advice(bravo, shown)
-    level(*pair)
+    in_sync(*pair)
     assert "<name>mail<" not in running(bravo) and running(bravo).count(">255<") == 1

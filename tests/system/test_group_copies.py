@@ -7,7 +7,7 @@ import shutil
 import pytest
 
 from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
-from group_sync import level, running, servers
+from group_sync import in_sync, running, servers
 from netconf import wait_for
 from test_group_members import refusal
 from test_group_orders import WEB
@@ -44,7 +44,7 @@ def test_group_removal_by_a_minority_needs_a_word_and_reaches_the_others(group_f
     alpha.mend()
     wait_for(lambda: "bravo" not in charlie.states(), "charlie to learn", 120, 0.5)
     wait_for(lambda: "all members use the new key" in alpha.log(), "the new key", 120, 0.5)
-    level(alpha, charlie)
+    in_sync(alpha, charlie)
 
 
 def test_group_removal_counts_no_member_that_hangs_and_a_leave_says_who_misses_it(group_factory):
@@ -55,7 +55,7 @@ def test_group_removal_counts_no_member_that_hangs_and_a_leave_says_who_misses_i
         alpha.do("set", "null", "item", "lonely")
         assert "cannot take part" in refusal(alpha, "commit")
         assert "1 of 3" in refusal(alpha, "group", "remove", "charlie")
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     said = alpha.do("group", "leave")
     assert "one that is present now: charlie." in said and "still counts this node" in said
     charlie.start()
@@ -80,13 +80,13 @@ def test_group_member_from_before_a_join_meets_the_others(group_factory, tmp_pat
     alpha, bravo = group_factory(2)
     bravo.stop()
     shutil.copytree(bravo.state, tmp_path / "snapshot")
-    level(alpha, bravo.start())
+    in_sync(alpha, bravo.start())
     [charlie] = group_factory(1)
     charlie.join(alpha)
     bravo.stop()
     shutil.rmtree(bravo.state)
     shutil.copytree(tmp_path / "snapshot", bravo.state)
-    level(alpha, bravo.start(), charlie)
+    in_sync(alpha, bravo.start(), charlie)
 
 
 def damage_list_of_members(member):
@@ -115,13 +115,13 @@ def test_group_member_with_a_damaged_list_of_members_waits_for_a_word(group_fact
         session.rpc("<lock><target><running/></target></lock>")
     assert running(bravo) == before
     file.write_bytes(held)
-    level(alpha, bravo.restart())
+    in_sync(alpha, bravo.restart())
 
     damage_list_of_members(bravo)
     follow(alpha, follow(bravo, text))
     no_alarm(bravo, "group-transport-down")
     assert "earlier membership" not in bravo.join(alpha)
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     assert servers(bravo)["web"].findtext("scheduler").endswith(":lc")
 
 
@@ -158,7 +158,7 @@ def test_group_member_is_replaced_by_a_node_with_its_saved_configuration(group_f
     new.do("load", "--replace", "-", text=saved)
     new.do("commit")
     new.join(alpha)
-    level(alpha, new)
+    in_sync(alpha, new)
     assert set(servers(new)) == {"web", "right"}
     assert servers(new)["web"].findtext("scheduler").endswith(":lc")
     follow(alpha, new.do("group", "leave"))
@@ -174,7 +174,7 @@ def fixture_network(tmp_path_factory):
 
 @pytest.fixture(name="pair")
 def fixture_pair(network):
-    level(*network.members[:2])
+    in_sync(*network.members[:2])
     return network.members[:2]
 
 
@@ -212,7 +212,7 @@ def test_group_clone_stays_out_and_leaves_alone(network, pair):
     assert "systemctl restart noriad" in refusal(clone, "group", "invite")
     assert f"{clone.name} is in the group" in clone.restart().do("group", "invite")
     clone.stop()
-    level(*pair)
+    in_sync(*pair)
 
 
 @pytest.mark.once
@@ -255,7 +255,7 @@ def test_group_renamed_member_keeps_its_values(pair):
     alpha.do("commit")
     on_node(bravo, "hostname", "zulu")
     assert "set-hostname bravo" in alarm(bravo.restart(), "group-member-renamed")
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     assert servers(bravo)["web"].findtext("description") == "of-bravo"
     on_node(bravo, "hostname", "bravo")
     no_alarm(bravo, "group-member-renamed")
@@ -282,7 +282,7 @@ def test_group_join_brings_no_address_of_the_founder(group_factory, options):
     alpha.do("set", "metrics", "openmetrics", "enabled", "true", "address", alpha.address)
     alpha.do("commit")
     assert f"this node gets {bravo.address}" in bravo.join(alpha, *options)
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     for member in (alpha, bravo):
         assert member.address in alpha.do("config", "--member", member.name, "metrics").split()
 
@@ -296,7 +296,7 @@ def test_group_join_gives_no_member_an_address_of_the_node_that_all_take(group_f
     bravo.do("commit")
     said = bravo.join(alpha, "--take-node")
     assert f"alpha gets {alpha.address} instead" in said and "alpha gets the default" in said
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     for member in (alpha, bravo):
         assert member.address in alpha.do("config", "--member", member.name, "metrics").split()
         shown = alpha.do("config", "--member", member.name, "virtual-server", "web")

@@ -6,7 +6,7 @@ import shutil
 import pytest
 
 from group import Network, fixture_group_factory  # noqa: F401 (a fixture)
-from group_sync import (DELETE, SYNC, call, commit, edit, item, items, level, no_server, running,
+from group_sync import (DELETE, SYNC, call, commit, edit, in_sync, item, items, no_server, running,
                         server, servers, sync_status, weight)
 from netconf import wait_for
 
@@ -15,7 +15,7 @@ from netconf import wait_for
 def fixture_pair(tmp_path_factory):
     with Network(tmp_path_factory.mktemp("pair")) as network:
         members = network(2)
-        level(*members)
+        in_sync(*members)
         yield members
 
 
@@ -58,7 +58,7 @@ def test_both_sides_of_a_cut_group_commit_and_are_merged(pair):
     assert "<ok/>" in edit(alpha, server("web", 1, weight=5) + no_server("old"))
     assert "<ok/>" in edit(bravo, server("web", 1, more="<scheduler>lc</scheduler>") + item("b"))
     bravo.mend()
-    level(*pair)
+    in_sync(*pair)
     for member in pair:
         assert weight(member, "web") == "5" and "b" in items(member)
         assert scheduler(member, "web") == "lc"
@@ -83,7 +83,7 @@ def test_a_conflict_in_the_group_changes_nothing_until_a_person_decides(pair):
     for member in pair:
         assert weight(member, "shop") == "2" and "from-alpha" in items(member)
         assert scheduler(member, "shop") == "lc"
-    level(*pair)
+    in_sync(*pair)
 
 
 def test_changes_that_are_invalid_together_are_a_conflict_of_the_group(pair):
@@ -105,7 +105,7 @@ def test_a_conflict_of_the_group_shows_a_value_that_is_the_default(pair):
     shown = pair[0].noria("group", "conflicts").out
     assert re.search(r"alpha\W+1\b", shown) and re.search(r"bravo\W+73\b", shown), shown
     pair[0].do("group", "resolve", "--take", "alpha")
-    level(*pair)
+    in_sync(*pair)
 
 
 def test_an_edit_ends_a_conflict_of_the_group(pair):
@@ -113,7 +113,7 @@ def test_an_edit_ends_a_conflict_of_the_group(pair):
     apart(pair, server("mail", 5, weight=2), no_server("mail"))
     wait_for_conflicts(pair, 1)
     assert "<ok/>" in edit(pair[0], no_server("mail"))
-    level(*pair)
+    in_sync(*pair)
 
 
 def test_a_member_of_the_group_that_cannot_follow_is_held(pair):
@@ -129,7 +129,7 @@ def test_a_member_of_the_group_that_cannot_follow_is_held(pair):
     alpha.do("delete", "null", "item", "hard")
     alpha.do("commit")
     assert "member-value" not in running(alpha)
-    level(*pair)
+    in_sync(*pair)
 
 
 def test_a_state_folder_from_a_backup_catches_up_with_its_group(pair, tmp_path):
@@ -137,7 +137,7 @@ def test_a_state_folder_from_a_backup_catches_up_with_its_group(pair, tmp_path):
     bravo.stop()
     shutil.copytree(bravo.state, tmp_path / "backup")
     bravo.start()
-    level(*pair)
+    in_sync(*pair)
     for name in ("since-1", "since-2", "since-3"):
         assert "<ok/>" in edit(bravo, item(name))
     alpha.stop()
@@ -151,7 +151,7 @@ def test_a_state_folder_from_a_backup_catches_up_with_its_group(pair, tmp_path):
     bravo.start()
     assert "<ok/>" in edit(bravo, item("after-restore"))
     alpha.start()
-    level(*pair)
+    in_sync(*pair)
     assert all({"since-1", "since-3", "after-restore"} <= set(items(member)) for member in pair)
 
 
@@ -169,7 +169,7 @@ def test_the_log_of_the_group_outlives_a_fold_of_the_journal(pair):
     bravo.start()
     assert "<ok/>" in edit(bravo, server("folded", 6, more="<scheduler>lc</scheduler>"))
     alpha.start()
-    level(*pair)
+    in_sync(*pair)
     assert weight(bravo, "folded") == "9"
     assert scheduler(alpha, "folded") == "lc"
 
@@ -185,7 +185,7 @@ def test_a_node_joins_a_group_and_leaves_it_with_what_it_has(group_factory):
     assert "<ok/>" in edit(alpha, item("after-dry-run"))
     bravo.do("group", "join", token, "--yes")
     assert "after-dry-run" in items(bravo)
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     assert (weight(alpha, "web"), weight(bravo, "web")) == ("5", "2")
     assert set(servers(alpha)) == {"web", "group-only"}
     assert set(servers(bravo)) == {"web", "group-only", "own"}
@@ -222,7 +222,7 @@ def test_a_node_joins_a_group_and_leaves_it_with_what_it_has(group_factory):
 
 def test_one_of_three_members_of_a_group_commits_only_alone(group_factory):
     alpha, bravo, charlie = group_factory(3)
-    level(alpha, bravo, charlie)
+    in_sync(alpha, bravo, charlie)
     bravo.stop()
     charlie.stop()
     alpha.wait_for_present()
@@ -230,7 +230,7 @@ def test_one_of_three_members_of_a_group_commits_only_alone(group_factory):
     wait_for(lambda: "group-not-writable" in alpha.noria("alarms").out, "the alarm", pause=0.5)
     alpha.do("commit", "--alone")
     bravo.start()
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     assert "lonely" in items(bravo)
 
 
@@ -247,7 +247,7 @@ def test_a_join_is_refused_before_the_group_lists_a_node_whose_engine_would_refu
     assert list(alpha.states()) == ["alpha"]
     alpha.do("configure", text="delete null item picky\ncommit\n")
     bravo.do("group", "join", token, "--yes")
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     refused = bravo.noria("restore", str(tmp_path / "alone"), "--yes")
     assert refused.status and "from before this node joined" in refused.err
     assert bravo.states() == {"alpha": "level", "bravo": "level"}
@@ -266,7 +266,7 @@ def test_a_replaced_member_of_a_group_inherits_its_values_and_an_old_backup_keep
     alpha.do("group", "remove", "bravo")
     assert "<ok/>" in edit(alpha, item("since"))
     charlie.do("restore", str(tmp_path / "backup"), "--yes")
-    level(alpha, charlie)
+    in_sync(alpha, charlie)
     assert "since" in items(charlie)
 
     replacement, = group_factory(1, joined=False, name="bravo")
@@ -282,5 +282,5 @@ def test_a_replaced_member_of_a_group_inherits_its_values_and_an_old_backup_keep
     charlie.do(*leave.split())
     alpha.do(*remove.split())
     charlie.do("group", "join", alpha.do(*invite.split()).split()[-1], "--take-group", "--yes")
-    level(alpha, replacement, charlie)
+    in_sync(alpha, replacement, charlie)
     assert "since" in items(charlie)

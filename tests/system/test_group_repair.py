@@ -7,8 +7,8 @@ import pytest
 import cli
 from daemon import AGENT, nacm
 from group import GROUP, Network, fixture_group_factory  # noqa: F401 (a fixture)
-from group_sync import (SYNC, bare, call, commit, edit, item, items, level, lose_journal, no_server,
-                        obey, running, server, servers, weight)
+from group_sync import (SYNC, bare, call, commit, edit, in_sync, item, items, lose_journal,
+                        no_server, obey, running, server, servers, weight)
 from netconf import wait_for
 from test_group_orders import agree
 from test_resilience_state import Disk
@@ -28,7 +28,7 @@ def fixture_members(trio):
     for member in trio:
         if not member.answers():
             member.start()
-    level(*trio)
+    in_sync(*trio)
     return trio
 
 
@@ -84,7 +84,7 @@ def test_group_sync_ends_a_conflict_and_the_own_side_follows(members):
     assert weight(bravo, "web") == "3"
 
     bravo.do("group", "sync", "--from", "alpha", "--yes")
-    level(*members)
+    in_sync(*members)
     agree(members, {HOST: "drain"})
     for member in members:
         assert weight(member, "web") == "2" and "own" not in items(member)
@@ -120,7 +120,7 @@ def test_three_sides_of_a_group_are_merged_two_at_a_time(members):
     # A decision lapses if it comes while a member still catches up with the first merge.
     wait_for(lambda: alpha.noria("group", "resolve", "--take", third).status == 0
              or "conflict" not in alpha.states().values(), "the second merge", pause=0.3)
-    level(*members)
+    in_sync(*members)
     assert weight(alpha, "three") == weights[third]
 
 
@@ -142,7 +142,7 @@ def test_group_resolves_a_conflict_beside_a_held_member(members):
     assert "are merged" in said and "charlie is held" in said
     assert "value bravo" in alpha.do("config", "null", "item", "torn")
     alpha.do("configure", text="delete null item picky\ncommit\n")
-    level(*members)
+    in_sync(*members)
 
 
 def test_group_sync_needs_another_member(members):
@@ -159,7 +159,7 @@ def test_group_advice_frees_a_held_member(members, reader):
     advice = alarm(members[reader], "group-member-held")
     assert "go the other way" in bravo.noria("group", "sync", "--from", "alpha", "--yes").err
     assert "picky is only here" in obey(members[reader], advice)
-    level(*members)
+    in_sync(*members)
     assert all("picky" not in items(member) for member in members)
 
 
@@ -168,7 +168,7 @@ def test_group_member_without_its_journal_catches_up(members):
     assert "<ok/>" in edit(alpha, item("kept") + row("kept", "value", "bravo", "own"))
     lose_journal(bravo)
     bravo.start()
-    level(*members)
+    in_sync(*members)
     assert bravo.read('<null xmlns="urn:noria:yang:noria-null"/>').findtext(
         "null/item[name='kept']/held") == "own"
     assert "<ok/>" in edit(bravo, item("later"))
@@ -186,7 +186,7 @@ def test_group_lock_of_a_silent_member_ends(members):
         alpha.do("set", "null", "item", "passed")
         obey(alpha, alpha.noria("commit").err)
         obey(charlie, reason(charlie, "charlie"))
-    level(*members)
+    in_sync(*members)
     assert {"unlocked", "passed"} <= set(items(charlie))
 
 
@@ -197,7 +197,7 @@ def test_group_trial_of_a_silent_members_session_ends(members):
         with charlie.hanging():
             wait_for(lambda: "<ok/>" in edit(alpha, item("untried")), "a commit", pause=0.5)
         wait_for(lambda: "untried" in items(charlie), "the catch-up", pause=0.3)
-        level(*members)
+        in_sync(*members)
     assert all("tried" not in items(member) for member in members)
 
 
@@ -206,7 +206,7 @@ def test_group_advice_ends_a_trial_that_a_member_lacks(members):
     alpha.do("set", "null", "item", "pending")
     assert "for 600 seconds on alpha, " in alpha.do("commit", "--confirm", "10m")
     obey(bravo, reason(bravo.restart(), "bravo"))
-    level(*members)
+    in_sync(*members)
     assert "pending" not in items(alpha)
 
 
@@ -214,7 +214,7 @@ def test_group_member_without_room_for_a_commit_votes_no(group_factory):
     alpha, bravo = group_factory(2)
     alpha.do("configure", text="set group-sync commit-needs all\ncommit\n")
     with Disk(bravo) as disk:
-        level(alpha, bravo)
+        in_sync(alpha, bravo)
         disk.fail("full")
         with open(disk.path / "filler", "r+b") as filler:  # small writes still work
             filler.truncate(filler.seek(0, 2) - (100 << 10))
@@ -230,7 +230,7 @@ def test_group_member_without_room_for_a_commit_votes_no(group_factory):
             "group", "sync", "--from", "alpha", "--yes").err), "the failure", pause=0.3)[0]
         assert "Free space" in advice and "group sync" not in advice
         disk.mend()
-        level(alpha, bravo)
+        in_sync(alpha, bravo)
         assert len(servers(bravo)) == 199
 
 
@@ -238,7 +238,7 @@ def test_group_member_without_room_for_a_commit_votes_no(group_factory):
 def test_group_changes_its_key_when_the_disk_has_room_again(group_factory):
     alpha, bravo = group_factory(2)
     with Disk(alpha) as disk:
-        level(alpha, bravo)
+        in_sync(alpha, bravo)
         disk.fail("full")
         assert "<ok/>" in call(alpha, f'<remove-member xmlns="{GROUP}"><name>bravo</name>'
                                       "</remove-member>")
@@ -264,7 +264,7 @@ def test_group_join_shows_orders_and_rights_and_takes_either_side(group_factory,
     assert "user lab has the rights of staff" in shown
     alpha.do("resume", "web", HOST)
     bravo.do("group", "join", token, "--yes", f"--take-{side}")
-    level(*pair)
+    in_sync(*pair)
     agree(pair, {HOST: "drain"} if side == "node" else {})
     for member in pair:
         assert items(member) == [side] and weight(member, "web") == "25"[side == "group"]

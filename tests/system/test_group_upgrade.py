@@ -14,7 +14,7 @@ import pytest
 
 from daemon import BUILD, SOURCE, YANG_DIRS
 from group import Network
-from group_sync import edit, item, items, level, sync_status
+from group_sync import edit, in_sync, item, items, sync_status
 from netconf import wait_for
 from test_group_orders import agree
 from test_readiness import ADDRESS, Director, instance
@@ -93,8 +93,8 @@ def meanwhile(work, member, action):
 
 def upgrade(member, other):
     member.build, member.yang_dirs = BUILD, YANG_DIRS
-    names = meanwhile(commit_until, other, lambda: level(member.restart(), other))
-    level(member, other)
+    names = meanwhile(commit_until, other, lambda: in_sync(member.restart(), other))
+    in_sync(member, other)
     assert set(names) <= set(items(member)) == set(items(other))
 
 
@@ -121,7 +121,7 @@ def work_together(new, old):
     for way in (["resolve", "--take", old.name], ["sync", "--yes", "--from", old.name]):
         quarrel(new, old, way[0])
         new.do("group", *way)
-        level(new, old)
+        in_sync(new, old)
         assert "value old" in new.do("config", "null", "item", way[0])
 
 

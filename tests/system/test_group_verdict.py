@@ -6,7 +6,7 @@ import signal
 import pytest
 
 from group import fixture_group_factory  # noqa: F401 (a fixture)
-from group_sync import SYNC, edit, item, level, lose_journal, obey, server, weight
+from group_sync import SYNC, edit, in_sync, item, lose_journal, obey, server, weight
 from netconf import stays, wait_for
 from verdict import Verdict, wait_until_not_well, wait_until_well
 from vrrp import Node, instance, vrrp
@@ -130,7 +130,7 @@ def test_the_verdict_is_not_well_while_a_member_or_corosync_hangs(group_factory)
 
 def test_the_verdict_of_the_group_on_a_commit_is_in_the_log(group_factory):
     alpha, bravo = group_factory(2)
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     assert "On bravo" in edit(alpha, item("picky") + f"""<group-sync xmlns="{SYNC}"><member-value>
         <path>/noria-null:null/item[name='picky']/prepare</path><member>bravo</member>
         <value>refuse</value></member-value></group-sync>""")

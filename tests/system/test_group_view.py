@@ -9,7 +9,7 @@ import pytest
 from cli import advice_of, follow_advice
 from daemon import AGENT
 from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
-from group_sync import SYNC, edit, item, items, level
+from group_sync import SYNC, edit, in_sync, item, items
 from netconf import RpcError, wait_for
 from vrrp import Node, instance, vrrp
 
@@ -79,7 +79,7 @@ def test_group_status_page_shows_the_members(pair):
     shown = wait_for(section, "the page", pause=0.2)
     assert bravo.name in shown and "this node" in shown
     threshold("<metric>node-interface-up</metric><under>2</under><resource>lo</resource>")
-    wait_for(lambda: section().count('"state worse">level, warning<') == 2, "both in yellow")
+    wait_for(lambda: section().count('"state worse">in sync, warning<') == 2, "both in yellow")
     threshold("", "delete")
     wait_for(lambda: "warning" not in section(), "both to be well")
 
@@ -168,7 +168,7 @@ def test_group_tells_of_a_clock_that_is_off(group_factory):
     bravo.restart()
     assert re.search(r"bravo is (8|9)\d s ahead of", alarm(alpha, "group-clocks-differ"))
     assert re.search(r"alpha is (8|9)\d s behind", alarm(bravo, "group-clocks-differ"))
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     assert "<ok/>" in edit(bravo, item("early")) and "early" in items(alpha)
     bravo.prefix = bravo.node.prefix
     bravo.restart()
@@ -251,5 +251,5 @@ def test_group_advises_a_longer_failure_timeout_for_a_ring_that_breaks(group_fac
     text = wait_for(break_ring, "the advice", 300)
     for begin in ("noria set", "noria commit"):
         follow_advice(advice_of(text, begin), alpha)
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     assert "failure-timeout 6s" in bravo.do("config", "device-group")

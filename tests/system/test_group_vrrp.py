@@ -5,7 +5,7 @@ import re
 import pytest
 
 from group import Network
-from group_sync import edit, level
+from group_sync import edit, in_sync
 from netconf import wait_for
 from vrrp import Node, instance, vrrp
 
@@ -14,7 +14,7 @@ from vrrp import Node, instance, vrrp
 def fixture_pair(tmp_path_factory):
     with Network(tmp_path_factory.mktemp("pair")) as network:
         members = network(2)
-        level(*members)
+        in_sync(*members)
         yield members
         for member in members:
             member.stop()

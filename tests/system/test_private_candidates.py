@@ -7,7 +7,7 @@ from ncclient.operations import RPCError
 from ncclient.xml_ import to_ele
 
 from group import Network
-from group_sync import level
+from group_sync import in_sync
 from netconf import BASE, RpcError, item, items, real, server, servers, wait_for
 from test_limits import met, setting, state
 from users import Users
@@ -292,7 +292,7 @@ def test_in_a_device_group(tmp_path):
 
     with Network(tmp_path) as network:
         alpha, bravo = network(2)
-        level(alpha, bravo)
+        in_sync(alpha, bravo)
         with bravo.session() as shared, private(alpha) as here, private(alpha) as there:
             shared.edit(web("draft", 1))
             there.rpc(forward)

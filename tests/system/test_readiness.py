@@ -11,7 +11,7 @@ import subprocess
 import pytest
 
 from group import Member, Network
-from group_sync import level
+from group_sync import in_sync
 from netconf import stays, wait_for
 from vrrp import Node
 
@@ -90,7 +90,7 @@ def directors(folder, **options):
         network.switch.ip("address add 192.0.2.200/24 dev switch0")
         members = network(2, **options)
         try:
-            level(*members)
+            in_sync(*members)
             yield members
         finally:
             for member in members:

@@ -6,7 +6,7 @@ import pytest
 
 from daemon import SOURCE
 from group import fixture_group_factory  # noqa: F401 (a fixture)
-from group_sync import level, servers
+from group_sync import in_sync, servers
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.group"))
 
@@ -17,7 +17,7 @@ def test_a_group_of_a_release_is_taken_over(group_factory, release):
     for member in members:
         shutil.copytree(release / member.name, member.state)
         member.start()
-    level(alpha, bravo)
+    in_sync(alpha, bravo)
     assert set(servers(alpha)) == {"web", "new", "own"} and set(servers(bravo)) == {"web", "new"}
     for member, description in ((alpha, None), (bravo, "of bravo")):
         web = servers(member)["web"]

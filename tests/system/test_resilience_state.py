@@ -9,7 +9,7 @@ import pytest
 from cli import noria
 from faults import fill, steps_traced
 from group import fixture_group_factory  # noqa: F401 (a fixture)
-from group_sync import level, obey
+from group_sync import in_sync, obey
 from netconf import wait_for
 from test_cli_backup import do
 from test_group_orders import ONE, WEB, agree
@@ -221,7 +221,7 @@ def test_resilience_a_member_that_cannot_store_follows_the_group(group_factory, 
     pair = alpha, bravo = group_factory(2, configuration=WEB)
 
     with Disk(bravo) as disk:
-        level(*pair)
+        in_sync(*pair)
         alpha.do("set", "virtual-server", "web", "description", "changed")
         alpha.do("commit", "--confirm", "600")
         disk.fail(fault)
@@ -232,7 +232,7 @@ def test_resilience_a_member_that_cannot_store_follows_the_group(group_factory, 
         agree(pair, {ONE: "drain"})
         assert "not outlast a restart" in bravo.noria("resume", "web", ONE).err
         agree(pair, {})
-        level(*pair)
+        in_sync(*pair)
         alpha.do("set", "virtual-server", "web", "description", "changed")
         wait_for(lambda: "storage-failed" in bravo.alarms(), "the alarm", pause=0.5)
         refusal = alpha.noria("commit").err

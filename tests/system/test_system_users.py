@@ -14,7 +14,7 @@ import cli
 import sanitizer
 from daemon import AGENT, nacm
 from group import Member, Network
-from group_sync import level
+from group_sync import in_sync
 from netconf import BASE, SERVERS, real, server, servers, wait_for
 from playbooks import fleet_player, play_of
 from test_ssh import hash_of, keygen
@@ -111,7 +111,7 @@ class Site:
         write_users(folder / "etc")
         network.member_class = Node
         self.alpha, self.bravo = network(2, configuration=nacm("", RULES) + WEB)
-        level(self.alpha, self.bravo)
+        in_sync(self.alpha, self.bravo)
         self.charlie = network.add(configuration=nacm("", RULES) + servers(
             server("payroll", real("10.0.0.2", 80), "192.0.2.81", 80)))
         self.client = self.charlie.node.prefix

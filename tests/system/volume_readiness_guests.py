@@ -131,7 +131,7 @@ def found_group(first, *others):
     for count, node in enumerate(others, 2):
         token = first.do("group", "invite", "--address", "10.99.0.1").split()[-1]
         assert "has joined" in node.group("join", token, "--yes")
-        until(lambda wanted=count: first.group().count("level") == wanted, "all to be level")
+        until(lambda wanted=count: first.group().count("in sync") == wanted, "all to be in sync")
 
 
 def described(nodes, **options):

@@ -3,7 +3,7 @@
  */
 #include "tests/unit/given_cib.h"
 
-#include "backends/cluster/pacemaker/cib_overdue.h"
+#include "backends/cluster/pacemaker/cib_expired_orders.h"
 
 static void a_stop_outlasts_commits_and_ends_itself_alone(void **unused)
 {
@@ -148,9 +148,9 @@ static void any_agent_ends_overdue_orders(void **unused)
     assert_true(ORDER(STANDBY, "one", .until = 1500 * SECOND) &&
                 ORDER(MAINTENANCE, "one", .until = 2500 * SECOND));
     assert_true(cib_open(&cib, live));
-    assert_int_equal(cib_end_overdue(&cib, 0), 1500);
+    assert_int_equal(cib_end_expired_orders(&cib, 0), 1500);
     assert_false(cib_is_touched(cib.configuration));
-    assert_int_equal(cib_end_overdue(&cib, 2000), 2500);
+    assert_int_equal(cib_end_expired_orders(&cib, 2000), 2500);
     assert_true(take(&cib, DONE, &error));
     assert_int_equal(count("value='Stopped'"), 2);
     assert_int_equal(count("name='standby'"), 0);

@@ -29,7 +29,8 @@ struct pair {
 static const char *judged(struct pair pair)
 {
     static const struct membership membership = {.self = 1};
-    const struct group_peer alpha = {.id = 1, .name = "alpha", .present = true, .level = "level"};
+    const struct group_peer alpha = {
+        .id = 1, .name = "alpha", .present = true, .sync_state = "level"};
     struct snapshot *running = NULL;
     if (pair.configuration)
         running = given_snapshot(NULL, pair.configuration);
@@ -60,7 +61,7 @@ static void the_judge_wants_a_member_present_heard_and_level(void **state)
     for (size_t i = 0; i < 4 * sizeof(levels) / sizeof(*levels); i++) {
         const bool present = i & 1, heard = i & 2;
         struct pair pair = {{.present = present}, {SUMMARY(""), heard ? SUMMARY("") : NULL}};
-        strcpy(pair.bravo.level, levels[i / 4]);
+        strcpy(pair.bravo.sync_state, levels[i / 4]);
         assert_int_equal(!*judged(pair), present && heard && i / 4 == 0);
     }
 }
@@ -87,7 +88,7 @@ static void the_judge_compares_what_members_hold(void **state)
         {"group-versions-differ", SUMMARY(""), "{\"version\":\"0\"}"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
-        assert_string_equal(judged((struct pair){{.present = true, .level = "level"},
+        assert_string_equal(judged((struct pair){{.present = true, .sync_state = "level"},
                                                  {cases[i][1], cases[i][2]},
                                                  cases[i][3]}),
                             cases[i][0]);
@@ -96,7 +97,7 @@ static void the_judge_compares_what_members_hold(void **state)
 static void the_judge_lets_a_resource_allow_two_primaries(void **state)
 {
     const struct pair pair = {
-        {.present = true, .level = "level"},
+        {.present = true, .sync_state = "level"},
         {HOLDS("primaries", "r0"), HOLDS("primaries", "r0")},
         "<volumes xmlns='urn:noria:yang:noria-volume'><resource><name>r0</name>"
         "<net-options><allow-two-primaries>true</allow-two-primaries></net-options>"

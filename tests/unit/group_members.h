@@ -77,7 +77,7 @@ static void stop(struct member *member)
     empty(&member->out);
     member->up = member->active = member->asks = member->locked = member->take_back = false;
     member->next = NOTHING;
-    member->trial_ends = member->hangs_until = 0;
+    member->unconfirmed_ends = member->hangs_until = 0;
 }
 
 static bool has_left(const struct member *member)
@@ -115,9 +115,9 @@ static void start(struct member *member)
         host_take_back,
         {store_text, store_each, store_compare, store_combine, store_row_target, member},
         member};
-    if (member->disk.on_trial)
+    if (member->disk.unconfirmed)
         member->disk.running = member->disk.original;
-    member->disk.on_trial = false;
+    member->disk.unconfirmed = false;
     member->running = member->engine = member->disk.running;
     expect(!member->disk.attachments.length ||
                version_log_apply(&member->log, member->disk.attachments.data),

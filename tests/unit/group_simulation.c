@@ -3,7 +3,7 @@
  * commit, lock and confirm; between any two messages or writes a member may crash, hang or be cut
  * off, its engine may refuse and its disk fill up. Some seeds restore or lose state folders, or
  * remove and add members. When the faults have ended, the commands that the members advise have to
- * make them level without a commit lost.
+ * make them in sync without a commit lost.
  *
  *     NORIA_SEEDS=10000 unit_group_simulation       more seeds than the usual 300
  *     NORIA_SEED=17 unit_group_simulation           one alone
@@ -53,7 +53,7 @@ static void ask(struct member *member)
         return;
     member->base = member->wanted = member->running;
     member->request = (struct protocol_request){
-        .kind = kind == 0                      ? ROUND_TRIAL
+        .kind = kind == 0                      ? ROUND_CONFIRMED_COMMIT
                 : kind == 1 && !member->locked ? ROUND_LOCK
                                                : ROUND_COMMIT,
         .alone = !draw(3),
@@ -117,21 +117,22 @@ static void sync_from(struct member *member, const struct member *source)
 static void give_way_to(const struct member *member)
 {
     const char *reason, *ahead = protocol_sync_source(member->protocol, member->id);
-    if (ahead && protocol_level(member->protocol, member->id, &reason) == LEVEL_HELD)
+    if (ahead && protocol_sync_state(member->protocol, member->id, &reason) == MEMBER_HELD)
         sync_from(&world.members[ahead[0] - 'a'], member);
 }
 
 /* What the agent does by itself. @return Whether there was something to do. */
 static bool attend(struct member *member)
 {
-    const bool ends = member->trial_ends && (member->take_back || world.now >= member->trial_ends);
+    const bool ends =
+        member->unconfirmed_ends && (member->take_back || world.now >= member->unconfirmed_ends);
     const bool unlocks = member->locked && (!world.faults || !draw(20));
     if (member->active || (!ends && !unlocks))
         return false;
     if (ends) {
         member->running = member->engine = member->disk.running = member->disk.original;
-        member->disk.on_trial = member->take_back = false;
-        member->trial_ends = 0;
+        member->disk.unconfirmed = member->take_back = false;
+        member->unconfirmed_ends = 0;
         seen.taken_back++;
     }
     member->locked = member->locked && !unlocks;
@@ -269,7 +270,7 @@ static void check_nothing_is_lost(void)
 }
 
 /* @param but A member that does not count, or NULL. */
-static bool is_level(const struct member *but)
+static bool is_in_sync(const struct member *but)
 {
     for (size_t i = 0; i < world.count * world.count; i++) {
         const struct member *member = &world.members[i / world.count];
@@ -278,9 +279,10 @@ static bool is_level(const struct member *but)
         if (member == but || other == but)
             continue;
         /* All may lack commits that only the member that does not count has. */
-        const bool even = but ? vector_same(&member->log.vector, &other->log.vector)
-                              : protocol_level(member->protocol, other->id, &reason) == LEVEL_EVEN;
-        if (!even || member->asks || member->active || member->trial_ends || member->locked ||
+        const bool even =
+            but ? vector_same(&member->log.vector, &other->log.vector)
+                : protocol_sync_state(member->protocol, other->id, &reason) == MEMBER_IN_SYNC;
+        if (!even || member->asks || member->active || member->unconfirmed_ends || member->locked ||
             protocol_conflicts(member->protocol).conflicts)
             return false;
     }
@@ -300,9 +302,9 @@ static void run_dry(void)
     }
 }
 
-static void become_level(const struct member *but)
+static void become_in_sync(const struct member *but)
 {
-    for (unsigned turn = 0; run_dry(), !is_level(but); turn++) {
+    for (unsigned turn = 0; run_dry(), !is_in_sync(but); turn++) {
         struct member *member = &world.members[draw((unsigned)world.count)];
         expect(turn < 1000, "what the members advise does not make them level");
         if (member != but)
@@ -337,13 +339,13 @@ static void end_faults(void)
         while (hung->out.count)
             order_message(hung);
         hung->hangs_until = UINT64_MAX;
-        become_level(hung);
+        become_in_sync(hung);
         hung->hangs_until = 0;
     }
-    become_level(NULL);
+    become_in_sync(NULL);
 }
 
-/* Start so many members that are level. */
+/* Start so many members that are in sync. */
 static void found(uint64_t seed, size_t count)
 {
     struct commit_id first = {1, 1};
@@ -459,7 +461,7 @@ static void play_with_a_picky_engine(uint64_t seed)
         commit_alone(&world.members[merges ? i % 2 : 0]);
     }
     set_sides(1);
-    become_level(NULL);
+    become_in_sync(NULL);
     expect(!merges || !world.lossy, "a merge leaves a member held");
     if (!world.lossy)
         check_nothing_is_lost();
@@ -477,7 +479,7 @@ static void a_ring_that_has_stalled_makes_no_member_silent(void **state)
 {
     struct member *origin = &world.members[0];
     found(1, MEMBERS);
-    become_level(NULL);
+    become_in_sync(NULL);
     const unsigned long before = seen.commits;
     world.stalls_until = world.now + 8000;
     origin->base = origin->wanted = origin->running;
@@ -493,7 +495,7 @@ static void a_ring_that_has_stalled_makes_no_member_silent(void **state)
         continue;
     run_dry();
     assert_int_equal(seen.commits, before + 1);
-    assert_true(is_level(NULL));
+    assert_true(is_in_sync(NULL));
     clean_up();
 }
 

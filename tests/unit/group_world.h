@@ -23,7 +23,7 @@ struct roster {
 
 struct disk {
     struct configuration running, original;
-    bool on_trial;
+    bool unconfirmed;
     struct text attachments;
 };
 
@@ -50,7 +50,7 @@ struct member {
     struct event announced; /* the last change of the members */
     bool up, refuses, picky, full, locked, take_back;
     unsigned side;
-    uint64_t hangs_until, trial_ends;
+    uint64_t hangs_until, unconfirmed_ends;
     struct disk disk, backup;
     struct configuration running, engine, target;
     struct version_log log;
@@ -148,7 +148,7 @@ static void empty(struct queue *queue)
 
 static const struct configuration *committed(const struct member *member)
 {
-    return member->trial_ends ? &member->disk.original : &member->running;
+    return member->unconfirmed_ends ? &member->disk.original : &member->running;
 }
 
 static const char *store_text(void *arg, const char *name)
@@ -274,7 +274,7 @@ static void host_take_back(void *arg)
 static struct protocol_local local_of(const struct member *member)
 {
     return (struct protocol_local){.locked = member->locked,
-                                   .on_trial = member->trial_ends,
+                                   .unconfirmed = member->unconfirmed_ends,
                                    .digest =
                                        hash_bytes(0, &member->running, sizeof(member->running))};
 }
@@ -323,7 +323,7 @@ static void prepare(struct member *member)
     if (!member->job && !equal(&member->base, &member->running)) {
         end_transaction(member, JOB_STALE, FAILED, 0);
     } else if (!checks && ((member->job && member->locked) ||
-                           (member->trial_ends &&
+                           (member->unconfirmed_ends &&
                             (late || member->take_back || member->kind == ROUND_LOCK)))) {
         end_transaction(member, JOB_FAILED, REFUSED, TAG_IN_USE);
     } else if (!accepts(member, !member->job || member->job->merges)) {
@@ -352,10 +352,10 @@ static void write_journal(struct member *member)
     if (member->job && member->kind != ROUND_CATCH_UP)
         expect(world.requests[member->serial].stored, "a member stores before the origin");
     world.requests[member->serial].stored = true;
-    if (member->kind == ROUND_TRIAL && !disk->on_trial)
+    if (member->kind == ROUND_CONFIRMED_COMMIT && !disk->unconfirmed)
         disk->original = disk->running;
     if (member->kind != ROUND_LOCK)
-        disk->on_trial = member->kind == ROUND_TRIAL;
+        disk->unconfirmed = member->kind == ROUND_CONFIRMED_COMMIT;
     disk->running = member->target;
     if (member->deltas)
         text_add_string(&disk->attachments, member->deltas);
@@ -385,12 +385,12 @@ static void publish(struct member *member)
     seen.merges += member->job && member->job->merges;
     seen.syncs += member->job && member->job->replaces;
     seen.catch_ups += member->kind == ROUND_CATCH_UP;
-    seen.confirmed += member->trial_ends && member->kind == ROUND_COMMIT;
+    seen.confirmed += member->unconfirmed_ends && member->kind == ROUND_COMMIT;
     if (member->kind == ROUND_LOCK)
         member->locked = member->locked || !member->job;
     else
-        member->trial_ends =
-            member->kind == ROUND_TRIAL ? world.now + (member->job ? 8000 : 3000) : 0;
+        member->unconfirmed_ends =
+            member->kind == ROUND_CONFIRMED_COMMIT ? world.now + (member->job ? 8000 : 3000) : 0;
     end_transaction(member, JOB_STORED, DONE, 0);
 }
 

@@ -48,7 +48,7 @@ static void real_servers_without_running_checks_are_counted(void **state)
     observation.real =
         (struct health_real_observation){STEERING_DOWN, .checked = true, .overdue = true};
     health_judge(&observation, &judgement);
-    observation.topic = HEALTH_TOPIC_VERDICT;
+    observation.topic = HEALTH_TOPIC_STATE;
     health_judge(&observation, &judgement);
     assert_int_equal(judgement.count, 0);
     assert_int_equal(judgement.unchecked, 2);

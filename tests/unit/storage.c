@@ -21,7 +21,7 @@
     "\"lv_uuid\":\"c-d\",\"lv_size\":\"209715200\",\"lv_tags\":\"%s\"}]}]}"
 
 static struct storage_disk disks[] = {
-    {.device = "/dev/a"}, {.device = "/dev/b", .content = {.verdict = DISK_HOLDS, .name = "ext4"}}};
+    {.device = "/dev/a"}, {.device = "/dev/b", .content = {.state = DISK_HOLDS, .name = "ext4"}}};
 static struct kernel_device device = {.uuid = "abcd", .major = 254, .size = 200 * MEBIBYTE};
 static struct kernel_mount mount = {.major = 254, .point = "/srv", .type = "ext4"};
 

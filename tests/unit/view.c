@@ -1,5 +1,5 @@
 /*
- * The tables of the command and the page: what they make of a verdict, and of replies without
+ * The tables of the command and the page: what they make of a status, and of replies without
  * types.
  */
 #include <setjmp.h>
@@ -22,7 +22,7 @@
     "<" LIST "><status>" STATUS "</status><nature>" NATURE "</nature><resource>" RESOURCE          \
     "</resource><kind>some-kind</kind><state>" STATE "</state></" LIST ">"
 #define FAULT(STATUS, RESOURCE, STATE) ENTRY("reason", STATUS, "fault", RESOURCE, STATE)
-#define VERDICT(REASONS, MORE)                                                                     \
+#define NODE_STATUS(REASONS, MORE)                                                                 \
     "<verdict><status>warning</status><number-of-reasons>" #REASONS "</number-of-reasons>" MORE    \
     "</verdict>"
 #define A_REAL(ADDRESS, PORT)                                                                      \
@@ -37,10 +37,10 @@
 
 static struct ly_ctx *ctx;
 
-/* A reply, and the verdict in it. */
+/* A reply, and the status in it. */
 struct given {
     struct lyd_node *tree;
-    struct view_verdict verdict;
+    struct view_status node_status;
 };
 
 static struct given given(const char *xml)
@@ -51,15 +51,15 @@ static struct given given(const char *xml)
     assert_int_equal(
         lyd_parse_data_mem(ctx, whole, LYD_XML, LYD_PARSE_OPAQ | LYD_PARSE_ONLY, 0, &made.tree), 0);
     free(whole);
-    assert_true(view_verdict_read(&made.verdict, data_find(made.tree, "verdict"),
-                                  data_find(made.tree, "conditions"),
-                                  data_find(made.tree, "alarms")));
+    assert_true(view_status_read(&made.node_status, data_find(made.tree, "verdict"),
+                                 data_find(made.tree, "conditions"),
+                                 data_find(made.tree, "alarms")));
     return made;
 }
 
 static void forget(struct given *made)
 {
-    view_verdict_free(&made->verdict);
+    view_status_free(&made->node_status);
     lyd_free_all(made->tree);
 }
 
@@ -72,7 +72,7 @@ static void expect_rows(const char *xml, const struct view_table *table, const c
     struct view_rows rows = {0};
     char found[512] = "";
     for (const struct lyd_node *top = lyd_child(made.tree); top; top = top->next)
-        view_rows_add(&rows, table, top, &made.verdict);
+        view_rows_add(&rows, table, top, &made.node_status);
     for (size_t i = 0; i < rows.count; i++) {
         char *text = view_text(&rows.list[i], template);
         snprintf(found + strlen(found), sizeof(found) - strlen(found), "%s%s %s", i ? "; " : "",
@@ -89,33 +89,35 @@ static void a_row_is_drawn_by_the_verdict(void **state)
     static const struct {
         const char *reply, *servers, *reals;
     } cases[] = {
-        {STATE VERDICT(0, ""), "well serves; well serves", "well up; well up"},
+        {STATE NODE_STATUS(0, ""), "well serves; well serves", "well up; well up"},
         /* The heaviest condition gives the word. A fault says nothing of what is below it. */
-        {STATE VERDICT(2, FAULT("critical", WEB, "full") FAULT("warning", WEB, "no route")),
+        {STATE NODE_STATUS(2, FAULT("critical", WEB, "full") FAULT("warning", WEB, "no route")),
          "critical full; well serves", "well up; well up"},
         /* A fault below gives the colour alone. Port 80 is not port 8080. */
-        {STATE VERDICT(1, FAULT("warning", REAL("2001:db8::1", "80"), "down")),
+        {STATE NODE_STATUS(1, FAULT("warning", REAL("2001:db8::1", "80"), "down")),
          "warning serves; well serves", "warning down; well up"},
-        {STATE VERDICT(0, ENTRY("note", "well", "ordered", REAL("2001:db8::1", "8080"), "drained")),
+        {STATE NODE_STATUS(
+             0, ENTRY("note", "well", "ordered", REAL("2001:db8::1", "8080"), "drained")),
          "well serves; well serves", "well up; noted drained"},
-        {STATE VERDICT(2, FAULT("warning", REAL("2001:db8::1", "80"), "down")
-                              ENTRY("reason", "warning", "unknown", SERVERS, "unknown")),
+        {STATE NODE_STATUS(2, FAULT("warning", REAL("2001:db8::1", "80"), "down")
+                                  ENTRY("reason", "warning", "unknown", SERVERS, "unknown")),
          "warning unknown; warning unknown", "warning unknown; warning unknown"},
-        {STATE VERDICT(0, ENTRY("note", "well", "pending", WEB, "starting")),
+        {STATE NODE_STATUS(0, ENTRY("note", "well", "pending", WEB, "starting")),
          "noted starting; well serves", "noted up; noted up"},
         /* The lists are cut. */
-        {STATE VERDICT(201, FAULT("critical", WEB, "full")), "critical full; none active",
+        {STATE NODE_STATUS(201, FAULT("critical", WEB, "full")), "critical full; none active",
          "none up; none up"},
-        {STATE VERDICT(201, "") "<conditions><number-of-conditions>1</number-of-conditions>" ENTRY(
-             "condition", "critical", "fault", WEB, "full") "</conditions>",
+        {STATE NODE_STATUS(201, "") "<conditions><number-of-conditions>1</"
+                                    "number-of-conditions>" ENTRY("condition", "critical", "fault",
+                                                                  WEB, "full") "</conditions>",
          "critical full; well serves", "well up; well up"},
         /* Access control hides the reasons. */
         {STATE "<verdict><status>critical</status><area><name>virtual-servers</name>"
                "<status>critical</status></area></verdict>",
          "none active; none active", "none up; none up"},
-        /* An agent whose reasons have no state, and one without a verdict. */
-        {STATE VERDICT(1, "<reason><status>critical</status><resource>" WEB
-                          "</resource><kind>address-absent</kind></reason>"),
+        /* An agent whose reasons have no state, and one without a status. */
+        {STATE NODE_STATUS(1, "<reason><status>critical</status><resource>" WEB
+                              "</resource><kind>address-absent</kind></reason>"),
          "critical address absent; well serves", "well up; well up"},
         {STATE "<alarms><alarm-list><alarm><resource>" WEB "</resource><alarm-type-id>a:quorum-lost"
                "</alarm-type-id><is-cleared>false</is-cleared><perceived-severity>critical"
@@ -134,21 +136,21 @@ static void without_a_verdict_only_alarms_are_known(void **state)
         given("<alarms><alarm-list><alarm><resource>" WEB "</resource><is-cleared>false"
               "</is-cleared><perceived-severity>minor</perceived-severity></alarm><alarm><resource>"
               "/v:vrrp</resource><is-cleared>true</is-cleared></alarm></alarm-list></alarms>");
-    assert_int_equal(view_area_tone(&made.verdict, NULL), TONE_WARNING);
-    assert_int_equal(view_area_tone(&made.verdict, "virtual-servers"), TONE_WARNING);
-    assert_int_equal(view_area_tone(&made.verdict, "vrrp"), TONE_NONE);
+    assert_int_equal(view_area_tone(&made.node_status, NULL), TONE_WARNING);
+    assert_int_equal(view_area_tone(&made.node_status, "virtual-servers"), TONE_WARNING);
+    assert_int_equal(view_area_tone(&made.node_status, "vrrp"), TONE_NONE);
     forget(&made);
     made = given("");
-    assert_int_equal(view_node_tone(&made.verdict, NULL), TONE_NONE);
+    assert_int_equal(view_node_tone(&made.node_status, NULL), TONE_NONE);
     forget(&made);
 }
 
 static void a_verdict_is_cut_only_if_the_agent_has_more(void **state)
 {
-    struct given old = given(VERDICT(201, ""));
-    struct given notes = given(VERDICT(0, "<number-of-notes>201</number-of-notes>"));
-    assert_false(view_verdict_is_cut(old.verdict.node) || old.verdict.whole);
-    assert_true(view_verdict_is_cut(notes.verdict.node) && !notes.verdict.whole);
+    struct given old = given(NODE_STATUS(201, ""));
+    struct given notes = given(NODE_STATUS(0, "<number-of-notes>201</number-of-notes>"));
+    assert_false(view_status_is_cut(old.node_status.node) || old.node_status.whole);
+    assert_true(view_status_is_cut(notes.node_status.node) && !notes.node_status.whole);
     forget(&old);
     forget(&notes);
 }
@@ -189,10 +191,10 @@ static const struct view_section *section_of(const char *id)
 static void a_resource_has_all_its_nodes_and_its_verdict(void **state)
 {
     const struct view_table *resources = &section_of("cluster")->tables[2];
-    expect_rows(CLONE VERDICT(0, ""), resources, resources->about,
+    expect_rows(CLONE NODE_STATUS(0, ""), resources, resources->about,
                 "well x, on a (unpromoted), c (promoted)");
     /* The condition names the resource's configuration. */
-    expect_rows(CLONE VERDICT(1, FAULT("warning", "/c:cluster/resource[name='pg']", "failed")),
+    expect_rows(CLONE NODE_STATUS(1, FAULT("warning", "/c:cluster/resource[name='pg']", "failed")),
                 resources, "{#STATE}", "warning promoted, failed");
 }
 
@@ -201,7 +203,7 @@ static void a_volume_has_a_row_for_each_peer_and_the_verdict_of_its_parts(void *
     expect_rows("<volumes><resource><name>r0</name><role>Primary</role><volume><number>0</number>"
                 "<disk-state>UpToDate</disk-state><peer><name>b</name><done>7</done></peer>"
                 "</volume><peer><name>a</name></peer><peer><name>b</name></peer></resource>"
-                "</volumes>" VERDICT(
+                "</volumes>" NODE_STATUS(
                     1, FAULT("warning", "/v:volumes/resource[name='r0']/peer[name='b']", "behind")),
                 section_of("volumes")->tables, "[{#VOLUME} ]{#PEER} {*}[ {#SYNCHRONISED}]",
                 "warning r0 a behind; warning b behind 7 %");
@@ -210,11 +212,11 @@ static void a_volume_has_a_row_for_each_peer_and_the_verdict_of_its_parts(void *
 static void texts_of_a_verdict_stay_text(void **state)
 {
     struct given made =
-        given("<vrrp><instance><name>{name}[%s|&lt;b&gt;</name></instance></vrrp>" VERDICT(
+        given("<vrrp><instance><name>{name}[%s|&lt;b&gt;</name></instance></vrrp>" NODE_STATUS(
             1, FAULT("warning", "/v:vrrp/instance[name='{name}[%s|&lt;b&gt;']", "&lt;i&gt;%n")));
     struct lyd_node *top = lyd_child(made.tree);
     const struct page_state read = {.parts = {{.count = 1, .trees = &top, .nodes = &top}},
-                                    .verdict = made.verdict};
+                                    .node_status = made.node_status};
     struct page_writer page = {.state = &read};
     page_put_section(&page, section_of("vrrp"));
     assert_non_null(strstr(page.body.data, "<bdi class=\"name\">{name}[%s|&lt;b&gt;</bdi>"));

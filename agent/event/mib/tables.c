@@ -3,6 +3,6 @@
 const struct snmp_table *const alarm_tables[] = {
     &alarm_table,
     &alarm_history_table,
-    &verdict_scalars,
+    &status_scalars,
     NULL,
 };

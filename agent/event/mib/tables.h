@@ -11,6 +11,6 @@ extern const struct snmp_table *const alarm_tables[];
 
 extern const struct snmp_table alarm_table;
 extern const struct snmp_table alarm_history_table;
-extern const struct snmp_table verdict_scalars;
+extern const struct snmp_table status_scalars;
 
 #endif

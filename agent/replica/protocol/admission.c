@@ -39,10 +39,10 @@ static enum admission judge_holder(const struct protocol *protocol, const struct
 {
     const struct member_status *own = &protocol->self.status, *status = &peer->status;
     const enum error_tag tag = protocol->request.kind == ROUND_LOCK ? TAG_LOCK_DENIED : TAG_IN_USE;
-    const bool ending =
-        status->trial.first.author && commit_id_same(status->trial.first, own->ended_trial);
+    const bool ending = status->confirmed_commit.first.author &&
+                        commit_id_same(status->confirmed_commit.first, own->ended_unconfirmed);
     const bool locked = status->local.locked && !own->local.locked;
-    if (!locked && (!status->local.on_trial || own->local.on_trial))
+    if (!locked && (!status->local.unconfirmed || own->local.unconfirmed))
         return ADMISSION_GO;
     const bool doubtful = protocol_now(protocol) - peer->heard > ALIVE_MS;
     if (waited < ((ending && !locked) || doubtful ? WAIT_MS : UNLOCK_MS))
@@ -117,7 +117,8 @@ enum admission admission_judge(const struct protocol *protocol, struct round *ro
     const uint64_t now = protocol_now(protocol), waited = now - protocol->requested_at;
     const bool any_size = request->alone || request->kind == ROUND_LOCK;
     /* While a lock or a trial stands, no member catches up. */
-    const bool frozen = protocol->self.status.local.locked || protocol->self.status.local.on_trial;
+    const bool frozen =
+        protocol->self.status.local.locked || protocol->self.status.local.unconfirmed;
     const char *ahead = NULL;
     bool coming = false, soon = false;
     const enum admission self = judge_self(protocol, any_size, waited, err);

@@ -192,7 +192,7 @@ void catch_up_advance(struct protocol *protocol)
         forget_conflicts(protocol);
         if (!lacks)
             set_held(protocol, NULL);
-    } else if (!local->locked && !local->on_trial && !catch_up->not_before) {
+    } else if (!local->locked && !local->unconfirmed && !catch_up->not_before) {
         pull_or_merge(protocol, source);
     }
 }
@@ -244,7 +244,7 @@ void catch_up_receive_package(struct protocol *protocol, struct wire_reader *rea
         !commit_id_same(commit_id_read(reader), catch_up->pull))
         return;
     catch_up->state = CATCH_UP_IDLE;
-    if (!source || reader->bad || protocol->round.active || local->locked || local->on_trial ||
+    if (!source || reader->bad || protocol->round.active || local->locked || local->unconfirmed ||
         catch_up->token != protocol->self.token)
         return;
     if (!package_open(&package, reader->at, (size_t)(reader->end - reader->at)))

@@ -56,7 +56,7 @@ struct entry_versions {
     const char *name, *base, *texts[2];
 };
 
-/** The shared entries of this member, without a commit on trial. */
+/** The shared entries of this member, without an unconfirmed commit. */
 struct entry_store {
     /** The text of an entry, or NULL. Borrowed until the entries change. */
     const char *(*text)(void *arg, const char *name);

@@ -27,9 +27,10 @@ enum message_kind {
 /** How far a member is in a round. */
 enum stage { STAGE_PREPARING, STAGE_PREPARED, STAGE_APPLIED, STAGE_STORED, STAGE_RELEASED };
 
-/** The commit on trial that a member holds; {0}: none. It is in no vector before it is confirmed.
+/** The unconfirmed commit that a member holds; {0}: none. It is in no vector before it is
+ * confirmed.
  */
-struct trial {
+struct confirmed_commit {
     struct commit_id first, last; /**< The round that began it, and the last that extended it. */
     uint32_t owner;               /**< The origin of the last. */
 };
@@ -37,8 +38,8 @@ struct trial {
 /** What a member says of itself. */
 struct member_status {
     struct vector vector, checkpoint; /**< Owned; this member's own are the log's. */
-    struct trial trial;
-    struct commit_id ended_trial; /**< The last one that it has confirmed or taken back. */
+    struct confirmed_commit confirmed_commit;
+    struct commit_id ended_unconfirmed; /**< The last one that it has confirmed or taken back. */
     struct protocol_local local;
     char *held;                 /**< Why its engines refuse its catch-up, or NULL. Owned. */
     struct conflicts conflicts; /**< Of the member's merge with its opponent. */

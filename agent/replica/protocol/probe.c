@@ -1,6 +1,6 @@
 /*
- * Probes: while members differ, or one has a lock or a commit on trial, they find out which of them
- * hang. Else all would wait for a member that is to merge, to send a package or to unlock, and
+ * Probes: while members differ, or one has a lock or an unconfirmed commit, they find out which of
+ * them hang. Else all would wait for a member that is to merge, to send a package or to unlock, and
  * never does.
  */
 #include "agent/replica/protocol/internal.h"
@@ -26,7 +26,7 @@ void probe_advance(struct protocol *protocol)
         const struct peer *peer = &protocol->peers[i];
         differ = differ || (status_is_known(peer) && !peer->silent &&
                             (peer->token != protocol->self.token || peer->status.local.locked ||
-                             peer->status.local.on_trial ||
+                             peer->status.local.unconfirmed ||
                              peer->status.local.digest != protocol->self.status.local.digest));
     }
     if (!differ || !protocol->differ_since)

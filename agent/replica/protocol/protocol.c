@@ -6,7 +6,7 @@
 
 #include "agent/replica/protocol/internal.h"
 
-/* So long the member with the session of a commit on trial may be away, in milliseconds. */
+/* So long the member with the session of an unconfirmed commit may be away, in milliseconds. */
 #define ORPHAN_MS 5000
 
 uint64_t protocol_now(const struct protocol *protocol)
@@ -61,29 +61,30 @@ void protocol_take_deltas(struct protocol *protocol, const char *deltas)
         protocol->broken = true;
 }
 
-/* A commit on trial without a token ends with its session (RFC 6241, 8.4.1). */
+/* An unconfirmed commit without a token ends with its session (RFC 6241, 8.4.1). */
 static bool is_orphaned(const struct protocol *protocol)
 {
     const struct member_status *status = &protocol->self.status;
-    const struct peer *owner = protocol_peer(protocol, status->trial.owner);
-    if (!status->local.needs_session || status->trial.owner == protocol->self.member.id)
+    const struct peer *owner = protocol_peer(protocol, status->confirmed_commit.owner);
+    if (!status->local.needs_session || status->confirmed_commit.owner == protocol->self.member.id)
         return false;
     return !owner || owner->silent ||
            (!owner->member.present && protocol_now(protocol) - owner->changed > ORPHAN_MS);
 }
 
-/* A commit on trial ends on all members when it has ended on one, or its owner has lost it. */
-static void follow_trial(struct protocol *protocol)
+/* An unconfirmed commit ends on all members when it has ended on one, or its owner has lost it. */
+static void follow_unconfirmed(struct protocol *protocol)
 {
-    const struct trial *trial = &protocol->self.status.trial;
-    if (!trial->first.author || protocol->round.active || protocol->taking_back)
+    const struct confirmed_commit *confirmed_commit = &protocol->self.status.confirmed_commit;
+    if (!confirmed_commit->first.author || protocol->round.active || protocol->taking_back)
         return;
     for (size_t i = 0; i < protocol->peer_count; i++) {
         const struct peer *peer = &protocol->peers[i];
-        if (!status_is_known(peer) || commit_id_same(peer->status.trial.last, trial->last))
+        if (!status_is_known(peer) ||
+            commit_id_same(peer->status.confirmed_commit.last, confirmed_commit->last))
             continue;
-        if (peer->member.id == trial->owner ||
-            commit_id_same(peer->status.ended_trial, trial->first))
+        if (peer->member.id == confirmed_commit->owner ||
+            commit_id_same(peer->status.ended_unconfirmed, confirmed_commit->first))
             protocol->taking_back = true;
     }
     protocol->taking_back = protocol->taking_back || is_orphaned(protocol);
@@ -99,7 +100,7 @@ static void advance(struct protocol *protocol)
     round_advance(protocol);
     catch_up_advance(protocol);
     review_advance(protocol);
-    follow_trial(protocol);
+    follow_unconfirmed(protocol);
     probe_advance(protocol);
     if (protocol->status_changed)
         status_send(protocol, (struct commit_id){0}, STAGE_RELEASED, NULL);
@@ -167,12 +168,12 @@ static void note_local(struct protocol *protocol, const struct protocol_local *l
 {
     struct member_status *status = &protocol->self.status;
     const bool changed = local->locked != status->local.locked ||
-                         local->on_trial != status->local.on_trial ||
+                         local->unconfirmed != status->local.unconfirmed ||
                          local->digest != status->local.digest;
     status->local = *local;
-    if (!local->on_trial && status->trial.first.author) {
-        status->ended_trial = status->trial.first;
-        status->trial = (struct trial){0};
+    if (!local->unconfirmed && status->confirmed_commit.first.author) {
+        status->ended_unconfirmed = status->confirmed_commit.first;
+        status->confirmed_commit = (struct confirmed_commit){0};
         protocol->taking_back = false;
     }
     if (changed)

@@ -35,10 +35,10 @@ struct protocol_member {
 
 /** What a round is for. */
 enum round_kind {
-    ROUND_COMMIT,  /**< A commit; it confirms the commit on trial, if there is one. */
-    ROUND_TRIAL,   /**< A commit that is to be confirmed, or that extends such a one. */
-    ROUND_LOCK,    /**< No change: the origin locks running. */
-    ROUND_CATCH_UP /**< Only as a job: the changes of other members come late. */
+    ROUND_COMMIT,           /**< A commit; it confirms the unconfirmed commit, if there is one. */
+    ROUND_CONFIRMED_COMMIT, /**< A commit that is to be confirmed, or that extends such a one. */
+    ROUND_LOCK,             /**< No change: the origin locks running. */
+    ROUND_CATCH_UP          /**< Only as a job: the changes of other members come late. */
 };
 
 /** What a client of this member asks for. */
@@ -99,7 +99,7 @@ struct protocol_host {
     void (*abandon)(void *arg);
     /** The request has ended. Nothing of the answer is valid after the call. */
     void (*answer)(void *arg, const struct protocol_answer *answer);
-    /** Take the commit on trial back; then protocol_set_local() says that there is none. */
+    /** Take the unconfirmed commit back; then protocol_set_local() says that there is none. */
     void (*take_back)(void *arg);
     struct entry_store store_of_entries;
     void *arg;
@@ -110,9 +110,9 @@ struct protocol_host {
 /** What only the host knows of this member. */
 struct protocol_local {
     bool locked;        /**< A session has locked running. */
-    bool on_trial;      /**< A commit waits for its confirmation. */
+    bool unconfirmed;   /**< A commit waits for its confirmation. */
     uint64_t digest;    /**< Of the shared entries. */
-    bool needs_session; /**< The commit on trial has no token. Other members are not told. */
+    bool needs_session; /**< The unconfirmed commit has no token. Other members are not told. */
 };
 
 /**
@@ -183,7 +183,7 @@ void protocol_cancel_sync(struct protocol *protocol);
 /** The name of a member that answers and has commits that the given one lacks; or NULL. */
 const char *protocol_sync_source(const struct protocol *protocol, uint32_t member);
 
-/** The name of a member that has a lock, or else a commit on trial; or NULL. */
+/** The name of a member that has a lock, or else an unconfirmed commit; or NULL. */
 const char *protocol_holder(const struct protocol *protocol, bool *locked);
 
 /** Let a held member try its catch-up again at once. */
@@ -200,21 +200,21 @@ enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const 
                               size_t count, const char *user, struct error *err);
 
 /** How a member stands, as this one sees it. */
-enum member_level {
-    LEVEL_AWAY,
-    LEVEL_JOINING,
-    LEVEL_BEHIND,
-    LEVEL_HELD,
-    LEVEL_CONFLICT,
-    LEVEL_EVEN
+enum sync_state {
+    MEMBER_AWAY,
+    MEMBER_JOINING,
+    MEMBER_BEHIND,
+    MEMBER_HELD,
+    MEMBER_CONFLICT,
+    MEMBER_IN_SYNC
 };
 
 /** The reason of a member that is held because it hangs. */
 #define PROTOCOL_SILENT "Its agent does not answer."
 
 /** How a member stands. @param[out] reason Why it is held, or NULL. Borrowed until any event. */
-enum member_level protocol_level(const struct protocol *protocol, uint32_t member,
-                                 const char **reason);
+enum sync_state protocol_sync_state(const struct protocol *protocol, uint32_t member,
+                                    const char **reason);
 
 /** Conflicts that wait for a person. Borrowed until the next event. */
 struct open_conflicts {

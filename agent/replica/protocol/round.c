@@ -116,7 +116,7 @@ static void store(struct protocol *protocol)
 {
     struct round *round = &protocol->round;
     if (round->kind == ROUND_COMMIT) {
-        if (protocol->self.status.trial.first.author)
+        if (protocol->self.status.confirmed_commit.first.author)
             wire_add_number(&protocol->deltas, DELTA_CONFIRM);
         protocol->host.describe(protocol->host.arg, &protocol->deltas,
                                 round->checkpoint ? DELTA_CHECKPOINT : DELTA_APPEND, round->id);
@@ -358,13 +358,14 @@ void round_applied(struct protocol *protocol)
 static void note_stored(struct protocol *protocol)
 {
     const struct round *round = &protocol->round;
-    struct trial *trial = &protocol->self.status.trial;
+    struct confirmed_commit *confirmed_commit = &protocol->self.status.confirmed_commit;
     if (protocol->deltas.length)
         protocol_take_deltas(protocol, protocol->deltas.data);
-    if (round->kind == ROUND_TRIAL)
-        *trial = (struct trial){.first = trial->first.author ? trial->first : round->id,
-                                .last = round->id,
-                                .owner = round->voters[0].id};
+    if (round->kind == ROUND_CONFIRMED_COMMIT)
+        *confirmed_commit = (struct confirmed_commit){
+            .first = confirmed_commit->first.author ? confirmed_commit->first : round->id,
+            .last = round->id,
+            .owner = round->voters[0].id};
     status_changed(protocol);
 }
 

@@ -5,9 +5,10 @@
 
 #include "agent/replica/protocol/internal.h"
 
-static uint64_t token_of(const struct vector *vector, const struct trial *trial)
+static uint64_t token_of(const struct vector *vector,
+                         const struct confirmed_commit *confirmed_commit)
 {
-    struct commit_id last = trial->last;
+    struct commit_id last = confirmed_commit->last;
     return vector_hash(vector) + 3 * vector_hash(&(struct vector){.ids = &last, .count = 1});
 }
 
@@ -25,7 +26,8 @@ uint64_t status_of_sides(const struct peer *merger, const struct peer *opponent)
 
 void status_changed(struct protocol *protocol)
 {
-    const uint64_t token = token_of(&protocol->log->vector, &protocol->self.status.trial);
+    const uint64_t token =
+        token_of(&protocol->log->vector, &protocol->self.status.confirmed_commit);
     /* A member that held what this one held is behind from now on. */
     for (size_t i = 0; i < protocol->peer_count; i++)
         if (token != protocol->self.token && protocol->peers[i].token == protocol->self.token)
@@ -63,11 +65,11 @@ void status_send(struct protocol *protocol, struct commit_id round, enum stage s
     struct text out = protocol_message(MESSAGE_STATUS);
     vector_write(&out, &protocol->log->vector);
     vector_write(&out, &protocol->log->checkpoint);
-    commit_id_write(&out, status->trial.first);
-    commit_id_write(&out, status->trial.last);
-    commit_id_write(&out, status->ended_trial);
+    commit_id_write(&out, status->confirmed_commit.first);
+    commit_id_write(&out, status->confirmed_commit.last);
+    commit_id_write(&out, status->ended_unconfirmed);
     wire_add_number(&out, status->local.locked);
-    wire_add_number(&out, status->local.on_trial);
+    wire_add_number(&out, status->local.unconfirmed);
     wire_add_number(&out, status->local.digest);
     wire_add_string(&out, protocol->broken ? "Its agent lacks memory: restart it." : status->held);
     write_conflicts(&out, status);
@@ -91,11 +93,11 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
     bool failed = false;
     vector_read(reader, &status.vector);
     vector_read(reader, &status.checkpoint);
-    status.trial.first = commit_id_read(reader);
-    status.trial.last = commit_id_read(reader);
-    status.ended_trial = commit_id_read(reader);
+    status.confirmed_commit.first = commit_id_read(reader);
+    status.confirmed_commit.last = commit_id_read(reader);
+    status.ended_unconfirmed = commit_id_read(reader);
     status.local.locked = wire_number(reader);
-    status.local.on_trial = wire_number(reader);
+    status.local.unconfirmed = wire_number(reader);
     status.local.digest = wire_number(reader);
     status.held = wire_copy(wire_string(reader), &failed);
     read_conflicts(reader, &status, &failed);
@@ -114,7 +116,7 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
         status_clear(&status);
         return;
     }
-    const uint64_t token = token_of(&status.vector, &status.trial);
+    const uint64_t token = token_of(&status.vector, &status.confirmed_commit);
     if (!peer->known || token != peer->token)
         peer->changed = protocol_now(protocol);
     /* The peer may have dropped our status, if it did not know of this member then. */
@@ -176,7 +178,8 @@ static bool answers(const struct protocol *protocol, const struct peer *peer)
 static bool is_catching_up(const struct protocol *protocol, const struct peer *peer)
 {
     const struct member_status *status = &peer->status;
-    if (!answers(protocol, peer) || status->held || status->local.locked || status->local.on_trial)
+    if (!answers(protocol, peer) || status->held || status->local.locked ||
+        status->local.unconfirmed)
         return false;
     for (size_t i = 0; i <= protocol->peer_count; i++) {
         const struct peer *other = i ? &protocol->peers[i - 1] : &protocol->self;
@@ -211,9 +214,9 @@ static bool differs_from_any(const struct protocol *protocol, const struct peer 
         const struct vector *own = vector_of(protocol, peer), *theirs = vector_of(protocol, other);
         const bool drifted =
             other->token == peer->token && other->status.local.digest != peer->status.local.digest;
-        const struct commit_id trial = other->status.trial.last;
-        lacks = lacks ||
-                (trial.author && !other->silent && !commit_id_same(trial, peer->status.trial.last));
+        const struct commit_id confirmed_commit = other->status.confirmed_commit.last;
+        lacks = lacks || (confirmed_commit.author && !other->silent &&
+                          !commit_id_same(confirmed_commit, peer->status.confirmed_commit.last));
         if (!drifted && vector_covers(own, theirs))
             continue;
         lacks = true;
@@ -222,22 +225,22 @@ static bool differs_from_any(const struct protocol *protocol, const struct peer 
     return lacks;
 }
 
-enum member_level protocol_level(const struct protocol *protocol, uint32_t member,
-                                 const char **reason)
+enum sync_state protocol_sync_state(const struct protocol *protocol, uint32_t member,
+                                    const char **reason)
 {
     const struct peer *peer = protocol_any_member(protocol, member);
     bool forked = false;
     *reason = NULL;
     if (!peer || !peer->member.present)
-        return LEVEL_AWAY;
+        return MEMBER_AWAY;
     *reason = peer->silent ? PROTOCOL_SILENT : peer->status.held;
     if (*reason)
-        return LEVEL_HELD;
+        return MEMBER_HELD;
     if (!peer->known || !vector_of(protocol, peer)->count)
-        return LEVEL_JOINING;
+        return MEMBER_JOINING;
     if (!differs_from_any(protocol, peer, &forked))
-        return LEVEL_EVEN;
-    return forked && status_with_conflicts(protocol) ? LEVEL_CONFLICT : LEVEL_BEHIND;
+        return MEMBER_IN_SYNC;
+    return forked && status_with_conflicts(protocol) ? MEMBER_CONFLICT : MEMBER_BEHIND;
 }
 
 size_t protocol_side_size(const struct protocol *protocol)
@@ -273,7 +276,7 @@ const char *protocol_holder(const struct protocol *protocol, bool *locked)
     for (size_t i = 0; i <= protocol->peer_count; i++) {
         const struct peer *peer = i ? &protocol->peers[i - 1] : &protocol->self;
         *locked = peer->status.local.locked;
-        if (!peer->silent && (*locked || peer->status.local.on_trial))
+        if (!peer->silent && (*locked || peer->status.local.unconfirmed))
             return peer->member.name;
     }
     return NULL;

@@ -20,7 +20,7 @@ static bool is_occupied(const struct protocol *protocol)
 
 static bool is_frozen(const struct protocol *protocol)
 {
-    return protocol->self.status.local.locked || protocol->self.status.local.on_trial;
+    return protocol->self.status.local.locked || protocol->self.status.local.unconfirmed;
 }
 
 enum outcome protocol_sync(struct protocol *protocol, uint32_t source, struct error *err)

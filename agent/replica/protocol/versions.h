@@ -58,7 +58,7 @@ enum delta_kind {
     DELTA_APPEND,     /**< It adds to the log. */
     DELTA_CHECKPOINT, /**< The log's vector becomes its checkpoint, and all histories go. */
     DELTA_WHOLE,      /**< It replaces the log. */
-    DELTA_CONFIRM,    /**< A mark without content: the commit confirms the commit on trial. */
+    DELTA_CONFIRM,    /**< A mark without content: the commit confirms the unconfirmed commit. */
 };
 
 /** The history of an entry, or NULL. */

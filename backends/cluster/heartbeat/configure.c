@@ -485,7 +485,7 @@ static enum outcome check_both_nodes(const struct configuration *configuration,
 }
 
 enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct change_set *changes,
-                              struct cluster_peers peers, bool on_trial, struct error *err)
+                              struct cluster_peers peers, bool unconfirmed, struct error *err)
 {
     struct configuration configuration = {.watch = watch};
     enum outcome outcome =
@@ -493,7 +493,7 @@ enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct 
     if (outcome == DONE && configuration.files.ha_cf)
         outcome = compare(&configuration) ? check_both_nodes(&configuration, changes, peers, err)
                                           : fail_memory(err);
-    if (outcome == DONE && on_trial && configuration.files.ha_cf &&
+    if (outcome == DONE && unconfirmed && configuration.files.ha_cf &&
         disagreement_of(&configuration) && is_configured(&configuration, changes->before))
         outcome = refuse(err, TAG_IN_USE, CLUSTER_TOP,
                          "Both nodes must change %s together, so one node could not take that "

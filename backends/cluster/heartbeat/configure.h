@@ -20,7 +20,7 @@ void heartbeat_undo_clear(struct heartbeat_undo *undo);
 
 /** Refuse a change that would have both nodes run the same resources. */
 enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct change_set *changes,
-                              struct cluster_peers peers, bool on_trial, struct error *err);
+                              struct cluster_peers peers, bool unconfirmed, struct error *err);
 
 /**
  * Carry a change out, or back, as struct cluster_engine has it.

@@ -88,7 +88,7 @@ static void review(void *engine, const struct cluster_review *review)
     heartbeat->interrupted = review->interrupted;
     review->done(review->arg,
                  review->guarded ? heartbeat_review(&heartbeat->watch, review->changes,
-                                                    review->peers, review->on_trial, &err)
+                                                    review->peers, review->unconfirmed, &err)
                                  : DONE,
                  &err);
     error_clear(&err);

@@ -82,10 +82,10 @@ struct cluster_question {
 
 /** A change that is about to be made: would the cluster take it, as it is now? */
 struct cluster_review {
-    const struct change_set *changes; /**< Valid until done() is called. */
-    bool guarded;                     /**< Refuse risky changes that lack explicit consent. */
-    bool on_trial, ends_trial;        /**< As in struct backend_step. */
-    bool restores;                    /**< It brings an old revision or a backup back. */
+    const struct change_set *changes;   /**< Valid until done() is called. */
+    bool guarded;                       /**< Refuse risky changes that lack explicit consent. */
+    bool unconfirmed, ends_unconfirmed; /**< As in struct backend_step. */
+    bool restores;                      /**< It brings an old revision or a backup back. */
     /** It takes back what an earlier agent has made, perhaps in part. No cluster is started. */
     bool interrupted;
     struct cluster_peers peers;

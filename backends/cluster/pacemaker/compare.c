@@ -10,8 +10,8 @@
 
 #include "backends/cluster/pacemaker/cib.h"
 #include "backends/cluster/pacemaker/cib_advice.h"
+#include "backends/cluster/pacemaker/cib_expired_orders.h"
 #include "backends/cluster/pacemaker/cib_fencing.h"
-#include "backends/cluster/pacemaker/cib_overdue.h"
 #include "backends/cluster/pacemaker/corosync_conf.h"
 #include "backends/cluster/pacemaker/nodes.h"
 #include "backends/cluster/pacemaker/nodes_undo.h"
@@ -74,7 +74,7 @@ static enum outcome compare_cib(void *arg, struct cib *cib, struct error *err)
         return outcome;
     const struct cib_fencing fencing = cib_fencing_of(cib);
     comparison->watchdog = fencing.enabled && fencing.watchdog;
-    comparison->first_end = cib_end_overdue(cib, 0);
+    comparison->first_end = cib_end_expired_orders(cib, 0);
     return cib_differences(cib, comparison->schema, comparison->check.wanted, note_entry,
                            comparison)
                ? DONE

@@ -21,7 +21,7 @@
  * Begins the base of a trial. That of another commit may have values of the commit before it, which
  * was not stored either.
  */
-#define OF_TRIAL "<!--trial-->"
+#define UNCONFIRMED_MARK "<!--trial-->"
 
 struct configuration {
     struct cib_commits *commits;
@@ -59,7 +59,7 @@ void cib_commits_clear(struct cib_commits *commits)
 static void keep_past(struct configuration *configuration)
 {
     struct cib_commits *commits = configuration->commits;
-    while (!configuration->review.on_trial && commits->past_count >= WAITING)
+    while (!configuration->review.unconfirmed && commits->past_count >= WAITING)
         forget_past(commits, 0);
     if (commits->past_count == CIB_PASTS)
         forget_past(commits, WAITING + 1);
@@ -95,12 +95,13 @@ static bool keep_base(struct configuration *configuration, const struct cib *cib
 {
     struct cib_commits *commits = configuration->commits;
     const struct cluster_review *review = &configuration->review;
-    if (configuration->purpose != CIB_TRY || review->ends_trial ||
-        (!review->on_trial && !cib_needs_base(review->changes)))
+    if (configuration->purpose != CIB_TRY || review->ends_unconfirmed ||
+        (!review->unconfirmed && !cib_needs_base(review->changes)))
         return true;
     char *text = cib_print(xmlDocGetRootElement(cib->document));
     free(commits->base);
-    if (!text || asprintf(&commits->base, "%s%s", review->on_trial ? OF_TRIAL : "", text) < 0)
+    if (!text ||
+        asprintf(&commits->base, "%s%s", review->unconfirmed ? UNCONFIRMED_MARK : "", text) < 0)
         commits->base = NULL;
     free(text);
     return commits->base;
@@ -153,9 +154,9 @@ static enum outcome plan(void *arg, struct cib *cib, struct error *err)
     if (stored ? !base : !keep_base(configuration, cib))
         return fail_memory(err);
     change.base = base;
-    change.exact =
-        stored ? !strncmp(stored, OF_TRIAL, strlen(OF_TRIAL)) : !configuration->review.interrupted;
-    if (!base && (change.back || configuration->review.ends_trial))
+    change.exact = stored ? !strncmp(stored, UNCONFIRMED_MARK, strlen(UNCONFIRMED_MARK))
+                          : !configuration->review.interrupted;
+    if (!base && (change.back || configuration->review.ends_unconfirmed))
         change.base =
             find_past(configuration->commits, change.back ? changes->before : changes->after);
     if (!change.back)
@@ -253,7 +254,7 @@ static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *
 static void begin(struct configuration *configuration)
 {
     /* the base of a trial must have what others have set a moment ago */
-    const bool looks = configuration->purpose == CIB_TRY && configuration->review.on_trial;
+    const bool looks = configuration->purpose == CIB_TRY && configuration->review.unconfirmed;
     const struct cib_request request = {looks ? CIB_LOOK : configuration->purpose, plan, on_done,
                                         configuration};
     cib_live_request(configuration->commits->live, &request);

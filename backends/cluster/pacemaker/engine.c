@@ -15,7 +15,7 @@
 #include "agent/program/program.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/pacemaker/adopt.h"
-#include "backends/cluster/pacemaker/cib_overdue.h"
+#include "backends/cluster/pacemaker/cib_expired_orders.h"
 #include "backends/cluster/pacemaker/compare.h"
 #include "backends/cluster/pacemaker/configure.h"
 #include "backends/cluster/pacemaker/document.h"
@@ -343,8 +343,8 @@ static void pacemaker_review(void *engine, const struct cluster_review *review)
         outcome =
             nodes_review(pacemaker->host->schema, review->changes, members, review->peers, &err);
     cluster_state_unref(members);
-    if (outcome == DONE && review->on_trial && pacemaker->corosync != CLUSTER_SERVICE_RUNNING)
-        outcome = nodes_review_trial(pacemaker->host->schema, review->changes, &err);
+    if (outcome == DONE && review->unconfirmed && pacemaker->corosync != CLUSTER_SERVICE_RUNNING)
+        outcome = nodes_review_unconfirmed(pacemaker->host->schema, review->changes, &err);
     if (outcome == DONE)
         cib_review(&pacemaker->commits, review);
     else
@@ -418,7 +418,7 @@ static void on_nodes(void *arg, enum outcome outcome, struct error *err)
 static bool keeps_files(const struct pacemaker *pacemaker, struct configuring *configuring)
 {
     const struct nodes_change *nodes = &configuring->nodes;
-    if (!nodes->running || !(nodes->back || pacemaker->commits.reviewed.ends_trial))
+    if (!nodes->running || !(nodes->back || pacemaker->commits.reviewed.ends_unconfirmed))
         return false;
     struct cluster_state *members = membership_take(pacemaker->membership);
     enum outcome outcome = nodes_review_rollback(nodes, members, &configuring->failure);
@@ -475,7 +475,7 @@ static long long overdue_time(void)
 
 static enum outcome plan_overdue(void *arg, struct cib *cib, struct error *err)
 {
-    cib_end_overdue(cib, overdue_time());
+    cib_end_expired_orders(cib, overdue_time());
     return DONE;
 }
 

@@ -183,8 +183,8 @@ enum cluster_truth nodes_foresee_quorum(const struct schema *schema,
     return quorate;
 }
 
-enum outcome nodes_review_trial(const struct schema *schema, const struct change_set *changes,
-                                struct error *err)
+enum outcome nodes_review_unconfirmed(const struct schema *schema, const struct change_set *changes,
+                                      struct error *err)
 {
     size_t count;
     corosync_conf_nodes(schema, changes->before, &count);

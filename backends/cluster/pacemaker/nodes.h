@@ -48,8 +48,8 @@ enum cluster_truth nodes_foresee_quorum(const struct schema *schema,
                                         const struct cluster_state *members, const char *without);
 
 /** Refuse a trial that one node could not take back once corosync runs. */
-enum outcome nodes_review_trial(const struct schema *schema, const struct change_set *changes,
-                                struct error *err);
+enum outcome nodes_review_unconfirmed(const struct schema *schema, const struct change_set *changes,
+                                      struct error *err);
 
 /**
  * Check a revert, or the end of a trial, while corosync runs here.

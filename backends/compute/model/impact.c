@@ -82,60 +82,60 @@ bool conf_needs_restart(const struct conf_pool *from, const struct conf_pool *to
 /* Jobs. */
 
 /* What becomes of one job: the causes are "" while there is none. */
-struct verdict {
+struct causes {
     struct conf_impact *impact;
     char ended[CONF_CAUSE_SIZE], kept[CONF_CAUSE_SIZE];
 };
 
 /* @param kept The names of what stays for the job; NULL: the job ends. */
-static void note(struct verdict *verdict, struct host_names *kept, const char *kind,
-                 const char *name, const char *impact)
+static void note(struct causes *causes, struct host_names *kept, const char *kind, const char *name,
+                 const char *impact)
 {
-    char *cause = kept ? verdict->kept : verdict->ended;
+    char *cause = kept ? causes->kept : causes->ended;
     if (!*cause)
         snprintf(cause, CONF_CAUSE_SIZE, "the %s %.100s %s", kind, name, impact);
     if (kept && !host_names_add(kept, name))
-        verdict->impact->failed = true;
+        causes->impact->failed = true;
     if (kept && kept->count % ((size_t)2 * HOST_NAMES_MAX) == 0)
         host_names_unique(kept);
 }
 
-static void judge_partition(struct verdict *verdict, const char *name)
+static void judge_partition(struct causes *causes, const char *name)
 {
-    struct conf_impact *impact = verdict->impact;
+    struct conf_impact *impact = causes->impact;
     bool asked = impact->former && conf_partition_find(impact->former, name);
     if (!conf_partition_find(impact->wanted, name))
-        note(verdict, asked ? NULL : &impact->partitions, "partition", name, "is removed");
+        note(causes, asked ? NULL : &impact->partitions, "partition", name, "is removed");
 }
 
-static void judge_node(struct verdict *verdict, const char *name)
+static void judge_node(struct causes *causes, const char *name)
 {
-    struct conf_impact *impact = verdict->impact;
+    struct conf_impact *impact = causes->impact;
     const struct conf_node *now = conf_node_find(impact->disk, name);
     const struct conf_node *wanted = conf_node_find(impact->wanted, name);
     const struct conf_node *former = impact->former ? conf_node_find(impact->former, name) : NULL;
     const char *cause = now ? node_impact(now, wanted) : NULL;
     if (cause)
-        note(verdict, former && node_impact(former, wanted) ? NULL : &impact->nodes, "node", name,
+        note(causes, former && node_impact(former, wanted) ? NULL : &impact->nodes, "node", name,
              cause);
     else if (!wanted && !conf_top(impact->wanted, "MaxNodeCount")) /* else it has added itself */
-        note(verdict, NULL, "node", name, "is no longer in the file");
+        note(causes, NULL, "node", name, "is no longer in the file");
 }
 
-static void judge_named(struct verdict *verdict, const char *name)
+static void judge_named(struct causes *causes, const char *name)
 {
-    if (!conf_node_find(verdict->impact->wanted, name))
-        judge_node(verdict, name);
+    if (!conf_node_find(causes->impact->wanted, name))
+        judge_node(causes, name);
 }
 
-static void judge_each(struct verdict *verdict, const char *list,
-                       void (*judge)(struct verdict *verdict, const char *name))
+static void judge_each(struct causes *causes, const char *list,
+                       void (*judge)(struct causes *causes, const char *name))
 {
     struct host_names names = {0};
     if (host_list_expand(list, NULL, &names, NULL) == FAILED)
-        verdict->impact->failed = true;
+        causes->impact->failed = true;
     for (size_t i = 0; i < names.count; i++)
-        judge(verdict, names.names[i]);
+        judge(causes, names.names[i]);
     host_names_free(&names);
 }
 
@@ -154,27 +154,27 @@ static void count(struct conf_jobs *jobs, const struct conf_job *job, const char
 
 void conf_impact_add(struct conf_impact *impact, const struct conf_job *job)
 {
-    struct verdict verdict = {.impact = impact};
-    judge_each(&verdict, job->partitions, judge_partition);
-    judge_each(&verdict, job->nodes, judge_node);
-    judge_each(&verdict, job->named, judge_named);
-    if (*verdict.ended)
-        count(&impact->ended, job, verdict.ended);
-    else if (*verdict.kept)
-        count(&impact->kept, job, verdict.kept);
+    struct causes causes = {.impact = impact};
+    judge_each(&causes, job->partitions, judge_partition);
+    judge_each(&causes, job->nodes, judge_node);
+    judge_each(&causes, job->named, judge_named);
+    if (*causes.ended)
+        count(&impact->ended, job, causes.ended);
+    else if (*causes.kept)
+        count(&impact->kept, job, causes.kept);
     impact->ended.first[strcspn(impact->ended.first, "_+")] = '\0'; /* the whole array */
 }
 
 void conf_impact_add_reservation(struct conf_impact *impact, const char *name,
                                  const char *partition, const char *nodes)
 {
-    struct verdict verdict = {.impact = impact};
-    judge_each(&verdict, partition, judge_partition);
-    judge_each(&verdict, nodes, judge_named);
-    if (*verdict.ended)
-        count(&impact->ended_reservations, &(struct conf_job){.id = name}, verdict.ended);
-    else if (*verdict.kept)
-        count(&impact->kept_reservations, &(struct conf_job){.id = name}, verdict.kept);
+    struct causes causes = {.impact = impact};
+    judge_each(&causes, partition, judge_partition);
+    judge_each(&causes, nodes, judge_named);
+    if (*causes.ended)
+        count(&impact->ended_reservations, &(struct conf_job){.id = name}, causes.ended);
+    else if (*causes.kept)
+        count(&impact->kept_reservations, &(struct conf_job){.id = name}, causes.kept);
 }
 
 void conf_impact_end(struct conf_impact *impact)

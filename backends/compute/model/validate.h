@@ -6,7 +6,7 @@
 #ifndef NORIA_COMPUTE_MODEL_VALIDATE_H
 #define NORIA_COMPUTE_MODEL_VALIDATE_H
 
-#include "backends/compute/model/make.h"
+#include "backends/compute/model/wanted_conf.h"
 
 /** The configuration that is checked. Everything is borrowed. */
 struct conf_subject {

@@ -60,7 +60,7 @@ struct check_target {
 enum check_ending {
     CHECK_PASSED,
     CHECK_FAILED,    /**< The server is to blame, or the way to it. */
-    CHECK_UNDECIDED, /**< Nothing speaks for the server or against it: the verdict stays. */
+    CHECK_UNDECIDED, /**< Nothing speaks for the server or against it: the check result stays. */
     CHECK_UNABLE,    /**< We are: no descriptors, ports or memory. It says nothing of the server. */
 };
 

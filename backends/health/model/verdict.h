@@ -1,5 +1,5 @@
 /*
- * Verdicts: what results of checks come to. Pure functions of values; any thread.
+ * Check results: what results of checks come to. Pure functions of values; any thread.
  */
 #ifndef NORIA_HEALTH_VERDICT_H
 #define NORIA_HEALTH_VERDICT_H
@@ -81,11 +81,11 @@ int32_t verdict_ramp(int32_t weight, uint64_t elapsed, uint64_t length);
 
 /**
  * What a real server adds to the weight that a quorum is held against.
- * @param health The verdict; STEERING_DOWN, too, for a server that waits for its first result while
- *        the quorum is lost.
+ * @param health The check result; STEERING_DOWN, too, for a server that waits for its first result
+ * while the quorum is lost.
  * @param weight As configured.
- * @param order What an operator has ordered: who is forced up serves whatever the verdict, who is
- *        forced down or drains does not.
+ * @param order What an operator has ordered: who is forced up serves whatever the check result, who
+ * is forced down or drains does not.
  * @param order_weight Of an order of a weight.
  */
 uint32_t verdict_weight_up(enum steering_health health, uint32_t weight,

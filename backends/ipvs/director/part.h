@@ -49,8 +49,8 @@ enum outcome ipvs_part_add_after(struct ipvs_part *part, const struct entry *ent
 enum outcome ipvs_part_plan(struct ipvs_part *part, struct error *err);
 
 /**
- * Carry the plan out, which is made anew if the table, verdicts or orders were changed meanwhile;
- * if that fails, what was done is taken back.
+ * Carry the plan out, which is made anew if the table, check results or orders were changed
+ * meanwhile; if that fails, what was done is taken back.
  * @return DONE or FAILED.
  */
 enum outcome ipvs_part_apply(struct ipvs_part *part, struct error *err);

@@ -62,7 +62,7 @@ static bool is_checked(const struct lyd_node *server, const struct lyd_node *rea
             (!leaf_is(own, "inherit-checks", "false") && has_check(common, own)));
 }
 
-/* A verdict from before the start may be as old as a boot, so it brings no new route. */
+/* A check result from before the start may be as old as a boot, so it brings no new route. */
 static bool is_proven(const struct lyd_node *server, const struct lyd_node *real,
                       const struct steering_server *known)
 {

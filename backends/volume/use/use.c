@@ -237,9 +237,9 @@ static bool make(struct use *use, struct use_volume *volume, const char *type)
     struct disk_content content;
     struct command tool = {.hurry = use->ledger->hurry, .limit_ms = MAKE_MS};
     disk_judge(device_of(volume->minor, device), use->ledger->hurry, &content);
-    if (content.verdict == DISK_UNKNOWN)
+    if (content.state == DISK_UNKNOWN)
         return volume_fail(use->fault, "No file system is made on %s: %s", device, content.text);
-    if (content.verdict == DISK_EMPTY) {
+    if (content.state == DISK_EMPTY) {
         if (!volume_tool_run(&tool, ARGUMENTS("mkfs", "-t", type, "-q", device)))
             return volume_fail(use->fault, "%s cannot be made on %s: %s", type, device, tool.text);
         log_notice(AREA_VOLUME, "%s/%u: %s made", use->ledger->resource, volume->number, type);
@@ -257,20 +257,20 @@ static bool explain(struct use *use, const struct use_volume *volume,
     struct disk_content content;
     disk_judge(device_of(volume->minor, device), use->ledger->hurry, &content);
     memcpy(said, use->fault, sizeof(said));
-    if (content.verdict == DISK_EMPTY && volume->used)
+    if (content.state == DISK_EMPTY && volume->used)
         return volume_fail(use->fault,
                            "%s is empty though the volume has held data, so no file system is "
                            "made. If the peer has the data, call secondary and invalidate here.",
                            device);
-    if (content.verdict == DISK_EMPTY)
+    if (content.state == DISK_EMPTY)
         return volume_fail(use->fault, "%s is empty. Set create of its file-system to true.",
                            device);
-    if (content.verdict == DISK_HOLDS && !content.signatures)
+    if (content.state == DISK_HOLDS && !content.signatures)
         return volume_fail(use->fault,
                            "%s holds %s, and no %s. If the volume is new and its mkfs was "
                            "interrupted, run 'mkfs -t %s %s', which erases it.",
                            device, content.text, type, type, device);
-    if (content.verdict == DISK_HOLDS && strcmp(content.name, type) != 0)
+    if (content.state == DISK_HOLDS && strcmp(content.name, type) != 0)
         return volume_fail(use->fault, "%s holds %s, and no %s. %s", device, content.text, type,
                            said);
     return *wanted->options &&

@@ -119,7 +119,7 @@ class Cluster(Engine):
 
     def conclude(self) -> None:
         """Be the power switch that the fence agent asks."""
-        if self.world.level and self.world.in_touch:
+        if self.world.in_sync and self.world.in_touch:
             self.behind.clear()
         for node in self.world.nodes:
             request = self.traces.fence_request(node)

@@ -1,7 +1,7 @@
 """The nodes as a device group: the join, catch-ups, readiness and maintenance.
 
 The drill records a commit for the node that made it. The peer's record follows when both members
-say that they are level, and the other engines then hold the peer to it.
+say that they are in sync, and the other engines then hold the peer to it.
 """
 
 import dataclasses
@@ -71,7 +71,7 @@ class Pairing(Engine):
             raise Failure(STUCK, "join", f"{node.name} cannot join: {answer.text.strip()}")
 
     def allows(self, fault: str, node: Node) -> bool:
-        return fault != "reinstall" or self.world.level
+        return fault != "reinstall" or self.world.in_sync
 
     def lose_system(self, node: Node, blank: bool) -> None:
         node.off_duty = ""
@@ -98,9 +98,9 @@ class Pairing(Engine):
 
     def conclude(self) -> None:
         world = self.world
-        world.level = world.in_touch and all(
+        world.in_sync = world.in_touch and all(
             set(view.peers.values()) == {"level"} for view in self.views.values())
-        if not world.level:
+        if not world.in_sync:
             return
         world.agreed = merge(world.agreed, *(shared_part(at.configuration) for at in world.nodes))
         for node in world.nodes:
@@ -164,12 +164,12 @@ class Pairing(Engine):
 
     def may_move(self, giver: Node) -> Optional[bool]:
         """Whether a planned move has to be accepted or refused; None if it may be either."""
-        if not self.world.level or not self.fitness(giver) or giver.off_duty:
+        if not self.world.in_sync or not self.fitness(giver) or giver.off_duty:
             return None
         return self.fitness(giver.peer)
 
     def leave(self, node: Node, duty: str, command: str, *options: str) -> None:
-        need(self.world.level and not node.off_duty and not node.peer.off_duty)
+        need(self.world.in_sync and not node.off_duty and not node.peer.off_duty)
         need(all(engine.knows_duty for engine in self.world.engines))
         accepted = self.may_move(node)
         if accepted and not all(engine.allows(command, node) for engine in self.world.engines):

@@ -39,7 +39,7 @@ class Power(Engine):
         return next(each for each in self.world.engines if isinstance(each, storage.Storage))
 
     def need_calm(self) -> None:
-        need(self.world.level or not self.world.grouped)
+        need(self.world.in_sync or not self.world.grouped)
         need(not self.volumes.yielded and all(
             self.volumes.if_calm(node, resource) and not node.off_duty
             for node in self.world.nodes for resource in RESOURCES))

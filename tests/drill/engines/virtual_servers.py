@@ -87,7 +87,7 @@ class Directors(Engine):
         super().__init__(world)
         self.balancers = []
         self.boots = 0
-        self.agreed: set[tuple[str, str]] = set()  # the orders when the members were last level
+        self.agreed: set[tuple[str, str]] = set()  # the orders when the members were last in sync
         self.answers: Optional[dict[str, list[Optional[str]]]] = None  # of this look
 
     def of(self, node: Node) -> Balancer:
@@ -149,7 +149,7 @@ class Directors(Engine):
         self.answers = None
 
     def conclude(self) -> None:
-        if self.world.level:
+        if self.world.in_sync:
             self.agreed = set(merge(dict.fromkeys(self.agreed, True), *(
                 dict.fromkeys(own.orders, True) for own in self.balancers)))
             for own in self.balancers:
@@ -402,7 +402,7 @@ class Directors(Engine):
         node, peer = own.node, self.of(own.node.peer)
         need(self.holders == [own] and (self.form_a_pair() or not peer.can_be_master))
         # A member also refuses if the other one is not ready.
-        wanted = peer.can_be_master and (not self.world.level or peer.is_fit() or (
+        wanted = peer.can_be_master and (not self.world.in_sync or peer.is_fit() or (
             peer.is_fit() if own.is_fit() else None))
         for pause in (0, 1, 3, 10) if wanted else (0,):
             time.sleep(pause)

@@ -240,7 +240,7 @@ class Volumes(Replicas):
 
     def if_unused(self, node: Node, resource: str) -> Optional[bool]:
         """Whether a commit that a primary refuses is accepted. A group has to be whole for it."""
-        need(self.world.level or not self.world.grouped)
+        need(self.world.in_sync or not self.world.grouped)
         return self.if_calm(node, resource) and not any(
             self.state(at, resource).primary for at in node.reach)
 
@@ -261,7 +261,7 @@ class Volumes(Replicas):
                             f"/srv/{resource}-moved"),
             "mount-options": (f"{path_of(resource, '0')} file-system", "noatime", "relatime")}[what]
         # A member with a busy file system could not catch up.
-        need(self.world.level or not self.world.grouped or not node.peer.holders)
+        need(self.world.in_sync or not self.world.grouped or not node.peer.holders)
         value = other if node.configuration.get(f"{path} {what}") == one else one
         commit(node, Change({f"{path} {what}": value}, accepted=self.if_calm(node, resource)), way)
 
@@ -296,7 +296,7 @@ class Volumes(Replicas):
     def try_resource(self, node: Node, way: str, busy: str) -> None:
         """A new resource with two volumes is put to use, and then its commit is taken back."""
         need(node.managed and not node.off_duty and not node.holders)
-        need(self.world.level or not self.world.grouped)
+        need(self.world.in_sync or not self.world.grouped)
         need(not any(self.state(at, "new").up for at in node.reach))
 
         def use() -> None:

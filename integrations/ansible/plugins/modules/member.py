@@ -7,7 +7,7 @@ version_added: 1.0.0
 short_description: Make a Noria node a member of a device group
 description:
   - Joins the task's host to the group of the inviter, which founds one if it is in none. The task
-    waits until all members are level.
+    waits until all members are in sync.
   - Nodes join one at a time, so use C(throttle).
 options:
   inviter:

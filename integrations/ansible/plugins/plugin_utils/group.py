@@ -48,7 +48,7 @@ class Verdict:
         return STATUSES.index(self.status) <= STATUSES.index(worst)
 
     def __str__(self) -> str:
-        return f"The verdict is {self.status}. {' '.join(self.reasons[:5])}".strip()
+        return f"The status is {self.status}. {' '.join(self.reasons[:5])}".strip()
 
 
 def verdict(sessions: list[Session]) -> Verdict:
@@ -58,7 +58,7 @@ def verdict(sessions: list[Session]) -> Verdict:
         data = session.get(noria("alarms", "verdict"))
         found = data.findtext("verdict/status", "")
         if found not in STATUSES:
-            raise Failure(f"{session.name} gives no verdict: its agent is too old, or this user "
+            raise Failure(f"{session.name} gives no status: its agent is too old, or this user "
                           "may not read noria-alarms.")
         result.status = max(result.status, found, key=STATUSES.index)
         for each in (*data.iterfind("verdict/reason"), *data.iterfind("verdict/note")):

@@ -19,7 +19,7 @@ def password_of(token: str) -> str:
     return base64.b32decode(text.upper() + "=" * (-len(text) % 8))[SECRET].hex()
 
 
-def wait_until_level(session: Session, name: str, seconds: int) -> None:
+def wait_until_in_sync(session: Session, name: str, seconds: int) -> None:
     for _ in ticks(seconds):
         status = group.status(session)
         lagging = [f"{each.findtext('name')} is {each.findtext('state')}"
@@ -61,6 +61,6 @@ def join(node: Session, inviter: Session, options: dict[str, Any], check: bool) 
         raise Failure(f"{name} differs from the group. Say by 'take' what is to hold.",
                       differences=differences)
     enter(False)
-    wait_until_level(node, str(name), options["timeout"])
-    wait_until_level(inviter, str(name), options["timeout"])
+    wait_until_in_sync(node, str(name), options["timeout"])
+    wait_until_in_sync(inviter, str(name), options["timeout"])
     return {"changed": True, "members": group.names(node), "differences": differences}

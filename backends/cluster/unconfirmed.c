@@ -2,7 +2,7 @@
  * The file is one record (base/record.h) of texts, each ended by a zero byte: the base, and then
  * for each entry the path of its unit behind '+' or '-' (deleted), and its XML.
  */
-#include "backends/cluster/tried.h"
+#include "backends/cluster/unconfirmed.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -15,11 +15,11 @@
 #include "base/record.h"
 #include "base/state_folder.h"
 
-#define TEMPORARY CLUSTER_TRIED_FILE ".new"
+#define TEMPORARY CLUSTER_UNCONFIRMED_FILE ".new"
 #define FILE_MAX ((size_t)1 << 28)
 
 /* The place of an entry among the first so many; that count if it is not there. */
-static size_t find(const struct cluster_tried *tried, size_t count, const struct entry *entry)
+static size_t find(const struct cluster_unconfirmed *tried, size_t count, const struct entry *entry)
 {
     size_t i = 0;
     while (i < count && entry_compare(tried->entries[i].entry, entry))
@@ -28,7 +28,8 @@ static size_t find(const struct cluster_tried *tried, size_t count, const struct
 }
 
 /* @param known So many entries may be the same one. */
-static bool put(struct cluster_tried *tried, size_t known, const struct entry *entry, bool deleted)
+static bool put(struct cluster_unconfirmed *tried, size_t known, const struct entry *entry,
+                bool deleted)
 {
     size_t i = find(tried, known, entry);
     if (i < known)
@@ -41,8 +42,8 @@ static bool put(struct cluster_tried *tried, size_t known, const struct entry *e
     return true;
 }
 
-bool cluster_tried_add(struct cluster_tried *tried, const struct change_set *changes,
-                       const char *base)
+bool cluster_unconfirmed_add(struct cluster_unconfirmed *tried, const struct change_set *changes,
+                             const char *base)
 {
     const size_t known = tried->count;
     bool well = tried->base || !base || (tried->base = strdup(base));
@@ -55,7 +56,7 @@ bool cluster_tried_add(struct cluster_tried *tried, const struct change_set *cha
     return well;
 }
 
-void cluster_tried_forget(struct cluster_tried *tried, const struct change_set *changes)
+void cluster_unconfirmed_forget(struct cluster_unconfirmed *tried, const struct change_set *changes)
 {
     for (size_t i = 0; tried->count && i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
@@ -67,8 +68,8 @@ void cluster_tried_forget(struct cluster_tried *tried, const struct change_set *
     }
 }
 
-struct snapshot *cluster_tried_on(const struct cluster_tried *tried,
-                                  const struct snapshot *configuration)
+struct snapshot *cluster_unconfirmed_on(const struct cluster_unconfirmed *tried,
+                                        const struct snapshot *configuration)
 {
     struct entry **made = calloc(tried->count + 1, sizeof(struct entry *));
     const struct entry **deleted = calloc(tried->count + 1, sizeof(struct entry *));
@@ -89,13 +90,13 @@ struct snapshot *cluster_tried_on(const struct cluster_tried *tried,
     return snapshot;
 }
 
-void cluster_tried_clear(struct cluster_tried *tried)
+void cluster_unconfirmed_clear(struct cluster_unconfirmed *tried)
 {
     for (size_t i = 0; i < tried->count; i++)
         entry_unref(tried->entries[i].entry);
     free(tried->entries);
     free(tried->base);
-    *tried = (struct cluster_tried){0};
+    *tried = (struct cluster_unconfirmed){0};
 }
 
 /* Writing. */
@@ -113,7 +114,7 @@ static bool write_entry(FILE *stream, const struct tried_entry *one)
 
 static bool write_sets(FILE *stream, const void *arg)
 {
-    const struct cluster_tried *const *sets = arg, *older = sets[0], *newer = sets[1];
+    const struct cluster_unconfirmed *const *sets = arg, *older = sets[0], *newer = sets[1];
     bool well = true;
     fprintf(stream, "%s%c", older->base ? older->base : newer->base ? newer->base : "", 0);
     for (size_t i = 0; well && i < older->count; i++)
@@ -130,35 +131,35 @@ static bool replace_quickly(int folder, const char *data, size_t size)
     bool whole = fd >= 0 && file_write(fd, data, size);
     if (fd >= 0)
         close(fd);
-    return whole && !renameat(folder, TEMPORARY, folder, CLUSTER_TRIED_FILE);
+    return whole && !renameat(folder, TEMPORARY, folder, CLUSTER_UNCONFIRMED_FILE);
 }
 
 static bool replace_durably(int folder, const char *data, size_t size)
 {
-    return file_replace(folder, CLUSTER_TRIED_FILE, TEMPORARY, data, size);
+    return file_replace(folder, CLUSTER_UNCONFIRMED_FILE, TEMPORARY, data, size);
 }
 
 static bool remove_file(int folder, const char *data, size_t size)
 {
-    return !unlinkat(folder, CLUSTER_TRIED_FILE, 0) || errno == ENOENT;
+    return !unlinkat(folder, CLUSTER_UNCONFIRMED_FILE, 0) || errno == ENOENT;
 }
 
-enum outcome cluster_tried_store(const struct cluster_tried *older,
-                                 const struct cluster_tried *newer, const char *folder,
-                                 bool durable, struct error *err)
+enum outcome cluster_unconfirmed_store(const struct cluster_unconfirmed *older,
+                                       const struct cluster_unconfirmed *newer, const char *folder,
+                                       bool durable, struct error *err)
 {
-    const struct cluster_tried *const sets[] = {older, newer};
+    const struct cluster_unconfirmed *const sets[] = {older, newer};
     char *data = NULL;
     size_t size = 0;
     if ((older->count || newer->count) && record_frame(&data, &size, write_sets, sets, err) != DONE)
         return FAILED;
-    const bool well = state_folder_change(folder, CLUSTER_TRIED_FILE, data, size,
+    const bool well = state_folder_change(folder, CLUSTER_UNCONFIRMED_FILE, data, size,
                                           !data     ? remove_file
                                           : durable ? replace_durably
                                                     : replace_quickly);
     if (!well)
-        fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write %s/" CLUSTER_TRIED_FILE ": %s.", folder,
-             state_folder_strerror(errno));
+        fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write %s/" CLUSTER_UNCONFIRMED_FILE ": %s.",
+             folder, state_folder_strerror(errno));
     free(data);
     return well ? DONE : FAILED;
 }
@@ -166,8 +167,8 @@ enum outcome cluster_tried_store(const struct cluster_tried *older,
 /* Reading. */
 
 /* A container that has only defaults has no text. */
-static bool read_entry(struct cluster_tried *tried, const struct schema *schema, const char *head,
-                       const char *text)
+static bool read_entry(struct cluster_unconfirmed *tried, const struct schema *schema,
+                       const char *head, const char *text)
 {
     const struct unit *unit = *head ? schema_unit_find(schema, head + 1) : NULL;
     struct lyd_node *tree = NULL;
@@ -182,8 +183,8 @@ static bool read_entry(struct cluster_tried *tried, const struct schema *schema,
     return well;
 }
 
-static bool read_record(struct cluster_tried *tried, const struct schema *schema, const char *data,
-                        size_t size)
+static bool read_record(struct cluster_unconfirmed *tried, const struct schema *schema,
+                        const char *data, size_t size)
 {
     const char *at = data + RECORD_HEADER_SIZE, *end = data + size;
     size_t length;
@@ -199,19 +200,20 @@ static bool read_record(struct cluster_tried *tried, const struct schema *schema
     return true;
 }
 
-enum outcome cluster_tried_load(struct cluster_tried *tried, const struct schema *schema,
-                                const char *folder, struct error *err)
+enum outcome cluster_unconfirmed_load(struct cluster_unconfirmed *tried,
+                                      const struct schema *schema, const char *folder,
+                                      struct error *err)
 {
     char *path = NULL;
     size_t size = 0;
-    if (asprintf(&path, "%s/" CLUSTER_TRIED_FILE, folder) < 0)
+    if (asprintf(&path, "%s/" CLUSTER_UNCONFIRMED_FILE, folder) < 0)
         return fail_memory(err);
     char *data = file_read_at(AT_FDCWD, path, FILE_MAX, &size);
     bool well = data ? read_record(tried, schema, data, size) : errno == ENOENT;
     if (!well) {
         fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read %s: %s.", path,
              data ? "it is damaged, or of a newer version" : strerror(errno));
-        cluster_tried_clear(tried);
+        cluster_unconfirmed_clear(tried);
     }
     free(data);
     free(path);

@@ -1,8 +1,8 @@
 /*
  * What the commands that look have in common.
  */
-#ifndef NORIA_CLIENT_LOOK_H
-#define NORIA_CLIENT_LOOK_H
+#ifndef NORIA_CLIENT_DISPLAY_H
+#define NORIA_CLIENT_DISPLAY_H
 
 #include "cli/command.h"
 #include "cli/look/sentence.h"
@@ -51,24 +51,24 @@ enum status look_at(struct session *session, const char *filter,
 /** Names and values of nodes, a line each; what is below a node stands to the right of it. */
 void show_tree(const struct lyd_node *node, int depth);
 
-/* The agent's verdict: verdict.c */
+/* The agent's status: node_status.c */
 
-/** A verdict with the trees that it borrows from. */
-struct look_verdict {
-    struct view_verdict view;
+/** A status with the trees that it borrows from. */
+struct look_node_status {
+    struct view_status view;
     struct lyd_node *trees[2];
 };
 
 /**
- * Read the verdict, by requests of its own, which keep it out of --json.
+ * Read the status, by requests of its own, which keep it out of --json.
  * @param section Whose conditions must all be there; may be NULL.
- * @return Whether it is to be ended with look_verdict_free(); else the error is told.
+ * @return Whether it is to be ended with look_node_status_free(); else the error is told.
  */
-bool look_verdict_read(struct session *session, const struct view_section *section,
-                       struct look_verdict *verdict);
+bool look_node_status_read(struct session *session, const struct view_section *section,
+                           struct look_node_status *node_status);
 
-/** Free what look_verdict_read() has read. */
-void look_verdict_free(struct look_verdict *verdict);
+/** Free what look_node_status_read() has read. */
+void look_node_status_free(struct look_node_status *node_status);
 
 /** look_read() for all conditions of some sections. @param sections Ended by NULL. */
 bool look_read_conditions(struct session *session, const struct view_section *const *sections,
@@ -88,10 +88,10 @@ struct look_choice {
 
 /** Write a table of reasons and one of notes, each behind an empty line; nothing if there is none.
  */
-void show_conditions(const struct view_verdict *verdict, const struct look_choice *choice);
+void show_conditions(const struct view_status *node_status, const struct look_choice *choice);
 
-/** Say so if there is no verdict, or if access control hides the reasons for a tone. */
-void show_missing_reasons(const struct view_verdict *verdict, enum tone tone);
+/** Say so if there is no status, or if access control hides the reasons for a tone. */
+void show_missing_reasons(const struct view_status *node_status, enum tone tone);
 
 /* Tables: sections.c */
 
@@ -105,7 +105,7 @@ void show_rows(const struct view_column *columns, const struct view_row *rows, s
  * @return Whether there was a row.
  */
 bool show_section(const struct view_section *section, const struct lyd_node *data,
-                  const struct view_verdict *verdict, bool brief);
+                  const struct view_status *node_status, bool brief);
 
 /** The command of a section: its tables and its conditions. @return The status of its areas. */
 enum status look_section(struct session *session, const struct view_section *section);
@@ -130,7 +130,7 @@ const char *look_server_name(struct session *session, const char *command, const
                              struct format *room);
 
 /** Subtree filters. */
-extern const char filter_alarms[], filter_verdict[];
+extern const char filter_alarms[], filter_node_status[];
 
 /* Commands. */
 enum status look_status(struct session *session, int argc, char **argv);

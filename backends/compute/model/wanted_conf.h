@@ -3,8 +3,8 @@
  *
  * Pure functions; any thread.
  */
-#ifndef NORIA_COMPUTE_MODEL_MAKE_H
-#define NORIA_COMPUTE_MODEL_MAKE_H
+#ifndef NORIA_COMPUTE_MODEL_WANTED_CONF_H
+#define NORIA_COMPUTE_MODEL_WANTED_CONF_H
 
 #include "agent/datastore/snapshot.h"
 #include "backends/compute/model/pool.h"

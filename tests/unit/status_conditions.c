@@ -1,5 +1,5 @@
 /*
- * From judgements to alarms and the verdict: delays, holds, old observations, restarts, and objects
+ * From judgements to alarms and the status: delays, holds, old observations, restarts, and objects
  * that no judge has seen.
  */
 #include "tests/unit/given.h"
@@ -132,13 +132,13 @@ static bool is_active(int kind, const char *resource)
 static void expect_verdict(const char *status, unsigned reasons, const char *summary)
 {
     struct error error = {0};
-    struct lyd_node *verdict = NULL;
-    assert_int_equal(lyd_new_path(NULL, schema->ctx, VERDICT_TOP, NULL, 0, &verdict), 0);
-    assert_int_equal(verdict_add_state(&agent, running, verdict, NULL, &error), DONE);
-    assert_string_equal(leaf_value(verdict, "summary"), summary);
-    assert_string_equal(leaf_value(verdict, "status"), status);
-    assert_int_equal(leaf_number(verdict, "number-of-reasons"), reasons);
-    lyd_free_all(verdict);
+    struct lyd_node *node_status = NULL;
+    assert_int_equal(lyd_new_path(NULL, schema->ctx, VERDICT_TOP, NULL, 0, &node_status), 0);
+    assert_int_equal(verdict_add_state(&agent, running, node_status, NULL, &error), DONE);
+    assert_string_equal(leaf_value(node_status, "summary"), summary);
+    assert_string_equal(leaf_value(node_status, "status"), status);
+    assert_int_equal(leaf_number(node_status, "number-of-reasons"), reasons);
+    lyd_free_all(node_status);
 }
 
 /* Run the loop until an alarm is active, for at most ten seconds. */

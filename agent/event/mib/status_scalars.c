@@ -1,5 +1,5 @@
 /*
- * NORIA-MIB: the node's verdict, among the scalars of noriaAgent.
+ * NORIA-MIB: the node's status, among the scalars of noriaAgent.
  */
 #include "agent/event/mib/tables.h"
 
@@ -8,7 +8,7 @@ static const struct snmp_column columns[] = {
     {12, READ_ONLY, KIND_STRING, "summary", NULL, NULL},
 };
 
-const struct snmp_table verdict_scalars = {
+const struct snmp_table status_scalars = {
     .name = "noriaAgentVerdict",
     .oid = {1, 1},
     .oid_length = 2,

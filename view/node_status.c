@@ -1,4 +1,4 @@
-#include "view/verdict.h"
+#include "view/node_status.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,20 +50,22 @@ enum tone view_tone(const char *status)
                                          : TONE_NONE;
 }
 
-static bool add(struct view_verdict *verdict, struct view_condition condition, const char *state)
+static bool add(struct view_status *node_status, struct view_condition condition, const char *state)
 {
     snprintf(condition.state, sizeof(condition.state), "%s", *state ? state : condition.kind);
     condition.worded = *state;
     for (char *dash = condition.state; !*state && (dash = strchr(dash, '-'));)
         *dash = ' ';
-    if (!array_grow(&verdict->conditions, verdict->count, &verdict->room, sizeof(condition)) ||
+    if (!array_grow(&node_status->conditions, node_status->count, &node_status->room,
+                    sizeof(condition)) ||
         !(condition.path = view_path(condition.resource)))
         return false;
-    verdict->conditions[verdict->count++] = condition;
+    node_status->conditions[node_status->count++] = condition;
     return true;
 }
 
-static bool add_list(struct view_verdict *verdict, const struct lyd_node *parent, const char *list)
+static bool add_list(struct view_status *node_status, const struct lyd_node *parent,
+                     const char *list)
 {
     DATA_FOR(parent, list, entry) {
         const enum tone tone = view_tone(data_text(entry, "status"));
@@ -76,13 +78,14 @@ static bool add_list(struct view_verdict *verdict, const struct lyd_node *parent
                                                  .kind = data_text(entry, "kind"),
                                                  .nature = data_text(entry, "nature"),
                                                  .text = data_text(entry, "text")};
-        if (!add(verdict, condition, data_text(entry, "state")))
+        if (!add(node_status, condition, data_text(entry, "state")))
             return false;
     }
     return true;
 }
 
-static bool add_alarms(struct view_verdict *verdict, const struct lyd_node *alarms, enum tone tone)
+static bool add_alarms(struct view_status *node_status, const struct lyd_node *alarms,
+                       enum tone tone)
 {
     DATA_FOR(alarms, "alarm-list/alarm", alarm) {
         const struct view_condition condition = {.tone = tone,
@@ -94,7 +97,7 @@ static bool add_alarms(struct view_verdict *verdict, const struct lyd_node *alar
                                                  .text = data_text(alarm, "alarm-text")};
         if (data_is(alarm, "is-cleared", "false") &&
             data_is(alarm, "perceived-severity", "critical") == (tone == TONE_CRITICAL) &&
-            !add(verdict, condition, ""))
+            !add(node_status, condition, ""))
             return false;
     }
     return true;
@@ -112,42 +115,43 @@ static bool lacks_entries(const struct lyd_node *node)
            data_count(node, "note") < data_number(node, "number-of-notes");
 }
 
-bool view_verdict_is_cut(const struct lyd_node *node)
+bool view_status_is_cut(const struct lyd_node *node)
 {
     /* An agent that does not count notes has no /conditions. */
     return data_find(node, "number-of-notes") && lacks_entries(node);
 }
 
-bool view_verdict_read(struct view_verdict *verdict, const struct lyd_node *node,
-                       const struct lyd_node *conditions, const struct lyd_node *alarms)
+bool view_status_read(struct view_status *node_status, const struct lyd_node *node,
+                      const struct lyd_node *conditions, const struct lyd_node *alarms)
 {
     bool read;
-    *verdict = (struct view_verdict){.node = data_find(node, "status") ? node : NULL};
-    if (!verdict->node) {
-        read =
-            add_alarms(verdict, alarms, TONE_CRITICAL) && add_alarms(verdict, alarms, TONE_WARNING);
+    *node_status = (struct view_status){.node = data_find(node, "status") ? node : NULL};
+    if (!node_status->node) {
+        read = add_alarms(node_status, alarms, TONE_CRITICAL) &&
+               add_alarms(node_status, alarms, TONE_WARNING);
     } else if (data_find(conditions, "number-of-conditions")) {
-        read = add_list(verdict, conditions, "condition");
-        verdict->whole = true;
+        read = add_list(node_status, conditions, "condition");
+        node_status->whole = true;
     } else {
-        read = add_list(verdict, node, "reason") && add_list(verdict, node, "note");
-        verdict->whole = data_find(node, "number-of-reasons") && !lacks_entries(node);
+        read = add_list(node_status, node, "reason") && add_list(node_status, node, "note");
+        node_status->whole = data_find(node, "number-of-reasons") && !lacks_entries(node);
     }
-    if (!read || !(verdict->by_path = calloc(verdict->count + 1, sizeof(struct view_condition *))))
+    if (!read ||
+        !(node_status->by_path = calloc(node_status->count + 1, sizeof(struct view_condition *))))
         return false;
-    for (size_t i = 0; i < verdict->count; i++)
-        verdict->by_path[i] = &verdict->conditions[i];
-    qsort(verdict->by_path, verdict->count, sizeof(struct view_condition *), compare_paths);
+    for (size_t i = 0; i < node_status->count; i++)
+        node_status->by_path[i] = &node_status->conditions[i];
+    qsort(node_status->by_path, node_status->count, sizeof(struct view_condition *), compare_paths);
     return true;
 }
 
-void view_verdict_free(struct view_verdict *verdict)
+void view_status_free(struct view_status *node_status)
 {
-    for (size_t i = 0; i < verdict->count; i++)
-        free(verdict->conditions[i].path);
-    free(verdict->conditions);
-    free(verdict->by_path);
-    *verdict = (struct view_verdict){0};
+    for (size_t i = 0; i < node_status->count; i++)
+        free(node_status->conditions[i].path);
+    free(node_status->conditions);
+    free(node_status->by_path);
+    *node_status = (struct view_status){0};
 }
 
 /* Looking up. */
@@ -159,32 +163,33 @@ static bool is_same_area(const char *one, const char *other)
     return length == strcspn(other, VIEW_STEP) && !strncmp(one, other, length);
 }
 
-enum tone view_area_tone(const struct view_verdict *verdict, const char *area)
+enum tone view_area_tone(const struct view_status *node_status, const char *area)
 {
-    if (!verdict->node) {
-        for (size_t i = 0; i < verdict->count; i++)
-            if (!area || is_same_area(area, verdict->conditions[i].path))
-                return verdict->conditions[i].tone;
+    if (!node_status->node) {
+        for (size_t i = 0; i < node_status->count; i++)
+            if (!area || is_same_area(area, node_status->conditions[i].path))
+                return node_status->conditions[i].tone;
         return TONE_NONE;
     }
-    if (!area || !data_find(verdict->node, "area")) /* access control may hide the areas alone */
-        return view_tone(data_text(verdict->node, "status"));
-    DATA_FOR(verdict->node, "area", entry)
+    if (!area ||
+        !data_find(node_status->node, "area")) /* access control may hide the areas alone */
+        return view_tone(data_text(node_status->node, "status"));
+    DATA_FOR(node_status->node, "area", entry)
         if (is_same_area(area, data_text(entry, "name")))
             return view_tone(data_text(entry, "status"));
     return TONE_WELL;
 }
 
-enum tone view_node_tone(const struct view_verdict *verdict, const struct lyd_node *alarms)
+enum tone view_node_tone(const struct view_status *node_status, const struct lyd_node *alarms)
 {
-    const enum tone tone = view_area_tone(verdict, NULL);
+    const enum tone tone = view_area_tone(node_status, NULL);
     return tone == TONE_WELL && !data_find(alarms, "alarm-list/number-of-alarms") ? TONE_NONE
                                                                                   : tone;
 }
 
-const char *view_headline(const struct view_verdict *verdict, enum tone tone)
+const char *view_headline(const struct view_status *node_status, enum tone tone)
 {
-    const char *summary = data_text(verdict->node, "summary");
+    const char *summary = data_text(node_status->node, "summary");
     if (tone == TONE_NONE)
         return "It is not known whether all is well";
     return *summary                ? summary
@@ -194,12 +199,12 @@ const char *view_headline(const struct view_verdict *verdict, enum tone tone)
 }
 
 /* The place in by_path of the first condition at or below the beginning of a path. */
-static size_t find_first(const struct view_verdict *verdict, const char *path, size_t length)
+static size_t find_first(const struct view_status *node_status, const char *path, size_t length)
 {
     size_t low = 0;
-    for (size_t high = verdict->count; low < high;) {
+    for (size_t high = node_status->count; low < high;) {
         const size_t middle = (low + high) / 2;
-        if (strncmp(verdict->by_path[middle]->path, path, length) < 0)
+        if (strncmp(node_status->by_path[middle]->path, path, length) < 0)
             low = middle + 1;
         else
             high = middle;
@@ -215,14 +220,14 @@ static const struct view_condition *heavier(const struct view_condition *one,
 }
 
 /* The heaviest condition of a nature above a path, or NULL. */
-static const struct view_condition *find_above(const struct view_verdict *verdict, const char *path,
-                                               const char *nature)
+static const struct view_condition *find_above(const struct view_status *node_status,
+                                               const char *path, const char *nature)
 {
     const struct view_condition *found = NULL;
     for (const char *end = path; (end = strchr(end, *VIEW_STEP)) && *++end;) {
         const size_t length = (size_t)(end - path);
-        for (size_t i = find_first(verdict, path, length); i < verdict->count; i++) {
-            const struct view_condition *condition = verdict->by_path[i];
+        for (size_t i = find_first(node_status, path, length); i < node_status->count; i++) {
+            const struct view_condition *condition = node_status->by_path[i];
             if (strncmp(condition->path, path, length) != 0 || condition->path[length])
                 break;
             if (!strcmp(condition->nature, nature))
@@ -232,15 +237,15 @@ static const struct view_condition *find_above(const struct view_verdict *verdic
     return found;
 }
 
-struct view_standing view_standing_of(const struct view_verdict *verdict, const char *path)
+struct view_standing view_standing_of(const struct view_status *node_status, const char *path)
 {
-    const struct view_condition *unknown = find_above(verdict, path, "unknown");
-    const struct view_condition *pending = find_above(verdict, path, "pending");
+    const struct view_condition *unknown = find_above(node_status, path, "unknown");
+    const struct view_condition *pending = find_above(node_status, path, "pending");
     const struct view_condition *own = NULL, *cause = unknown;
     const size_t length = strlen(path);
-    for (size_t i = find_first(verdict, path, length);
-         i < verdict->count && view_path_is_within(verdict->by_path[i]->path, path); i++) {
-        const struct view_condition *condition = verdict->by_path[i];
+    for (size_t i = find_first(node_status, path, length);
+         i < node_status->count && view_path_is_within(node_status->by_path[i]->path, path); i++) {
+        const struct view_condition *condition = node_status->by_path[i];
         if (!condition->path[length])
             own = heavier(condition, own);
         if (!condition->path[length] || condition->tone != TONE_NOTED)
@@ -248,10 +253,10 @@ struct view_standing view_standing_of(const struct view_verdict *verdict, const 
     }
     cause = cause ? cause : pending;
     return (struct view_standing){
-        .tone = cause            ? cause->tone
-                : verdict->whole ? TONE_WELL
-                                 : TONE_NONE,
-        .known = !pending && (verdict->whole || view_area_tone(verdict, path) == TONE_WELL),
+        .tone = cause                ? cause->tone
+                : node_status->whole ? TONE_WELL
+                                     : TONE_NONE,
+        .known = !pending && (node_status->whole || view_area_tone(node_status, path) == TONE_WELL),
         .own = unknown ? unknown : own,
         .cause = cause};
 }

@@ -1,11 +1,11 @@
 /*
- * The agent's verdict as the command and the page read it, and what it says of one object.
+ * The agent's status as the command and the page read it, and what it says of one object.
  *
  * Nothing is judged here: all comes from the agent's conditions. Plain values of one thread, which
  * borrow from the trees that they were made of.
  */
-#ifndef NORIA_VIEW_VERDICT_H
-#define NORIA_VIEW_VERDICT_H
+#ifndef NORIA_VIEW_NODE_STATUS_H
+#define NORIA_VIEW_NODE_STATUS_H
 
 #include <libyang/libyang.h>
 #include <stdbool.h>
@@ -15,7 +15,7 @@
 
 /** How something is drawn, the lightest first. */
 enum tone {
-    TONE_NONE, /**< The verdict does not tell. */
+    TONE_NONE, /**< The status does not tell. */
     TONE_WELL,
     TONE_NOTED, /**< Ordered or pending: no fault. */
     TONE_WARNING,
@@ -32,8 +32,8 @@ struct view_condition {
     char *path;     /**< The resource as view_path() gives it. Owned. */
 };
 
-/** A verdict. End it with view_verdict_free(). */
-struct view_verdict {
+/** A status. End it with view_status_free(). */
+struct view_status {
     const struct lyd_node *node;       /**< /noria-alarms:verdict, or NULL. */
     bool whole;                        /**< No condition is cut off or hidden. */
     struct view_condition *conditions; /**< The heaviest first. */
@@ -41,7 +41,7 @@ struct view_verdict {
     size_t count, room;
 };
 
-/** What a verdict says of one object. */
+/** What a status says of one object. */
 struct view_standing {
     enum tone tone; /**< Also by faults below it, and by what is unknown or pending above it. */
     bool known;     /**< The object has no fault that the conditions at hand do not name. */
@@ -50,34 +50,34 @@ struct view_standing {
 };
 
 /**
- * Read a verdict. Each of the containers may be NULL.
- * @param conditions /noria-alarms:conditions, which then stands for the verdict's own lists.
- * @param alarms /ietf-alarms:alarms, whose active alarms stand in if there is no verdict.
+ * Read a status. Each of the containers may be NULL.
+ * @param conditions /noria-alarms:conditions, which then stands for the status's own lists.
+ * @param alarms /ietf-alarms:alarms, whose active alarms stand in if there is no status.
  * @return false for want of memory.
  */
-bool view_verdict_read(struct view_verdict *verdict, const struct lyd_node *node,
-                       const struct lyd_node *conditions, const struct lyd_node *alarms);
+bool view_status_read(struct view_status *node_status, const struct lyd_node *node,
+                      const struct lyd_node *conditions, const struct lyd_node *alarms);
 
-/** Free what a verdict owns, and empty it. */
-void view_verdict_free(struct view_verdict *verdict);
+/** Free what a status owns, and empty it. */
+void view_status_free(struct view_status *node_status);
 
 /** Whether the lists of /noria-alarms:verdict are cut, and /noria-alarms:conditions has more. */
-bool view_verdict_is_cut(const struct lyd_node *node);
+bool view_status_is_cut(const struct lyd_node *node);
 
 /** The tone of "well", "warning" or "critical"; TONE_NONE for any other text. */
 enum tone view_tone(const char *status);
 
 /**
- * How an area is. Without a verdict, that is TONE_NONE unless an alarm says worse.
+ * How an area is. Without a status, that is TONE_NONE unless an alarm says worse.
  * @param area The name of a top-level container, or a view's path below it. NULL: the node.
  */
-enum tone view_area_tone(const struct view_verdict *verdict, const char *area);
+enum tone view_area_tone(const struct view_status *node_status, const char *area);
 
 /** How the node is for the reader, who is not told that all is well if alarms are hidden. */
-enum tone view_node_tone(const struct view_verdict *verdict, const struct lyd_node *alarms);
+enum tone view_node_tone(const struct view_status *node_status, const struct lyd_node *alarms);
 
-/** The verdict in one line. Borrowed or static. @param tone As view_node_tone() gives it. */
-const char *view_headline(const struct view_verdict *verdict, enum tone tone);
+/** The status in one line. Borrowed or static. @param tone As view_node_tone() gives it. */
+const char *view_headline(const struct view_status *node_status, enum tone tone);
 
 /**
  * An instance path as its names and keys, each followed by VIEW_STEP. Containers named "status" are
@@ -90,6 +90,6 @@ char *view_path(const char *resource);
 bool view_path_is_within(const char *path, const char *above);
 
 /** Look an object up. @param path As view_path() gives it. */
-struct view_standing view_standing_of(const struct view_verdict *verdict, const char *path);
+struct view_standing view_standing_of(const struct view_status *node_status, const char *path);
 
 #endif

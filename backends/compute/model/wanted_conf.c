@@ -1,7 +1,7 @@
 /*
  * Making a slurm.conf.
  */
-#include "backends/compute/model/make.h"
+#include "backends/compute/model/wanted_conf.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
  * What commands that give orders do about the other members.
  */
 #include "cli/group/group.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 

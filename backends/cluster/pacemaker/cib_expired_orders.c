@@ -1,4 +1,4 @@
-#include "backends/cluster/pacemaker/cib_overdue.h"
+#include "backends/cluster/pacemaker/cib_expired_orders.h"
 
 #include "backends/cluster/pacemaker/cib_node_order.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
@@ -22,7 +22,7 @@ static void end_stops(struct cib *cib, const xmlNode *parent, long long time, lo
     }
 }
 
-long long cib_end_overdue(struct cib *cib, long long time)
+long long cib_end_expired_orders(struct cib *cib, long long time)
 {
     long long first = 0;
     end_stops(cib, xml_find(cib->configuration, "resources"), time, &first);

@@ -1,5 +1,5 @@
 /*
- * The agent's verdict on the node: how the commands read it, and the tables of its conditions.
+ * The node's status: how the commands read it, and the tables of its conditions.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,10 +7,10 @@
 
 #include "base/path_name.h"
 #include "base/text.h"
-#include "cli/look/look.h"
+#include "cli/look/display.h"
 #include "view/data.h"
 
-const char filter_verdict[] = "<verdict xmlns=\"urn:noria:yang:noria-alarms\"/>";
+const char filter_node_status[] = "<verdict xmlns=\"urn:noria:yang:noria-alarms\"/>";
 
 enum status look_status_of(enum tone tone)
 {
@@ -51,30 +51,30 @@ bool look_read_conditions(struct session *session, const struct view_section *co
     return read;
 }
 
-bool look_verdict_read(struct session *session, const struct view_section *section,
-                       struct look_verdict *verdict)
+bool look_node_status_read(struct session *session, const struct view_section *section,
+                           struct look_node_status *node_status)
 {
     struct lyd_node *conditions = NULL, *alarms = NULL;
-    *verdict = (struct look_verdict){0};
-    bool read = look_read(session, filter_verdict, &verdict->trees[0]);
-    const struct lyd_node *node = verdict->trees[0];
+    *node_status = (struct look_node_status){0};
+    bool read = look_read(session, filter_node_status, &node_status->trees[0]);
+    const struct lyd_node *node = node_status->trees[0];
     if (read && !data_find(node, "status"))
         read = look_read(session, filter_alarms, &alarms);
-    else if (read && section && view_verdict_is_cut(node))
+    else if (read && section && view_status_is_cut(node))
         read = look_read_conditions(session, (const struct view_section *[]){section, NULL},
                                     &conditions);
-    verdict->trees[1] = alarms ? alarms : conditions;
-    if (read && look_has_memory(view_verdict_read(&verdict->view, node, conditions, alarms)))
+    node_status->trees[1] = alarms ? alarms : conditions;
+    if (read && look_has_memory(view_status_read(&node_status->view, node, conditions, alarms)))
         return true;
-    look_verdict_free(verdict);
+    look_node_status_free(node_status);
     return false;
 }
 
-void look_verdict_free(struct look_verdict *verdict)
+void look_node_status_free(struct look_node_status *node_status)
 {
-    view_verdict_free(&verdict->view);
-    lyd_free_all(verdict->trees[0]);
-    lyd_free_all(verdict->trees[1]);
+    view_status_free(&node_status->view);
+    lyd_free_all(node_status->trees[0]);
+    lyd_free_all(node_status->trees[1]);
 }
 
 /* Drawing. */
@@ -97,7 +97,7 @@ static bool is_chosen(const struct view_condition *condition, const struct look_
 }
 
 /* Write the chosen reasons, or the chosen notes. @param more How many the agent has cut off. */
-static void show_list(const struct view_verdict *verdict, const struct look_choice *choice,
+static void show_list(const struct view_status *node_status, const struct look_choice *choice,
                       bool notes, size_t more)
 {
     const struct column columns[] = {{notes ? "NO FAULT" : "STATUS", false, SHRINK_NOT},
@@ -107,8 +107,8 @@ static void show_list(const struct view_verdict *verdict, const struct look_choi
                                      {NULL, false, SHRINK_NOT}};
     struct table *table = table_new(columns);
     size_t count = 0;
-    for (size_t i = 0; i < verdict->count; i++) {
-        const struct view_condition *condition = &verdict->conditions[i];
+    for (size_t i = 0; i < node_status->count; i++) {
+        const struct view_condition *condition = &node_status->conditions[i];
         if ((condition->tone == TONE_NOTED) != notes || !is_chosen(condition, choice))
             continue;
         if (count++ >= LINES_MOST) {
@@ -133,25 +133,25 @@ static void show_list(const struct view_verdict *verdict, const struct look_choi
                        notes ? "notes" : "reasons");
 }
 
-static size_t count_cut(const struct lyd_node *verdict, const char *number, const char *list)
+static size_t count_cut(const struct lyd_node *node_status, const char *number, const char *list)
 {
-    const size_t all = data_number(verdict, number), listed = data_count(verdict, list);
+    const size_t all = data_number(node_status, number), listed = data_count(node_status, list);
     return all > listed ? all - listed : 0;
 }
 
-void show_conditions(const struct view_verdict *verdict, const struct look_choice *choice)
+void show_conditions(const struct view_status *node_status, const struct look_choice *choice)
 {
-    const struct lyd_node *node = choice->section || choice->path ? NULL : verdict->node;
-    show_list(verdict, choice, false, count_cut(node, "number-of-reasons", "reason"));
-    show_list(verdict, choice, true, count_cut(node, "number-of-notes", "note"));
+    const struct lyd_node *node = choice->section || choice->path ? NULL : node_status->node;
+    show_list(node_status, choice, false, count_cut(node, "number-of-reasons", "reason"));
+    show_list(node_status, choice, true, count_cut(node, "number-of-notes", "note"));
 }
 
-void show_missing_reasons(const struct view_verdict *verdict, enum tone tone)
+void show_missing_reasons(const struct view_status *node_status, enum tone tone)
 {
-    if (!verdict->node)
-        terminal_print(BAD, "\nThe agent gives no verdict: it is too old, or access control has "
+    if (!node_status->node)
+        terminal_print(BAD, "\nThe agent gives no status: it is too old, or access control has "
                             "to permit reading noria-alarms.\n");
-    else if (tone >= TONE_WARNING && !data_find(verdict->node, "summary"))
-        terminal_print(BAD, "\nThe verdict is %s; access control hides its reasons.\n",
+    else if (tone >= TONE_WARNING && !data_find(node_status->node, "summary"))
+        terminal_print(BAD, "\nThe status is %s; access control hides its reasons.\n",
                        tone == TONE_CRITICAL ? "critical" : "warning");
 }

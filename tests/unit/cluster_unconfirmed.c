@@ -6,7 +6,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "backends/cluster/tried.h"
+#include "backends/cluster/unconfirmed.h"
 #include "base/file.h"
 #include "base/record.h"
 
@@ -23,57 +23,57 @@ static struct snapshot *before, *after;
 /* A commit that makes, changes and deletes an entry, and leaves the container without values. */
 static int store(void **unused)
 {
-    struct cluster_tried none = {0}, tried = {0};
+    struct cluster_unconfirmed none = {0}, tried = {0};
     struct change_set changes;
     snprintf(folder, sizeof(folder), "/tmp/noria-tried-XXXXXX");
     assert_non_null(mkdtemp(folder));
-    snprintf(path, sizeof(path), "%s/" CLUSTER_TRIED_FILE, folder);
+    snprintf(path, sizeof(path), "%s/" CLUSTER_UNCONFIRMED_FILE, folder);
     before =
         given_snapshot(NULL, CLUSTER("<name>shop</name>" RESOURCE("a", "A") RESOURCE("b", "B")));
     after = given_snapshot(
         before, CLUSTER("<name nc:operation='delete'>shop</name>" RESOURCE("a", "Other") RESOURCE(
                     "c", "C") "<resource nc:operation='delete'><name>b</name></resource>"));
     assert_int_equal(change_set_make(before, after, &changes, NULL), DONE);
-    assert_true(cluster_tried_add(&tried, &changes, "first"));
-    assert_true(cluster_tried_add(&tried, &changes, "second"));
-    assert_int_equal(cluster_tried_store(&tried, &none, folder, false, NULL), DONE);
-    cluster_tried_clear(&tried);
+    assert_true(cluster_unconfirmed_add(&tried, &changes, "first"));
+    assert_true(cluster_unconfirmed_add(&tried, &changes, "second"));
+    assert_int_equal(cluster_unconfirmed_store(&tried, &none, folder, false, NULL), DONE);
+    cluster_unconfirmed_clear(&tried);
     change_set_free(&changes);
     return 0;
 }
 
 static int remove_all(void **unused)
 {
-    const struct cluster_tried none = {0};
+    const struct cluster_unconfirmed none = {0};
     snapshot_unref(before);
     snapshot_unref(after);
-    return cluster_tried_store(&none, &none, folder, true, NULL) != DONE || rmdir(folder);
+    return cluster_unconfirmed_store(&none, &none, folder, true, NULL) != DONE || rmdir(folder);
 }
 
 static void what_was_tried_is_read_back(void **unused)
 {
-    struct cluster_tried tried = {0};
-    assert_int_equal(cluster_tried_load(&tried, schema, folder, NULL), DONE);
+    struct cluster_unconfirmed tried = {0};
+    assert_int_equal(cluster_unconfirmed_load(&tried, schema, folder, NULL), DONE);
     assert_string_equal(tried.base, "first");
     assert_int_equal(tried.count, 4);
-    struct snapshot *made = cluster_tried_on(&tried, before);
+    struct snapshot *made = cluster_unconfirmed_on(&tried, before);
     assert_int_equal(made->count, after->count);
     for (size_t i = 0; i < made->count; i++)
         assert_true(entry_same(made->entries[i], after->entries[i]));
     snapshot_unref(made);
-    cluster_tried_clear(&tried);
+    cluster_unconfirmed_clear(&tried);
 }
 
 static enum outcome load(char *data, size_t size)
 {
-    struct cluster_tried tried = {0};
+    struct cluster_unconfirmed tried = {0};
     int fd = open(path, O_WRONLY | O_TRUNC | O_CLOEXEC);
     record_header((unsigned char *)data, data + RECORD_HEADER_SIZE, size - RECORD_HEADER_SIZE);
     assert_true(file_write(fd, data, size));
     close(fd);
-    enum outcome outcome = cluster_tried_load(&tried, schema, folder, NULL);
+    enum outcome outcome = cluster_unconfirmed_load(&tried, schema, folder, NULL);
     assert_true(outcome == DONE || (!tried.count && !tried.base));
-    cluster_tried_clear(&tried);
+    cluster_unconfirmed_clear(&tried);
     return outcome;
 }
 
