@@ -20,14 +20,13 @@ import sys
 import tempfile
 import threading
 import time
-import xmlrpc.client
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import SOURCE, Daemon  # noqa: E402
-from failover_guests import COMMANDS, answer_commands  # noqa: E402
 from netconf import wait_for  # noqa: E402
-from volume_database import Guest, Operator, fail, step  # noqa: E402
+from rig import Guest, commanding, obey, own_number, reach  # noqa: E402
+from volume_database import Operator, fail, step  # noqa: E402
 
 ADDRESS, GATEWAY, CLIENT = "192.0.2.1", "198.51.100.1", "192.0.2.254"
 # The addresses and the default route of each guest, in the order of the guests' numbers.
@@ -72,22 +71,17 @@ class Page(http.server.BaseHTTPRequestHandler):
         pass
 
 
-class Director:
-    """A node as the package leaves it. Its methods take and return what XML-RPC can carry."""
-
-    execute = Guest.execute
+class Director(Guest):
+    """A node as the package leaves it."""
 
     def __init__(self, name):
         self.name = name
         run("modprobe ip_vs")
         run("sysctl -qw net.ipv4.ip_forward=1")
-        self.daemon = Daemon(tempfile.mkdtemp(), prefix=["unshare", "--pid", "--kill-child",
-                                                         "--mount-proc"],
-                             configuration=(SOURCE / "dist" / "noria.xml").read_text())
-        self.daemon.start()
-
-    def log(self):
-        return self.daemon.log()
+        super().__init__(Daemon(tempfile.mkdtemp(),
+                                prefix=["unshare", "--pid", "--kill-child", "--mount-proc"],
+                                configuration=(SOURCE / "dist" / "noria.xml").read_text()))
+        self.start()
 
     def die(self):
         """As after a loss of power, the node keeps its files and nothing else."""
@@ -128,25 +122,13 @@ class Client:
               f"was {pause:.1f} s.", flush=True)
 
 
-def reach(name):
-    guest = xmlrpc.client.ServerProxy(f"http://{NODES[name][0][0]}:{COMMANDS}")
-
-    def answers():
-        with contextlib.suppress(OSError):
-            socket.create_connection((NODES[name][0][0], COMMANDS), 1).close()
-            return True
-        return False
-    wait_for(answers, name, 120)
-    return guest
-
-
 def wait_for_master(operator):
     operator.wait("ip address show dev eth0", f"inet {ADDRESS}/")
 
 
 def set_up(alpha, bravo):
     step("Two commands make a group of two empty nodes")
-    status, invitation = alpha.guest.execute("noria group invite")
+    status, invitation = alpha.guest.execute("noria", "group", "invite")
     print(f"alpha$ noria group invite\n{invitation}", end="")
     if status:
         fail(f"that ended with status {status}")
@@ -199,32 +181,27 @@ def play(alpha, bravo):
 
 
 def direct():
-    socket.setdefaulttimeout(120)
-    guests = {name: reach(name) for name in ("alpha", "bravo", "web")}
-    try:
-        play(*(Operator(name, guests[name]) for name in ("alpha", "bravo")))
-    except BaseException:
-        power_switch().touch()
-        for name in ("alpha", "bravo"):
-            print(*reach(name).log().splitlines()[-25:], guests[name].execute("noria")[1],
-                  guests[name].execute("noria group")[1], sep="\n", flush=True)
-        raise
-    finally:
-        for guest in guests.values():
-            guest.end()
+    guests = {name: reach(NODES[name][0][0]) for name in ("alpha", "bravo", "web")}
+    with commanding(guests.values(), "noria", "noria group"):
+        try:
+            play(*(Operator(name, guests[name]) for name in ("alpha", "bravo")))
+        except BaseException:
+            power_switch().touch()
+            reach(NODES["alpha"][0][0])
+            raise
 
 
 def main():
-    name = list(NODES)[int(os.environ["LAB_NODE"]) - 1]
+    name = list(NODES)[own_number() - 1]
     connect(name)
     if name == "client":
         direct()
     elif name == "web":
         pages = http.server.HTTPServer(("", 80), Page)
         threading.Thread(target=pages.serve_forever, daemon=True).start()
-        answer_commands({})
+        obey()
     else:
-        answer_commands(Director(name))
+        obey(Director(name))
 
 
 if __name__ == "__main__":

@@ -24,12 +24,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from cli import advice_of, follow_advice, noria  # noqa: E402
 from netconf import wait_for  # noqa: E402
-from shared_storage import file_system, group, logical, storage  # noqa: E402
-from storage_guest import StorageGuest, command, prepare_cluster, two_nodes  # noqa: E402
+from pair_cluster import prepare_cluster, two_nodes  # noqa: E402
+from rig import play_pair  # noqa: E402
+from shared_storage import StorageNode, file_system, group, logical, storage  # noqa: E402
 from volume import confirmed, resource, run, volumes  # noqa: E402
 
 NAME = "shop"
-COMMON = StorageGuest.common
+COMMON = "/srv/common"
 DISK = 120  # mebibytes
 FENCED = pathlib.Path("/tmp/fenced")
 HELD = pathlib.Path("/tmp/fencing-is-held")
@@ -58,7 +59,7 @@ def shared(own="", size=56, journals=2):
                "</lock-manager>")
     gfs2 = f"<journals>{journals}</journals><journal-size>8</journal-size>"
     volumes_ = logical("own", 8, more=own) + logical(
-        "common", size, file_system("gfs2", str(COMMON), gfs2=gfs2),
+        "common", size, file_system("gfs2", COMMON, gfs2=gfs2),
         "<activation>shared</activation>")
     return storage(fencing + group(["/dev/drbd0"], volumes_, NAME, "<lock-type>dlm</lock-type>"))
 
@@ -111,9 +112,9 @@ def share(nodes):
 def use(nodes):
     step("Each node reads what the other one writes")
     for number, node in enumerate(nodes, 1):
-        node.write_file(f"from-{number}", f"written by node-{number}")
+        node.store(f"{COMMON}/from-{number}", f"written by node-{number}")
     for number, node in enumerate(reversed(nodes), 1):
-        text = node.read_file(f"from-{number}")
+        text = node.text(f"{COMMON}/from-{number}")
         show(f"node-{3 - number} reads: {text}")
         assert text == f"written by node-{number}"
 
@@ -139,8 +140,8 @@ def grow(nodes):
     after = os.statvfs(COMMON).f_blocks
     show(f"from {before * 4 >> 10} to {after * 4 >> 10} MiB")
     assert after > before
-    nodes[1].write_file("after-growth", "x" * (1 << 20))
-    assert len(nodes[0].read_file("after-growth")) == 1 << 20
+    nodes[1].store(f"{COMMON}/after-growth", "x" * (1 << 20))
+    assert len(nodes[0].text(f"{COMMON}/after-growth")) == 1 << 20
 
 
 def lose(nodes):
@@ -157,8 +158,8 @@ def lose(nodes):
         follow_advice(advice)
         FENCED.write_text(f"node-2, by {advice}", encoding="ascii")
     wait_for(FENCED.exists, "node-2 to be fenced", 120)
-    nodes[0].write_file("from-2", "replaced by node-1")
-    assert nodes[0].read_file("from-2") == "replaced by node-1"
+    nodes[0].store(f"{COMMON}/from-2", "replaced by node-1")
+    assert nodes[0].text(f"{COMMON}/from-2") == "replaced by node-1"
     show(f"fenced: {FENCED.read_text(encoding='ascii').strip()}; its file was replaced after "
          f"{time.monotonic() - begun:.1f} s")
     wait_for(lambda: nodes[0].look("logical-volume[name='common']/file-system/mounters", NAME)
@@ -182,7 +183,7 @@ def main():
     prepare_cluster(pacemaker=False)
     pathlib.Path("/tmp/fence_lab").write_text(AGENT, encoding="ascii")
     pathlib.Path("/tmp/fence_lab").chmod(0o755)
-    command(StorageGuest(shared=True), play, 400)
+    play_pair(StorageNode(shared=True), [play], seconds=400)
 
 
 if __name__ == "__main__":

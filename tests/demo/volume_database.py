@@ -10,7 +10,6 @@ and is the client too. At the end the second guest loses its power.
 """
 
 import contextlib
-import ctypes
 import glob
 import os
 import pathlib
@@ -22,11 +21,9 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from cli import NORIA  # noqa: E402
-from failover_guests import RB_POWER_OFF, answer_commands  # noqa: E402
 from netconf import wait_for  # noqa: E402
+from rig import play_pair  # noqa: E402
 from volume import VolumeNode  # noqa: E402
-from volume_guests import reach  # noqa: E402
 
 ADDRESS = "10.99.0.100"
 BIN = max(glob.glob("/usr/lib/postgresql/*/bin"), default="/usr/bin")
@@ -49,29 +46,6 @@ def fail(text):
     sys.exit(f"tools/demo: {text}")
 
 
-class Guest(VolumeNode):
-    """A node with an agent. Its methods take and return what XML-RPC can carry."""
-
-    def execute(self, line):
-        """The status and the output of a command."""
-        words = shlex.split(line)
-        if words[0] == "noria":
-            words[:1] = [NORIA, "--socket", self.daemon.socket]
-        done = subprocess.run(words, check=False, text=True, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, cwd="/")
-        return done.returncode, done.stdout
-
-    def lose_power(self):
-        """The command of this guest ends first, so that the lab expects no more of it."""
-        def power_off():
-            if os.fork():
-                os._exit(0)
-            time.sleep(0.5)
-            ctypes.CDLL(None).reboot(RB_POWER_OFF)
-        threading.Timer(0.2, power_off).start()
-        return True
-
-
 class Operator:
     """Types commands on a node, and shows them with their output."""
 
@@ -80,7 +54,7 @@ class Operator:
 
     def type(self, *lines, status=0, shown=True):
         for line in lines:
-            ended, text = self.guest.execute(line)
+            ended, text = self.guest.execute(*shlex.split(line))
             if shown or ended != status:
                 print(f"{self.name}$ {line}\n{text}", end="", flush=True)
             if ended != status:
@@ -89,7 +63,7 @@ class Operator:
     def wait(self, line, text):
         def has_come():
             time.sleep(0.3)  # the guest has one processor
-            return text in " ".join(self.guest.execute(line)[1].split())
+            return text in " ".join(self.guest.execute(*shlex.split(line))[1].split())
         wait_for(has_come, f"'{text}' of '{line}' on {self.name}", 120)
 
 
@@ -226,25 +200,9 @@ def play(first, second):
     step("Every step did what it says")
 
 
-def main():
-    guest = Guest()
-    guest.start()
-    if os.environ["LAB_NODE"] == "2":
-        answer_commands(guest)
-        return
-    other = reach()
-    try:
-        play(Operator("node-1", guest), Operator("node-2", other))
-    except BaseException:
-        for node in (guest, other):
-            with contextlib.suppress(OSError):
-                print(*[line for line in node.log().splitlines() if " info " not in line][-20:],
-                      *node.execute("dmesg")[1].splitlines()[-30:], node.execute("noria")[1],
-                      sep="\n", flush=True)
-        with contextlib.suppress(OSError):
-            other.end()
-        raise
+def demonstration(first, second):
+    play(Operator("node-1", first), Operator("node-2", second))
 
 
 if __name__ == "__main__":
-    main()
+    play_pair(VolumeNode(), [demonstration], "dmesg", "noria")

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, Callable, Iterable, Sequence
 
 from checks import Checks
-from machines import HERE, Lab, Machine, Unreachable
+from machines import HERE, Rack, Machine, Unreachable
 from plan import Odds, Step, draw
 from world import NODES, STUCK, Engine, Failure, NotNow, World
 
@@ -61,7 +61,7 @@ def odds_of(scene: str) -> dict[str, Odds]:
 class Day:
     """The steps that were taken, each with its commands."""
 
-    def __init__(self, lab: Lab, scene: str, without: Sequence[str]) -> None:
+    def __init__(self, lab: Rack, scene: str, without: Sequence[str]) -> None:
         self.world = world = World(lab, scene.removesuffix(NO_GROUP), without)
         world.engines = [engine(world) for engine in engines_of(scene)]
         world.grouped = any(engine.needs_group for engine in world.engines)
@@ -144,8 +144,8 @@ def run(folder: Path, order: dict[str, Any]) -> dict[str, Any]:
     scene = order["scene"]
     # unit_machines needs pytest.
     kind = importlib.import_module("unit_machines").UnitMachine if order.get("unit") else Machine
-    lab = Lab(folder, [disk for engine in engines_of(scene) for disk in engine.disks],
-              count_nodes(scene), kind)
+    lab = Rack(folder, [disk for engine in engines_of(scene) for disk in engine.disks],
+               count_nodes(scene), kind)
     day = Day(lab, scene, order["without"])
     outcome: dict[str, Any] = {"failure": "", "signature": ""}
     try:

@@ -14,7 +14,7 @@ import threading
 from typing import Any, Callable
 
 from farm import GATEWAY, VIRTUAL, Host
-from machines import Lab
+from machines import Rack
 
 PORT, MTU = 7000, 1300
 TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x1, 0x1000
@@ -116,7 +116,7 @@ def is_answered(connection: socket.socket, size: int) -> bool:
 class FarNetwork:
     """The three hosts. They last as long as the drill's process."""
 
-    def __init__(self, lab: Lab) -> None:
+    def __init__(self, lab: Rack) -> None:
         self.client, self.router, self.real = (
             Host(lab, f"far-{name}", []) for name in ("client", "router", "real"))
         thread = self.client.inside.submit(threading.get_native_id).result()

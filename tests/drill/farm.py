@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 from typing import Optional
 
-from machines import Lab
+from machines import Rack
 
 VIRTUAL, GATEWAY = "192.0.2.80", "198.51.100.254"  # VRRP moves both
 OUTSIDE, INSIDE = "192.0.2.0/24", "198.51.100.0/24"
@@ -44,7 +44,7 @@ def reset(connection: socket.socket) -> None:
 class Host:
     """A network namespace with eth0 on the switch. One thread is in it, and makes its sockets."""
 
-    def __init__(self, lab: Lab, name: str, lines: list[str]) -> None:
+    def __init__(self, lab: Rack, name: str, lines: list[str]) -> None:
         self.name = name
         self.inside = concurrent.futures.ThreadPoolExecutor(1)
         self.inside.submit(self.set_up, lab.find_switch(), lines).result()
@@ -70,7 +70,7 @@ class Host:
 class RealServer:
     """Serves by nat, through the gateway, and by dr, straight to the clients."""
 
-    def __init__(self, lab: Lab, name: str) -> None:
+    def __init__(self, lab: Rack, name: str) -> None:
         self.name = name
         self.host = Host(lab, f"real-{name}", [
             f"address add {REALS[name]}/24 dev eth0", f"address add {VIRTUAL}/32 dev lo",
@@ -130,7 +130,7 @@ def read_all(connections: list[socket.socket], seconds: float) -> list[str]:
 class Farm:
     """The real servers, and clients with an address each."""
 
-    def __init__(self, lab: Lab) -> None:
+    def __init__(self, lab: Rack) -> None:
         self.reals = {name: RealServer(lab, name) for name in REALS}
         self.clients = Host(lab, "clients", [f"address add {one}/24 dev eth0" for one in CLIENTS])
         self.staying: dict[socket.socket, str] = {}  # open connections, and their real servers

@@ -204,7 +204,7 @@ class Machine:
         raise Unreachable(f"{self.name} does not boot")
 
 
-class Lab:
+class Rack:
     """The guests, from their first boot until close()."""
 
     def __init__(self, folder: Path, disks: list[Disk], count: int, kind: type[Machine]) -> None:

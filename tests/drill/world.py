@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, Callable, Iterator, Optional, Sequence, TypeVar
 
 from guest import TIMED_OUT
-from machines import Answer, Disk, Lab, Machine
+from machines import Answer, Disk, Rack, Machine
 from plan import Odds
 from sharing import MEMBER_VALUES, OVERRIDDEN, shared_part
 
@@ -314,7 +314,7 @@ class World:
     is_excused: Callable[[Node, str], bool]  # Checks.is_excused()
     look: Callable[[], None]  # bring all that the nodes and engines have seen up to date
 
-    def __init__(self, lab: Lab, scene: str, without: Sequence[str]) -> None:
+    def __init__(self, lab: Rack, scene: str, without: Sequence[str]) -> None:
         self.lab, self.scene, self.without = lab, scene, without
         self.folder: Path = lab.folder
         self.nodes = [Node(machine, self) for machine in lab.machines]

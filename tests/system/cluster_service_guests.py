@@ -1,32 +1,24 @@
 """Two guests with a kernel and a disk each, and a service that moves between them.
 
-Run by tools/lab -n 2 on both (test_cluster_service.py does), with the name of the engine. The first
-is in command, and is the client of the service: it has the second do what is to be done there by
-XML-RPC, and prints a line for each step with the time until the service answered again. The last
-step takes the second guest away for good.
+test_cluster_service.py boots them (rig.py), with the name of the engine. The first guest is also
+the client of the service. The last step takes the second guest away for good.
 """
 
 import base64
 import contextlib
-import ctypes
 import os
 import pathlib
 import shutil
-import socket
-import subprocess
 import sys
-import tempfile
-import threading
 import time
 import urllib.request
 
 from cluster import CLUSTER, look, order
-from failover_guests import RB_POWER_OFF, answer_commands
 from netconf import wait_for
+from rig import commanding, obey, own_number, reach, report
 from test_cluster import alarms
 from test_notifications import Subscriber
 from volume import VolumeNode, confirmed, resource, run, volumes
-from volume_guests import reach
 
 ADDRESS = "10.99.0.80"
 FOLDER = "/srv/shop"  # where the volume is mounted
@@ -79,17 +71,14 @@ class Pacemaker:
             for action, interval in (("start", 0), ("stop", 0), ("monitor", 5)))) + "</cluster>")
 
     @staticmethod
-    def end():
+    def end(node):
         for name in ("pacemakerd", "corosync"):
-            run("pkill", "-TERM", "-x", name)
-            wait_for(lambda one=name: not run("pgrep", "-x", one, check=False), "its end", LONG)
+            node.run("pkill", "-TERM", "-x", name)
+            until(lambda one=name: node.execute("pgrep", "-x", one)[0], "its end")
 
     @staticmethod
-    def start():
-        run("corosync")
-        subprocess.Popen(["pacemakerd"],  # pylint: disable=consider-using-with
-                         stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
-                         stderr=subprocess.DEVNULL, start_new_session=True)
+    def start(node):
+        node.run("sh", "-c", "corosync && setsid --fork pacemakerd </dev/null >/dev/null 2>&1")
 
 
 class Heartbeat:
@@ -103,62 +92,34 @@ class Heartbeat:
     service = ""
 
     @staticmethod
-    def end():
-        run("/usr/libexec/heartbeat/heartbeat", "-k")
+    def end(node):
+        node.run("/usr/libexec/heartbeat/heartbeat", "-k")
 
     @staticmethod
-    def start():
-        run("/usr/libexec/heartbeat/heartbeat")
+    def start(node):
+        node.run("/usr/libexec/heartbeat/heartbeat")
 
 
 ENGINES = {"pacemaker": Pacemaker, "heartbeat": Heartbeat}
 
 
-class Guest(VolumeNode):
-    """A node whose methods the other guest calls."""
-
-    def __init__(self, folder, engine):
-        super().__init__(folder)
-        self.engine = engine
-
-    def prepare(self):
-        """What packages install, and boots make."""
-        agents = pathlib.Path("/usr/lib/ocf/resource.d/noria")
-        agents.mkdir()
-        shutil.copy(CLIENTS / "agent.py", agents / "volume")
-        pathlib.Path("/etc/nginx/shop.conf").write_text(NGINX, encoding="ascii")
-        pathlib.Path(FOLDER).mkdir(parents=True)
-        for folder in ("/run/crm", "/run/corosync", "/run/lock", "/run/resource-agents",
-                       "/run/heartbeat"):
-            pathlib.Path(folder).mkdir(exist_ok=True)
-        for folder in ("/run/crm", "/run/heartbeat"):
-            shutil.chown(folder, "hacluster", "haclient")
-        run("ln", "-s", str(self.daemon.run), "/run/noria")
-        return True
-
-    def kill(self, name):
-        """A program; whatever it is for ends with it."""
-        run("pkill", "-KILL", "-x", name)
-        return True
-
-    def second_link(self, state):
-        run("ip", "link", "set", "eth1", state)
-        return True
-
-    def leave(self):
-        """As a shutdown does; the node's resources have moved then."""
-        self.engine.end()
-        return True
-
-    def join(self):
-        """As a boot does."""
-        self.engine.start()
-        return True
-
-    def halt(self):
-        """Soon, as by a power cut."""
-        threading.Timer(0.2, ctypes.CDLL(None).reboot, (RB_POWER_OFF,)).start()
-        return True
+def prepare(node):
+    """Make what packages install and boots make, and the second link."""
+    run("modprobe", "8021q")
+    run("ip", "link", "add", "link", "eth0", "name", "eth1", "type", "vlan", "id", "2")
+    run("ip", "address", "add", f"10.98.0.{own_number()}/24", "dev", "eth1")
+    run("ip", "link", "set", "eth1", "up")
+    agents = pathlib.Path("/usr/lib/ocf/resource.d/noria")
+    agents.mkdir()
+    shutil.copy(CLIENTS / "agent.py", agents / "volume")
+    pathlib.Path("/etc/nginx/shop.conf").write_text(NGINX, encoding="ascii")
+    pathlib.Path(FOLDER).mkdir(parents=True)
+    for folder in ("/run/crm", "/run/corosync", "/run/lock", "/run/resource-agents",
+                   "/run/heartbeat"):
+        pathlib.Path(folder).mkdir(exist_ok=True)
+    for folder in ("/run/crm", "/run/heartbeat"):
+        shutil.chown(folder, "hacluster", "haclient")
+    run("ln", "-s", str(node.daemon.run), "/run/noria")
 
 
 def answers(seconds=3):
@@ -174,12 +135,12 @@ def until(condition, what):
     wait_for(lambda: time.sleep(0.5) or condition(), what, LONG)
 
 
-class Lab:
-    """Both nodes, the service, and what the first node's agent tells."""
+class Shop:
+    """The service on both guests, and the events that the first guest's agent sends."""
 
-    def __init__(self, first):
-        self.first, self.second = first, reach()
-        self.nodes = [self.first, self.second]
+    def __init__(self, engine, first, second):
+        self.engine, self.first, self.second = engine, first, second
+        self.nodes = [first, second]
         self.events, self.begun = None, 0
 
     def begin(self):
@@ -192,7 +153,7 @@ class Lab:
 
     def say(self, what):
         until(lambda: answers() == "open\n", f"the service after {what}")
-        print(f"ok {what}: {time.monotonic() - self.begun:.1f} s", flush=True)
+        report(what, self.begun)
 
     def place(self):
         """The number of the node where all of the service runs; or None."""
@@ -235,109 +196,109 @@ def moved(source, target):
             + [(name, "started", f"node-{target}") for name in GROUP])
 
 
-def create_volume(lab):
+def create_volume(shop):
     """With a file system and a page; the cluster mounts it from then on."""
     system = ("<file-system{}><type>ext4</type><mount-point>/srv/first</mount-point>"
               "<create>true</create></file-system>")
-    for node in lab.nodes:
+    for node in shop.nodes:
         content = volumes(resource("r0", 0, node.disk("disk", 16), volume=system.format("")))
         assert node.set(content) == ""
         assert node.call("<create-metadata/>", "r0", 0) == ""
-    for node in lab.nodes:
+    for node in shop.nodes:
         node.until("peer/connection-state", "Connected")
-    assert lab.first.call(confirmed("primary", "use-local-data")) == ""
+    assert shop.first.call(confirmed("primary", "use-local-data")) == ""
     pathlib.Path("/srv/first/index.html").write_text("open\n", encoding="ascii")
-    lab.first.until("volume/peer/replication-state", "Established")
-    assert lab.first.call("<secondary/>") == ""
-    for node in lab.nodes:
+    shop.first.until("volume/peer/replication-state", "Established")
+    assert shop.first.call("<secondary/>") == ""
+    for node in shop.nodes:
         assert node.set(volumes(
             "<resource><name>r0</name><volume><number>0</number><file-system "
             'xmlns:nc="urn:ietf:params:xml:ns:netconf:base:1.0" nc:operation="delete"/></volume>'
             "</resource>")) == ""
 
 
-def create(lab):
+def create(shop):
     """From nothing, by NETCONF alone."""
-    lab.begin()
-    create_volume(lab)
-    for node in lab.nodes:
-        assert node.set(lab.first.engine.nodes, LONG) == ""
+    shop.begin()
+    create_volume(shop)
+    for node in shop.nodes:
+        assert node.set(shop.engine.nodes, LONG) == ""
     for name in ("node-1", "node-2"):
-        until(lambda one=name: look(lab.first.daemon, "node", one, "state") == "online", name)
-    if lab.first.engine.service:
-        assert lab.first.set(lab.first.engine.service, LONG) == ""
-    until(lab.place, "the service to run on one node")
-    lab.say("create")
+        until(lambda one=name: look(shop.first.daemon, "node", one, "state") == "online", name)
+    if shop.engine.service:
+        assert shop.first.set(shop.engine.service, LONG) == ""
+    until(shop.place, "the service to run on one node")
+    shop.say("create")
 
 
-def standby(lab):
+def standby(shop):
     """Of the node with the service."""
-    source = lab.place()
-    lab.begin()
-    lab.order("standby", node=f"node-{source}")
-    lab.say("standby")
-    seen = moves(lab.until("cluster-resource-change", resource="web", state="started"))
+    source = shop.place()
+    shop.begin()
+    shop.order("standby", node=f"node-{source}")
+    shop.say("standby")
+    seen = moves(shop.until("cluster-resource-change", resource="web", state="started"))
     assert seen == moved(source, 3 - source), seen
-    lab.order("online", node=f"node-{source}")
+    shop.order("online", node=f"node-{source}")
 
 
-def death_of_the_server(lab):
+def death_of_the_server(shop):
     """It fails, and is started again where it was."""
-    place = lab.place()
-    lab.begin()
-    lab.nodes[place - 1].kill("nginx")
-    seen = lab.until("cluster-resource-change", resource="web", state="started")
-    lab.say("the death of the server")
+    place = shop.place()
+    shop.begin()
+    shop.nodes[place - 1].run("pkill", "-KILL", "-x", "nginx")
+    seen = shop.until("cluster-resource-change", resource="web", state="started")
+    shop.say("the death of the server")
     [failure] = [event for event in seen if event[0] == "resource-failure"]
     assert seen.index(failure) < len(seen) - 1 and failure[3] == f"node-{place}"
     assert moves(seen)[-1] == ("web", "started", f"node-{place}")
     assert {name for name, _, _ in moves(seen)} == {"web"}, seen
 
 
-def cut_of_a_link(lab):
+def cut_of_a_link(shop):
     """The other link is left: each request is answered, and nothing moves."""
     def told(whether):
         assert answers(LONG) == "open\n"
-        return (("link-down", "node-2") in alarms(lab.first.daemon)) == whether
-    lab.begin()
-    lab.second.second_link("down")
+        return (("link-down", "node-2") in alarms(shop.first.daemon)) == whether
+    shop.begin()
+    shop.second.run("ip", "link", "set", "eth1", "down")
     until(lambda: told(True), "the alarm")
-    lab.second.second_link("up")
+    shop.second.run("ip", "link", "set", "eth1", "up")
     until(lambda: told(False), "the alarm to clear")
-    lab.say("the cut of a link")
-    seen = lab.until("cluster-link-change", connected="true")
+    shop.say("the cut of a link")
+    seen = shop.until("cluster-link-change", connected="true")
     assert [event[2] for event in seen if event[0] == "link-change"] == ["false", "true"], seen
     assert not moves(seen), seen
 
 
-def restart(lab):
+def restart(shop):
     """One node after the other, so that the service is on the second in the end."""
     for number in (2, 1):
         name = f"node-{number}"
-        lab.begin()
-        lab.nodes[number - 1].leave()
+        shop.begin()
+        shop.engine.end(shop.nodes[number - 1])
         until(lambda: answers() == "open\n", f"the service without {name}")
-        assert ("node-offline", name) not in alarms(lab.first.daemon)
-        lab.nodes[number - 1].join()
-        until(lambda one=name: look(lab.first.daemon, "node", one, "state") == "online", name)
-        lab.say(f"the restart of {name}")
-    until(lambda: lab.place() == 2, "the service on node-2")
+        assert ("node-offline", name) not in alarms(shop.first.daemon)
+        shop.engine.start(shop.nodes[number - 1])
+        until(lambda one=name: look(shop.first.daemon, "node", one, "state") == "online", name)
+        shop.say(f"the restart of {name}")
+    until(lambda: shop.place() == 2, "the service on node-2")
 
 
-def death_of_a_node(lab):
+def death_of_a_node(shop):
     """It leaves, is fenced where the engine can do that, and only then the other one takes over."""
-    lab.begin()
-    lab.second.halt()
-    seen = lab.until("cluster-resource-change", resource="web", state="started")
-    lab.say("the death of a node")
+    shop.begin()
+    shop.second.lose_power(True)
+    seen = shop.until("cluster-resource-change", resource="web", state="started")
+    shop.say("the death of a node")
     kinds = [event[0] for event in seen]
     order_ = [kinds.index("membership-change"), seen.index(("resource-change", "volume", "started",
                                                            "node-1"))]
-    if lab.first.engine is Pacemaker:
+    if shop.engine is Pacemaker:
         order_.insert(1, kinds.index("fencing"))
     assert order_ == sorted(order_), seen
     assert [event for event in moves(seen) if event[1] == "started"] == moved(2, 1)[len(GROUP):]
-    until(lambda: ("node-offline", "node-2") in alarms(lab.first.daemon), "the alarm")
+    until(lambda: ("node-offline", "node-2") in alarms(shop.first.daemon), "the alarm")
 
 
 STEPS = {Pacemaker: (create, standby, death_of_the_server, cut_of_a_link, restart, death_of_a_node),
@@ -345,30 +306,17 @@ STEPS = {Pacemaker: (create, standby, death_of_the_server, cut_of_a_link, restar
 
 
 def main():
-    number = os.environ["LAB_NODE"]
     os.chdir(pathlib.Path(__file__).parent)
-    run("modprobe", "8021q")
-    run("ip", "link", "add", "link", "eth0", "name", "eth1", "type", "vlan", "id", "2")
-    run("ip", "address", "add", f"10.98.0.{number}/24", "dev", "eth1")
-    run("ip", "link", "set", "eth1", "up")
-    node = Guest(tempfile.mkdtemp(), ENGINES[sys.argv[1]])
-    node.prepare()
+    node = VolumeNode()
+    prepare(node)
     node.start()
-    if number == "2":
-        answer_commands(node)
+    if own_number() == 2:
+        obey(node)
         return
-    lab = Lab(node)
-    socket.setdefaulttimeout(LONG + 30)
-    try:
-        for step in STEPS[node.engine]:
-            step(lab)
-        print("ok all", flush=True)
-    except Exception:
-        print(run("crm_mon", "-1rf", check=False), flush=True)
-        for at in lab.nodes:
-            with contextlib.suppress(Exception):
-                print(at.log()[-6000:], flush=True)
-        raise
+    shop = Shop(ENGINES[sys.argv[1]], node, reach(2, LONG + 30))
+    with commanding(shop.nodes, "crm_mon -1rf"):
+        for step in STEPS[shop.engine]:
+            step(shop)
 
 
 if __name__ == "__main__":

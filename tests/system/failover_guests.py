@@ -1,12 +1,10 @@
-"""Four guests with a kernel each: a client, two directors and a real server; a fault after the other.
+"""Four guests with a kernel each: a client, two directors and a real server.
 
-Run by tools/lab -n 4 on each of them (test_failover_guests.py does). The client is in command: it
-has the directors do what befalls them by XML-RPC, and prints a line for each fault that its requests
-outlived. The last fault takes a guest away for good.
+test_failover_guests.py boots them (rig.py). The client is in command. It causes one fault after the
+other, and reports each that its requests have outlived. The last fault takes a guest away for good.
 """
 
 import contextlib
-import ctypes
 import os
 import pathlib
 import re
@@ -16,20 +14,18 @@ import tempfile
 import threading
 import time
 import xmlrpc.client
-import xmlrpc.server
 import zlib
 
 from daemon import Daemon
 from health import check, health
 from netconf import real, server, servers, stays, wait_for
+from rig import Guest, commanding, obey, own_number, reach, report
 from vrrp import VRRP, Node, action, run, vrrp
 
 CLIENT, FIRST, SECOND, REAL = 1, 2, 3, 4
 ADDRESS = "10.99.0.100"
-COMMANDS = 9000
 MEGABYTES, CHUNK = 100, bytes(range(256)) * 4096
 SECONDS = 15  # that a transfer lasts at least
-RB_POWER_OFF = 0x4321FEDC
 # Four guests may share two processors with other work.
 PATIENT = ("<delay-loop>1</delay-loop><timeout>5</timeout><retry>1</retry>"
            "<delay-before-retry>0.5</delay-before-retry>")
@@ -71,35 +67,23 @@ def be_real_server():
     run("ip", "addr", "add", f"{ADDRESS}/32", "dev", "lo")
     for port, talk in ((80, lambda c: c.sendall(b"fine")), (81, stream)):
         threading.Thread(target=listen, args=(port, talk), daemon=True).start()
-    answer_commands({"ping": lambda: True})
+    obey()
 
 
 # -- A director ------------------------------------------------------------------------------------
 
-class Director(Node):
+class Director(Guest, Node):
     """A node that is a guest of its own; its methods are what the client commands."""
 
     def __init__(self, number):
-        super().__init__(number, Daemon(tempfile.mkdtemp()))
+        Node.__init__(self, number, Daemon(tempfile.mkdtemp()))
         self.other = host(SECOND if number == FIRST else FIRST)
 
     def holds(self, address=ADDRESS):
         local = pathlib.Path("/proc/net/fib_trie").read_text(encoding="ascii")
         return re.search(rf"-- {re.escape(address)}\n\s*/32 host LOCAL", local) is not None
 
-    def ping(self):
-        return True
-
-    def configure(self, content):
-        with self.daemon.session() as session:
-            session.set(content)
-        return True
-
-    def start(self):
-        self.daemon.start()
-        return True
-
-    def kill(self, *what):
+    def crash(self, *what):
         """As crashes would."""
         if "noriad" in what:
             self.daemon.kill()
@@ -148,31 +132,12 @@ class Director(Node):
             run("ip", "neigh", "del", self.other, "dev", "eth0")
         return True
 
-    def halt(self):
-        return self.later((0.2, lambda: ctypes.CDLL(None).reboot(RB_POWER_OFF)))
-
-    def log(self):
-        return self.daemon.log()
-
-
-def answer_commands(commands):
-    ended = threading.Event()
-    listening = xmlrpc.server.SimpleXMLRPCServer(("", COMMANDS), logRequests=False, allow_none=True)
-    if isinstance(commands, dict):
-        for name, function in commands.items():
-            listening.register_function(function, name)
-    else:
-        listening.register_instance(commands)
-    listening.register_function(lambda: ended.set() or True, "end")
-    while not ended.is_set():
-        listening.handle_request()
-
 
 def be_director(number):
     run("modprobe", "ip_vs")
     director = Director(number)
     director.start()
-    answer_commands(director)
+    obey(director)
     director.daemon.stop()
     director.kill_keepalived()
 
@@ -236,7 +201,7 @@ class Transfer:
 
 
 def configuration(number, port=80):
-    """A virtual server whose health depends on a port of the real server; and the virtual router."""
+    """A virtual server that checks a port of the real server, and the virtual router."""
     checked = health(PATIENT + check("port", content=f"<connect-port>{port}</connect-port>"))
     web, bulk = [server(name, "<forwarding-method>dr</forwarding-method>" + more
                         + real(host(REAL), at), ADDRESS, at)
@@ -256,31 +221,21 @@ SYNC = (f'<directors xmlns="{DIRECTOR}"><director><name>main</name><sync-daemon>
         f'<vrrp-instance xmlns="{VRRP}">web</vrrp-instance></sync-daemon></director></directors>')
 
 
-class Lab:
-    """The directors, seen by the client."""
+def configure(director, content):
+    assert (error := director.set(content)) == "", error
 
-    def __init__(self):
-        socket.setdefaulttimeout(90)
-        self.directors = [self.reach(node) for node in (FIRST, SECOND)]
-        self.first, self.second = self.directors
-        self.real = self.reach(REAL)
-        for number, director in zip((FIRST, SECOND), self.directors):
-            director.configure(configuration(number))
+
+class Pair:
+    """The directors, as the client sees them."""
+
+    def __init__(self, directors):
+        self.directors = directors
+        self.first, self.second = directors
+        for number, director in zip((FIRST, SECOND), directors):
+            configure(director, configuration(number))
         self.settle("the start")
         self.requests = Requests()
         self.requests.more("the start")
-
-    @staticmethod
-    def reach(node):
-        proxy = xmlrpc.client.ServerProxy(f"http://{host(node)}:{COMMANDS}", allow_none=True)
-
-        def answers():
-            try:
-                return proxy.ping()
-            except OSError:
-                return False
-        wait_for(answers, f"node {node}")
-        return proxy
 
     @staticmethod
     def status(director):
@@ -311,109 +266,100 @@ class Lab:
               f"{time.monotonic() - begun:.1f} s", flush=True)
 
 
-def without_synchronisation(lab):
+def without_synchronisation(pair):
     """So that it is seen what synchronisation is for."""
     transfer = Transfer()
     transfer.under_way()
-    lab.moves("the death of both", lambda: lab.first.kill("noriad", "keepalived"), lab.first.start)
+    pair.moves("the death of both",
+               lambda: pair.first.crash("noriad", "keepalived"), pair.first.start)
     assert not transfer.whole() and transfer.error, "a connection that nobody knew of went on"
 
 
-def orders_and_checks(lab):
+def orders_and_checks(pair):
     order = f'<override-priority xmlns="{VRRP}"><priority>20</priority></override-priority>'
-    lab.moves("the death of keepalived", lambda: lab.first.kill("keepalived"))
-    lab.moves("a link that is down", lambda: lab.first.link_down(8))
-    lab.moves("another priority", lambda: lab.first.call(order),
-              lambda: lab.first.call(f'<resume xmlns="{VRRP}"/>'))
-    lab.moves("the loss of the quorum", lambda: lab.first.configure(configuration(FIRST, 82)),
-              lambda: lab.first.configure(configuration(FIRST)))
-    assert "(quorum-lost: the quorum of the virtual server web is lost)" in lab.first.log()
+    pair.moves("the death of keepalived", lambda: pair.first.crash("keepalived"))
+    pair.moves("a link that is down", lambda: pair.first.link_down(8))
+    pair.moves("another priority", lambda: pair.first.call(order),
+               lambda: pair.first.call(f'<resume xmlns="{VRRP}"/>'))
+    pair.moves("the loss of the quorum", lambda: configure(pair.first, configuration(FIRST, 82)),
+               lambda: configure(pair.first, configuration(FIRST)))
+    assert "(quorum-lost: the quorum of the virtual server web is lost)" in pair.first.log()
 
 
-def death_of_the_agent(lab):
+def death_of_the_agent(pair):
     """The address stays."""
-    lost = lab.requests.lost
-    lab.first.kill("noriad")
-    lab.requests.more("the death of the agent")
-    assert lab.first.holds() and not lab.second.holds()
-    lab.first.start()
-    lab.settle("the death of the agent")
-    assert lab.requests.lost == lost
+    lost = pair.requests.lost
+    pair.first.crash("noriad")
+    pair.requests.more("the death of the agent")
+    assert pair.first.holds() and not pair.second.holds()
+    pair.first.start()
+    pair.settle("the death of the agent")
+    assert pair.requests.lost == lost
     print("ok the death of the agent: nothing moves", flush=True)
 
 
-def both_up_again(lab):
+def both_up_again(pair):
     """All is killed and started on both: one election, and no flap."""
-    for director in lab.directors:
-        director.kill("noriad", "keepalived")
-    for director in lab.directors:
+    for director in pair.directors:
+        director.crash("noriad", "keepalived")
+    for director in pair.directors:
         director.start()
-    lab.settle("the start of both")
-    lab.requests.more("the start of both")
-    counts = [lab.status(director)[1] for director in lab.directors]
-    lost = lab.requests.lost
-    stays(lambda: lab.first.holds() and not lab.second.holds(), "the first is the master", 4)
-    assert [lab.status(director)[1] for director in lab.directors] == counts
-    assert lab.requests.lost == lost
+    pair.settle("the start of both")
+    pair.requests.more("the start of both")
+    counts = [pair.status(director)[1] for director in pair.directors]
+    lost = pair.requests.lost
+    stays(lambda: pair.first.holds() and not pair.second.holds(), "the first is the master", 4)
+    assert [pair.status(director)[1] for director in pair.directors] == counts
+    assert pair.requests.lost == lost
     print("ok both up again: no flap", flush=True)
 
 
-def split_brain(lab):
+def split_brain(pair):
     """It is an alarm as soon as the two hear anything of each other again."""
     def alarmed():
-        return any("vrrp-split-brain" in alarm for alarm in lab.status(lab.first)[3])
-    for director in lab.directors:
+        return any("vrrp-split-brain" in alarm for alarm in pair.status(pair.first)[3])
+    for director in pair.directors:
         director.cut(True)
-    wait_for(lambda: lab.first.holds() and lab.second.holds(), "two masters")
+    wait_for(lambda: pair.first.holds() and pair.second.holds(), "two masters")
     assert not alarmed()
-    lab.second.cut(False)  # the first hears the second, and is not heard
+    pair.second.cut(False)  # the first hears the second, and is not heard
     wait_for(alarmed, "the alarm")
-    lab.first.cut(False)
-    lab.settle("split brain")
+    pair.first.cut(False)
+    pair.settle("split brain")
     wait_for(lambda: not alarmed(), "the alarm to clear")
     print("ok split brain: noticed", flush=True)
 
 
-def halt_with_synchronisation(lab):
+def halt_with_synchronisation(pair):
     """A transfer outlives the guest that forwarded it."""
-    for director in lab.directors:
-        director.configure(SYNC)
-    wait_for(lambda: [director.synchronises() for director in lab.directors]
+    for director in pair.directors:
+        configure(director, SYNC)
+    wait_for(lambda: [director.synchronises() for director in pair.directors]
              == [["master"], ["backup"]], "the synchronisation daemons to follow")
     transfer = Transfer()
     transfer.under_way()
     begun = time.monotonic()
     size = transfer.size
-    lab.first.halt()
-    wait_for(lambda: lab.status(lab.second)[0] == "master", "the second after a halt")
-    wait_for(lambda: lab.second.synchronises() == ["master"], "its daemon to follow")
-    lab.requests.more("a halt")
+    pair.first.lose_power(True)
+    wait_for(lambda: pair.status(pair.second)[0] == "master", "the second after a halt")
+    wait_for(lambda: pair.second.synchronises() == ["master"], "its daemon to follow")
+    pair.requests.more("a halt")
     assert size < MEGABYTES * len(CHUNK) * 0.9, "the transfer was over before the halt"
     assert transfer.whole(), f"{transfer.size} octets came: {transfer.error}"
-    print(f"ok a halt: {time.monotonic() - begun:.1f} s until {MEGABYTES} MB were whole", flush=True)
+    report("a halt", begun)
 
 
 def be_client():
-    lab = Lab()
-    try:
+    guests = [reach(node, 90) for node in (FIRST, SECOND, REAL)]
+    with commanding(guests):
+        pair = Pair(guests[:2])
         for step in (without_synchronisation, orders_and_checks, death_of_the_agent, both_up_again,
                      split_brain, halt_with_synchronisation):
-            step(lab)
-        print("ok all", flush=True)
-    except Exception:
-        for director in lab.directors:
-            with contextlib.suppress(Exception):
-                print(director.log()[-5000:], flush=True)
-        raise
-    finally:
-        socket.setdefaulttimeout(3)
-        for end in (lab.first, lab.second, lab.real):
-            with contextlib.suppress(Exception):
-                end.end()
+            step(pair)
 
 
 def main():
-    node = int(os.environ["LAB_NODE"])
+    node = own_number()
     os.chdir(pathlib.Path(__file__).parent)
     if node == CLIENT:
         be_client()

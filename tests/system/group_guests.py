@@ -1,53 +1,36 @@
 """Two guests that are a device group, with a replicated volume and a volume group on one disk.
 
-Run by shared_disk.play() on both (test_group_storage.py does). The first is in command, and prints
-a line for each step.
+test_group_storage.py boots them with a disk (rig.py).
 """
-
-import pathlib
 
 import cli
 from cluster import look
 from group_engines import listening
 from netconf import wait_for
-from shared_disk import DISK
-from shared_storage import file_system, group, logical, storage
-from storage_guest import StorageGuest, command, prepare_cluster, two_nodes
+from pair_cluster import prepare_cluster, two_nodes
+from rig import DISK, play_pair
+from shared_storage import StorageNode, file_system, group, logical, storage
 from volume import confirmed, resource, run, volumes
 
 LONG = 200  # seconds: a guest is slow, and may share two processors with other work
 DESTROY = "<when-removed>destroy-data</when-removed>"
+FOLDER = "/srv/common"
 COMMON = logical("common", 100, file_system(
-    "gfs2", str(StorageGuest.common), gfs2="<journals>2</journals><journal-size>8</journal-size>"),
+    "gfs2", FOLDER, gfs2="<journals>2</journals><journal-size>8</journal-size>"),
     "<activation>shared</activation>")
 SHARED = storage("<lock-manager><fencing>none</fencing></lock-manager>"
                  + group([DISK], COMMON, more=f"<lock-type>dlm</lock-type>{DESTROY}"))
 REMOVAL = volumes('<resource nc:operation="delete"><name>r0</name></resource>')
 
 
-class Guest(StorageGuest):
-    """A node that may join a group."""
+def may_join(node):
+    """Let a guest's agent listen for other members. Returns the guest."""
+    node.daemon.config.write_text(listening(10000))
+    return node
 
-    def __init__(self):
-        prepare_cluster()
-        super().__init__(shared=True, replicated=False)
-        self.daemon.config.write_text(listening(10000))
 
-    def noria(self, *words):
-        done = cli.noria(self.daemon, *words)
-        return [done.status, done.out + done.err]
-
-    def do(self, *words):
-        status, text = self.noria(*words)
-        assert status == 0, text
-        return text
-
-    def has_device(self):
-        return pathlib.Path("/sys/block/drbd0").exists()
-
-    def fill(self, device):
-        run("mkfs.ext4", "-q", device)
-        return True
+def has_device(node):
+    return node.execute("test", "-e", "/sys/block/drbd0")[0] == 0
 
 
 def until(condition, what):
@@ -62,14 +45,13 @@ def replicate(first, second):
     """By one commit and one order. A disk that holds data gets no metadata."""
     for node in (first, second):
         disks = [node.disk(name, 8) for name in ("disk0", "disk1")]
-    second.fill(disks[1])
+    second.run("mkfs.ext4", "-q", disks[1])
     commit(first, volumes(resource(disk=disks[0]) + resource("r1", 1, disks[1])))
     assert (error := first.call(confirmed("primary", "use-local-data"))) == "", error
     first.write("/dev/drbd0", 3, 17)
     second.until("volume/disk-state", "UpToDate")
     assert second.read(disks[0], 3) == [17]
     assert "Found ext4" in second.call("<create-metadata/>", "r1", 0)
-    print("ok replicated", flush=True)
 
 
 def remove(first, second):
@@ -77,17 +59,16 @@ def remove(first, second):
     assert "On node-1: r0 is primary" in second.refusal(REMOVAL)
     assert first.call("<secondary/>") == ""
     second.stop()
-    until(lambda: "away" in first.noria("group")[1], "the second member to be away")
+    until(lambda: "away" in first.execute("noria", "group")[1], "the second member to be away")
     assert "needs all" in first.refusal(REMOVAL)
     first.do("delete", "volumes", "resource", "r0")
     first.do("commit", "--alone")
     second.start()
-    until(lambda: "group-member-held" in second.noria("alarms")[1], "the member to be held")
-    assert second.has_device()
-    second.do(*cli.advice_of(second.noria("alarms")[1], "noria group").split()[1:])
-    assert not second.has_device()
-    until(lambda: first.noria("group")[0] == 0, "both to be in sync")
-    print("ok removed", flush=True)
+    until(lambda: "group-member-held" in second.execute("noria", "alarms")[1], "the hold")
+    assert has_device(second)
+    second.do(*cli.advice_of(second.execute("noria", "alarms")[1], "noria group").split()[1:])
+    assert not has_device(second)
+    until(lambda: first.execute("noria", "group")[0] == 0, "both to be in sync")
 
 
 def share(first, second):
@@ -96,30 +77,26 @@ def share(first, second):
     for node in ("node-1", "node-2"):
         until(lambda one=node: look(first.daemon, "node", one, "member") == "true", node)
     commit(second, SHARED)
-    second.write_file("file", "written by node-2")
-    assert first.read_file("file") == "written by node-2"
+    second.store(f"{FOLDER}/file", "written by node-2")
+    assert first.text(f"{FOLDER}/file") == "written by node-2"
     commit(first, storage(group([], logical("common", 200))))
     assert second.look("logical-volume/size") == ["200"]
     commit(first, storage(group([first.disk("disk2", 16)], name="own")))
     assert "own" not in second.do("config")
-    print("ok shared", flush=True)
+
+
+def destroy(first, _second):
     commit(first, storage(group([], operation="delete")))
     until(lambda: not run("blkid", "-p", DISK, check=False), "the volume group to be destroyed")
-    print("ok destroyed", flush=True)
 
 
 def found(first, second):
     token = first.do("group", "invite", "--address", "10.99.0.1").split()[-1]
     second.do("group", "join", token, "--yes")
-    until(lambda: first.noria("group")[1].count("in sync") == 2, "both to be in sync")
-
-
-def play(first, second):
-    for step in (found, replicate, remove, share):
-        step(first, second)
-    second.stop()
-    second.end()
+    until(lambda: first.execute("noria", "group")[1].count("in sync") == 2, "both to be in sync")
 
 
 if __name__ == "__main__":
-    command(Guest(), play, 230)
+    prepare_cluster()
+    play_pair(may_join(StorageNode(shared=True, replicated=False)),
+              (found, replicate, remove, share, destroy), seconds=230)

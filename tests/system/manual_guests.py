@@ -17,6 +17,7 @@ import time
 
 import manual
 from netconf import RpcError, Session, wait_for
+from rig import obey, own_number, reach
 
 SOCKET = "/run/noria/netconf.sock"
 LONG = 240  # seconds for a command: a guest is slow, and may share two processors with other work
@@ -55,9 +56,6 @@ class Node:
         subprocess.Popen(["nsenter", "--target", first, "--mount", "--pid", "setsid",
                           "--ctty", "bash", "-c", SHELL, "bash", str(lines)],
                          stdin=own, stdout=own, stderr=own, pass_fds=[lines], env=environment)
-
-    def ping(self):
-        return True
 
     def run(self, command):
         """Type a command, and answer its questions. Returns its status and output."""
@@ -149,14 +147,13 @@ class Play:
 
 
 def main(name, installation):
-    scene, number = manual.scenes()[name], int(os.environ["LAB_NODE"])
+    scene, number = manual.scenes()[name], own_number()
     assert os.environ["LAB_KIND"] in ("uml", "qemu"), "a scene changes the whole machine"
     nodes = [Node(scene.nodes[number - 1], installation)]
-    if len(scene.nodes) > 1:  # XML-RPC takes a guest half a second to load
-        from volume_guests import answer_commands, reach
+    if len(scene.nodes) > 1:
         if number == 2:
-            return answer_commands(nodes[0])
-        nodes.append(reach(2 * LONG))
+            return obey(nodes[0])
+        nodes.append(reach(2, 2 * LONG))
     play = Play(dict(zip(scene.nodes, nodes)))
     play.play(scene)
     for node in nodes[1:]:

@@ -57,7 +57,7 @@ def file_system(kind, mount_point=None, more="", gfs2=""):
 
 
 class StorageNode(VolumeNode):
-    """A node with LVM. Its methods take and return what XML-RPC can carry."""
+    """A guest with LVM."""
 
     def __init__(self, folder=None, shared=False, replicated=True):
         super().__init__(folder)

@@ -15,7 +15,7 @@ import sys
 from cluster import CLUSTER
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
-from storage_guest import prepare_cluster
+from pair_cluster import prepare_cluster
 from verdict import Verdict, wait_until_well
 from volume import run
 

@@ -8,10 +8,10 @@ import subprocess
 
 import pytest
 
+from bridge_hosts import REAL, add_host, remove_host
 from cli import noria
 from daemon import SOURCE
 from netconf import real, server, servers, wait_for
-from test_failover import REAL, add_host, remove_host
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
 from vrrp import ADDRESS, instance, run, vrrp
 

@@ -4,9 +4,9 @@ import subprocess
 
 import pytest
 
+from bridge_hosts import REAL
 from group import Namespaces
 from netconf import stays, wait_for
-from test_failover import REAL
 from test_failover_recipes import (commit, fixture_ask, host,  # noqa: F401 - fixtures
                                    runs_daemon, serving, wait_for_master)
 from test_readiness import ADDRESS, SERVICE, directors, instance, refusal

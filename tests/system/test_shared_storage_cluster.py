@@ -11,7 +11,7 @@ from cli import advice_of, follow_advice, noria
 from cluster import CLUSTER, look, order
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
-from storage_guest import prepare_cluster
+from pair_cluster import prepare_cluster
 from verdict import Verdict
 from volume import run
 

@@ -3,11 +3,9 @@
 The guests are tools/lab's, so the tests run on the machine itself.
 """
 
-import subprocess
-
 import pytest
 
-import shared_disk
+import rig
 from daemon import SOURCE
 
 pytestmark = [pytest.mark.once, pytest.mark.guests]
@@ -15,24 +13,20 @@ pytestmark = [pytest.mark.once, pytest.mark.guests]
 
 def test_storage_that_two_nodes_share():
     """Over DRBD: they play the demonstration."""
-    done = subprocess.run(
-        [SOURCE / "tools" / "lab", "-n", "2", "-m", "1G", "-t", "800", "--", "/usr/bin/python3",
-         SOURCE / "tests" / "demo" / "storage.py", "slow-fencing"],
-        stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=860, check=False)
-    print(done.stdout, done.stderr)
-    assert "[1] == Every step did what it says" in done.stdout
-    assert done.returncode == 0
+    run = rig.boot(SOURCE / "tests" / "demo" / "storage.py", "slow-fencing")
+    assert "[1] == Every step did what it says" in run.output
+    assert run.status == 0
 
 
 def test_sanlock_gives_the_volume_of_a_lost_node_to_another():
     """On one disk, without a cluster."""
-    done = shared_disk.play("sanlock_guests.py")
-    assert "[1] ok taken over" in done.stdout
-    assert done.returncode == 0
+    run = rig.boot("sanlock_guests.py", disk=512)
+    assert run.steps[-1:] == ["take_over"]
+    assert run.status == 0
 
 
 def test_the_cluster_manager_mounts_a_file_system_on_both_nodes():
     """And again on the one that was fenced, when it is back."""
-    done = shared_disk.play("cluster_storage_guests.py", returns=True)
-    assert "[1] ok mounted again" in done.stdout
-    assert done.returncode == 0
+    run = rig.boot("cluster_storage_guests.py", disk=512, returns=True)
+    assert run.steps[-1:] == ["mount_again"]
+    assert run.status == 0

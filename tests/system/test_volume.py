@@ -4,30 +4,13 @@ The guests are tools/lab's, so the test runs on the machine itself.
 """
 
 import pathlib
-import subprocess
 
 import pytest
 
-from daemon import SOURCE
+import rig
 from netconf import RpcError
 from volume import resource, volumes
-
-BOOTS = {"first": ["create", "fail-over", "split brain", "file system", "verification", "pause",
-                   "resize", "halt", "all"],
-         "second": ["boot", "all"]}
-
-
-def boot(name, folder):
-    """Both guests, until the first has done all that it has for this boot; the status."""
-    done = subprocess.run(
-        [SOURCE / "tools" / "lab", "-n", "2", "-m", "512M", "-t", "800", "-s", folder, "--",
-         "/usr/bin/python3", pathlib.Path(__file__).with_name("volume_guests.py"), name, folder],
-        stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=860, check=False)
-    print(done.stdout, done.stderr)
-    lines = [line.removeprefix("[1] ok ").split(":")[0] for line in done.stdout.splitlines()
-             if line.startswith("[1] ok ")]
-    assert lines == BOOTS[name]
-    return done.returncode
+from volume_guests import BOOTS
 
 
 @pytest.mark.skipif(pathlib.Path("/sys/module/drbd").exists(), reason="the module is loaded")
@@ -44,5 +27,7 @@ def test_without_the_module_nothing_is_committed(daemon_factory, monkeypatch):
 @pytest.mark.once
 @pytest.mark.guests
 def test_volume_between_two_guests(tmp_path):
-    assert boot("first", tmp_path) == 125  # the second guest was halted
-    assert boot("second", tmp_path) == 0
+    for name, status in (("first", rig.LOST_POWER), ("second", 0)):
+        run = rig.boot("volume_guests.py", name, tmp_path, memory="512M", options=["-s", tmp_path])
+        assert run.steps == [step.__name__ for step in BOOTS[name]]
+        assert run.status == status

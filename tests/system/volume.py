@@ -10,6 +10,7 @@ import xml.etree.ElementTree as ElementTree
 
 from daemon import Daemon
 from netconf import RpcError, wait_for
+from rig import Guest
 
 VOLUME = "urn:noria:yang:noria-volume"
 FIRST_PORT = 7800
@@ -86,42 +87,18 @@ class WeakDisk:
         run("dmsetup", "remove", "--retry", self.name)
 
 
-class VolumeNode:
-    """A node with an agent. Its methods take and return what XML-RPC can carry."""
+class VolumeNode(Guest):
+    """A guest with DRBD and disks."""
 
     def __init__(self, folder=None):
         run("modprobe", "-a", "drbd", "loop")
         self.folder = pathlib.Path(folder or tempfile.mkdtemp())
-        self.daemon = Daemon(self.folder)
+        super().__init__(Daemon(self.folder))
         self.disks, self.loops = self.folder, []
-
-    def ping(self):
-        return True
-
-    def start(self):
-        self.daemon.start()
-        return True
-
-    def stop(self):
-        self.daemon.stop()
-        return True
-
-    def kill(self):
-        self.daemon.kill()
-        return True
 
     def disk(self, name, megabytes):
         self.loops.append(make_disk(self.disks / name, megabytes))
         return self.loops[-1]
-
-    def set(self, content, seconds=60):
-        """Commit, in so much time at most; the error's message, or nothing."""
-        try:
-            with self.daemon.session(timeout=seconds) as session:
-                session.set(content)
-        except RpcError as error:
-            return error.message
-        return ""
 
     def call(self, operation, name="r0", volume=None):
         """Call an action; the error's message, or nothing."""
@@ -186,9 +163,6 @@ class VolumeNode:
             data = file.read(MEGABYTE)
         return sorted(set(data))
 
-    def text(self, path):
-        return pathlib.Path(path).read_text(encoding="ascii")
-
     def damage(self, name, offset):
         """Write to a disk behind DRBD's back."""
         with open(self.disks / name, "r+b") as file:
@@ -204,9 +178,6 @@ class VolumeNode:
                      str(self.disks / name)).strip()
         run("losetup", "--set-capacity", device)
         return True
-
-    def log(self):
-        return self.daemon.log()
 
     @contextlib.contextmanager
     def at_work(self):
@@ -228,11 +199,6 @@ class VolumeNode:
         for device in self.loops:
             run("losetup", "--detach", device)
         self.loops.clear()
-
-    def last_words(self):
-        """The end of the log, without the requests and the backends that come up."""
-        return "\n".join([line for line in self.log().splitlines() if not re.search(
-            r" info (netconf|yang|snmp): | notice (ssh|ipvs): | backend \S+ is up$", line)][-50:])
 
     def print_log(self):
         """pytest shows it if the test has failed."""

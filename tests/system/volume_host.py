@@ -279,9 +279,6 @@ class Host(VolumeNode):
         state = self.drbd()
         return [self.settings(), self.mounts(), state.get("role"), state.get("disk0")]
 
-    def run(self, *command):
-        return run(*command)
-
     # Files, and programs that use them.
 
     def save(self, name="note", point=WEB):

@@ -2,24 +2,19 @@
 
     tools/lab -n 2 -- /usr/bin/python3 tests/system/volume_peer_guests.py [SCENE...]
 
-The first guest, alpha, is in command, and has the second, bravo, act by XML-RPC. For each scene it
-prints "begin NAME", and then "ok NAME", or what went wrong and "failed NAME".
+The first guest, alpha, is in command of the second, bravo (rig.py).
 """
 
 import contextlib
-import os
-import socket
 import subprocess
 import sys
 import tempfile
-import time
-import traceback
 
 import vrrp
 from cli import noria
-from failover_guests import answer_commands
+from rig import commanding, obey, own_number, play_scene, reach
 from volume import confirmed, resource, run, volumes
-from volume_guests import REPLICA, cut, reach
+from volume_guests import REPLICA, cut
 from volume_host import (DEVICE, FOLLOWS, FORCE, KEEP, SIZE, WWW, change, eventually, file_system,
                          further_volume, meta_disk, new_host, remains, service, volume)
 
@@ -482,9 +477,7 @@ def master_returns_before_its_link(alpha, bravo):
 
 
 def play(name, nodes):
-    print("begin", name, flush=True)
-    begun = time.monotonic()
-    try:
+    def scene_with_agents():
         for node in nodes:
             node.prepare()
             node.start()
@@ -492,35 +485,25 @@ def play(name, nodes):
         for node in nodes:
             if node.is_running():
                 node.stop()
-        result = "ok"
-    except Exception:  # the next scene is played all the same
-        result = "failed"
-        traceback.print_exc(file=sys.stdout)
-        for node in nodes:
-            print(node.text("/proc/drbd"), node.last_words(), sep="\n")
-    print(result, name, f"{time.monotonic() - begun:.1f} s", flush=True)
+    done = play_scene(name, scene_with_agents, nodes, "cat /proc/drbd")
     with contextlib.suppress(subprocess.CalledProcessError):
         cut(False)
     for node in nodes:
         node.clear()
         with contextlib.suppress(Exception):
             node.run("ip", "address", "del", f"{ADDRESS}/24", "dev", "eth0")
-    return result == "ok"
+    return done
 
 
 def main():
-    number = int(os.environ["LAB_NODE"])
-    run("ip", "address", "add", f"{REPLICA[number - 1][1]}/24", "dev", "eth0")
+    run("ip", "address", "add", f"{REPLICA[own_number() - 1][1]}/24", "dev", "eth0")
     host = new_host(tempfile.mkdtemp())
-    if number == 2:
-        answer_commands(host)
+    if own_number() == 2:
+        obey(host)
         return
-    peer = reach()
-    try:
-        results = [play(name, (host, peer)) for name in sys.argv[1:] or SCENES]
-    finally:
-        socket.setdefaulttimeout(5)
-        peer.end()
+    pair = host, reach(2)
+    with commanding(pair):
+        results = [play(name, pair) for name in sys.argv[1:] or SCENES]
     sys.exit(not all(results))
 
 

@@ -16,14 +16,12 @@ import sys
 import tempfile
 import threading
 import time
-import traceback
-import xmlrpc.client
 
 import cli
 import vrrp
-from failover_guests import COMMANDS, answer_commands
 from group_engines import GROUP, listening
 from netconf import wait_for
+from rig import commanding, obey, own_number, play_scene, reach
 from volume import confirmed, resource, run, volumes
 from volume_host import (BASE, DEVICE, FOLLOWS, FORCE, OVERWRITE, REMOVE, SIZE, WEB, Host,
                          change, file_system, remains, service, volume)
@@ -88,11 +86,6 @@ class Server(Host):
         self.disks = self.folder / "disks"
         self.disks.mkdir()
         self.daemon.config.write_text(listening(5000))
-
-    def do(self, *words):
-        done = cli.noria(self.daemon, *words)
-        assert done.status == 0, done.out + done.err
-        return done.out
 
     def group(self, *words):
         """What the command prints, also while a member is still away."""
@@ -494,53 +487,31 @@ def disks_are_attached_while_connected(client, alpha, bravo, _charlie):
 
 
 def play(name, nodes):
-    print("begin", name, flush=True)
-    begun, result = time.monotonic(), "ok"
-    try:
+    def scene_with_agents():
         for node in nodes:
             node.prepare()
             node.start()
         SCENES[len(nodes)][name](Client(), *nodes)
-    except Exception:  # the next scene is played all the same
-        result = "failed"
-        traceback.print_exc(file=sys.stdout)
-        for node in nodes:
-            print(node.run("drbdsetup", "status"), node.last_words(), sep="\n")
-    print(result, name, f"{time.monotonic() - begun:.1f} s", flush=True)
+    done = play_scene(name, scene_with_agents, nodes, "drbdsetup status")
     for node in nodes:
         node.cut(False)
     for node in sorted(nodes, key=lambda one: not one.mounts()):  # an unmount needs the quorum
         node.clear()
-    return result == "ok"
-
-
-def reach(number):
-    node = xmlrpc.client.ServerProxy(f"http://10.99.0.{number}:{COMMANDS}", allow_none=True)
-
-    def answers():
-        with contextlib.suppress(OSError):
-            return node.ping()
-        return False
-    until(answers, f"node-{number}")
-    return node
+    return done
 
 
 def main():
-    number, count = int(os.environ["LAB_NODE"]), int(os.environ["LAB_NODES"])
+    number, count = own_number(), int(os.environ["LAB_NODES"])
     if number < count:
         run("ip", "address", "add", f"10.98.0.{number}/24", "dev", "eth0")
         records = socketserver.ThreadingTCPServer(("", PORT), Records)
         records.daemon_threads = True
         threading.Thread(target=records.serve_forever, daemon=True).start()
-        answer_commands(Server())
+        obey(Server())
         return
-    socket.setdefaulttimeout(2 * LONG)
-    nodes = [reach(other) for other in range(1, count)]
-    try:
+    nodes = [reach(other, 2 * LONG) for other in range(1, count)]
+    with commanding(nodes):
         results = [play(name, nodes) for name in sys.argv[1:] or SCENES[len(nodes)]]
-    finally:
-        for node in nodes:
-            node.end()
     sys.exit(not all(results))
 
 
