@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "agent/datastore/entry.h"
 #include "backends/health/io/area.h"
 #include "base/array.h"
 #include "privilege/privilege.h"
@@ -64,6 +65,15 @@ bool address_watch_has(const struct address_watch *watch, const struct address_r
     return place < watch->count && memcmp(watch->held[place].octets, last, 17) <= 0;
 }
 
+bool address_range_has(const struct address_range *range, const union check_address *address)
+{
+    unsigned char first[17], last[17], key[17];
+    key_of(range->first.any.sa_family, octets_of(&range->first), first);
+    key_of(range->last.any.sa_family, octets_of(&range->last), last);
+    key_of(address->any.sa_family, octets_of(address), key);
+    return memcmp(first, key, 17) <= 0 && memcmp(key, last, 17) <= 0;
+}
+
 struct address_range address_range_of_prefix(const union check_address *address, unsigned length)
 {
     struct address_range range = {*address, *address};
@@ -78,6 +88,21 @@ struct address_range address_range_of_prefix(const union check_address *address,
         last[bit / 8] |= mask;
     }
     return range;
+}
+
+bool address_range_of_service(const struct lyd_node *service, struct address_range *range)
+{
+    const char *address = leaf_value(service, "address");
+    union check_address first;
+    if (!address || !check_address_parse(address, 0, &first))
+        return false;
+    const char *last = leaf_value(service, "last-address");
+    const char *length = leaf_value(service, "prefix-length");
+    *range = length ? address_range_of_prefix(&first, (unsigned)strtoul(length, NULL, 10))
+                    : (struct address_range){first, first};
+    if (last)
+        check_address_parse(last, 0, &range->last);
+    return true;
 }
 
 /* @return false for want of memory. */

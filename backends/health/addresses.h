@@ -34,4 +34,10 @@ bool address_watch_has(const struct address_watch *watch, const struct address_r
 /** The range of the addresses with a prefix. @param length In bits. */
 struct address_range address_range_of_prefix(const union check_address *address, unsigned length);
 
+/** The addresses of a virtual server, or of a member of one. @return false: it names none. */
+bool address_range_of_service(const struct lyd_node *service, struct address_range *range);
+
+/** Whether an address is in a range. */
+bool address_range_has(const struct address_range *range, const union check_address *address);
+
 #endif

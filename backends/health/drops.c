@@ -67,8 +67,7 @@ static bool has_dropped(struct health_drops *table, uint64_t started)
 static const char *find_cause(struct health_drops **drops, const struct check_target *target,
                               uint64_t started)
 {
-    const int family = target->toward.any.sa_family != AF_UNSPEC ? target->toward.any.sa_family
-                                                                 : target->address.any.sa_family;
+    const int family = check_destination(target)->any.sa_family;
     if (has_dropped(find_table(drops, AF_UNSPEC, target->director ? target->director : ""),
                     started))
         return "this node's conntrack is full, and drops packets";

@@ -12,6 +12,7 @@
 #include "backends/health/fifo.h"
 #include "backends/health/io/area.h"
 #include "backends/health/io/silence.h"
+#include "backends/health/source.h"
 #include "backends/health/watch.h"
 
 /* Descriptors that are left to the rest of the agent, and runs at once at most and at least. */
@@ -91,6 +92,7 @@ void health_engine_free(struct health_engine *engine)
     health_timers_free(engine->timers);
     silences_free(engine->silences);
     health_drops_free(engine->drops);
+    health_sources_free(engine->sources);
     health_child_free(engine->child);
     hooks_free(engine->hooks);
     hash_table_clear(&engine->probes);

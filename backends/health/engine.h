@@ -62,8 +62,9 @@ struct health_engine {
     struct health_poller *poller;
     struct health_timers *timers;
     struct silences *silences;
-    struct health_drops *drops; /**< See drops.h. Owned. */
-    struct health_child *child; /**< Checks in a process without rights. */
+    struct health_drops *drops;     /**< See drops.h. Owned. */
+    struct health_sources *sources; /**< See source.h. Owned. */
+    struct health_child *child;     /**< Checks in a process without rights. */
     struct hooks *hooks;
     struct announcements *announcements;
     struct health_fifos *fifos; /**< NULL until the backend has begun. Owned. */

@@ -1,8 +1,6 @@
 #include "backends/health/probe.h"
 
-#include <errno.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +11,7 @@
 #include "backends/health/engine.h"
 #include "backends/health/io/credentials.h"
 #include "backends/health/io/tls_files.h"
+#include "backends/health/source.h"
 #include "backends/health/virtual_way.h"
 #include "base/clock.h"
 
@@ -35,6 +34,7 @@ struct health_probe {
     struct health_timer timer; /* until the next run; while running, until its time-out */
     struct check_job job;
     struct check_target target;
+    struct answered_source answered;
     struct probe_timing timing;
     void *parameters;
     struct lyd_node *unparsed; /* A copy of its configuration, while that lacks a file or a user. */
@@ -177,7 +177,7 @@ static void finish(struct health_probe *probe, struct probe_result result)
 {
     uint64_t now = uv_hrtime(), took = now - probe->started;
     bool soon = false;
-    char words[CHECK_ERROR_SIZE];
+    char of_source[CHECK_ERROR_SIZE], of_way[CHECK_ERROR_SIZE];
     bool told = probe->child.latency && probe->child.latency < took;
     result.latency = told ? probe->child.latency : took;
     result.silence = probe->job.refused   ? PROBE_REFUSED
@@ -185,8 +185,9 @@ static void finish(struct health_probe *probe, struct probe_result result)
                                           : PROBE_HEARD;
     probe->running = false;
     health_drops_excuse(&probe->engine->drops, &probe->job, probe->started, &result);
+    health_source_excuse(probe->engine, &probe->job, &probe->answered, &result, of_source);
     if (probe->way)
-        virtual_way_judge(probe->way, &probe->target, &result, words);
+        virtual_way_judge(probe->way, &probe->target, &result, of_way);
     probe->known_at = result.ending == CHECK_PASSED ? now : probe->started;
     note_result(probe, &result, took - result.latency);
     tell_lack(probe, &result);

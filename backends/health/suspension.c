@@ -24,21 +24,9 @@ static enum outcome refuse_suspension(const struct lyd_node *node, struct error 
     return outcome;
 }
 
-/* Addresses of a virtual server that is no group, or of a member of one; none of a firewall mark.
- */
 static void add_addresses(struct health_service *service, const struct lyd_node *node)
 {
-    const char *address = leaf_value(node, "address"), *last = leaf_value(node, "last-address");
-    const char *length = leaf_value(node, "prefix-length");
-    struct address_range *range = &service->held[service->held_count];
-    union check_address first;
-    if (!address || !check_address_parse(address, 0, &first))
-        return;
-    *range = length ? address_range_of_prefix(&first, (unsigned)strtoul(length, NULL, 10))
-                    : (struct address_range){first, first};
-    if (last)
-        check_address_parse(last, 0, &range->last);
-    service->held_count++;
+    service->held_count += address_range_of_service(node, &service->held[service->held_count]);
 }
 
 static bool is_member(const struct lyd_node *node)

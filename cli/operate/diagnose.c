@@ -325,6 +325,28 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
 
 /* The node's part. */
 
+/* Whether a real server has the address that this node reaches it from. Its checks also know of
+ * the addresses of other virtual servers. */
+static bool has_source(const struct diagnosis *diagnosis, const char *address,
+                       char source[NODE_ADDRESS_SIZE])
+{
+    char words[NODE_ADDRESS_SIZE + 64];
+    if (!node_route_source(address, source) || !strcmp(source, address))
+        return false;
+    snprintf(words, sizeof(words), "starts from the virtual address %s,", source);
+    DATA_FOR(diagnosis->server, "real-server", real) {
+        if (!data_is(real, "address", address))
+            continue;
+        if (data_is(diagnosis->server, "address", source) &&
+            !diagnosis_forwards_by(diagnosis, real, "nat"))
+            return true;
+        DATA_FOR(real, "health/status/check", check)
+            if (strstr(data_text(check, "last-error"), words))
+                return true;
+    }
+    return false;
+}
+
 /* Connect to the real servers, as clients' packets would. */
 static void check_answers(struct diagnosis *diagnosis)
 {
@@ -346,7 +368,7 @@ static void check_answers(struct diagnosis *diagnosis)
     }
     node_connect(peers, count, ANSWER_MS);
     for (size_t i = 0; i < count; i++) {
-        char where[128];
+        char where[128], source[NODE_ADDRESS_SIZE];
         snprintf(where, sizeof(where), strchr(peers[i].address, ':') ? "[%s]:%s" : "%s:%s",
                  peers[i].address, peers[i].port);
         if (!peers[i].error)
@@ -354,6 +376,11 @@ static void check_answers(struct diagnosis *diagnosis)
         else if (peers[i].error == ECONNREFUSED)
             SAY(diagnosis, STATUS_CRITICAL, where, "start the service there, on that port",
                 "refuses connections");
+        else if (has_source(diagnosis, peers[i].address, source))
+            SAY(diagnosis, STATUS_CRITICAL, where,
+                strchr(source, ':') ? "give the node its own address in that subnet"
+                                    : "make that a /32, then give the node its own address there",
+                "cannot answer this node, whose packets start from the virtual address %s", source);
         else
             SAY(diagnosis, STATUS_CRITICAL, where,
                 "check that it runs, the route to it, and firewalls",

@@ -189,15 +189,29 @@ def test_a_route_that_starts_from_a_virtual_address_is_diagnosed(pair):
 
 
 def test_a_virtual_address_that_is_alone_in_its_subnet_is_diagnosed(site, pair):
-    """The node has no other source for that subnet."""
-    one = pair[0]
-    one.do("configure", text="set virtual-server alone address 10.7.0.80:80 forwarding-method dr "
+    """The node has no other source for that subnet, until it follows the advice."""
+    one, address = pair[0], "10.7.0.80"
+    site.reals[0].ip(f"address add {address}/32 dev lo", "address add 10.7.0.101/24 dev eth0")
+    site.router.ip("address add 10.7.0.254/24 dev eth0")
+    one.do("configure", text=f"set virtual-server alone address {address}:80 forwarding-method dr "
            "real-server 10.7.0.101:80\nset virtual-server alone bind-address interface eth0 "
            "prefix-length 24\ncommit\n")
     try:
-        holder, = wait_for(lambda: holders(site, "10.7.0.80"), "a holder", pause=0.5)
+        holder, = wait_for(lambda: holders(site, address), "a holder", pause=0.5)
+        one.do("configure", text="set virtual-server alone health delay-loop 1 retry 0 check port "
+               "tcp\ncommit\n")
+        wait_for(lambda: "from the virtual address" in holder.alarms().get("check-degraded", ""),
+                 "the alarm", pause=1)
+        assert "10.7.0.101" in shell(holder.node, "ipvsadm -Sn")
         out = holder.noria("diagnose", "alone", COLUMNS="400").out
         assert "give the node its own address in that subnet" in out
+        assert "check that it runs" not in out
+        one.do("configure", text="set virtual-server alone bind-address prefix-length 32\ncommit\n")
+        for member in pair:
+            member.node.ip(f"address add 10.7.0.{member.number}/24 dev eth0")
+        wait_for(lambda: "1 of 1" in holder.noria("servers", "alone").out
+                 and "check-degraded" not in holder.alarms(), "the check to pass", pause=1)
+        assert count_lost(site.connect(3, address)) == 0
     finally:
         one.do("configure", text="delete virtual-server alone\ncommit\n")
 

@@ -200,6 +200,12 @@ bool check_network_is_ours(int error);
  */
 int check_socket(const struct check_target *target, int type, int protocol);
 
+/** Where the packets of a check go: `toward` if that is set, else `address`. Borrowed. */
+const union check_address *check_destination(const struct check_target *target);
+
+/** Find the address that a check would start from now. Sends nothing. @return false: unknown. */
+bool check_find_source(const struct check_target *target, union check_address *source);
+
 /** Size of an address by its family. */
 socklen_t check_address_size(const union check_address *address);
 

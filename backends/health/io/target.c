@@ -62,19 +62,26 @@ static int open_socket(const struct check_target *target, int family, int type, 
     return privilege_open_socket(&wanted);
 }
 
+const union check_address *check_destination(const struct check_target *target)
+{
+    return target->toward.any.sa_family != AF_UNSPEC ? &target->toward : &target->address;
+}
+
 /*
- * The source that the kernel takes for another address than the one that is connected to: a socket
- * that is connected has it, and nothing is sent.
+ * The source that the kernel takes for the destination: a connected socket has it, and nothing is
+ * sent. The mark of a check by way of a virtual address is only for IPVS.
  */
 static int choose_source(const struct check_target *target, union check_address *source)
 {
+    const union check_address *to = check_destination(target);
     uint16_t port = source->any.sa_family == AF_UNSPEC ? 0 : check_address_port(source);
     socklen_t size = sizeof(*source);
-    int fd = open_socket(target, target->toward.any.sa_family, SOCK_DGRAM, 0, 0);
+    int fd = open_socket(target, to->any.sa_family, SOCK_DGRAM, 0,
+                         to == &target->toward ? 0 : target->mark);
     if (fd < 0)
         return -1;
-    int failed = connect(fd, &target->toward.any, check_address_size(&target->toward)) ||
-                 getsockname(fd, &source->any, &size);
+    int failed =
+        connect(fd, &to->any, check_address_size(to)) || getsockname(fd, &source->any, &size);
     int error = errno;
     close(fd);
     errno = error;
@@ -87,6 +94,12 @@ static bool is_any(const union check_address *address)
     if (address->any.sa_family == AF_INET6)
         return IN6_IS_ADDR_UNSPECIFIED(&address->v6.sin6_addr);
     return address->any.sa_family == AF_UNSPEC || address->v4.sin_addr.s_addr == INADDR_ANY;
+}
+
+bool check_find_source(const struct check_target *target, union check_address *source)
+{
+    *source = target->source;
+    return !is_any(source) || !choose_source(target, source);
 }
 
 static int bind_socket(const struct check_target *target, int fd)

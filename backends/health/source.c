@@ -1,0 +1,193 @@
+#include "backends/health/source.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
+#include "backends/health/engine.h"
+#include "base/array.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+#define INSTANCES "/noria-vrrp:vrrp/instance"
+
+/* Finding a source takes a socket, so runs with an answer do it only so often. */
+#define NOTE_AGAIN (60 * HEALTH_SECOND)
+
+/* One source address, in a list. Thousands of failing checks share one pass over the servers. */
+struct health_sources {
+    struct health_sources *next;
+    union check_address address;
+    uint64_t revision;            /* of the configuration that was read */
+    union check_address *holders; /* real servers; owned */
+    size_t count, room;
+};
+
+static bool has_in_list(const struct lyd_node *instance, const char *list,
+                        const union check_address *address)
+{
+    union check_address placed;
+    CHILDREN(instance, list, entry)
+        if (check_address_parse(leaf_value(entry, "address"), 0, &placed) &&
+            check_address_same(&placed, address))
+            return true;
+    return false;
+}
+
+static bool is_placed_by_vrrp(const struct schema *schema, const struct snapshot *running,
+                              const union check_address *address)
+{
+    EACH_ENTRY(schema, running, INSTANCES, entry)
+        if (has_in_list(entry->node, "virtual-address", address) ||
+            has_in_list(entry->node, "excluded-address", address))
+            return true;
+    return false;
+}
+
+/* @param marked Whether a firewall mark, which names no address, may stand for this one. */
+static bool serves(const struct lyd_node *server, const union check_address *address, bool marked)
+{
+    struct address_range range;
+    CHILDREN(server, "member", member)
+        if (serves(member, address, marked))
+            return true;
+    if (address_range_of_service(server, &range))
+        return address_range_has(&range, address);
+    return marked && leaf_value(server, "firewall-mark");
+}
+
+/* @return false for want of memory. */
+static bool add_holders(struct health_sources *source, const struct lyd_node *server)
+{
+    CHILDREN(server, "real-server", real) {
+        const struct lyd_node *chooser = leaf_value(real, "forwarding-method") ? real : server;
+        if (!leaf_is(chooser, "forwarding-method", "dr") &&
+            !leaf_is(chooser, "forwarding-method", "tun"))
+            continue;
+        if (!array_grow(&source->holders, source->count, &source->room, sizeof(*source->holders)))
+            return false;
+        check_address_parse(leaf_value(real, "address"), 0, &source->holders[source->count++]);
+    }
+    return true;
+}
+
+/* @return NULL for want of memory. */
+static struct health_sources *read_source(const struct schema *schema,
+                                          const struct snapshot *running,
+                                          const union check_address *address)
+{
+    struct health_sources *source = calloc(1, sizeof(*source));
+    if (!source)
+        return NULL;
+    source->address = *address;
+    source->revision = running->revision;
+    const bool marked = is_placed_by_vrrp(schema, running, address);
+    EACH_ENTRY(schema, running, SERVERS, entry)
+        if (serves(entry->node, address, marked) && !add_holders(source, entry->node)) {
+            health_sources_free(source);
+            return NULL;
+        }
+    return source;
+}
+
+static const struct health_sources *find_source(struct health_engine *engine,
+                                                const union check_address *address)
+{
+    struct snapshot *running = agent_running(engine->backend->agent);
+    struct health_sources **at = &engine->sources;
+    if (!running)
+        return NULL;
+    if (*at && (*at)->revision != running->revision) {
+        health_sources_free(*at);
+        *at = NULL;
+    }
+    while (*at && !check_address_same(&(*at)->address, address))
+        at = &(*at)->next;
+    if (!*at)
+        *at = read_source(engine->backend->schema, running, address);
+    snapshot_unref(running);
+    return *at;
+}
+
+static bool is_held_by_server(struct health_engine *engine, const struct check_target *target,
+                              const union check_address *address)
+{
+    const union check_address *server = check_destination(target);
+    const struct health_sources *source =
+        check_address_same(server, address) ? NULL : find_source(engine, address);
+    for (size_t i = 0; source && i < source->count; i++)
+        if (check_address_same(&source->holders[i], server))
+            return true;
+    return false;
+}
+
+/* A check of UDP may pass by silence. Commands, pings and libraries only tell of a time-out. */
+static bool is_unanswered(const struct check_job *job, const struct probe_result *result)
+{
+    const bool timed_out = result->latency >= job->timeout * HEALTH_MS / 10 * 9;
+    if (result->ending == CHECK_PASSED)
+        return timed_out && result->silence == PROBE_SILENT;
+    return result->silence == PROBE_SILENT ||
+           (timed_out && (job->checker->portless || job->checker->straight));
+}
+
+static void note_answer(const struct check_job *job, struct answered_source *answered)
+{
+    const uint64_t now = uv_hrtime();
+    if (answered->noted_at && now - answered->noted_at < NOTE_AGAIN)
+        return;
+    answered->noted_at = now;
+    if (!check_find_source(job->target, &answered->address))
+        answered->address.any.sa_family = AF_UNSPEC;
+}
+
+/* The first IPv4 address of a subnet stays its source, whatever is added later. */
+static const char *advise(const struct check_target *target, const union check_address *source)
+{
+    if (check_address_same(source, &target->source))
+        return "change bind-address of the check";
+    return source->any.sa_family == AF_INET6
+               ? "give this node its own address in the subnet"
+               : "make that a /32, then give this node its own address in the subnet";
+}
+
+void health_source_excuse(struct health_engine *engine, const struct check_job *job,
+                          struct answered_source *answered, struct probe_result *result,
+                          char error[CHECK_ERROR_SIZE])
+{
+    union check_address source;
+    char text[INET6_ADDRSTRLEN];
+    if (result->ending == CHECK_UNABLE)
+        return;
+    if (!is_unanswered(job, result)) {
+        if (result->ending == CHECK_PASSED || result->silence == PROBE_REFUSED)
+            note_answer(job, answered);
+        return;
+    }
+    answered->noted_at = 0;
+    if (!check_find_source(job->target, &source) ||
+        !is_held_by_server(engine, job->target, &source))
+        return;
+    check_address_text(&source, text);
+    if (!check_address_same(&source, &answered->address)) {
+        result->ending = CHECK_UNABLE;
+        const size_t length = (size_t)snprintf(
+            error, CHECK_ERROR_SIZE,
+            "it starts from the virtual address %s, which the real server has too: ", text);
+        snprintf(error + length, CHECK_ERROR_SIZE - length, "%s", advise(job->target, &source));
+        result->error = error;
+    } else if (result->error) {
+        snprintf(error, CHECK_ERROR_SIZE, "%.75s (it starts from the virtual address %s)",
+                 result->error, text);
+        result->error = error;
+    }
+}
+
+void health_sources_free(struct health_sources *sources)
+{
+    for (struct health_sources *next; sources; sources = next) {
+        next = sources->next;
+        free(sources->holders);
+        free(sources);
+    }
+}
