@@ -1,13 +1,17 @@
 /*
- * A message names a line of the file, or an instance or group in parentheses, or both. The setting
- * follows from a known phrase of the message, or else from the keyword of the line.
+ * A message names a line of the file, or an instance or group in parentheses, or both. Otherwise
+ * its words are compared with the names, keywords and values of the file. The setting follows from
+ * a known phrase of the message, or else from the keyword of the line.
  */
 #include "backends/vrrp/keepalived/complaint.h"
 
+#include <ctype.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "backends/vrrp/model/files.h"
 
 #define LINE_SIZE 512
 #define WORD_SIZE 65
@@ -61,6 +65,7 @@ static const struct phrase {
     {"VIP/eVIP", "virtual-address own-mac", NULL},
     {"due to insecure", "command", "let only root change the program and its folders"},
     {"not found/accessible", "command", "the script's user has to reach and run the program"},
+    {"Unable to set default user", "script-user", "name a user of this node"},
     {"VRID", "virtual-router-id", NULL},
     {"tracked interface", "track-interface weight", NULL},
     {"weighted track interface", "track-interface weight", NULL},
@@ -99,6 +104,7 @@ static const struct synonym keywords[] = {
     {"garp_group", "announcements group"},
     {"linkbeat_interfaces", "link-poll"},
     {"interface_up_down_delays", "interface-delay"},
+    {"group", "member"},
     {"use_vmac", "virtual-mac"},
     {"use_ipvlan", "ipvlan"},
     {"mcast_src_ip", "source-address"},
@@ -161,21 +167,100 @@ static void find_line(const char *file, unsigned long number, struct place *plac
     }
 }
 
+/* sscanf() takes as long as its text is, and a file may have megabytes. @return copy. */
+static const char *copy_line(const char *line, char copy[LINE_SIZE])
+{
+    snprintf(copy, LINE_SIZE, "%.*s", (int)strcspn(line, "\n"), line);
+    return copy;
+}
+
+static bool is_in_word(const char *at)
+{
+    return isalnum((unsigned char)*at) || *at == '_' ||
+           (*at && strchr(".-:", *at) && isalnum((unsigned char)at[1]));
+}
+
+/* @return Where a message has a whole word, or NULL. */
+static const char *find_word(const char *message, const char *word)
+{
+    for (const char *at = message; *word && (at = strstr(at, word)); at++)
+        if ((at == message || !is_in_word(at - 1)) && !is_in_word(at + strlen(word)))
+            return at;
+    return NULL;
+}
+
+/* How surely a message is about a block, as "(web) ..." or "script check ..." are. 0: it is not. */
+static int rate_head(const char *message, const char *line)
+{
+    char block[WORD_SIZE], name[WORD_SIZE], words[LINE_SIZE];
+    if (*line == ' ' || sscanf(copy_line(line, words), "%64s%*[ \"]%64[^\" ]", block, name) != 2 ||
+        !find_synonym(lists, block) || !strncmp(name, VRRP_OWN, strlen(VRRP_OWN)))
+        return 0;
+    const char *kind = strrchr(block, '_') + 1;
+    const bool router = !strcmp(kind, strstr(message, "with member having") ? "group" : "instance");
+    snprintf(words, sizeof(words), "(%s)", name);
+    if (!strncmp(message, words, strlen(words)))
+        return 4 + router;
+    snprintf(words, sizeof(words), "%s %s", kind, name);
+    if (find_word(message, words))
+        return 3;
+    const char *found = find_word(message, name);
+    return found ? 1 + (found == message) : 0;
+}
+
+/* Likewise for a setting. Short values, and keywords such as "file", are also plain English. */
+static int rate_setting(const char *message, const char *line, bool in_block)
+{
+    char first[WORD_SIZE] = "", second[LINE_SIZE] = "", copy[LINE_SIZE];
+    const size_t indent = strspn(line, " ");
+    if (!indent ||
+        sscanf(copy_line(line + indent, copy), "%64[^ /]%*[ \"]%511[^\" ]", first, second) < 1)
+        return 0;
+    const char *value = indent > 4 ? first : second; /* so a password is never compared */
+    if (strchr(first, '_') && find_word(message, first))
+        return 3;
+    if (strlen(value) > 3 && find_word(message, value))
+        return 2;
+    return in_block && indent == 4 && strlen(first) > 2 && find_word(message, first);
+}
+
+/* The head of the block that a message is about, or NULL. */
+static const char *find_head(const char *message, const char *file)
+{
+    const char *found = NULL;
+    int best = 0;
+    for (const char *line = file; *line; line = next_line(line)) {
+        const int rate = rate_head(message, line);
+        found = rate > best ? line : found;
+        best = rate > best ? rate : best;
+    }
+    return found;
+}
+
+static void find_by_words(const char *message, const char *file, struct place *place)
+{
+    const char *head = find_head(message, file), *first = head ? head : file;
+    unsigned long number = 1, found = head != NULL;
+    int best = 0;
+    for (const char *line = first; *line && !(head && *line == '}'); line = next_line(line)) {
+        const int rate = rate_setting(message, line, head != NULL);
+        found = rate > best ? number : found;
+        best = rate > best ? rate : best;
+        number++;
+    }
+    find_line(first, found, place);
+}
+
 static struct place locate(const char *message, const char *file)
 {
     struct place place = {{"", "", ""}, message};
     const char *line = *message == '(' ? strstr(message, "Line ") : NULL;
-    char name[WORD_SIZE], head[2 * WORD_SIZE], *end;
-    const bool script = !line && sscanf(message, "Disabling track script %64s", name) == 1;
+    char *end;
     if (line) {
         find_line(file, strtoul(line + strlen("Line "), &end, 10), &place);
         place.text = end + strspn(end, ") ");
-    } else if (script || sscanf(message + (*message == '('), "%64[^) ]", name) == 1) {
-        const bool group = strstr(message, "with member having");
-        const char *block = group ? "vrrp_sync_group" : "vrrp_instance";
-        snprintf(head, sizeof(head), "\n%s \"%s\"", script ? "vrrp_script" : block, name);
-        line = strstr(file, head);
-        place.lines[0] = line ? line + 1 : "";
+    } else {
+        find_by_words(message, file, &place);
     }
     return place;
 }
@@ -250,7 +335,7 @@ enum outcome vrrp_complaints_judge(const char *messages, const char *configurati
     char line[LINE_SIZE], warning[LINE_SIZE] = "";
     bool explained = false;
     for (; *messages; messages = next_line(messages)) {
-        snprintf(line, sizeof(line), "%.*s", (int)strcspn(messages, "\n"), messages);
+        copy_line(messages, line);
         if (is_harmless(line, configuration))
             explained = true;
         else if (strstr(line, "WARNING")) /* an error says more */
