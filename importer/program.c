@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 /* systemd.exec(5), ExecSearchPath= */
@@ -59,9 +60,7 @@ char *program_find_fault(const char *path)
     if (*path != '/')
         return NULL;
     if (stat(path, &state))
-        return errno == ENOENT || errno == ENOTDIR
-                   ? import_text("this node has no program %s", path)
-                   : NULL;
+        return program_is_missing(path) ? import_text("this node has no program %s", path) : NULL;
     return S_ISREG(state.st_mode) && state.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)
                ? NULL
                : import_text("%s is not executable", path);
@@ -76,4 +75,99 @@ void program_note_fault(struct import *import, struct place place, const char *k
         import_left(import, place, "%s: %s; mend that, or the commit is refused", keyword, fault);
     free(fault);
     free(path);
+}
+
+bool program_is_missing(const char *path)
+{
+    struct stat state;
+    return *path == '/' && stat(path, &state) && (errno == ENOENT || errno == ENOTDIR);
+}
+
+/* Rights. */
+
+struct identity {
+    uid_t user;
+    gid_t group;
+};
+
+/* Whether a file, or one of the folders above it, has a fault. Links are followed first. */
+static bool has_on_path(const char *file, struct identity who,
+                        bool (*is_fault)(const char *, const struct stat *, struct identity))
+{
+    char *path = realpath(file, NULL);
+    bool found = false;
+    for (char *end = path ? strchr(path, '\0') : NULL; end && !found; end = strrchr(path, '/')) {
+        struct stat state;
+        *end = '\0';
+        found = !stat(*path ? path : "/", &state) && is_fault(*path ? path : "/", &state, who);
+    }
+    free(path);
+    return found;
+}
+
+/* An access control list may grant what the mode does not. */
+static bool is_closed(const char *path, const struct stat *state, struct identity who)
+{
+    const mode_t right = state->st_uid == who.user    ? S_IXUSR
+                         : state->st_gid == who.group ? S_IXGRP
+                                                      : S_IXOTH;
+    return !(state->st_mode & right) && getxattr(path, "system.posix_acl_access", NULL, 0) < 0;
+}
+
+char *program_find_denial(const char *path, uid_t user, gid_t group)
+{
+    return user && has_on_path(path, (struct identity){user, group}, is_closed)
+               ? import_text("its user may not run %s", path)
+               : NULL;
+}
+
+static bool is_open_to_others(const char *path, const struct stat *state, struct identity who)
+{
+    const bool sticky = S_ISDIR(state->st_mode) && state->st_mode & S_ISVTX;
+    const mode_t others = state->st_gid != who.group ? S_IWGRP | S_IWOTH : S_IWOTH;
+    return state->st_uid != who.user || (!sticky && state->st_mode & others);
+}
+
+static bool has_open_folder(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    char *folder = import_text("%.*s", slash ? (int)(slash + 1 - path) : 0, path);
+    const bool open = has_on_path(folder, (struct identity){0}, is_open_to_others);
+    free(folder);
+    return open;
+}
+
+/* A path as one word of the shell. @return To be freed. */
+static char *quote(const char *path)
+{
+    char *word = import_need(malloc(2 * strlen(path) + 1)), *to = word;
+    for (; *path; *to++ = *path++)
+        if (strchr(" \t\"'\\$`&|;<>()*?[]{}!#~", *path))
+            *to++ = '\\';
+    *to = '\0';
+    return word;
+}
+
+/* A folder of another user, such as a home, is not for root to take. */
+char *program_advise_protection(const char *path)
+{
+    char *real = realpath(path, NULL), *word = quote(path), *advice = NULL;
+    if (real && (has_open_folder(path) || has_open_folder(real)))
+        advice = program_advise_copy(path, "755");
+    else if (has_on_path(path, (struct identity){0}, is_open_to_others))
+        advice = import_text("run 'chown root %s && chmod go-w %s', and import again", word, word);
+    free(word);
+    free(real);
+    return advice;
+}
+
+char *program_advise_copy(const char *path, const char *mode)
+{
+    char *word = quote(path);
+    const char *slash = strrchr(word, '/');
+    char *advice = import_text(
+        "run 'install -D -m %s %s /etc/noria/%s', name the copy in this line, and import again",
+        mode, word, slash ? slash + 1 : word);
+    free(word);
+    return advice;
 }

@@ -4,6 +4,7 @@
 #ifndef NORIA_IMPORT_KEEPALIVED_H
 #define NORIA_IMPORT_KEEPALIVED_H
 
+#include "importer/keepalived/keepalived_account.h"
 #include "importer/keepalived/keepalived_read.h"
 
 /** What statements of one block are read with. */
@@ -61,9 +62,6 @@ void keepalived_mail(struct import *import, const struct statement *all);
 
 /** The real server that a statement has become, or NULL. @param server Its virtual server. */
 struct lyd_node *keepalived_real(const struct lyd_node *server, const struct statement *statement);
-
-/** As whom keepalived runs scripts where the file names nobody: a user, or NULL for root. */
-const char *keepalived_default_user(void);
 
 /** The scripts of a virtual server, and those that all its real servers have. @param node Its
  * entry. */

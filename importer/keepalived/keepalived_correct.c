@@ -260,17 +260,66 @@ static bool correct_expression(struct import *import, struct statement *statemen
     return true;
 }
 
-/* @return Whether there is such a program. */
-static bool complete_command(struct import *import, struct statement *statement)
+/* Whether a command only opens a file, as "</dev/tcp/192.0.2.1/80" does. */
+static bool is_redirection(const struct words *words)
 {
-    const char *command = statement->words[1];
-    char *complete = *command == '<' ? NULL : program_complete(command);
+    const char *first = words->count ? words->list[0] : "";
+    return *first == '<' && first[1 + strspn(first + 1, " \t")] == '/';
+}
+
+/* keepalived gives a redirection to system(3), with its further words in quotes. */
+static char *write_for_shell(const struct words *words)
+{
+    char *command = NULL;
+    size_t size;
+    FILE *out = import_need(open_memstream(&command, &size));
+    fputs("/bin/sh -c \"", out);
+    for (size_t i = 0; i < words->count; i++) {
+        fputs(i ? " '" : "", out);
+        for (const char *at = words->list[i]; *at; at++)
+            fprintf(out, "%s%c", strchr("\"\\", *at) ? "\\" : "", *at);
+        fputs(i ? "'" : "", out);
+    }
+    fputc('"', out);
+    return import_need(fclose(out) ? NULL : command);
+}
+
+static bool is_bash(const char *path)
+{
+    char *real = realpath(path, NULL);
+    const bool bash = real && !strcmp(basename(real), "bash");
+    free(real);
+    return bash;
+}
+
+/* @return Whether keepalived runs a redirection: it does so only for a result. */
+static bool complete_redirection(struct import *import, struct statement *statement,
+                                 const struct words *words)
+{
+    const char *keyword = statement->words[0], *path = strchr(words->list[0], '/');
+    if (strcmp(keyword, "script") != 0 && strcmp(keyword, "misc_path") != 0) {
+        import_left(import, statement->place, "%s: it names no program; keepalived ignores it",
+                    keyword);
+        return false;
+    }
+    if ((strstr(path, "/dev/tcp/") == path || strstr(path, "/dev/udp/") == path) &&
+        !is_bash("/bin/sh"))
+        import_left(import, statement->place,
+                    "%s: this node's /bin/sh cannot open %s, so it always fails, as with "
+                    "keepalived; change /bin/sh to /bin/bash in the result",
+                    keyword, path);
+    char *command = write_for_shell(words);
+    statement_set(statement, 1, command);
+    free(command);
+    return true;
+}
+
+/* @return Whether there is such a program. */
+static bool complete_program(struct import *import, struct statement *statement)
+{
+    char *complete = program_complete(statement->words[1]);
     if (complete)
         statement_set(statement, 1, complete);
-    else if (*command == '<')
-        import_left(import, statement->place,
-                    "%s: Noria runs a program without a shell; write /bin/bash -c '%s'",
-                    statement->words[0], command);
     else
         import_left(import, statement->place,
                     "%s: there is no program %.*s in PATH, so that keepalived runs nothing; write "
@@ -279,6 +328,17 @@ static bool complete_command(struct import *import, struct statement *statement)
                     statement->words[1]);
     free(complete);
     return complete;
+}
+
+/* @return Whether keepalived runs it. */
+static bool complete_command(struct import *import, struct statement *statement)
+{
+    struct words words = {0};
+    const bool runs = words_quoted(statement->words[1], &words) && is_redirection(&words)
+                          ? complete_redirection(import, statement, &words)
+                          : complete_program(import, statement);
+    words_clear(&words);
+    return runs;
 }
 
 /* What a script or a check cannot do without stays, without a value, so that nobody misses it. */
@@ -413,6 +473,7 @@ void keepalived_correct(struct import *import, struct statement **all)
     correct_settings(merge_settings(all));
     if (!import->other_node && !import->alone)
         correct_for_node(import, all);
+    correct_ssl(import, *all);
     correct_tracked(import, all);
     correct_servers(import, all);
     correct_placed(import, all);

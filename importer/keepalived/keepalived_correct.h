@@ -20,6 +20,9 @@ void correct_values(struct import *import, struct statement **first);
 /** Programs, users and files that this node lacks. global_defs stands first. */
 void correct_for_node(struct import *import, struct statement **all);
 
+/** Files of the block SSL that are missing, or hidden from the agent. */
+void correct_ssl(struct import *import, struct statement *all);
+
 /** Relations within each virtual server. */
 void correct_servers(struct import *import, struct statement **all);
 
@@ -44,7 +47,7 @@ void correct_instances(struct import *import, struct statement **all);
 /** Which addresses have a virtual MAC, or stay off an ipvlan. @param ipv6 The instance's family. */
 void correct_own_macs(struct import *import, struct statement *instance, bool ipv6);
 
-/** Leave out each address that an earlier line places, too. */
+/** Leave out each address that an earlier line places, and an instance that has no other. */
 void correct_owners(struct import *import, struct statement *all);
 
 /** Members of groups, and weights that do not count in a group or for an owner of addresses. */

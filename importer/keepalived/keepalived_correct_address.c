@@ -105,17 +105,45 @@ static void claim(struct import *import, void **owned, struct statement *block,
     }
 }
 
+/* @return Whether the instance has such a block with an address. */
+static bool has_lines(const struct statement *instance, const char *keyword)
+{
+    for (const struct statement *block = instance->child; block; block = block->next)
+        if (!strcmp(block->words[0], keyword) && block->child)
+            return true;
+    return false;
+}
+
+static void claim_all(struct import *import, void **owned, struct statement *instance,
+                      const char *keyword)
+{
+    for (struct statement *block = instance->child; block; block = block->next)
+        if (!strcmp(block->words[0], keyword))
+            claim(import, owned, block, interface_of(instance));
+}
+
+/* Without its addresses an instance would lose its family, and its peers would not accept it. */
+static void claim_instance(struct import *import, void **owned, struct statement *instance)
+{
+    const bool had = has_lines(instance, "virtual_ipaddress");
+    claim_all(import, owned, instance, "virtual_ipaddress");
+    instance->left = had && !has_lines(instance, "virtual_ipaddress");
+    if (instance->left)
+        import_left(import, instance->place,
+                    "vrrp_instance %s: it is left out, as earlier lines have all its addresses; "
+                    "give it an address of its own",
+                    instance->words[1]);
+    else
+        claim_all(import, owned, instance, "virtual_ipaddress_excluded");
+}
+
 void correct_owners(struct import *import, struct statement *all)
 {
     void *owned = NULL;
-    for (struct statement *one = all; one; one = one->next) {
+    for (struct statement *one = all; one; one = one->next)
         if (!strcmp(one->words[0], "static_ipaddress"))
             claim(import, &owned, one, "eth0");
-        if (one->left || strcmp(one->words[0], "vrrp_instance") != 0)
-            continue;
-        for (struct statement *block = one->child; block; block = block->next)
-            if (has_addresses(block))
-                claim(import, &owned, block, interface_of(one));
-    }
+        else if (!one->left && !strcmp(one->words[0], "vrrp_instance"))
+            claim_instance(import, &owned, one);
     tdestroy(owned, free);
 }

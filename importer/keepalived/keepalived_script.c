@@ -1,45 +1,70 @@
 /*
  * keepalived's scripts of virtual servers and real servers.
  */
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "importer/keepalived/keepalived.h"
 
-const char *keepalived_default_user(void)
+static void include_hooks(struct account *runner, const struct statement *all,
+                          const struct statement *block)
 {
-    static const char name[] = "keepalived_script";
-    struct passwd entry, *found = NULL;
-    char room[4096];
-    return !getpwnam_r(name, &entry, room, sizeof(room), &found) && found ? name : NULL;
+    for (const struct statement *one = block->child; one; one = one->next)
+        if (!strcmp(one->words[0], "real_server"))
+            include_hooks(runner, all, one);
+        else if (one->rule && one->rule->kind == RULE_COMMAND && statement_argument(one))
+            account_include(runner, account_of_hook(all, one));
 }
 
-/*
- * How a virtual server's commands run: as one user, with that one's group; without arguments of
- * Noria's, which a command such as 'ip address add' would not take; and at the start, too.
- */
-static void set_manner(struct import *import, const struct statement *all,
-                       const struct statement *script, struct lyd_node *health)
+/* The hook-user of a virtual server, which brings its own group. NULL: the agent's. */
+static const char *choose_user(const struct statement *all, const struct statement *server)
 {
-    import_leaf(import, script->place, health, "hook-arguments", "own");
+    struct account runner = {0};
+    include_hooks(&runner, all, server);
+    const bool fits = runner.user && strcmp(runner.user, "root") != 0 &&
+                      account_same(runner, (struct account){runner.user, NULL});
+    return fits ? runner.user : NULL;
+}
+
+/* Where the hooks of a virtual server go. */
+struct hooks {
+    struct import *import;
+    const struct statement *all;
+    struct lyd_node *server;
+    const char *user;
+};
+
+/*
+ * A hook runs without arguments of Noria's, which a command such as 'ip address add' would not
+ * take. That of the quorum runs at the start, too.
+ * @param owner The virtual server, or one of its real servers.
+ */
+static void take_hook(const struct hooks *hooks, const struct statement *script, const char *leaf,
+                      struct lyd_node *owner)
+{
+    struct import *import = hooks->import;
+    if (!statement_argument(script))
+        return;
+    const struct place place = script->place;
+    struct lyd_node *health = import_container(import, place, hooks->server, "noria-health:health");
+    import_leaf(import, place, health, "hook-arguments", "own");
     if (!strncmp(script->words[0], "quorum", strlen("quorum")))
-        import_leaf(import, script->place, health, "hook-at-start", "true");
-    const char *user = script->count > 2
-                           ? script->words[2]
-                           : statement_argument(keepalived_global(all, "script_user"));
-    const struct lyd_node *set = import_find(health, "hook-user");
-    user = user ? user : keepalived_default_user();
-    if (script->count > 3)
-        import_left(import, script->place, "%s: it runs with the group of its user",
-                    script->words[0]);
-    if (user && set && strcmp(lyd_get_value(set), user) != 0)
-        import_left(import, script->place,
-                    "%s: all commands of a virtual server run as one user, here %s; sudo(8) may "
-                    "change it",
-                    script->words[0], lyd_get_value(set));
-    else if (user)
-        import_leaf(import, script->place, health, "hook-user", user);
+        import_leaf(import, place, health, "hook-at-start", "true");
+    if (hooks->user)
+        import_leaf(import, place, health, "hook-user", hooks->user);
+    char *command =
+        account_command(import, hooks->all, script, account_of_node(health, "hook-user", NULL));
+    import_leaf(import, place, import_container(import, place, owner, "noria-health:health"), leaf,
+                command);
+    free(command);
+}
+
+static bool has_same_words(const struct statement *one, const struct statement *other)
+{
+    for (size_t i = 0; one->count == other->count && i < one->count; i++)
+        if (strcmp(one->words[i], other->words[i]) != 0)
+            return false;
+    return one->count == other->count;
 }
 
 /* A script that the real servers have; it is taken if all have the same one. */
@@ -50,8 +75,7 @@ static const struct statement *common_script(const struct statement *server, con
         if (strcmp(one->words[0], "real_server"))
             continue;
         const struct statement *own = statement_find(one->child, keyword, NULL);
-        const char *program = statement_argument(own), *known = statement_argument(first);
-        if (!program || (known && strcmp(program, known) != 0))
+        if (!statement_argument(own) || (first && !has_same_words(own, first)))
             return NULL;
         first = first ? first : own;
     }
@@ -70,15 +94,9 @@ void keepalived_scripts(struct import *import, const struct statement *all,
         {"quorum-up", statement_find(server->child, "quorum_up", NULL)},
         {"quorum-down", statement_find(server->child, "quorum_down", NULL)},
     };
-    for (size_t i = 0; i < sizeof(scripts) / sizeof(*scripts); i++) {
-        const char *program = statement_argument(scripts[i].script);
-        if (!program)
-            continue;
-        struct lyd_node *health =
-            import_container(import, scripts[i].script->place, node, "noria-health:health");
-        import_leaf(import, scripts[i].script->place, health, scripts[i].leaf, program);
-        set_manner(import, all, scripts[i].script, health);
-    }
+    const struct hooks hooks = {import, all, node, choose_user(all, server)};
+    for (size_t i = 0; i < sizeof(scripts) / sizeof(*scripts); i++)
+        take_hook(&hooks, scripts[i].script, scripts[i].leaf, node);
 }
 
 struct lyd_node *keepalived_real(const struct lyd_node *server, const struct statement *statement)
@@ -94,31 +112,19 @@ struct lyd_node *keepalived_real(const struct lyd_node *server, const struct sta
     return NULL;
 }
 
-/* A script of one real server, which runs as the virtual server's do. */
-static void take_own(struct import *import, const struct statement *all,
-                     const struct statement *script, const char *leaf, struct lyd_node *real)
-{
-    const char *program = statement_argument(script);
-    if (!program)
-        return;
-    struct lyd_node *own = import_container(import, script->place, real, "noria-health:health");
-    import_leaf(import, script->place, own, leaf, program);
-    set_manner(import, all, script,
-               import_container(import, script->place, lyd_parent(real), "noria-health:health"));
-}
-
 void keepalived_own_scripts(struct import *import, const struct statement *all,
                             const struct statement *server, struct lyd_node *node)
 {
     static const char *const leaves[][2] = {{"notify_up", "notify-up"},
                                             {"notify_down", "notify-down"}};
+    const struct hooks hooks = {import, all, node, choose_user(all, server)};
     for (const struct statement *one = server->child; one; one = one->next) {
         struct lyd_node *real =
             strcmp(one->words[0], "real_server") ? NULL : keepalived_real(node, one);
         for (size_t i = 0; real && i < 2; i++) {
             const struct statement *own = statement_find(one->child, leaves[i][0], NULL);
             if (own && !common_script(server, leaves[i][0]))
-                take_own(import, all, own, leaves[i][1], real);
+                take_hook(&hooks, own, leaves[i][1], real);
         }
     }
     const struct statement *omega = statement_find(server->child, "omega", NULL);

@@ -332,7 +332,7 @@ void keepalived_vrrp(struct import *import, const struct statement *all)
     struct lyd_node *vrrp = import_container(import, all->place, NULL, "noria-vrrp:vrrp");
     keepalived_vrrp_globals(import, all, globals, vrrp);
     for (one = all; one; one = one->next) {
-        keepalived_vrrp_tracked(import, one, vrrp);
+        keepalived_vrrp_tracked(import, all, one, vrrp);
         if (!strcmp(one->words[0], "vrrp_instance"))
             take_instance(import, all, globals, one, vrrp);
         else if (!strcmp(one->words[0], "vrrp_sync_group"))

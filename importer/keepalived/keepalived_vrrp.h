@@ -10,7 +10,10 @@
 struct lyd_node *keepalived_vrrp_entry(struct import *import, const struct statement *statement,
                                        struct lyd_node *vrrp, const char *list);
 
-/** Take a program and its arguments; who runs it is noted. */
+/** The account that script-user names. @param node The container of VRRP, or a node in it. */
+struct account keepalived_vrrp_runner(const struct lyd_node *node);
+
+/** Take a hook, so that it runs as its user. */
 void keepalived_vrrp_command(const struct reading *reading, const struct statement *statement,
                              const char *leaf);
 
@@ -25,7 +28,7 @@ void keepalived_vrrp_whole(const struct reading *reading, const struct statement
 void keepalived_vrrp_track(const struct reading *reading, const struct statement *statement);
 
 /** Take the definition of what can be tracked, if a statement is one. @param vrrp The container. */
-void keepalived_vrrp_tracked(struct import *import, const struct statement *statement,
-                             struct lyd_node *vrrp);
+void keepalived_vrrp_tracked(struct import *import, const struct statement *all,
+                             const struct statement *statement, struct lyd_node *vrrp);
 
 #endif

@@ -1,15 +1,12 @@
 /*
  * keepalived's VRRP: what is about all of it, and what is static.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "importer/keepalived/keepalived.h"
 #include "importer/keepalived/keepalived_place.h"
 #include "importer/keepalived/keepalived_vrrp.h"
-
-#define FIFO "Noria needs it itself; name one by notify_fifo"
 
 static bool add(const struct reading *reading, const struct statement *statement, const char *leaf,
                 const char *value)
@@ -19,25 +16,45 @@ static bool add(const struct reading *reading, const struct statement *statement
 
 /* Settings. */
 
-/* 'script_user USER [GROUP]' */
-static void take_user(const struct reading *reading, const struct statement *statement)
+/* The agent's keepalived runs only VRRP, so its notify_fifo can stand for vrrp_notify_fifo. */
+static bool is_second_fifo(const struct statement *all, const struct statement *statement)
 {
-    add(reading, statement, "script-user", statement_argument(statement));
-    if (statement->count > 2)
-        add(reading, statement, "script-group", statement->words[2]);
+    return !strncmp(statement->words[0], "vrrp_notify_fifo", strlen("vrrp_notify_fifo")) &&
+           keepalived_global(all, "notify_fifo");
 }
 
-static void take_path(const struct reading *reading, const struct statement *statement)
+static bool keeps_fifo(const struct reading *reading, const struct statement *statement)
 {
-    char leaf[32];
-    snprintf(leaf, sizeof(leaf), "%s", statement->words[0]);
-    for (char *c = leaf; *c; c++)
-        if (*c == '_')
-            *c = '-';
-    add(reading, statement, leaf, statement_argument(statement));
-    if (statement->count > 2)
-        import_left(reading->import, statement->place, "%s: all scripts run as the script-user",
-                    statement->words[0]);
+    if (!is_second_fifo(reading->all, statement))
+        return true;
+    import_left(reading->import, statement->place,
+                "%s: Noria's VRRP writes to one FIFO; read its lines from notify_fifo",
+                statement->words[0]);
+    return false;
+}
+
+static void take_fifo(const struct reading *reading, const struct statement *statement)
+{
+    if (!keeps_fifo(reading, statement) ||
+        !add(reading, statement, "notify-fifo", statement_argument(statement)))
+        return;
+    const char *path = statement->words[1];
+    const char *user = account_of_hook(reading->all, statement).user;
+    if (strcmp(user, keepalived_vrrp_runner(reading->node).user) != 0)
+        import_left(reading->import, statement->place,
+                    "%s: a new FIFO belongs to root, as the hooks have several users; run 'mkfifo "
+                    "%s && chown %s %s' before the agent starts",
+                    statement->words[0], path, user, path);
+}
+
+static void take_hook(const struct reading *reading, const struct statement *statement)
+{
+    const char *keyword = statement->words[0];
+    if (keeps_fifo(reading, statement))
+        keepalived_vrrp_command(reading, statement,
+                                !strcmp(keyword, "startup_script")    ? "startup-script"
+                                : !strcmp(keyword, "shutdown_script") ? "shutdown-script"
+                                                                      : "notify-fifo-script");
 }
 
 static void take_cpus(const struct reading *reading, const struct statement *statement)
@@ -74,15 +91,15 @@ static void take_automatic(const struct reading *reading, const struct statement
 
 static const struct keyword settings[] = {
     {"router_id", "router-id"},
-    {"script_user", .take = take_user},
-    {"startup_script", .take = take_path},
+    {"script_user", .why = ""},
+    {"startup_script", .take = take_hook},
     {"startup_script_timeout", "startup-script-timeout"},
-    {"shutdown_script", .take = take_path},
+    {"shutdown_script", .take = take_hook},
     {"shutdown_script_timeout", "shutdown-script-timeout"},
-    {"notify_fifo", .take = take_path},
-    {"notify_fifo_script", .take = take_path},
-    {"vrrp_notify_fifo", .why = FIFO},
-    {"vrrp_notify_fifo_script", .why = FIFO},
+    {"notify_fifo", .take = take_fifo},
+    {"notify_fifo_script", .take = take_hook},
+    {"vrrp_notify_fifo", .take = take_fifo},
+    {"vrrp_notify_fifo_script", .take = take_hook},
     {"vrrp_strict", "strict", "bool"},
     {"vrrp_startup_delay", .take = keepalived_vrrp_whole},
     {"vrrp_mcast_group4", "multicast-group"},
@@ -133,8 +150,7 @@ bool keepalived_vrrp_is_global(const char *keyword)
 /* Whether a setting says something without VRRP, too. */
 static bool is_of_others(const struct statement *all, const char *name)
 {
-    return !strcmp(name, "script_user") || !strcmp(name, "notify_fifo") ||
-           (!strcmp(name, "router_id") && keepalived_mails(all));
+    return !strcmp(name, "notify_fifo") || (!strcmp(name, "router_id") && keepalived_mails(all));
 }
 
 static void take_setting(const struct reading *reading, const struct statement *statement,
@@ -269,15 +285,42 @@ static bool has_script_without_user(const struct statement *one)
     return false;
 }
 
+/* The owner of the FIFO counts as a hook, as its reader has to open it. */
+static bool has_account(const struct statement *all, const struct statement *line)
+{
+    const char *keyword = line->words[0];
+    return line->rule && statement_argument(line) && !is_second_fifo(all, line) &&
+           strncmp(keyword, "lvs_", strlen("lvs_")) != 0 &&
+           (line->rule->kind == RULE_COMMAND || strstr(keyword, "notify_fifo"));
+}
+
+static struct account choose_runner(const struct statement *all)
+{
+    struct account runner = {0};
+    for (const struct statement *one = all; one; one = one->next) {
+        const bool hooks = !strcmp(one->words[0], "global_defs") ||
+                           !strcmp(one->words[0], "vrrp_instance") ||
+                           !strcmp(one->words[0], "vrrp_sync_group");
+        for (const struct statement *line = one->child; hooks && line; line = line->next)
+            if (has_account(all, line))
+                account_include(&runner, account_of_hook(all, line));
+    }
+    if (!runner.user && (keepalived_global(all, "script_user") || has_script_without_user(all)))
+        return account_default(all);
+    return runner;
+}
+
 /* Noria's default is root. */
-static void take_default_user(const struct reading *reading)
+static void take_runner(const struct reading *reading)
 {
     const struct statement *security = keepalived_global(reading->all, "enable_script_security");
-    if (keepalived_global(reading->all, "script_user") || !has_script_without_user(reading->all))
-        return;
-    if (keepalived_default_user())
-        add(reading, reading->all, "script-user", keepalived_default_user());
-    else if (security)
+    const struct statement *named = keepalived_global(reading->all, "script_user");
+    const struct statement *line = named ? named : reading->all;
+    const struct account runner = choose_runner(reading->all);
+    if (runner.user && (named || !account_same(runner, (struct account){"root", NULL})) &&
+        add(reading, line, "script-user", runner.user) && runner.group)
+        add(reading, line, "script-group", runner.group);
+    if (security && !named && !keepalived_default_user() && has_script_without_user(reading->all))
         import_left(reading->import, security->place,
                     "enable_script_security: keepalived ignores VRRP's scripts, as there is no "
                     "user keepalived_script; Noria runs them as root unless you set script-user");
@@ -291,7 +334,7 @@ void keepalived_vrrp_globals(struct import *import, const struct statement *all,
     const char *interface = statement_argument(statement_find(globals, "default_interface", NULL));
     unsigned groups = 0;
     if (wanted)
-        take_default_user(&reading);
+        take_runner(&reading);
     for (const struct statement *one = globals; one; one = one->next)
         take_setting(&reading, one, wanted);
     for (const struct statement *one = all; one; one = one->next) {

@@ -3,13 +3,12 @@
  * groups.
  */
 #include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "importer/keepalived/keepalived_vrrp.h"
 #include "importer/service.h"
-
-#define USER "all scripts run as the script-user"
 
 struct lyd_node *keepalived_vrrp_entry(struct import *import, const struct statement *statement,
                                        struct lyd_node *vrrp, const char *list)
@@ -26,13 +25,34 @@ struct lyd_node *keepalived_vrrp_entry(struct import *import, const struct state
     return node;
 }
 
+/* A command of VRRP is in ASCII. keepalived takes octal numbers for other octets. */
+static void set_command(const struct reading *reading, const struct statement *statement,
+                        const char *leaf, const char *command)
+{
+    char *text = import_need(malloc(4 * strlen(command) + 1)), *to = text;
+    *to = '\0';
+    for (const unsigned char *at = (const unsigned char *)command; *at; at++)
+        to += snprintf(to, sizeof("\\377"), *at > '~' ? "\\%03o" : "%c", *at);
+    import_leaf(reading->import, statement->place, reading->node, leaf, text);
+    free(text);
+}
+
+struct account keepalived_vrrp_runner(const struct lyd_node *node)
+{
+    while (lyd_parent(node))
+        node = lyd_parent(node);
+    return account_of_node(node, "script-user", "script-group");
+}
+
 void keepalived_vrrp_command(const struct reading *reading, const struct statement *statement,
                              const char *leaf)
 {
-    import_leaf(reading->import, statement->place, reading->node, leaf,
-                statement_argument(statement));
-    if (statement->count > 2)
-        import_left(reading->import, statement->place, "%s: " USER, statement->words[0]);
+    if (!statement_argument(statement))
+        return;
+    char *command = account_command(reading->import, reading->all, statement,
+                                    keepalived_vrrp_runner(reading->node));
+    set_command(reading, statement, leaf, command);
+    free(command);
 }
 
 void keepalived_vrrp_scaled(const struct reading *reading, const struct statement *statement,
@@ -69,9 +89,17 @@ void keepalived_vrrp_whole(const struct reading *reading, const struct statement
 
 /* Scripts, files, processes, sessions. */
 
+/* The hooks may have needed another script-user than the file's. */
 static void take_script(const struct reading *reading, const struct statement *statement)
 {
-    keepalived_vrrp_command(reading, statement, "command");
+    const struct account account = account_default(reading->all);
+    if (statement_argument(statement))
+        set_command(reading, statement, "command", statement_argument(statement));
+    if (statement_find(reading->block, "user", NULL) ||
+        account_same(account, keepalived_vrrp_runner(reading->node)))
+        return;
+    import_leaf(reading->import, statement->place, reading->node, "user", account.user);
+    import_leaf(reading->import, statement->place, reading->node, "group", account.group);
 }
 
 static void take_process(const struct reading *reading, const struct statement *statement)
@@ -199,8 +227,8 @@ void keepalived_vrrp_track(const struct reading *reading, const struct statement
                 take_tracked(reading, &tracked[i], one);
 }
 
-void keepalived_vrrp_tracked(struct import *import, const struct statement *statement,
-                             struct lyd_node *vrrp)
+void keepalived_vrrp_tracked(struct import *import, const struct statement *all,
+                             const struct statement *statement, struct lyd_node *vrrp)
 {
     static const struct {
         const char *keyword, *list;
@@ -217,6 +245,7 @@ void keepalived_vrrp_tracked(struct import *import, const struct statement *stat
         if (strcmp(statement->words[0], kinds[i].keyword))
             continue;
         struct reading reading = {.import = import,
+                                  .all = all,
                                   .node =
                                       keepalived_vrrp_entry(import, statement, vrrp, kinds[i].list),
                                   .block = statement->child};

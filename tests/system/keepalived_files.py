@@ -29,7 +29,7 @@ vrrp_mcast_group6 ff02::13
 vrrp_startup_delay 5
 vrrp_rx_bufs_policy MTU|vrrp_rx_bufs_policy ADVERT;vrrp_rx_bufs_multiplier 4
 max_auto_priority 20|max_auto_priority|max_auto_priority -1
-script_user root|script_user root;enable_script_security
+2script_user root|script_user root;enable_script_security|script_user nobody|script_user bin daemon
 dynamic_interfaces
 nftables|nftables filter_vrrp
 vmac_prefix mac
@@ -42,7 +42,7 @@ SCRIPT = """
 2timeout 4
 4weight 10|weight -20|weight 0|weight 5 reverse|weight 0 reverse
 2rise 2;fall 3
-user nobody-here
+2user nobody-here|user nobody|user daemon nogroup
 init_fail
 """
 
@@ -63,7 +63,8 @@ TRACKING = """
 2track_interface {;eth2;}|track_interface {;eth2 weight -5;eth0;}|track_interface {;eth1;}
 3track_script {;check;}|track_script {;check weight 7;}|track_script {;check weight 0 reverse;}
 2track_file {;flag;}|track_file {;flag weight 0;}|track_file {;flag weight 4 noreverse;}
-notify_master "/usr/bin/true master"
+2notify_master "/usr/bin/true master"|notify_master "/usr/bin/true gr\u00fcn" nobody
+notify_fault /usr/bin/true root|notify_fault /usr/bin/true daemon nogroup|notify_fault "</a"
 notify /usr/bin/true|notify /usr/bin/true|notify /nowhere/notify
 track_bfd {;peer;}|track_bfd {;peer weight 6;}|track_bfd {;peer weight 6 reverse;}
 """
@@ -186,6 +187,24 @@ SMTP_CHECK {;helo_name a.example;}|DNS_CHECK {;name example;}|UDP_CHECK {;requir
 """
 
 
+# Whole blocks. A " #" marks each line that the import has to list.
+ROUTER = ("vrrp_instance {} {{;interface eth2;virtual_router_id {};{};"
+          "virtual_ipaddress {{;{};}};}}")
+REFUSED = [
+    "vrrp_script open {;script @FOLDER/open #;user root;};"
+    + ROUTER.format("A", 61, "track_script {;open weight 5;}", "10.61.0.1"),
+    "global_defs {;notify_fifo @FOLDER/fifo;notify_fifo_script @FOLDER/open root #;}",
+    ROUTER.format("B", 62, "notify_stop @FOLDER/open root #", "10.62.0.1"),
+    "static_ipaddress {;10.63.0.1 dev eth2;};"
+    + ROUTER.format("C", 63, "strict_mode", "10.63.0.1/24 #"),
+    ROUTER.format("D", 64, "", "fe80::64/64") + ";" + ROUTER.format("E", 65, "", "fe80::64/64 #"),
+    ROUTER.format("F", 66, "", "10.66.0.1") + ";"
+    + ROUTER.format("G", 67, "version 3", "10.66.0.1 #;10.67.0.1"),
+    "SSL {;ca /root/ca.pem #;key /home/lb/key.pem #;};virtual_server 10.0.0.1 443 {;protocol TCP;"
+    "lb_algo rr;lb_kind NAT;real_server 127.0.0.1 1 {;SSL_GET {;url {;path /;};};};}",
+]
+
+
 class Draw(random.Random):
     """The parts of one file."""
 
@@ -237,14 +256,26 @@ def vrrp_file(seed, folder):
     """Four instances on eth0 to eth2. The tracked file is in the folder."""
     draw = Draw(seed)
     members = ";".join(f"VI_{n}" for n in draw.sample(range(1, 5), draw.randint(0, 3)))
+    command = draw.choice(["/usr/bin/true", "/usr/bin/true", '"</etc/passwd"'])
     static = draw.block("static_routes", ROUTES) + draw.block("static_rules", RULES)
     return (f"global_defs {{;router_id test;{draw.options(GLOBALS)};}};{draw.options(LINKS)};"
-            f"vrrp_script check {{;script /usr/bin/true;{draw.options(SCRIPT)};}};"
+            f"vrrp_script check {{;script {command};{draw.options(SCRIPT)};}};"
             f"track_file flag {{;file {folder}/flag;{draw.options(FILE)};}};"
             f"bfd_instance peer {{;neighbor_ip 192.0.2.2;{draw.options(BFD)};}};"
             + static.replace("@N", "5")
             + f"vrrp_sync_group G {{;group {{;{members};}};{draw.options(GROUP + TRACKING)};}};"
             + "".join(draw.instance(number) for number in range(1, 5))).replace(";", "\n")
+
+
+def refused_file(seed, folder):
+    """A file of vrrp_file() with lines that the import refuses, and their numbers.
+
+    All users may change the program "open" in the folder.
+    """
+    draw = Draw(seed)
+    blocks = ";".join(draw.sample(REFUSED, 4)).replace("@FOLDER", str(folder))
+    text = vrrp_file(seed, folder) + blocks.replace(";", "\n") + "\n"
+    return text, {n for n, line in enumerate(text.splitlines(), 1) if line.endswith(" #")}
 
 
 def servers_file(seed):

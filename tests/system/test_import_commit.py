@@ -6,7 +6,9 @@ prints must be equal. Virtual servers must give the same table. NORIA_SEEDS=FIRS
 
 import contextlib
 import difflib
+import grp
 import os
+import pwd
 import re
 import signal
 import subprocess
@@ -14,7 +16,7 @@ import subprocess
 import pytest
 
 from daemon import BUILD, YANG_DIRS, Daemon
-from keepalived_files import servers_file, vrrp_file
+from keepalived_files import refused_file, servers_file, vrrp_file
 from netconf import RpcError, wait_for
 from test_import import SAMPLES, left, run
 from vrrp import Node, instance, vrrp
@@ -24,6 +26,9 @@ link set lo up
 link add eth0 up address 02:00:00:00:10:00 type bridge
 link add eth1 up address 02:00:00:00:10:01 type bridge
 link add eth2 up address 02:00:00:00:10:02 type bridge
+link add live up type veth peer name far
+link set far up
+address add 203.0.113.1/24 dev live
 address add 192.0.2.1/24 dev eth0
 address add 198.51.100.1/24 dev eth1
 END
@@ -34,10 +39,12 @@ ISOLATED = ["unshare", "-n", "sh", "-c", LINKS, "sh"]
 # Where the agent's file differs on purpose, and what is state rather than a setting.
 IGNORED = re.compile(r"noria\.|Notify priority changes|smtp|Tracked files|Using src_ip = [^(]*$|"
                      r"Num member|Flags| Weight = |Use VMAC for VIPs|but using multicast")
-# Words that make no difference, noria-hook, and what only decides on the source of own traffic.
+# Words that make no difference, and what only decides on the source of own traffic.
 NOISE = re.compile(r" \(using VRID\)| use_vmac| weight 1(?= no_track)| proto 18(?=.* no_track)|"
-                   r"(?<=Sync Group = G), \w+| set$|'/usr/bin/env' '[^']*noria-hook' \S+ \S+ |"
+                   r"(?<=Sync Group = G), \w+| set$|'/usr/bin/env' '-u' 'TMPDIR' |"
                    r" deprecated| preferred_lft \w+")
+HOOK = re.compile(r"'/usr/bin/env' '[^']*noria-hook' '([^':]+):?([^']*)' \S+ (?:'/usr/bin/setpriv' "
+                  r"'--reuid=(\S+)' '--regid=(\S+)' '--clear-groups' )?(.*), uid:gid 0:0")
 GLOBAL = re.compile(r"mcast group|(ARP|NA) interval|nftables|strict|startup_delay|rx_bufs|prefix|"
                     r"Max auto priority = [1-9]|Router ID")
 
@@ -64,8 +71,16 @@ def keepalived(text, folder, *options, prefix=()):
                 os.killpg(process.pid, signal.SIGKILL)
 
 
+def as_its_user(hook):
+    """A hook without the programs that give it its user."""
+    user, group = hook.group(3, 4) if hook[3] else hook.group(1, 2)
+    gid = grp.getgrnam(group).gr_gid if group else pwd.getpwnam(user).pw_gid
+    return f"{hook[5]}, uid:gid {pwd.getpwnam(user).pw_uid}:{gid}"
+
+
 def effective(dump):
     """A dump with the defaults filled in that keepalived applies while it runs."""
+    dump = re.sub(r"'[/\w]*/sh' '-c' '(<.*)'", r"\1", HOOK.sub(as_its_user, dump))
     dump = re.sub(r"(Interval = (\d+) sec\n +Timeout = )0", r"\1\2", dump)
     dump = re.sub(r"BACKUP(?=(\n  .*)*?\n +Priority = 255)", "MASTER", dump)
     if "VRRP check unicast_src = true" in dump:
@@ -131,16 +146,25 @@ def fixture_agent(tmp_path_factory):
     Node(0, daemon).kill_keepalived()
 
 
-def commit(agent, xml):
-    """Commits, and takes it back. Returns the file that keepalived got, without the FIFO."""
+@contextlib.contextmanager
+def committed(agent, xml):
+    """Commits, yields the session, and takes the commit back."""
     with agent.session() as session:
         try:
             session.set(xml)
         finally:
             session.rpc("<discard-changes/>")
+        try:
+            yield session
+        finally:
+            session.set("".join(f'<{top} nc:operation="remove"/>' for top in re.findall(
+                r'^<([\w-]+ xmlns="[^"]+")', xml, re.M)))
+
+
+def commit(agent, xml):
+    """Commits, and takes it back. Returns the file that keepalived got, without the FIFO."""
+    with committed(agent, xml):
         text = (agent.run / "vrrp" / "keepalived.conf").read_text()
-        session.set("".join(f'<{top} nc:operation="remove"/>' for top in re.findall(
-            r'^<([\w-]+ xmlns="[^"]+")', xml, re.M)))
     return re.sub(r".*vrrp_notify_fifo.*", "", text)
 
 
@@ -152,6 +176,16 @@ def test_random_instances_do_the_same(agent, tmp_path, seed):
     (tmp_path / "original.conf").write_text(text)
     theirs = assert_same(text, commit(agent, imported(text)), tmp_path)
     assert sum("Virtual Router ID" in line for line in theirs) == 4
+
+
+@pytest.mark.parametrize("seed", seeds(6))
+def test_what_is_refused_in_a_random_file_is_listed_and_the_rest_commits(agent, tmp_path, seed):
+    (tmp_path / "open").write_text("#!/bin/sh\n")
+    (tmp_path / "open").chmod(0o777)
+    text, refused = refused_file(seed, tmp_path)
+    done = run("keepalived", "-", text=text)
+    assert refused <= {int(line.split()[0]) for line in left(done)}, done.stderr
+    assert 'vrrp_instance "VI_1"' in commit(agent, done.stdout)
 
 
 @pytest.mark.parametrize("file", [file for file in sorted(SAMPLES.glob("keepalived.conf.*"))
@@ -226,6 +260,9 @@ COMMITS = {
         + router("", 2, LONG + "2").replace("51", "52")
         + f"vrrp_sync_group G {{;group {{;{LONG}1;{LONG}2;}};}};",
         ["vrrp_instance", "vrrp_instance"], LONG[:56] + "-", 6),
+    "only address of a strict instance": (
+        router() + router("strict_mode", 1, "twin").replace("51", "52"),
+        ["vrrp_instance", "virtual-address"], "twin", 0),
     "VMAC on a VMAC": (router("use_vmac;use_vmac_addr", address="use_vmac"),
                        ["use_vmac"], "own-mac", 0),
 }
@@ -241,15 +278,7 @@ def test_a_file_commits(agent, name):
     commit(agent, done.stdout)
 
 
-def test_what_would_keep_a_commit_back_is_listed(agent, tmp_path):
-    program = tmp_path / "check"
-    program.write_text("#!/bin/sh\n")
-    program.chmod(0o777)
-    text = script(f"script {program};user root") + TRACKS
-    done = run("keepalived", "-", text=text.replace(";", "\n"))
-    assert "other users than root can change" in done.stderr
-    with pytest.raises(RpcError, match="'vrrp script check command': let only root change"):
-        commit(agent, done.stdout)
+def test_what_would_keep_a_commit_back_is_listed():
     done = run("ldirectord", "-", text="virtual=192.0.2.1:80\n\treal=10.0.0.1:80 masq\n"
                "\tchecktype=external\n\tcheckcommand=/nowhere/a\n\tfallbackcommand=/nowhere/b\n")
     assert done.stderr.count("this node has no program /nowhere/") == 2, done.stderr

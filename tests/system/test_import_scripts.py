@@ -1,0 +1,192 @@
+"""Scripts, hooks and files of a keepalived.conf: who runs them, and what the import refuses."""
+
+import contextlib
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import tempfile
+
+import pytest
+
+from health import Listener, wait_state
+from netconf import wait_for
+from test_import import left, run
+from test_import_commit import ISOLATED, TRACKS, checked, commit, committed, keepalived, router
+from test_import_commit import fixture_agent, script  # noqa: F401 (a fixture)
+
+# It writes who it is and its further arguments to the file that its first argument names.
+TELL = '#!/bin/sh\nname=$1; shift\necho $(id -u) $(id -G) "$@" >"${0%/*}/told/$name"\n'
+
+
+@pytest.fixture(name="tell")
+def fixture_tell():
+    """A program that all users can run."""
+    with tempfile.TemporaryDirectory(dir="/tmp") as name:
+        folder = pathlib.Path(name)
+        folder.chmod(0o755)
+        (folder / "told").mkdir()
+        (folder / "told").chmod(0o1777)
+        (folder / "tell").write_text(TELL)
+        (folder / "tell").chmod(0o755)
+        yield folder / "tell"
+
+
+def take_told(tell, count):
+    """Waits for so many files, and removes them."""
+    def read():
+        found = {file.name: file.read_text() for file in (tell.parent / "told").iterdir()}
+        return len(found) == count and all(found.values()) and found
+    found = wait_for(read, f"{count} scripts to run", pause=0.2)
+    for name in found:
+        (tell.parent / "told" / name).unlink()
+    return found
+
+
+def convert(text, *options):
+    return run(*options, "keepalived", "-", text=text.replace(";", "\n"))
+
+
+def running(more=""):
+    """An instance that soon becomes master: the other interfaces have no carrier."""
+    return router(f"version 3;advert_int 0.1;{more}").replace("eth0", "live")
+
+
+USERS = {
+    "one user": ("", "nobody", "nobody nogroup"),
+    "several users": ("script_user daemon", "nobody daemon", "root"),
+}
+
+
+@pytest.mark.once
+@pytest.mark.parametrize("name", USERS)
+def test_hooks_run_as_with_keepalived(agent, tmp_path, tell, name):
+    default, first, second = USERS[name]
+    text = (f"global_defs {{;{default};}};"
+            + script(f'script "{tell} check";interval 100;timeout 60')
+            + running(f'track_script {{;check;}};notify_backup "{tell} backup gr\u00fcn" {first};'
+                      f'notify_master "{tell} master \'a b\'" {second}'))
+    with keepalived(text.replace(";", "\n"), tmp_path, "-P", prefix=ISOLATED):
+        theirs = take_told(tell, 3)
+    assert re.fullmatch("65534 [0-9]+ gr\u00fcn\n", theirs["backup"])
+    done = convert(text)
+    assert (done.returncode, done.stderr) == (0, "")
+    assert ("setpriv" in done.stdout) == (name == "several users")
+    wait_for(lambda: not (agent.run / "vrrp" / "keepalived.pid").exists(), "an earlier keepalived")
+    with committed(agent, done.stdout):
+        assert take_told(tell, 3) == theirs
+
+
+def test_hooks_of_a_virtual_server_keep_their_users(daemon_factory, tell):
+    one, other = Listener(), Listener()
+    text = ("virtual_server 192.0.2.80 80 {;protocol TCP;lb_algo rr;lb_kind NAT;alpha;delay_loop 1;"
+            f'quorum_up "{tell} quorum";' + "".join(
+                f'real_server 127.0.0.1 {listener.port} {{;notify_up "{tell} {name}" {user};'
+                "TCP_CHECK {;};};" for listener, name, user in (
+                    (one, "one", "nobody"), (other, "other", "daemon nogroup"))) + "};")
+    done = convert(text)
+    assert (done.returncode, done.stderr) == (0, "")
+    with daemon_factory(null="all").session() as session, \
+            contextlib.closing(one), contextlib.closing(other):
+        session.set(done.stdout)
+        assert take_told(tell, 3) == {"quorum": "0 0\n", "one": "65534 65534\n",
+                                      "other": "1 65534\n"}
+
+
+def test_setpriv_gives_no_hook_the_group_root(tell):
+    done = convert(router(f"notify {tell} nobody root;notify_stop {tell} root daemon"))
+    assert "--reuid=nobody --regid=nogroup" in done.stdout and done.stdout.count("setpriv") == 1
+    assert done.stderr.count("it runs with the group of its user") == 2
+
+
+def test_a_redirection_is_a_script_and_a_check(agent, tmp_path):
+    flag, listener = tmp_path / "flag", Listener()
+    text = (script(f'script "<{flag}";timeout 60') + running("track_script {;check;}")
+            + checked(f'delay_loop 1;MISC_CHECK {{;misc_path "<{flag}";misc_timeout 60;}}')
+            .replace("127.0.0.1 80", f"127.0.0.1 {listener.port}"))
+    done = convert(text)
+    assert (done.returncode, done.stderr) == (0, "")
+    with committed(agent, done.stdout) as session, contextlib.closing(listener):
+        for state, result in (("fault", "down"), ("master", "up")):
+            wait_for(lambda: session.get("vrrp/instance/state") == [state], state, pause=0.2)
+            wait_state(session, listener, result, "tcp-192.0.2.80-80")
+            flag.touch()
+
+
+def test_a_redirection_that_keepalived_does_not_run_is_listed():
+    done = convert(script('script "</dev/tcp/127.0.0.1/80"') + script('script "< /a"', "blank")
+                   + router('track_script {;check;blank;};notify "</a"'))
+    bash = os.path.realpath("/bin/sh").endswith("/bash")
+    assert left(done) == ["2 script"] * (not bash) + ["5 script", "14 notify"], done.stderr
+    assert done.stdout.count("/bin/sh -c") == 1
+
+
+@pytest.mark.once
+def test_the_fifo_of_vrrp_gets_its_lines(agent, tell):
+    reader = tell.with_name("read")
+    reader.write_text('#!/bin/sh\ngrep -m1 -o "INSTANCE .* MASTER " "$1" >"${0%/*}/told/line"\n')
+    reader.chmod(0o755)
+    done = convert(f"global_defs {{;vrrp_notify_fifo {tell.parent}/fifo nobody;"
+                   f"vrrp_notify_fifo_script {reader} nobody;}};" + running())
+    assert (done.returncode, done.stderr) == (0, "") and "health-engine" not in done.stdout
+    with committed(agent, done.stdout):
+        assert take_told(tell, 1) == {"line": 'INSTANCE "VI_1" MASTER \n'}
+
+
+def follow(done, text, folder):
+    """Does what the import advises, with another folder for /etc/noria. Returns the new text."""
+    for command in re.findall(r"run '(.*?)',", done.stderr):
+        command = command.replace("/etc/noria", str(folder))
+        subprocess.run(["sh", "-ec", command], check=True)
+        if command.startswith("install"):
+            text = text.replace(*command.split()[-2:])
+    return text
+
+
+@pytest.mark.parametrize("fault", ["mode", "owner", "folder"])
+def test_a_script_that_others_can_change_is_left_out_until_it_is_protected(agent, tell, fault):
+    program = tell.parent / "own" / "check"
+    program.parent.mkdir()
+    shutil.copy("/usr/bin/true", program)
+    if fault == "mode":
+        program.chmod(0o777)
+    else:
+        shutil.chown(program if fault == "owner" else program.parent, "nobody")
+    text = script(f"script {program}") + TRACKS.replace("eth0", f"eth0;notify {program}")
+    done = convert(text)
+    assert left(done) == ["2 script", "6 notify"], done.stderr
+    assert "vrrp_script" not in commit(agent, done.stdout)
+    done = convert(follow(done, text, tell.parent))
+    assert (done.returncode, done.stderr) == (0, "")
+    assert "vrrp_script" in commit(agent, done.stdout)
+
+
+def test_a_script_that_its_user_cannot_reach_is_ignored_as_by_keepalived(agent, tmp_path):
+    tmp_path.chmod(0o700)
+    program = shutil.copy("/usr/bin/true", tmp_path)
+    done = convert(script(f"script {program};user nobody") + TRACKS
+                   + checked(f"MISC_CHECK {{;misc_path {program};user nobody;}}"))
+    assert done.stderr.count("its user may not run") == 2 and program not in done.stdout
+    commit(agent, done.stdout)
+
+
+@pytest.mark.parametrize("linked", [False, True])
+def test_hidden_files_of_ssl_are_left_out_until_they_are_copied(agent, linked):
+    with tempfile.TemporaryDirectory(dir="/tmp") as hidden, \
+            tempfile.TemporaryDirectory(dir="/dev/shm") as seen:
+        key, certificate = f"{hidden}/key.pem", f"{seen}/own.pem"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=a",
+                        "-keyout", key, "-out", certificate], check=True, capture_output=True)
+        if linked:
+            os.symlink(key, f"{seen}/link.pem")
+            key = f"{seen}/link.pem"
+        text = (f"SSL {{;certificate {certificate};key {key};}};"
+                + checked("SSL_GET {;url {;path /;};}") + router())
+        done = convert(text)
+        assert left(done) == ["3 key"] and ".pem" not in done.stdout and "<https>" in done.stdout
+        assert linked or convert(text, "--other-node").stderr == done.stderr
+        commit(agent, done.stdout)
+        done = convert(follow(done, text, f"{seen}/copies"))
+        assert (done.returncode, done.stderr) == (0, "") and done.stdout.count(".pem") == 2
+        commit(agent, done.stdout)
