@@ -135,5 +135,6 @@ def test_cli_diagnoses_the_way_of_packets(daemon_factory, network):
                        check=True)
         lost = wait_for(lambda: "no reply came back" in (done := noria(
             daemon, "diagnose", "lost")).out and done, "the kernel to have counted")
-        assert lost.status == 2 and "sysctl -w net.ipv4.ip_forward=1" in lost.out
+        assert lost.status == 2
+        assert "sysctl -w net.ipv4.ip_forward=1 >>/etc/sysctl.d/director.conf" in lost.out
         assert "answers from here" in lost.out

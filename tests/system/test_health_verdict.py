@@ -18,7 +18,7 @@ def fixture_daemon(daemon_factory):
 
 
 @pytest.mark.parametrize("alpha", ["false", "true"])
-def test_verdict_waits_for_the_first_result(session, alpha):
+def test_verdict_waits_for_the_first_result(daemon, session, alpha):
     listener = Listener("hang")
     session.set(checked(f"{QUICK}<alpha>{alpha}</alpha>" + check("it", "<http/>"), listener.real()))
     found = Verdict(session)
@@ -26,6 +26,8 @@ def test_verdict_waits_for_the_first_result(session, alpha):
     assert found.summary.startswith("In progress") and not session.get(ALARMS)
     assert session.get("virtual-servers/virtual-server/health/status/servers-unchecked") == [
         "0" if alpha == "true" else "1"]
+    out = noria(daemon).out
+    assert out.startswith("In progress") and "1 of 1" not in out, out
 
 
 def test_verdict_has_no_alarm_through_commits_orders_and_a_start(daemon):

@@ -74,6 +74,29 @@ def test_readiness_lets_a_director_return_without_a_reset(site, directors):
     assert max(losses) == 0 and carried(bravo, connections)
 
 
+def test_readiness_lets_a_director_join_while_a_real_server_is_dead(site, directors):
+    """The dead server is in bravo's table until its check has failed, which takes seconds."""
+    alpha, bravo = directors
+    bravo.stop()
+    shell(bravo.node, "ip route flush table 110; ipvsadm -C")  # as a boot does
+    site.network.switch.ip("link set to-web0 nomaster")
+    try:
+        for one in directors:
+            one.node.ip(f"neighbour flush to {REALS[0]}")
+        site.wait_for_hops(alpha)
+        wait_for(lambda: REALS[0] not in shell(alpha.node, "ipvsadm -Sn"), "the check", pause=0.5)
+        connections = site.connect(40)
+        with talking(connections) as losses:
+            bravo.start()
+            site.wait_for_hops(alpha, bravo)
+        assert max(losses) == 0 and carried(bravo, connections)
+    finally:
+        site.network.switch.ip("link set to-web0 master switch0")
+    wait_until_whole(alpha, bravo)
+    wait_for(lambda: all(REALS[0] in shell(one.node, "ipvsadm -Sn") for one in directors),
+             "the real server's return", pause=0.5)
+
+
 def test_readiness_checks_anew_before_a_resumed_director_announces(site, directors):
     """Without a new check, bravo would lack a real server for an hour."""
     alpha, bravo = directors
