@@ -43,7 +43,7 @@ static void take_hook(const struct hooks *hooks, const struct statement *script,
                       struct lyd_node *owner)
 {
     struct import *import = hooks->import;
-    if (!statement_argument(script))
+    if (!script || !statement_argument(script))
         return;
     const struct place place = script->place;
     struct lyd_node *health = import_container(import, place, hooks->server, "noria-health:health");
