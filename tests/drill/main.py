@@ -1,4 +1,4 @@
-"""A seeded, random bad day on two guests with the real engines; see docs/drill.md."""
+"""A seeded, random bad day on two guests with the real engines; see README.md."""
 
 import argparse
 import collections
