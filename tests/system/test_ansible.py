@@ -146,7 +146,8 @@ def test_a_play_that_breaks_off_leaves_no_change_on_trial(fleet):
 def test_a_trial_with_a_token_outlives_its_play(fleet):
     """The tasks are those of the collection's README."""
     text = (SOURCE / "integrations" / "ansible" / "README.md").read_text()
-    blocks = re.findall(r"((?:^    .*\n|^\n)+)", text.split("## The modules of ansible.netcommon")[1], re.M)
+    section = text.split("## The modules of ansible.netcommon")[1]
+    blocks = re.findall(r"((?:^    .*\n|^\n)+)", section, re.M)
     plays = [block for block in blocks if "netconf_rpc" in block]
     assert len(plays) == 2
     change = change_of(fleet.folder, servers(server("web", address="192.0.2.10", port=80)))
