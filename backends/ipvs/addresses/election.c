@@ -9,10 +9,10 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/group/group.h"
+#include "agent/node/neighbours.h"
 #include "agent/readiness/readiness.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/steering.h"
-#include "backends/ipvs/addresses/neighbours.h"
 #include "backends/ipvs/kernel/area.h"
 #include "base/hash_table.h"
 #include "base/milliseconds.h"
@@ -58,7 +58,7 @@ struct ipvs_election {
     struct agent *agent;
     struct hash_table seats;
     json_t *served; /* Its keys are the virtual servers that have an address here. Or NULL. */
-    struct ipvs_neighbours neighbours;
+    struct neighbours neighbours;
     uv_timer_t timer;
     bool grouped;   /* At the last review. */
     bool waits;     /* A seat needs the timer. */
@@ -77,6 +77,12 @@ static struct seat *find_seat(const struct ipvs_election *election,
     if (!election->seats.count || !inet_ntop(address->family, address->address, text, sizeof text))
         return NULL;
     return hash_table_find_text(&election->seats, text);
+}
+
+static struct link_address on_link(const struct seat *seat)
+{
+    return (struct link_address){seat->address.interface, seat->address.family,
+                                 seat->address.address};
 }
 
 static bool is_shared(struct ipvs_address_facts facts)
@@ -109,7 +115,7 @@ static void announce(struct ipvs_election *election, struct seat *seat)
         seat->announcements = 0;
     if (!seat->announcements || !may_send(election, seat))
         return;
-    const int error = ipvs_neighbours_announce(&election->neighbours, &seat->address);
+    const int error = neighbours_announce(&election->neighbours, on_link(seat));
     seat->next_packet = milliseconds_now() + PAUSE_MS;
     if (!--seat->announcements && error)
         log_warning(AREA_IPVS, "%s cannot be announced on %s: %s", seat->text,
@@ -126,10 +132,13 @@ static void set_doubled(const struct ipvs_election *election, struct seat *seat,
         begin_announcing(seat);
 }
 
-static void on_heard(void *arg, const struct ipvs_address *address)
+static void on_heard(void *arg, struct link_address heard, uint64_t mac)
 {
     const struct ipvs_election *election = arg;
-    struct seat *seat = find_seat(election, address);
+    struct ipvs_address address = {.family = (uint16_t)heard.family};
+    memcpy(address.address, heard.octets,
+           heard.family == AF_INET ? sizeof(struct in_addr) : sizeof(struct in6_addr));
+    struct seat *seat = find_seat(election, &address);
     if (!seat || !seat->probes)
         return;
     set_doubled(election, seat, holds(seat));
@@ -143,7 +152,7 @@ static bool is_free_on_link(struct ipvs_election *election, struct seat *seat)
 {
     if (!may_send(election, seat))
         return seat->probes > PROBES;
-    ipvs_neighbours_probe(&election->neighbours, &seat->address);
+    neighbours_probe(&election->neighbours, on_link(seat));
     seat->next_packet = milliseconds_now() + TICK_MS * 3 / 4;
     return ++seat->probes > PROBES;
 }
@@ -159,7 +168,7 @@ static void look_for_double(struct ipvs_election *election, struct seat *seat, b
         set_doubled(election, seat, false);
     if (!looks || seat->announcements || !may_send(election, seat))
         return;
-    ipvs_neighbours_probe(&election->neighbours, &seat->address);
+    neighbours_probe(&election->neighbours, on_link(seat));
     seat->next_packet = milliseconds_now() + PAUSE_MS + (int64_t)election->seats.count;
     seat->probes++;
 }
@@ -290,7 +299,7 @@ static bool choose_titles(struct ipvs_election *election)
 {
     bool changed = false;
     ipvs_holders_refresh(election->owner.holders);
-    ipvs_neighbours_read(&election->neighbours, on_heard, election);
+    neighbours_read(&election->neighbours, on_heard, election);
     EACH_SEAT(election, seat) {
         const struct ipvs_titles titles =
             ipvs_holders_of(election->owner.holders, election->owner.director, seat->text);
@@ -313,7 +322,7 @@ static void on_tick(uv_timer_t *timer)
     election->packets = 0;
     ipvs_election_review(election);
     if (!election->waits)
-        ipvs_neighbours_close(&election->neighbours, timer->loop);
+        neighbours_close(&election->neighbours, timer->loop);
 }
 
 static void keep_ticking(struct ipvs_election *election)
@@ -498,7 +507,7 @@ struct ipvs_election *ipvs_election_begin(const struct ipvs_election_owner *owne
         return NULL;
     election->owner = *owner;
     election->agent = owner->backend->agent;
-    election->neighbours = (struct ipvs_neighbours){.path = owner->path, .fds = {-1, -1}};
+    election->neighbours = (struct neighbours){.path = owner->path, .fds = {-1, -1}};
     uv_timer_init(owner->backend->loop, &election->timer);
     election->timer.data = election;
     return election;
@@ -519,6 +528,6 @@ void ipvs_election_end(struct ipvs_election *election)
     }
     hash_table_clear(&election->seats);
     json_decref(election->served);
-    ipvs_neighbours_close(&election->neighbours, election->timer.loop);
+    neighbours_close(&election->neighbours, election->timer.loop);
     uv_close((uv_handle_t *)&election->timer, on_closed);
 }
