@@ -132,6 +132,7 @@ static void group_stop(struct backend *backend)
                                    "The agent is ending."));
     group_tunnels_close(group);
     group_probes_close(group);
+    group_stop_asking(group);
     transport_end(group->transport);
     backend->data = backend->agent->group = NULL;
     uv_close((uv_handle_t *)&group->tick, on_closed);

@@ -61,20 +61,28 @@ bool group_check_identity(struct group *group)
     const struct roster *roster = &group->membership.roster;
     const struct roster_member *self = roster_find(roster, group->membership.self);
     char fault[sizeof(group->fault)] = "";
+    const bool asking = group_ask_for_twin(group, self->addresses[0]);
     if (lacks_all_addresses(self, roster->links))
         snprintf(fault, sizeof(fault),
                  "This node does not have the address %s. If it is a copy of %s, or has a new "
                  "address, run 'noria group leave' here. It can then join anew.",
                  self->addresses[0], self->name);
     else if (is_other_machine(group))
+        snprintf(fault, sizeof(fault),
+                 "This is another machine than the one that joined as %s: its firmware has another "
+                 "UUID. If it is a copy, run 'noria group leave' here. If it replaces that "
+                 "machine, run 'rm %.300s/" MACHINE_FILE "'.",
+                 self->name, group->agent->options.state_dir);
+    else if (group_has_twin(group))
         snprintf(
             fault, sizeof(fault),
-            "This is another machine than the one that joined as %s. If it is a copy, run 'noria "
-            "group leave' here. If it replaces that machine, run 'rm %.300s/" MACHINE_FILE "'.",
-            self->name, group->agent->options.state_dir);
+            "Another machine acts as %s at %s. If this node is the copy, run 'noria group leave' "
+            "here, and give it another address and host name. If this node replaces the other "
+            "machine, switch that one off and run 'systemctl restart noriad'.",
+            self->name, self->addresses[0]);
     if (*fault || group->is_copy)
         group_set_fault(group, fault);
-    group->is_copy = *fault;
+    group->is_copy = *fault || asking;
     return !group->is_copy;
 }
 

@@ -11,6 +11,7 @@
 #include "agent/group/membership.h"
 #include "agent/group/stability.h"
 #include "agent/group/transport.h"
+#include "agent/node/neighbours.h"
 
 #define GROUP_MODULE "noria-device-group"
 #define GROUP_PATH "/" GROUP_MODULE ":device-group"
@@ -28,9 +29,10 @@
 struct group_probed_link {
     unsigned silent_ticks;
     unsigned small_in_a_row;
-    int mtu;              /**< The size of its large probes. */
-    json_int_t starts[2]; /**< The last two numbers that stand for a start of its agent. */
-    unsigned twin_ticks;  /**< Above 0: two agents have sent as this member lately. */
+    int mtu;                 /**< The size of its large probes. */
+    json_int_t starts[2];    /**< The last two times at which its agent says that it has started. */
+    json_int_t earlier_sent; /**< When the earlier of those two agents last sent a probe. */
+    unsigned twin_ticks;     /**< Above 0: two agents have sent as this member lately. */
 };
 
 /** The node's own part in the probes. */
@@ -40,6 +42,13 @@ struct group_probes {
     unsigned ticks;
     int sockets[GROUP_LINKS_MAX];
     size_t socket_count;
+};
+
+/** The search for another machine that acts as this member (twin.c). */
+struct group_twin {
+    uint32_t found_for; /**< The member that has one, until the agent's end; or 0. */
+    int64_t asking_ms;  /**< Since when the link is asked, or 0. */
+    struct neighbours neighbours;
 };
 
 /** What is known of a member while the agent runs; of the node itself, too. */
@@ -120,6 +129,7 @@ struct group {
     struct group_stability stability;
     struct group_summaries summaries;
     struct group_probes probes;
+    struct group_twin twin;
     bool is_copy; /**< The node may be a copy of the member, and stays out of the ring. */
 
     struct group_tunnel *tunnels; /**< Sessions that are forwarded (tunnel.c). */
@@ -239,6 +249,17 @@ void group_probes_close(struct group *group);
 
 /** Whether the node is the member, and no copy of it. Sets is_copy and the ring's fault. */
 bool group_check_identity(struct group *group);
+
+/* twin.c */
+
+/** Whether another machine is known to act as this member. */
+bool group_has_twin(const struct group *group);
+
+/** Look for one on the link of an own address. @return Whether the answer is still to come. */
+bool group_ask_for_twin(struct group *group, const char *address);
+
+/** Close the sockets of that search. */
+void group_stop_asking(struct group *group);
 
 /* key_change.c */
 

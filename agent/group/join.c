@@ -211,7 +211,7 @@ static enum outcome read_configuration(const struct lyd_value_binary *packed,
         uncompress((Bytef *)step->configuration, &size, (const Bytef *)packed->data + sizeof(head),
                    packed->size - sizeof(head)) != Z_OK)
         return refuse(err, TAG_INVALID_VALUE, NULL,
-                      "The configuration is not what a member's rpc join has answered.");
+                      "The input 'configuration' is not the output of a member's rpc join.");
     step->size = size;
     return DONE;
 }
@@ -235,7 +235,7 @@ static enum outcome read_entry(struct group *group, struct backend_call *call)
     if (!membership_parse(membership->data, membership->size, next) ||
         !roster_find(&next->roster, next->self) || (!*next->key.text && !step->dry_run))
         return refuse(&call->error, TAG_INVALID_VALUE, NULL,
-                      "The membership is not what a member's rpc join has answered.");
+                      "The input 'membership' is not the output of a member's rpc join.");
     const char *name = roster_find(&next->roster, next->self)->name;
     if (strcmp(name, node.nodename) != 0)
         return refuse(&call->error, TAG_INVALID_VALUE, NULL,

@@ -127,8 +127,8 @@ static struct advice advice_for_restored(const struct group_observation *seen)
         present += seen->members[i].peer->present;
     if (!seen->has_met && self)
         snprintf(advice.text, sizeof(advice.text),
-                 " This node has met no member since its start. If its state is from a backup "
-                 "older than the group's last join or removal, it has to join anew: run 'noria "
+                 " This node has met no member since its start. If it was restored from a backup "
+                 "that is older than the last join or removal, it has to join anew: run 'noria "
                  "group leave' here, then 'noria group remove %s' and 'noria group invite' on a "
                  "member, and add --take-group to the join.",
                  self->name);
@@ -172,12 +172,12 @@ static void judge_silence(const struct group_observation *seen, const struct gro
     const bool hangs = peer->silent_ticks > GROUP_SILENT_SECONDS;
     if (!hangs || peer->silent_ticks - GROUP_SILENT_SECONDS <= seen->away_seconds)
         judgement_add(judgement, SILENT, path,
-                      "%s is in the ring, but its agent does not say how it is.", peer->name)
+                      "%s is in the ring, but its agent does not report its status.", peer->name)
             ->delay = hangs || peer->heard_ms >= peer->since_ms ? 0 : GROUP_SILENT_SECONDS;
     if (hangs)
         judgement_add(judgement, LONG_AWAY, path,
-                      "The agent of %s hangs: it is in the ring, and says nothing. Restart it "
-                      "there: 'systemctl restart noriad'.",
+                      "The agent of %s hangs: the member is in the ring, but reports nothing. "
+                      "Restart it there: 'systemctl restart noriad'.",
                       peer->name)
             ->delay = seen->away_seconds;
 }
@@ -204,14 +204,16 @@ static void judge_probes(const struct group_observation *seen, const struct grou
     for (size_t link = 0; member && link < roster->links; link++) {
         const struct group_probed_link *probed = &peer->probed[link];
         if (probed->twin_ticks)
-            judgement_add(judgement, CLONED, path, "Two machines act as %s at %s.", peer->name,
-                          member->addresses[link]);
+            judgement_add(
+                judgement, CLONED, path,
+                "Two machines act as %s at %s. The one that has started later leaves the ring.",
+                peer->name, member->addresses[link]);
         if (probed->small_in_a_row < GROUP_SMALL_PROBES_MAX)
             continue;
         judgement_add(judgement, LINK_MTU, path,
-                      "Link %zu loses large packets: small ones of %s arrive from %s, and those of "
-                      "%d bytes do not. Give all interfaces and switches on the way the same MTU; "
-                      "'ip link show' shows that of each member.",
+                      "Link %zu loses large packets: small packets from %s at %s arrive, and those "
+                      "of %d bytes do not. Give all interfaces and switches on the way the same "
+                      "MTU; 'ip link show' shows that of each member.",
                       link, peer->name, member->addresses[link], probed->mtu);
         judgement_qualify(judgement, (const char[]){(char)('0' + link), '\0'});
     }
@@ -221,12 +223,11 @@ static void judge_name(const struct group_observation *seen, const struct group_
                        const char *path, struct judgement *judgement)
 {
     if (seen->host_name && !*seen->fault && !sharing_same_node(seen->host_name, self->name))
-        judgement_add(
-            judgement, RENAMED, path,
-            "The host name is %s, and the node stays the member %s. Volumes and clusters go by the "
-            "host name. Run 'hostnamectl set-hostname %s', or run 'noria group leave', restart the "
-            "agent and join anew.",
-            seen->host_name, self->name, self->name);
+        judgement_add(judgement, RENAMED, path,
+                      "The host name is %s, but the group knows this node as %s. Volumes and "
+                      "clusters use the host name. Run 'hostnamectl set-hostname %s', or run "
+                      "'noria group leave', restart the agent and join anew.",
+                      seen->host_name, self->name, self->name);
 }
 
 /* A member value or an earlier version can bring such a setting. Its listener does not fail, as it
@@ -280,17 +281,19 @@ static void judge_sync_state(const struct group_peer *peer, bool self, const cha
                           ? peer->sync_reason
                           : "It catches up by itself; 'noria group' shows whether a member hangs.");
     else if (!strcmp(peer->sync_state, "held"))
-        judgement_add(judgement, HELD, path, "%s keeps its own configuration: %s", peer->name,
+        judgement_add(judgement, HELD, path, "%s cannot take the group's commits: %s", peer->name,
                       peer->sync_reason)
             ->readiness = self ? READINESS_NOT : READINESS_READY;
     else if (!strcmp(peer->sync_state, "conflict"))
         judgement_add(judgement, CONFLICT, path, "%s has changes that cannot be merged.",
                       peer->name);
     else if (strcmp(peer->sync_state, "level") != 0)
-        judgement_add(judgement, JOINING, path,
-                      "%s does not have the group's configuration. If that lasts, run 'noria group "
-                      "leave' there, invite it again, and add --take-group to the join.",
-                      peer->name);
+        judgement_add(
+            judgement, JOINING, path, "%s does not have the group's configuration. %s", peer->name,
+            *peer->sync_reason
+                ? peer->sync_reason
+                : "It gets that from the next member that it meets. If that fails, run 'noria "
+                  "group leave' there, invite it again, and add --take-group to the join.");
 }
 
 static void judge_member(const struct group_observation *seen,
@@ -304,6 +307,10 @@ static void judge_member(const struct group_observation *seen,
             judgement_add(judgement, RING_SILENT, GROUP_PATH,
                           "corosync delivers no messages, so the members' states are unknown.");
         judge_sync_state(peer, true, path, judgement);
+        if (seen->has_twin)
+            judgement_add(judgement, CLONED, path,
+                          "Two machines act as %s, and this one stays out of the ring.",
+                          peer->name);
         judge_name(seen, peer, path, judgement);
         judge_metrics_address(seen, path, judgement);
         return;

@@ -33,6 +33,7 @@ struct group_observation {
     bool too_few;          /**< See group_has_too_few(). */
     unsigned token_ms;     /**< The failure-timeout in use. */
     const char *host_name; /**< NULL: it is not known. */
+    bool has_twin;         /**< See group_has_twin(). */
 };
 
 /** The kinds of conditions. */

@@ -12,6 +12,7 @@ static void end_leaving(struct group *group)
 {
     group->stability = (struct group_stability){0};
     group->unreadable = false;
+    group_stop_asking(group);
     group_set_fault(group, "");
     log_notice(AREA_GROUP, "the node has left its device group");
     group_notify_listeners(group);
@@ -29,7 +30,8 @@ static void on_left(struct group *group, enum outcome outcome)
         end_leaving(group);
         return;
     }
-    snprintf(fault, sizeof(fault), "The node is no member any more, and cannot leave yet. %.500s",
+    snprintf(fault, sizeof(fault),
+             "This node is no longer a member, but cannot finish leaving. %.500s",
              error_message(err));
     group_set_fault(group, fault);
     group_task_end(group, outcome);
@@ -61,27 +63,29 @@ static void on_allowed(struct group *group, enum outcome outcome)
     }
     text_free(lines);
     if (group->is_copy) {
-        text_add_string(lines,
-                        "The other members do not learn this. If this node is a copy, there is "
-                        "nothing more to do. If it is the original, run 'noria group remove ");
+        text_add_string(
+            lines, "The other members do not know that this node has left. If this node is a copy, "
+                   "there is nothing more to do. If it is the original, run 'noria group remove ");
         text_add_string(lines, group->task.step.name);
         text_add_string(lines, "' on a member.\n");
     } else if (group_present_count(group) == 1 && group_away_names(group, away)) {
-        text_add_string(lines,
-                        "No other member is present to learn this. Run 'noria group remove ");
+        text_add_string(lines, "No other member is present, so none knows that this node has left. "
+                               "Run 'noria group remove ");
         text_add_string(lines, group->task.step.name);
         text_add_string(lines, "' on one of: ");
         text_add_string(lines, away);
-        text_add_string(lines, ". Leave that out if this node was removed there already: the "
-                               "name may be that of its replacement.\n");
+        text_add_string(lines, ". Skip that if this node was removed there already: its name may "
+                               "now belong to its replacement.\n");
     } else if (group_away_names(group, away)) {
-        text_add_string(lines, "These members learn this when they meet one that is present now: ");
+        text_add_string(lines,
+                        "These members are away, and do not know yet that this node has left: ");
         text_add_string(lines, away);
-        text_add_string(lines, ".\n");
+        text_add_string(lines, ". The other members tell them when they return.\n");
     }
     if (!group->is_copy && group_answering_count(group) < group->peer_count)
-        text_add_string(lines, "A member that has not learnt it still counts this node, and may so "
-                               "lack the members for a commit.\n");
+        text_add_string(lines,
+                        "A member that is away or hangs still counts this node. Until it learns of "
+                        "the leave, it may refuse commits because too few members are present.\n");
     roster_remove(&group->task.next.roster, group->membership.self);
     group_announce(group, wait_for_end);
 }
@@ -95,7 +99,8 @@ static void on_left_unreadable(struct group *group, enum outcome outcome)
         group_task_end(group, outcome);
         return;
     }
-    text_add_string(lines, "The other members do not learn this. Run 'noria group remove ");
+    text_add_string(
+        lines, "The other members do not know that this node has left. Run 'noria group remove ");
     text_add_string(lines, group->task.step.name);
     text_add_string(lines, "' on a member.\n");
     end_leaving(group);
@@ -147,14 +152,11 @@ void group_remove_member(struct backend *backend, struct backend_call *call)
         group_task_end(group, refuse(&call->error, TAG_INVALID_VALUE, NULL,
                                      "%s is this node: use 'noria group leave'.", name));
     } else if (group_has_too_few(group) && !leaf_is(call->request, "alone", "true")) {
-        group_task_end(
-            group,
-            refuse(
-                &call->error, TAG_IN_USE, NULL,
-                "A removal needs as many members as a commit; present and answering: %zu of %zu. "
-                "The others may "
-                "still work together. If %s will not return, run 'noria group remove %s --alone'.",
-                group_answering_count(group), group->peer_count, name, name));
+        group_task_end(group, refuse(&call->error, TAG_IN_USE, NULL,
+                                     "Only %zu of %zu members can take part, which is too few for "
+                                     "a removal: the others may still be working as a group. If %s "
+                                     "will not return, run 'noria group remove %s --alone'.",
+                                     group_answering_count(group), group->peer_count, name, name));
     } else {
         roster_remove(&group->task.next.roster, member->id);
         group_announce(group, on_removed);

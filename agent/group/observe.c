@@ -96,6 +96,7 @@ void group_observe(struct group *group)
         .away_seconds = group->away_seconds,
         .unstable = group_is_unstable(&group->stability, now) ? &group->stability : NULL,
         .too_few = group_has_too_few(group),
+        .has_twin = group_has_twin(group),
         .token_ms = group_token_ms(group),
         .host_name = uname(&node) ? NULL : node.nodename,
         .count = group->peer_count};

@@ -4,11 +4,14 @@
  *
  * A probe is PRIVILEGE_PROBE_MARK, an HMAC, and one of these:
  *
- *     {"large": true}                    padded with spaces to the path's MTU
- *     {"follows": MTU, "start": NUMBER}  sent after it; the number is new at each agent's start
- *     {"roster": ROSTER}                 for a member that is away
+ *     {"large": true}                                  padded with spaces to the path's MTU
+ *     {"follows": MTU, "start": TIME, "sent": TIME}    sent after it; the start is the agent's
+ *     {"roster": ROSTER}                               for a member that is away
+ *     {"twin": MEMBER, "start": TIME, "sent": TIME}    two agents send as that member: the start of
+ *                                                      the later one, the last probe of the earlier
  *
- * Rosters only grow, so a replay changes none. Earlier releases neither send nor read probes.
+ * A replay changes nothing: rosters only grow, and an agent that has ended sent nothing after the
+ * next one's start. Earlier releases neither send nor read probes.
  */
 #include <netinet/udp.h>
 #include <openssl/crypto.h>
@@ -42,6 +45,11 @@ static bool sign(const struct group *group, const char *text, size_t size, unsig
     char key[GROUP_KEY_SIZE + 8];
     const int length = snprintf(key, sizeof(key), "probe %s", group->membership.key.text);
     return HMAC(EVP_sha256(), key, length, (const unsigned char *)text, size, hmac, NULL);
+}
+
+static json_int_t later_start(const struct group_probed_link *seen)
+{
+    return seen->starts[0] > seen->starts[1] ? seen->starts[0] : seen->starts[1];
 }
 
 /* Sending. */
@@ -79,6 +87,8 @@ static void probe_member(struct group *group, const struct roster_member *member
                          const union group_endpoint *own)
 {
     const struct membership *membership = &group->membership;
+    const struct group_peer *peer = group_peer(group, member->id);
+    const struct group_probed_link *seen = &peer->probed[link];
     union group_endpoint to = {0};
     const int fd = socket(own->any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0)
@@ -86,9 +96,16 @@ static void probe_member(struct group *group, const struct roster_member *member
     if (group_read_endpoint(member->addresses[link], membership->port + (int)link, &to) &&
         !privilege_bind(fd, &own->any, sizeof(*own)) && !connect(fd, &to.any, sizeof(to))) {
         const int mtu = send_large(group, fd, own->any.sa_family == AF_INET6);
-        send_probe(group, fd, json_pack("{si sI}", "follows", mtu, "start", group->probes.start),
+        send_probe(group, fd,
+                   json_pack("{si sI sI}", "follows", mtu, "start", group->probes.start, "sent",
+                             (json_int_t)clock_now()),
                    0);
-        if (!group_peer(group, member->id)->present)
+        if (seen->twin_ticks)
+            send_probe(group, fd,
+                       json_pack("{si sI sI}", "twin", (int)member->id, "start", later_start(seen),
+                                 "sent", seen->earlier_sent),
+                       0);
+        if (!peer->present)
             send_probe(group, fd, json_pack("{so}", "roster", roster_to_json(&membership->roster)),
                        0);
     }
@@ -97,15 +114,24 @@ static void probe_member(struct group *group, const struct roster_member *member
 
 /* Receiving. */
 
-/* An agent that has restarted never sends its former number again. */
-static void note_start(struct group_probed_link *seen, json_int_t start)
+/* An agent that has restarted never sends its former start again. */
+static void note_start(struct group_probed_link *seen, json_int_t start, json_int_t sent)
 {
-    if (start == seen->starts[0])
-        return;
-    if (start == seen->starts[1])
-        seen->twin_ticks = FORGET_TICKS;
-    seen->starts[1] = seen->starts[0];
-    seen->starts[0] = start;
+    if (start != seen->starts[0]) {
+        if (start == seen->starts[1])
+            seen->twin_ticks = FORGET_TICKS;
+        seen->starts[1] = seen->starts[0];
+        seen->starts[0] = start;
+    }
+    if (start < later_start(seen))
+        seen->earlier_sent = sent;
+}
+
+/* Of two agents that run at once, the later one gives way. */
+static void note_twin(struct group *group, json_int_t member, json_int_t start, json_int_t sent)
+{
+    if (member == group->membership.self && start == group->probes.start && sent > start)
+        group->twin.found_for = group->membership.self;
 }
 
 void group_take_probe(struct group *group, uint32_t sender, size_t link, const char *text,
@@ -114,13 +140,16 @@ void group_take_probe(struct group *group, uint32_t sender, size_t link, const c
     struct group_probed_link *seen = &group_peer(group, sender)->probed[link];
     json_t *message = json_loadb(text, size, 0, NULL);
     struct roster roster;
-    json_int_t start;
+    const json_int_t sent = json_integer_value(json_object_get(message, "sent"));
+    json_int_t start, member;
     seen->silent_ticks = 0;
     if (json_object_get(message, "large")) {
         seen->small_in_a_row = 0;
     } else if (!json_unpack(message, "{si sI}", "follows", &seen->mtu, "start", &start)) {
         seen->small_in_a_row = seen->mtu ? seen->small_in_a_row + 1 : 0;
-        note_start(seen, start);
+        note_start(seen, start, sent);
+    } else if (!json_unpack(message, "{sI sI}", "twin", &member, "start", &start)) {
+        note_twin(group, member, start, sent);
     } else if (roster_from_json(json_object_get(message, "roster"), &roster)) {
         group_take_roster(group, sender, &roster);
     }
@@ -211,4 +240,8 @@ void group_probes_tick(struct group *group)
     for (size_t link = 0; link < probes->socket_count; link++)
         for (int reads = 0; reads < READS_PER_TICK && receive(group, link); reads++)
             continue;
+    if (group_has_twin(group) && !group_is_leaving(group)) {
+        group_check_identity(group);
+        group_end_ring(group);
+    }
 }

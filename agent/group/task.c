@@ -81,10 +81,11 @@ void group_task_check(struct group *group, void (*then)(struct group *group))
     const char *name = roster_find(&next->roster, next->self)->name;
     const char *former = transactions_view(group->agent->transactions)->member;
     if (strcmp(name, former) != 0) { /* the node would get the member values of its former name */
-        group_task_end(group, refuse(group_task_error(group), TAG_OPERATION_FAILED, NULL,
-                                     "The agent has started as %s, and the host name is %s. Run "
-                                     "'systemctl restart noriad', and try again.",
-                                     former, name));
+        group_task_end(group,
+                       refuse(group_task_error(group), TAG_OPERATION_FAILED, NULL,
+                              "The host name was %s at the agent's start, and is %s now. Run "
+                              "'systemctl restart noriad', and try again.",
+                              former, name));
         return;
     }
     group->task.then = then;

@@ -57,7 +57,7 @@ def test_group_removal_counts_no_member_that_hangs_and_a_leave_says_who_misses_i
         assert "1 of 3" in refusal(alpha, "group", "remove", "charlie")
     in_sync(alpha, bravo)
     said = alpha.do("group", "leave")
-    assert "one that is present now: charlie." in said and "still counts this node" in said
+    assert "that this node has left: charlie." in said and "still counts this node" in said
     charlie.start()
     wait_for(lambda: set(charlie.states()) == {"bravo", "charlie"}, "charlie to learn", 120, 0.5)
 
@@ -204,6 +204,16 @@ def test_group_refusal_of_a_leave_names_what_ends_a_lock_or_a_trial(pair):
     alpha.do("discard")
 
 
+def test_group_refusal_of_a_commit_names_what_ends_a_local_confirmed_commit(pair):
+    alpha, _ = pair
+    alpha.do(*"set snmp-agent listen own address 127.0.0.1 port 161".split())
+    alpha.do("commit", "--confirm", "10m")
+    alpha.do("set", "null", "item", "shared")
+    follow(alpha, refusal(alpha, "commit"))
+    assert "<name>own<" not in running(alpha)
+    alpha.do("discard")
+
+
 def test_group_clone_stays_out_and_leaves_alone(network, pair):
     clone = copy_of(pair[1], network)
     on_node(clone, "sysctl", "net.ipv4.ip_nonlocal_bind=1")
@@ -232,19 +242,60 @@ def test_group_member_on_another_machine_waits_for_a_word(group_factory):
     no_alarm(alpha, "group-transport-down")
 
 
+def mac_of(member):
+    return on_node(member, "ip", "-brief", "link", "show", "eth0").split()[2]
+
+
+@pytest.mark.parametrize("prefix", ["192.0.2.", "2001:db8::"])
+def test_group_clone_with_the_same_address_never_enters_the_ring(group_factory, prefix):
+    def add_address(member, number):
+        member.node.ip(f"address replace {prefix}{number}/{'64 nodad' if ':' in prefix else 24} "
+                       "dev eth0")
+
+    alpha, bravo = group_factory(2, joined=False)
+    for member in (alpha, bravo):
+        add_address(member, member.number)
+    alpha.do("configure", text="set netconf-server listen six address :: port 8300\ncommit\n")
+    bravo.do("group", "join", alpha.invite("--address", prefix + "1"), "--yes",
+             "--address", prefix + "2")
+    clone = copy_of(bravo, group_factory)
+    in_sync(alpha, bravo)
+    add_address(clone, 2)
+    assert "this one stays out" in alarm(clone.start(), "group-member-cloned")
+    text = alarm(clone, "group-transport-down")
+    assert "member alpha is present" not in clone.log()
+    assert "nothing more to do" in follow(clone, text, "noria group leave")
+    no_alarm(clone, "group-member-cloned")
+    clone.node.ip("link set eth0 down")  # its kernel still answers for the address
+    alpha.node.ip("neigh flush all")
+    in_sync(alpha, bravo)
+
+
+def test_group_member_with_a_new_network_card_is_no_clone(pair):
+    alpha, bravo = pair
+    bravo.stop()
+    bravo.node.ip("link set eth0 address 02:00:00:00:00:77")
+    alpha.node.ip("neigh flush all")
+    in_sync(alpha, bravo.start())
+    assert "group-member-cloned" not in bravo.alarms()
+
+
 @pytest.mark.once
-def test_group_clone_with_the_same_address_is_named(group_factory):
+def test_group_clone_with_the_same_mac_address_gives_way(group_factory):
     alpha, bravo = group_factory(2)
     clone = copy_of(bravo, group_factory)
-    clone.node.ip(f"address add {bravo.address}/24 dev eth0")
+    in_sync(alpha, bravo)
+    clone.node.ip(f"link set eth0 address {mac_of(bravo)}",
+                  f"address add {bravo.address}/24 dev eth0")
     for member in (bravo, clone):  # an answer by ARP could go to the other one
-        mac = on_node(alpha, "ip", "-brief", "link", "show", "eth0").split()[2]
-        member.node.ip(f"neigh replace {alpha.address} lladdr {mac} dev eth0")
+        member.node.ip(f"neigh replace {alpha.address} lladdr {mac_of(alpha)} dev eth0")
     clone.start()
     text = alarm(alpha, "group-member-cloned")
+    assert "this one stays out" in alarm(clone, "group-member-cloned")
+    in_sync(alpha, bravo)
+    assert "group-member-cloned" not in bravo.alarms()
     clone.node.ip(f"address delete {bravo.address}/24 dev eth0")
     follow(clone.restart(), text)
-    alpha.node.ip("neigh flush all")
     no_alarm(alpha, "group-member-cloned")
     assert set(alpha.states()) == {"alpha", "bravo"} and not clone.states()
 

@@ -1,0 +1,135 @@
+/*
+ * A twin: another machine that acts as this member, with the same address and UUID.
+ *
+ * A node whose MAC address is not the noted one asks the link for its own address. If the noted MAC
+ * address answers, the original still runs. Proxy ARP and a new network card cause no such answer.
+ * All other twins are found by the other members (probes.c).
+ */
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <ifaddrs.h>
+#include <limits.h>
+#include <linux/netlink.h>
+#include <string.h>
+
+#include "agent/group/internal.h"
+#include "base/address_link.h"
+#include "base/checked_text.h"
+#include "base/file.h"
+#include "base/milliseconds.h"
+#include "base/state_folder.h"
+#include "privilege/privilege.h"
+
+/* The member's id, and below it the MAC address of its first link. It is in no backup. */
+#define INTERFACE_FILE "group-interface"
+#define MAC_BITS 48
+
+/* Two probes go out in this time, in milliseconds. */
+#define ASKING_MS 1500
+
+struct inquiry {
+    char interface[IF_NAMESIZE];
+    int family;
+    uint8_t octets[sizeof(struct in6_addr)];
+    uint64_t own, noted; /* MAC addresses; 0: there is none */
+    bool has_noted;      /* an interface of this node has the noted one, and may answer */
+    bool answered;
+};
+
+static uint64_t read_noted(const struct group *group)
+{
+    char path[PATH_MAX];
+    uint64_t stored;
+    snprintf(path, sizeof(path), "%s/" INTERFACE_FILE, group->agent->options.state_dir);
+    checked_number_read(AT_FDCWD, path, &stored);
+    return stored >> MAC_BITS == group->membership.self ? stored & ((UINT64_C(1) << MAC_BITS) - 1)
+                                                        : 0;
+}
+
+static bool write_file(int folder, const char *data, size_t size)
+{
+    return file_replace(folder, INTERFACE_FILE, INTERFACE_FILE ".new", data, size);
+}
+
+static void note(const struct group *group, uint64_t mac)
+{
+    char text[CHECKED_NUMBER_SIZE];
+    const uint64_t number = (uint64_t)group->membership.self << MAC_BITS | mac;
+    if (!state_folder_check())
+        state_folder_change(group->agent->options.state_dir, INTERFACE_FILE, text,
+                            checked_number_print(number, text), write_file);
+}
+
+static void find_interface(struct inquiry *inquiry, const char *address)
+{
+    struct ifaddrs *all;
+    char text[GROUP_ADDRESS_SIZE];
+    inquiry->family = strchr(address, ':') ? AF_INET6 : AF_INET;
+    if (inet_pton(inquiry->family, address, inquiry->octets) != 1 || getifaddrs(&all))
+        return;
+    for (const struct ifaddrs *entry = all; entry && !*inquiry->interface; entry = entry->ifa_next)
+        if (entry->ifa_addr && !uv_ip_name(entry->ifa_addr, text, sizeof(text)) &&
+            !strcmp(text, address))
+            address_link_name(privilege_open_netlink(NULL, NETLINK_ROUTE, 0), entry,
+                              inquiry->interface);
+    for (const struct ifaddrs *entry = all; entry; entry = entry->ifa_next) {
+        const uint64_t mac = neighbours_mac_of(entry);
+        if (mac && !strcmp(entry->ifa_name, inquiry->interface))
+            inquiry->own = mac;
+        inquiry->has_noted = inquiry->has_noted || (mac && mac == inquiry->noted);
+    }
+    freeifaddrs(all);
+}
+
+static void on_heard(void *arg, struct link_address address, uint64_t mac)
+{
+    struct inquiry *inquiry = arg;
+    const size_t size =
+        address.family == AF_INET ? sizeof(struct in_addr) : sizeof(struct in6_addr);
+    if (mac == inquiry->noted && address.family == inquiry->family &&
+        !memcmp(address.octets, inquiry->octets, size))
+        inquiry->answered = true;
+}
+
+/* @return Whether the answer is still to come. */
+static bool ask(struct group_twin *twin, struct inquiry *inquiry)
+{
+    if (!twin->asking_ms) {
+        twin->neighbours = (struct neighbours){.fds = {-1, -1}};
+        twin->asking_ms = milliseconds_now();
+    }
+    neighbours_read(&twin->neighbours, on_heard, inquiry);
+    if (inquiry->answered || milliseconds_now() - twin->asking_ms >= ASKING_MS)
+        return false;
+    neighbours_probe(&twin->neighbours,
+                     (struct link_address){inquiry->interface, inquiry->family, inquiry->octets});
+    return true;
+}
+
+bool group_has_twin(const struct group *group)
+{
+    return group->membership.self && group->twin.found_for == group->membership.self;
+}
+
+bool group_ask_for_twin(struct group *group, const char *address)
+{
+    if (group_has_twin(group))
+        return false;
+    struct inquiry inquiry = {.noted = read_noted(group)};
+    find_interface(&inquiry, address);
+    if (inquiry.own && inquiry.noted && !inquiry.has_noted && ask(&group->twin, &inquiry))
+        return true;
+    group_stop_asking(group);
+    if (inquiry.answered)
+        group->twin.found_for = group->membership.self;
+    else if (inquiry.own && inquiry.own != inquiry.noted)
+        note(group, inquiry.own);
+    return false;
+}
+
+void group_stop_asking(struct group *group)
+{
+    if (group->twin.asking_ms)
+        neighbours_close(&group->twin.neighbours, &group->agent->loop);
+    group->twin.asking_ms = 0;
+}
