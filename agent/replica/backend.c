@@ -123,7 +123,7 @@ static void on_soon(uv_idle_t *idle)
     replica_sync_advance(replica);
     if (!uv_is_active((uv_handle_t *)&replica->timer) &&
         (protocol_is_busy(replica->protocol) || replica->call || replica->membership_retry ||
-         replica->rehearsal.until || replica->sync.call))
+         replica->rehearsal.until || replica->sync_call))
         uv_timer_start(&replica->timer, on_timer, PROTOCOL_TICK_MS, 0);
 }
 

@@ -22,7 +22,7 @@ void replica_conflicts_write(const struct open_conflicts *open, struct text *out
     wire_add_string(out, open->members[SIDE_THEIRS]);
     conflicts_write(out, open->conflicts);
     if (open->conflicts->detailed)
-        conflicts_write_details(out, open->conflicts);
+        conflicts_write_details(out, open->conflicts, true);
 }
 
 /* State, on the readers' threads. */

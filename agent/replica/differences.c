@@ -12,10 +12,6 @@
 #include "agent/replica/internal.h"
 #include "agent/schema/secret_keys.h"
 #include "base/array.h"
-#include "base/yang_string.h"
-
-/* So many differences are told; the others are counted, but for users and rights. */
-#define LINES_MAX 200
 
 #define DEVICE_GROUP "/noria-device-group:device-group"
 #define USERS "/noria-agent:netconf-server/user"
@@ -31,7 +27,7 @@ struct comparison {
     struct entry **puts; /* one reference each */
     size_t put_count, put_room;
     struct text *lines;
-    size_t line_count, untold;
+    size_t line_count;
     bool follows; /* the joiner keeps no value of its own in this entry */
     bool copied;  /* a node of the joiner's was put into the group's entry */
     bool failed;
@@ -43,28 +39,27 @@ static void report(struct comparison *comparison, const struct lyd_node *node, c
 static void report(struct comparison *comparison, const struct lyd_node *node, const char *format,
                    ...)
 {
-    char text[512];
+    char *text;
     va_list arguments;
-    const char *module = lyd_owner_module(node)->name;
-    const bool rights = !strcmp(module, "ietf-netconf-acm") || !strcmp(module, "noria-agent");
-    if (++comparison->line_count > LINES_MAX && !rights) {
-        comparison->untold++;
+    va_start(arguments, format);
+    const int length = vasprintf(&text, format, arguments);
+    va_end(arguments);
+    comparison->line_count++;
+    if (length < 0) {
+        comparison->failed = true;
         return;
     }
     const bool row = node->schema->nodetype == LYS_LIST &&
                      !strcmp(node->schema->module->name, "noria-group-sync");
     char *path = row ? strdup(leaf_value(node, "path")) : lyd_path(node, LYD_PATH_STD, NULL, 0);
     secret_keys_remove(path);
-    va_start(arguments, format);
-    vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
-    yang_string_mend(text); /* it may have been cut in a character */
     for (char *at = text; (at = strpbrk(at, "\n\t"));)
         *at = ' ';
     text_add_string(comparison->lines, path ? path : LYD_NAME(node));
     text_add_string(comparison->lines, "\t");
     text_add_string(comparison->lines, text);
     text_add_string(comparison->lines, "\n");
+    free(text);
     free(path);
 }
 
@@ -261,7 +256,7 @@ static void compare_entries(struct comparison *comparison, const struct entry *o
 }
 
 struct words {
-    char text[200];
+    char text[GROUP_MEMBERS_MAX * (GROUP_NAME_SIZE + 2)];
 };
 
 static void add_word(struct words *words, const char *word)
@@ -322,7 +317,7 @@ static void compare_rows(struct comparison *comparison, const struct change *cha
                describe_placement(schema, comparison->group, path, change->after).text,
                comparison->there, comparison->result);
     else
-        report(comparison, any->node, "of the member %s is %.150s here and %.150s %s: %s",
+        report(comparison, any->node, "of the member %s is %s here and %s %s: %s",
                leaf_value(any->node, "member"), describe_value(change->before),
                describe_value(change->after), comparison->there, comparison->result);
 }
@@ -426,16 +421,11 @@ static size_t find_old_values(struct comparison *comparison, const struct snapsh
 static void compare(struct comparison *comparison)
 {
     struct change_set changes;
-    char more[64];
     comparison->failed =
         change_set_make(comparison->own, comparison->group, &changes, NULL) != DONE;
     for (size_t i = 0; i < changes.count && !comparison->failed; i++)
         compare_change(comparison, &changes.changes[i]);
     change_set_free(&changes);
-    if (comparison->untold) {
-        snprintf(more, sizeof(more), "And %zu more differences.\n", comparison->untold);
-        text_add_string(comparison->lines, more);
-    }
 }
 
 static void clear(struct comparison *comparison)
@@ -508,14 +498,15 @@ enum outcome replica_differences_list(const struct effective_view *view, const s
                                       const struct snapshot *target, const char *member,
                                       struct text *lines, struct error *err)
 {
-    char there[GROUP_NAME_SIZE + 4];
+    char there[GROUP_NAME_SIZE + 4], result[GROUP_NAME_SIZE + 24];
+    snprintf(result, sizeof(result), "this node takes %s's", member);
     snprintf(there, sizeof(there), "on %s", member);
     struct comparison comparison = {.view = view,
                                     .own = own,
                                     .group = target,
                                     .take = GROUP_TAKE_GROUP,
                                     .there = there,
-                                    .result = "this node follows",
+                                    .result = result,
                                     .syncs = true,
                                     .lines = lines};
     compare(&comparison);

@@ -74,12 +74,6 @@ struct rehearsal {
     uint64_t until; /**< When it is dropped. */
 };
 
-/** The operation sync-from. {0}: none is under way. */
-struct sync_call {
-    struct backend_call *call;
-    uint64_t deadline; /**< For the other member's package. */
-};
-
 /** What readers see. */
 struct shown_state {
     uv_mutex_t lock; /**< Guards what follows. */
@@ -121,9 +115,11 @@ struct replica {
     struct backend_call *call; /**< An operation that waits for its effect, or NULL. */
     uint64_t call_mark, call_deadline;
     uint32_t held_before[PROTOCOL_MEMBERS_MAX]; /**< Members that were held at that call; or 0. */
-    struct sync_call sync;
-    const struct replica_orders *orders; /**< Or NULL. */
-    int64_t stale_until; /**< See replica_may_be_stale(); by milliseconds_now(), or 0. */
+    struct backend_call *sync_call;             /**< The operation sync-from, or NULL. */
+    const struct replica_orders *orders;        /**< Or NULL. */
+    int64_t stale_until;    /**< See replica_may_be_stale(); by milliseconds_now(), or 0. */
+    uint64_t shown_edition; /**< Of shown.conflicts. */
+    size_t shown_merged;    /**< How many merged settings that text has. */
     struct shown_state shown;
 };
 
@@ -246,7 +242,7 @@ bool replica_sync_approve(struct replica *replica);
 /** The job has ended: answer the call. */
 void replica_sync_ended(struct replica *replica, enum job_end end, const struct error *error);
 
-/** End a call whose job has not begun in time. */
+/** End a call whose job cannot begin. */
 void replica_sync_advance(struct replica *replica);
 
 /* state.c */

@@ -47,6 +47,7 @@ static void judge_conflicts(const struct open_conflicts *open, struct judgement 
 static void judge_held(const struct replica_observation *seen, struct judgement *judgement)
 {
     const char *reason = seen->held_reason;
+    const bool lacks = seen->ahead && !strstr(reason, "'noria group accept'");
     char advice[400] = "";
     if (!strcmp(reason, PROTOCOL_SILENT))
         snprintf(advice, sizeof(advice), " Run 'systemctl restart noriad' there.");
@@ -55,13 +56,20 @@ static void judge_held(const struct replica_observation *seen, struct judgement 
                  " It catches up when its disk takes writes: 'noria --member %s alarms' shows the "
                  "fault.",
                  seen->held);
-    else if (seen->ahead && !strstr(reason, "'noria group accept'"))
-        snprintf(advice, sizeof(advice),
-                 " Mend that, or give up the commits that it lacks: 'noria --member %s group sync "
-                 "--from %s'.",
-                 seen->ahead, seen->held);
+    else if (lacks && seen->ahead_can_sync)
+        snprintf(
+            advice, sizeof(advice),
+            " Mend the cause, or undo that change on %s. To give up all commits that %s lacks, "
+            "run 'noria --member %s group sync --from %s'.",
+            seen->ahead, seen->held, seen->ahead, seen->held);
+    else if (lacks)
+        snprintf(
+            advice, sizeof(advice),
+            " Mend the cause, or undo that change on %s: 'noria --member %s history' lists the "
+            "commits.",
+            seen->ahead, seen->ahead);
     judgement_add(judgement, HELD, GROUP_SYNC,
-                  "%s does not take the commits of the group, and keeps what it has: %s%s",
+                  "%s cannot take the group's commits, and keeps its former configuration: %s%s",
                   seen->held, reason, advice);
 }
 
@@ -73,7 +81,7 @@ void replica_judge(const struct replica_observation *seen, struct judgement *jud
         judge_held(seen, judgement);
     if (!replica_is_writable(seen))
         judgement_add(judgement, NOT_WRITABLE, GROUP_SYNC,
-                      "%zu of the group's %zu members can commit together, and %s are needed: "
-                      "shared entries cannot be changed here.",
+                      "Only %zu of the group's %zu members can commit together, and %s are needed. "
+                      "The shared configuration cannot be changed here.",
                       seen->side, seen->members, seen->needs_all ? "all" : "half");
 }

@@ -15,6 +15,7 @@ struct replica_observation {
     const char *held;     /**< A member that is held, or NULL. */
     const char *held_reason;
     const char *ahead; /**< A member whose commits the held one lacks, or NULL. */
+    bool ahead_can_sync;
     struct open_conflicts open;
 };
 

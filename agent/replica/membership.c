@@ -170,12 +170,10 @@ static void submit(struct membership_run *run, enum outcome outcome, struct erro
 static void found(struct replica *replica)
 {
     struct membership_run *run = &replica->membership;
-    struct commit_id id = protocol_next_id(replica->protocol);
-    const struct vector first = {.ids = &id, .count = 1};
     struct error error = {0};
     begin_run(replica, MEMBERSHIP_BEGINS, "the group is founded");
     run->request.target = snapshot_ref(run->request.base);
-    delta_of_log(&run->deltas, &(struct version_log){.vector = first, .checkpoint = first}, NULL);
+    delta_of_founding(&run->deltas, protocol_next_id(replica->protocol));
     submit(run, DONE, &error);
 }
 
@@ -312,8 +310,8 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
     if (!package_open(&package, step->configuration, step->size) || !package.whole ||
         !package.log.vector.count)
         outcome = refuse(err, TAG_INVALID_VALUE, NULL,
-                         "The group's configuration cannot be read: its members may run a newer "
-                         "version of Noria, to which this node is to be upgraded.");
+                         "This node cannot read the group's configuration. If the members run a "
+                         "newer version of Noria, upgrade this node.");
     if (outcome == DONE)
         outcome = take_package(replica, &package, own, &group, err);
     if (outcome == DONE)
@@ -325,7 +323,7 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
         (validate(run, target, &cause) != DONE ||
          (step->lines.length && check_rules(replica, run->request.target, &cause) != DONE)))
         outcome = refuse(err, cause.tag, cause.path,
-                         "This node's configuration and the group's cannot stand together: %s "
+                         "This node's configuration and the group's are not valid together: %s "
                          "Change one of them, or join with --take-group or --take-node.",
                          error_message(&cause));
     if (outcome == DONE)

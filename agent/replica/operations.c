@@ -18,8 +18,8 @@ static enum outcome refuse_busy(const struct replica *replica, struct error *err
         return refuse(err, TAG_OPERATION_FAILED, NULL,
                       "This node is in no device group: 'noria group invite' founds one.");
     return replica->call ? refuse(err, TAG_IN_USE, NULL,
-                                  "Another decision is being carried out: try again when it is "
-                                  "done. 'noria group' shows how the members stand.")
+                                  "Another resolve, accept or sync is running: try again when it "
+                                  "is done. 'noria group' shows the members' states.")
                          : DONE;
 }
 
@@ -110,9 +110,9 @@ void replica_operations_advance(struct replica *replica)
     if (!ended && replica->started && uv_now(&replica->agent->loop) < replica->call_deadline)
         return;
     if (!ended)
-        fail(&call->error, TAG_OPERATION_FAILED, NULL,
-             "The members have not carried the decision out yet: 'noria group' shows how they "
-             "stand.");
+        fail(
+            &call->error, TAG_OPERATION_FAILED, NULL,
+            "The members have not carried the decision out yet: 'noria group' shows their states.");
     else if (reason)
         fail(&call->error, TAG_OPERATION_FAILED, NULL, "%s cannot take the changes: %s", member,
              reason);

@@ -45,13 +45,14 @@ static enum outcome judge(const struct replica *replica, const struct transactio
         *concerns = false;
         if (shared)
             return fail(err, TAG_RESOURCE_DENIED, NULL,
-                        "This member cannot read its list of members, and commits no shared "
-                        "entries: 'noria group' shows the ways out.");
+                        "This member cannot read its list of members, so it cannot change the "
+                        "shared configuration: 'noria group' shows the ways out.");
     }
     if (shared && pending && !replica->shared_unconfirmed)
-        return refuse(err, TAG_IN_USE, NULL,
-                      "A confirmed commit of this member's local entries is pending: it has to be "
-                      "confirmed or cancelled before shared entries change.");
+        return refuse(
+            err, TAG_IN_USE, NULL,
+            "A confirmed commit of this member's local settings is pending. Confirm it, or run "
+            "'noria commit --cancel', before you change the shared configuration.");
     return name_members(replica, part->terms, wish, err);
 }
 

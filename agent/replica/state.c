@@ -23,7 +23,14 @@ static struct obstacle find_obstacle(const struct replica *replica)
     int64_t since;
     bool locked;
     const char *holder = protocol_holder(replica->protocol, &locked);
-    if (locks_holder(replica->agent->locks, DATASTORE_RUNNING, &session, &since))
+    const char *fresh = protocol_fresh_source(replica->protocol);
+    if (fresh)
+        snprintf(obstacle.text, sizeof(obstacle.text),
+                 "All members that are present have lost their journals. 'noria group sync --from "
+                 "%s' starts "
+                 "anew with what that member has now.",
+                 fresh);
+    else if (locks_holder(replica->agent->locks, DATASTORE_RUNNING, &session, &since))
         snprintf(obstacle.text, sizeof(obstacle.text),
                  "A session has locked running: 'noria call kill-session session-id %u' ends it.",
                  (unsigned)session);
@@ -52,7 +59,7 @@ static size_t show_sync_states(struct replica *replica, struct replica_observati
         in_sync += sync == MEMBER_IN_SYNC;
         group_set_passed_over(replica->agent->group, replica->members[i].id,
                               wire_same(reason, PROTOCOL_SILENT));
-        if (sync == MEMBER_BEHIND)
+        if (sync == MEMBER_BEHIND || sync == MEMBER_JOINING)
             group_set_sync_state(replica->agent->group, replica->members[i].id, names[sync],
                                  find_obstacle(replica).text);
         else if (sync != MEMBER_AWAY)
@@ -62,15 +69,33 @@ static size_t show_sync_states(struct replica *replica, struct replica_observati
             seen->held = replica->members[i].name;
             seen->held_reason = reason;
             seen->ahead = protocol_sync_source(replica->protocol, replica->members[i].id);
+            seen->ahead_can_sync = seen->ahead && protocol_can_sync(replica->protocol, seen->ahead);
         }
     }
     return in_sync;
 }
 
-void replica_state_show(struct replica *replica)
+/* The list may be long, so it is written only when it changes. */
+static void show_conflicts(struct replica *replica, const struct open_conflicts *open)
 {
     struct shown_state *shown = &replica->shown;
     struct text conflicts = {0};
+    const size_t merged = open->conflicts ? open->conflicts->merged.count : 0;
+    if (open->edition == replica->shown_edition && merged == replica->shown_merged &&
+        !shown->conflicts.failed)
+        return;
+    replica->shown_edition = open->edition;
+    replica->shown_merged = merged;
+    replica_conflicts_write(open, &conflicts);
+    uv_mutex_lock(&shown->lock);
+    text_free(&shown->conflicts);
+    shown->conflicts = conflicts;
+    uv_mutex_unlock(&shown->lock);
+}
+
+void replica_state_show(struct replica *replica)
+{
+    struct shown_state *shown = &replica->shown;
     struct judgement judgement = {.table = &replica_conditions};
     struct replica_observation seen = {.members = replica->member_count,
                                        .side = protocol_side_size(replica->protocol),
@@ -79,10 +104,8 @@ void replica_state_show(struct replica *replica)
     const size_t in_sync = show_sync_states(replica, &seen);
     replica_judge(&seen, &judgement);
     conditions_publish(replica->agent, GROUP_SYNC, &judgement);
-    replica_conflicts_write(&seen.open, &conflicts);
+    show_conflicts(replica, &seen.open);
     uv_mutex_lock(&shown->lock);
-    text_free(&shown->conflicts);
-    shown->conflicts = conflicts;
     shown->writable = replica_is_writable(&seen);
     shown->in_sync = in_sync;
     shown->conflict_count = seen.open.total;
@@ -105,29 +128,35 @@ static enum outcome add_names(struct lyd_node *status, const char *leaf, const c
     return outcome;
 }
 
-static enum outcome add_status(const struct shown_state *shown, struct lyd_node *top,
-                               struct error *err)
+/* The core thread does not wait while the nodes of a long list are made. */
+static enum outcome add_status(struct shown_state *shown, struct lyd_node *top, struct error *err)
 {
-    enum outcome outcome =
-        state_add(top, "status/writable", shown->writable ? "true" : "false", err);
-    struct lyd_node *status = (struct lyd_node *)child_node(top, "status");
-    if (outcome != DONE || !status)
-        return outcome;
-    outcome = add_names(status, "committed-on", shown->holders, err);
-    if (outcome == DONE)
+    struct text conflicts = {0};
+    enum outcome outcome = DONE;
+    uv_mutex_lock(&shown->lock);
+    if (shown->grouped)
+        outcome = state_add(top, "status/writable", shown->writable ? "true" : "false", err);
+    struct lyd_node *status = shown->grouped ? (struct lyd_node *)child_node(top, "status") : NULL;
+    if (outcome == DONE && status)
+        outcome = add_names(status, "committed-on", shown->holders, err);
+    if (outcome == DONE && status)
         outcome = add_names(status, "not-committed-on", shown->lacking, err);
-    return outcome == DONE ? replica_conflicts_add(&shown->conflicts, status, err) : outcome;
+    if (shown->conflicts.length)
+        text_add(&conflicts, shown->conflicts.data, shown->conflicts.length);
+    uv_mutex_unlock(&shown->lock);
+    if (outcome == DONE && status)
+        outcome =
+            conflicts.failed ? fail_memory(err) : replica_conflicts_add(&conflicts, status, err);
+    text_free(&conflicts);
+    return outcome;
 }
 
 enum outcome replica_state_operational(struct backend *backend, const struct state_request *request,
                                        struct error *err)
 {
-    struct shown_state *shown = &backend->agent->replica->shown;
     enum outcome outcome = DONE;
-    uv_mutex_lock(&shown->lock);
-    for (size_t i = 0; i < request->count && shown->grouped; i++)
+    for (size_t i = 0; i < request->count; i++)
         if (!request->entries[i]->unit->list)
-            outcome = add_status(shown, request->nodes[i], err);
-    uv_mutex_unlock(&shown->lock);
+            outcome = add_status(&backend->agent->replica->shown, request->nodes[i], err);
     return outcome;
 }

@@ -12,9 +12,6 @@
 #include "base/hash_table.h"
 #include "base/log.h"
 
-/* So long the other member's package may take, in milliseconds. */
-#define PACKAGE_MS 25000
-
 void replica_sync_call(struct backend *backend, struct backend_call *call)
 {
     struct replica *replica = backend->data;
@@ -29,10 +26,10 @@ void replica_sync_call(struct backend *backend, struct backend_call *call)
     else if (!source || source == replica->self)
         refuse(err, TAG_INVALID_VALUE, NULL,
                "'%s' is no other member of the group: 'noria group' lists them.", name);
-    else if (replica->sync.call || replica->call || replica->membership.active)
+    else if (replica->sync_call || replica->call || replica->membership.active)
         refuse(err, TAG_IN_USE, NULL,
-               "Another decision is being carried out: try again when it is done. 'noria group' "
-               "shows how the members stand.");
+               "Another resolve, accept or sync is running: try again when it is done. 'noria "
+               "group' shows the members' states.");
     else if (locks_holder(replica->agent->locks, DATASTORE_RUNNING, &session, &since))
         refuse(err, TAG_IN_USE, NULL,
                "A session has locked running: 'noria --member %s call kill-session session-id %u' "
@@ -44,7 +41,7 @@ void replica_sync_call(struct backend *backend, struct backend_call *call)
         call_done(call, err->outcome);
         return;
     }
-    replica->sync = (struct sync_call){call, uv_now(backend->loop) + PACKAGE_MS};
+    replica->sync_call = call;
     replica_wake(replica);
 }
 
@@ -52,7 +49,7 @@ void replica_sync_set_up(struct replica *replica)
 {
     struct run *run = &replica->run;
     run->gate.late = false;
-    run->job_request.user = replica->sync.call->origin->user;
+    run->job_request.user = replica->sync_call->origin->user;
     run->job_request.comment = "sync";
 }
 
@@ -78,7 +75,7 @@ static void output_lines(struct replica *replica, const struct shared_changes *c
                          const struct text *orders)
 {
     const struct run *run = &replica->run;
-    struct backend_call *call = replica->sync.call;
+    struct backend_call *call = replica->sync_call;
     struct text lines = {0};
     replica_differences_list(replica->view, run->job_request.base, run->job_request.target,
                              run->job->member, &lines, &call->error);
@@ -86,8 +83,14 @@ static void output_lines(struct replica *replica, const struct shared_changes *c
     replica_hide_differences(replica->agent, call->origin, &lines);
     if (changes->destroy)
         text_add_string(&lines, "These changes remove volumes or destroy data on this node.\n");
-    if (changes->count && replica->member_count > 2)
-        text_add_string(&lines, "Members that have this node's commits follow it.\n");
+    if (run->job->founds) {
+        text_add_string(&lines, run->job->member);
+        text_add_string(&lines, " has lost the group's configuration. All members that are present "
+                                "start anew with what it has now.\n");
+    } else if (changes->count && replica->member_count > 2) {
+        text_add_string(&lines,
+                        "The members that are in sync with this node get these changes, too.\n");
+    }
     if (lines.failed)
         fail_memory(&call->error);
     char *rest = NULL, *line = lines.length ? strtok_r(lines.data, "\n", &rest) : NULL;
@@ -99,7 +102,7 @@ static void output_lines(struct replica *replica, const struct shared_changes *c
 bool replica_sync_approve(struct replica *replica)
 {
     const struct transaction_request *request = &replica->run.job_request;
-    struct backend_call *call = replica->sync.call;
+    struct backend_call *call = replica->sync_call;
     const char *expected = leaf_value(call->request, "digest");
     const bool dry_run = leaf_is(call->request, "dry-run", "true");
     struct shared_changes changes;
@@ -128,15 +131,15 @@ bool replica_sync_approve(struct replica *replica)
 
 static void answer(struct replica *replica)
 {
-    struct backend_call *call = replica->sync.call;
-    replica->sync = (struct sync_call){0};
+    struct backend_call *call = replica->sync_call;
+    replica->sync_call = NULL;
     call_done(call, call->error.outcome);
 }
 
 void replica_sync_ended(struct replica *replica, enum job_end end, const struct error *error)
 {
     const struct protocol_job *job = replica->run.job;
-    struct backend_call *call = replica->sync.call;
+    struct backend_call *call = replica->sync_call;
     if (end == JOB_STORED) {
         log_notice(AREA_COMMIT, "%s has taken the configuration of %s", call->origin->user,
                    job->member);
@@ -150,7 +153,8 @@ void replica_sync_ended(struct replica *replica, enum job_end end, const struct 
              job->member, error_message(error));
     } else if (error->outcome != DONE) {
         fail(&call->error, error->tag, NULL,
-             "This member cannot take the configuration of %s: %s Mend that, or go the other way: "
+             "This member cannot take the configuration of %s: %s Mend the cause, or sync in the "
+             "other direction: "
              "'noria --member %s group sync --from %s'.",
              job->member, error_message(error), job->member, replica->view->member);
     }
@@ -159,15 +163,12 @@ void replica_sync_ended(struct replica *replica, enum job_end end, const struct 
 
 void replica_sync_advance(struct replica *replica)
 {
-    struct backend_call *call = replica->sync.call;
+    struct backend_call *call = replica->sync_call;
     if (!call || (replica->run.job && replica->run.job->replaces) ||
-        (replica->started && protocol_awaits_sync(replica->protocol) &&
-         uv_now(&replica->agent->loop) < replica->sync.deadline))
+        (replica->started && protocol_awaits_sync(replica->protocol)))
         return;
-    protocol_cancel_sync(replica->protocol);
-    fail(&call->error, TAG_OPERATION_FAILED, NULL,
-         "No readable configuration has come from %s, and nothing was changed: 'noria group' shows "
-         "how that member is.",
-         leaf_value(call->request, "member"));
+    protocol_end_sync(replica->protocol, &call->error);
+    if (call->error.outcome == DONE)
+        fail(&call->error, TAG_RESOURCE_DENIED, NULL, "The agent is stopping: try again later.");
     answer(replica);
 }

@@ -94,10 +94,20 @@ static void print_merged(const struct lyd_node *status)
     DATA_FOR(status, "merged-setting", setting)
         print_setting(setting, "  ");
     if (total > shown)
-        terminal_print(PLAIN, "  And %" PRIu64 " more.\n", total - shown);
+        terminal_print(PLAIN, "  %" PRIu64 " more are not listed.\n", total - shown);
     if (!data_find(status, "merged-settings"))
         terminal_print(PLAIN, "A member with an earlier version has made this list, so a decision "
                               "may change more of each entry. Upgrade it to see all settings.\n");
+}
+
+static void print_unlisted(const struct lyd_node *status)
+{
+    const uint64_t total = data_number(status, "conflicts"), shown = data_count(status, "conflict");
+    if (total > shown)
+        terminal_print(PLAIN,
+                       "These are %" PRIu64 " of %" PRIu64 " conflicts. 'resolve' decides only "
+                       "the listed ones, and then lists the next.\n",
+                       shown, total);
 }
 
 static bool lists_side(const struct lyd_node *status, const char *member)
@@ -122,8 +132,8 @@ static bool print_further_members(struct session *session, const struct lyd_node
         any = true;
     }
     if (any)
-        terminal_print(PLAIN, ". Sides are merged two at a time. A member that is on neither of "
-                              "these sides has its turn afterwards.\n");
+        terminal_print(PLAIN, ". Sides are merged two at a time. The conflicts of any further side "
+                              "are listed after this merge.\n");
     lyd_free_all(data);
     return any;
 }
@@ -210,7 +220,7 @@ static enum status show_conflicts(struct session *session, const struct decision
     if (session_get(session, SYNC_STATUS, &data, &err) != DONE)
         return command_failed(&err);
     const struct lyd_node *status = data_find(data, "status");
-    const uint64_t total = data_number(status, "conflicts"), shown = data_count(status, "conflict");
+    const uint64_t total = data_number(status, "conflicts");
     if (terminal.json && data)
         lyd_print_file(stdout, data, LYD_JSON, 0);
     terminal.mute = terminal.json;
@@ -218,8 +228,7 @@ static enum status show_conflicts(struct session *session, const struct decision
         print_progress(decision, status);
     DATA_FOR(status, "conflict", conflict)
         print_conflict(conflict);
-    if (total > shown)
-        terminal_print(PLAIN, "And %" PRIu64 " more.\n", total - shown);
+    print_unlisted(status);
     if (total)
         print_merged(status);
     char *cause = wording_of_message(data_text(status, "invalid-merge"));
@@ -301,8 +310,6 @@ static char *join_words(char *const *words, size_t count)
 static size_t print_decision(const struct decision *decision)
 {
     const struct lyd_node *status = decision->status;
-    const uint64_t total = data_number(status, "conflicts"),
-                   listed = data_count(status, "conflict");
     size_t shown = 0;
     DATA_FOR(status, "conflict", conflict) {
         if (!decides(decision, conflict))
@@ -310,8 +317,8 @@ static size_t print_decision(const struct decision *decision)
         print_conflict(conflict);
         shown++;
     }
-    if (shown && !decision->count && total > listed)
-        terminal_print(PLAIN, "And %" PRIu64 " more.\n", total - listed);
+    if (shown && !decision->count)
+        print_unlisted(status);
     if (shown)
         print_merged(status);
     return shown;

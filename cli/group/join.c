@@ -179,12 +179,32 @@ bool group_is_agreed(const char *verb, const char *question)
     return false;
 }
 
-static bool has_line(const struct lyd_node *reply, const struct lyd_node *wanted)
+static int compare_lines(const void *one, const void *other)
 {
-    DATA_FOR(reply, "line", line)
-        if (!strcmp(lyd_get_value(line), lyd_get_value(wanted)))
-            return true;
-    return false;
+    return strcmp(*(const char *const *)one, *(const char *const *)other);
+}
+
+static enum outcome refuse_new_lines(const struct lyd_node *shown, const struct lyd_node *reply,
+                                     struct error *err)
+{
+    const char **lines = calloc(data_count(shown, "line") + 1, sizeof(*lines));
+    enum outcome outcome = DONE;
+    size_t count = 0;
+    if (!lines)
+        return fail_memory(err);
+    DATA_FOR(shown, "line", line)
+        lines[count++] = lyd_get_value(line);
+    qsort((void *)lines, count, sizeof(*lines), compare_lines);
+    DATA_FOR(reply, "line", line) {
+        const char *text = lyd_get_value(line);
+        if (outcome == DONE && !bsearch((const void *)&text, (const void *)lines, count,
+                                        sizeof(*lines), compare_lines))
+            outcome = refuse(err, TAG_IN_USE, NULL,
+                             "A commit or an order has changed the differences, and nothing was "
+                             "done. Repeat the command: the token is still good.");
+    }
+    free((void *)lines);
+    return outcome;
 }
 
 /* Either side may have got commits or orders while the person has read the differences. */
@@ -192,11 +212,8 @@ static enum outcome check_shown(struct join *join, const struct lyd_node *shown,
 {
     struct lyd_node *reply = NULL;
     enum outcome outcome = run_round(join, true, &reply, err);
-    DATA_FOR(reply, "line", line)
-        if (outcome == DONE && !has_line(shown, line))
-            outcome = refuse(err, TAG_IN_USE, NULL,
-                             "A commit or an order has changed the differences, and nothing was "
-                             "done. Repeat the command: the token is still good.");
+    if (outcome == DONE)
+        outcome = refuse_new_lines(shown, reply, err);
     lyd_free_all(reply);
     return outcome;
 }

@@ -1,14 +1,16 @@
-"""A commit by Ansible or by SNMP on one member of a device group holds on all."""
+"""A commit by Ansible, SNMP or RESTCONF on one member of a device group holds on all."""
 
+import json
 import shutil
 
 import pytest
 
 from daemon import AGENT, PERMIT_ADMIN, make_user
 from group import Network
-from group_sync import SYNC, edit, in_sync, item, server, servers, weight
+from group_sync import SYNC, edit, in_sync, item, running, server, servers, weight
 from netconf import wait_for
 from playbooks import fleet_player, host, player
+from restconf import ALL, HASH, JSON, PASSWORD, VS, settings
 from test_snmp import REAL, run
 
 SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>all</name><address>127.0.0.1</address>'
@@ -37,6 +39,27 @@ def test_a_set_by_snmp_holds_on_all_members_of_the_group(pair):
     done = snmp(bravo, "snmpset", row, "u", "5")
     assert done.returncode == 0, done.stderr
     assert [weight(member, "set") for member in pair] == ["5", "5"]
+
+
+def test_a_change_by_restconf_holds_on_all_members_of_the_group_or_on_none(pair):
+    alpha, bravo = pair
+
+    def send(path, body):
+        """The body of the answer, and its status."""
+        return run(*bravo.node.prefix, "curl", "-s", "--noproxy", "*", "-w", "%{http_code}",
+                   "--cacert", str(bravo.state / "restconf.crt"), "-u", f"admin:{PASSWORD}",
+                   "-X", "PATCH", "-H", f"Content-Type: {JSON}", "-d", json.dumps(body),
+                   f"https://localhost:8443/restconf/data{path}", timeout=60).stdout
+    assert "<ok/>" in edit(alpha, server("rest", 11) + item("fussy") + f"""
+        <netconf-server xmlns="{AGENT}"><user><name>admin</name><password>{HASH}</password></user>
+        </netconf-server>""" + settings("<enabled>true</enabled><port>8443</port>"))
+    leaf = f"{ALL}/virtual-server=rest/real-server=198.51.100.11,80/weight"
+    wait_for(lambda: send(leaf, {f"{VS}:weight": 9}) == "204", "the change", pause=0.3)
+    assert [weight(member, "rest") for member in pair] == ["9", "9"]
+    refusal = send("/noria-group-sync:group-sync", {"noria-group-sync:group-sync": {
+        "member-value": [{"path": "/noria-null:null/item[name='fussy']/prepare",
+                          "member": "alpha", "value": "refuse"}]}})
+    assert "On alpha: " in refusal and not any("member-value" in running(one) for one in pair)
 
 
 @pytest.mark.once

@@ -6,8 +6,8 @@ import shlex
 import pytest
 
 import cli
-from group import Network
-from group_sync import in_sync, items, running, servers, sync_status, weight
+from group import Network, fixture_group_factory  # noqa: F401 (a fixture)
+from group_sync import edit, in_sync, item, items, running, servers, sync_status, weight
 from netconf import wait_for
 from vrrp import Node
 
@@ -163,6 +163,36 @@ def test_a_person_decides_only_the_conflicts_of_a_group_that_were_shown(pair):
     assert all("value a" in bravo.do("config", "null", "item", name) for name in ("seen", "late"))
     assert re.search(r"\broot\b.*\bmerge\b", merger.do("history"))
     configure(alpha, "delete null item seen", "delete null item late")
+
+
+@pytest.mark.once
+def test_long_lists_of_a_group_leave_nothing_out(group_factory):
+    def many(name, value):
+        return "".join(item(f"{name}{number}", f"<value>{value}</value>") for number in range(1010))
+
+    def planned(shown):
+        return len(re.findall(r"item new\d+ value: alpha a \(planned\)", shown))
+    alpha, bravo = both = group_factory(2)
+    assert "<ok/>" in edit(alpha, many("old", "old") + many("new", "old"))
+    bravo.stop()
+    assert "<ok/>" in edit(alpha, many("old", "a") + many("new", "a"))
+    alpha.stop()
+    assert "<ok/>" in edit(bravo.start(), many("old", "b"))
+    alpha.start()
+    for member in both:
+        wait_for(lambda member=member: "group-conflict" in member.alarms(), "conflicts", pause=0.3)
+        with member.session() as session:  # it sends its status again, without the long list
+            session.rpc("<lock><target><running/></target></lock>")
+    for member in both:
+        shown = member.noria("group", "conflicts").out
+        assert len(headings(shown)) == 1000 and "1000 of 1010 conflicts" in shown
+        assert planned(shown) == 1010
+    assert bravo.do("group", "sync", "--from", "alpha", "--dry-run").count(" here and a on") == 2020
+    left = alpha.noria("group", "resolve", "--take", "bravo").out
+    assert len(headings(left)) == 10 and not set(headings(left)) & set(headings(shown))
+    assert left.count("bravo b (planned)") == 1000 and planned(left) == 1010
+    assert not resolve(bravo, "alpha")
+    assert [running(alpha).count(f">{value}<") for value in "ab"] == [1020, 1000]
 
 
 def test_an_invalid_merge_of_a_group_costs_only_the_settings_at_fault(pair):

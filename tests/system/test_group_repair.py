@@ -1,6 +1,7 @@
 """Ways out of a device group's bad states. The tests run the commands that the product advises."""
 
 import re
+import shlex
 
 import pytest
 
@@ -157,7 +158,7 @@ def test_group_advice_frees_a_held_member(members, reader):
     assert "<ok/>" in commit(alpha, item("picky") + row("picky", "prepare", "bravo", "refuse"),
                              f'<without xmlns="{SYNC}">bravo</without>')
     advice = alarm(members[reader], "group-member-held")
-    assert "go the other way" in bravo.noria("group", "sync", "--from", "alpha", "--yes").err
+    assert "other direction" in bravo.noria("group", "sync", "--from", "alpha", "--yes").err
     assert "picky is only here" in obey(members[reader], advice)
     in_sync(*members)
     assert all("picky" not in items(member) for member in members)
@@ -174,6 +175,85 @@ def test_group_member_without_its_journal_catches_up(members):
     assert "<ok/>" in edit(bravo, item("later"))
     assert "later" in items(alpha)
     alpha.do("configure", text="delete null item kept\ncommit\n")
+
+
+def test_group_starts_anew_without_journals_and_a_member_with_one_is_a_conflict(group_factory):
+    alpha, bravo, charlie = trio = group_factory(3)
+    assert "<ok/>" in edit(alpha, item("former"))
+    charlie.stop()
+    for member in (alpha, bravo):
+        lose_journal(member)
+        member.config.write_text(member.config.read_text() + item(f"of-{member.name}"))
+    for member in (alpha, bravo):
+        member.start()
+    shown = obey(alpha, reason(alpha, "alpha"))
+    assert "of-alpha is only here" in shown and "start anew" in shown
+    in_sync(alpha, bravo)
+    assert items(alpha) == items(bravo) == ["of-bravo"]
+    alarm(charlie.start(), "group-conflict")
+    charlie.do("group", "resolve", "--take", "charlie")
+    in_sync(*trio)
+    assert items(alpha) == ["former"]
+
+
+def test_group_advice_frees_a_held_member_without_its_journal(group_factory):
+    alpha, bravo = group_factory(2)
+    lose_journal(bravo)
+    assert "<ok/>" in edit(alpha, item("picky") + row("picky", "prepare", "bravo", "refuse"))
+    advice = alarm(bravo.start(), "group-member-held")
+    assert "cannot take it back" in edit(bravo, item("refused"))
+    assert "picky is only here" in obey(alpha, advice)
+    in_sync(alpha, bravo)
+    assert "<ok/>" in edit(bravo, item("later")) and items(alpha) == ["later"]
+
+
+def commit_apart(*changes):
+    """Each member commits its change while all others are down. All of them stay down."""
+    for member, _ in changes:
+        member.stop()
+    for member, change in changes:
+        assert "<ok/>" in commit(member.start(), change, f'<alone xmlns="{SYNC}"/>')
+        member.stop()
+
+
+def resolve_as_advised(member):
+    """Returns the list of conflicts."""
+    alarm(member, "group-conflict")
+    shown = member.noria("group", "conflicts").out
+    assert "are merged" in member.do(*shlex.split(cli.advice_of(shown, "noria group resolve"))[1:])
+    return shown
+
+
+def test_group_merge_is_valid_with_the_values_of_a_member_that_is_away(members):
+    alpha, bravo, charlie = members
+    assert "<ok/>" in edit(alpha, server("main", 40))
+    charlie.stop()
+    moved = f"""<group-sync xmlns="{SYNC}"><member-value><member>charlie</member>
+        <path>/noria-virtual-server:virtual-servers/virtual-server[name='main']/address</path>
+        <value>203.0.113.41</value></member-value></group-sync>"""
+    commit_apart((alpha, moved), (bravo, server("second", 41)))
+    bravo.start()
+    assert re.search("not valid together: .*On charlie: ", resolve_as_advised(alpha.start()))
+    in_sync(alpha, bravo, charlie.start())
+
+
+@pytest.mark.parametrize("state", ["held", "conflict"])
+def test_group_advice_helps_a_member_that_returns_and_refuses_a_merge(members, state):
+    alpha, bravo, charlie = members
+    sour, sweet = f"sour-{state}", f"sweet-{state}"
+    charlie.stop()
+    commit_apart((alpha, item(sour) + row(sour, "prepare", "charlie", "refuse")),
+                 (bravo, item(sweet)),
+                 *([(charlie, item("own-of-charlie"))] if state == "conflict" else []))
+    in_sync(alpha.start(), bravo.start())
+    assert {sour, sweet} <= set(items(alpha))
+    charlie.start()
+    if state == "held":
+        assert f"{sweet} is only here" in obey(charlie, alarm(charlie, "group-member-held"))
+    else:
+        assert "told to refuse" in resolve_as_advised(charlie)
+    in_sync(*members)
+    assert sour not in items(alpha) and (sweet in items(charlie)) == (state == "conflict")
 
 
 def test_group_lock_of_a_silent_member_ends(members):
@@ -273,12 +353,14 @@ def test_group_join_shows_orders_and_rights_and_takes_either_side(group_factory,
 
 def test_group_join_applies_only_what_it_has_shown(group_factory):
     alpha, bravo = group_factory(2, joined=False)
-    assert "<ok/>" in edit(alpha, server("web", 1, more="<description>shop</description>"))
+    assert "<ok/>" in edit(alpha, server("web", 1, more="<description>shop</description>")
+                           + "".join(item(f"n{number}") for number in range(250)))
     assert "<ok/>" in edit(bravo, server("web", 1))
     words = ["group", "join", alpha.invite(), "--take-node"]
     terminal = cli.Terminal(bravo, *words,
                             program=[*bravo.node.prefix, cli.NORIA, "--socket", bravo.socket])
     terminal.wait_for("[y/N]")
+    assert terminal.read().count("is only in the group: all members lose it") == 250
     for line in ("set virtual-server late address 203.0.113.2:80",
                  "set --member alpha virtual-server late scheduler rr",
                  "set --member alpha virtual-server late", "commit"):

@@ -14,7 +14,7 @@ import pytest
 
 from daemon import BUILD, SOURCE, YANG_DIRS
 from group import Network
-from group_sync import edit, in_sync, item, items, sync_status
+from group_sync import edit, in_sync, item, items, obey, sync_status
 from netconf import wait_for
 from test_group_orders import agree
 from test_readiness import ADDRESS, Director, instance
@@ -108,6 +108,30 @@ def quarrel(new, old, name):
     wait_for(lambda: sync_status(new).findtext("conflicts") == "1", "the conflict", pause=0.3)
 
 
+def refuse_a_merge(new, old):
+    """The earlier release reviews no merge, so it is held if its engine refuses one."""
+    old.stop()
+    new.commit("set null item sour", f"set --member {old.name} null item sour prepare refuse")
+    new.stop()
+    assert "<ok/>" in edit(old.start(), item("sweet"))
+    new.start()
+    wait_for(lambda: "sweet" in items(new), "the merge", pause=0.3)
+    obey(new, wait_for(lambda: new.alarms().get("group-member-held"), "the alarm", pause=0.3))
+    in_sync(new, old)
+    assert "sweet" in items(old) and "sour" not in items(new)
+
+
+def refuse_a_catch_up(new, old):
+    """The earlier release has no sync, so the advice is to undo the change there."""
+    old.do("set", "null", "item", "bitter")
+    old.do("set", "--member", new.name, "null", "item", "bitter", "prepare", "refuse")
+    old.do("commit", "--without", new.name)
+    advice = wait_for(lambda: new.alarms().get("group-member-held"), "the alarm", pause=0.3)
+    assert "group sync" not in advice and "root" in obey(new, advice)
+    old.commit("delete null item bitter")
+    in_sync(new, old)
+
+
 def work_together(new, old):
     for member, other in ((new, old), (old, new)):
         member.do("set", "null", "item", f"tried-on-{member.name}")
@@ -132,6 +156,8 @@ def test_group_upgrade_loses_no_commit_and_no_request(pair, first):
     def roll():
         upgrade(one, other)
         work_together(one, other)
+        refuse_a_merge(one, other)
+        refuse_a_catch_up(one, other)
         upgrade(other, one)
     answers = meanwhile(request_until, one, roll)
     assert len(answers) > 10 and all(answers)

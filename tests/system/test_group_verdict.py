@@ -5,7 +5,8 @@ import signal
 
 import pytest
 
-from group import fixture_group_factory  # noqa: F401 (a fixture)
+from cli import advice_of
+from group import fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import SYNC, edit, in_sync, item, lose_journal, obey, server, weight
 from netconf import stays, wait_for
 from verdict import Verdict, wait_until_not_well, wait_until_well
@@ -80,6 +81,8 @@ def test_the_verdict_names_an_instance_without_a_master_and_a_shared_address(dir
     bravo.node.ip("address del 203.0.113.1/32 dev eth0")
     wait_for(lambda: "group-address-shared" not in alpha.alarms(), "its end", pause=0.5)
     assert "instance lost." in lasting(alpha, "group-no-master").text
+    advice = advice_of(alpha.alarms()["group-no-master"], "noria")
+    assert "lost" in alpha.noria(*advice.split()[1:]).out
 
 
 def test_the_verdict_sees_a_member_without_the_commit_on_trial(group_factory):
@@ -102,13 +105,11 @@ def test_the_verdict_sees_members_that_have_all_lost_their_journals(group_factor
         lose_journal(member)
     for member in pair:
         member.start()
-    assert "lost the group's configuration" in edit(alpha, server("web", 1))
-    assert lasting(alpha, "group-member-joining")
-    obey(bravo, lasting(bravo, "group-member-joining").text, "noria group leave")
-    wait_for(lambda: alpha.states() == {"alpha": "level"}, "bravo to be gone")
-    assert "<ok/>" in edit(alpha, server("web", 1, weight=5))
-    bravo.join(alpha, "--take-group")
+    wait_until_whole(*pair)
+    assert "'noria group sync --from bravo'" in edit(alpha, server("web", 1))
+    assert "start anew" in obey(bravo, lasting(bravo, "group-member-joining").text)
     well(alpha, bravo)
+    assert "<ok/>" in edit(alpha, server("web", 1, weight=5))
     assert weight(bravo, "web") == "5"
 
 

@@ -130,6 +130,44 @@ static void the_judge_of_the_replica_counts_members(void **state)
     }
 }
 
+static void a_member_of_an_earlier_version_is_not_told_to_sync(void **state)
+{
+    for (int can_sync = 0; can_sync < 2; can_sync++) {
+        struct judgement judgement = {.table = &replica_conditions};
+        replica_judge(&(struct replica_observation){.members = 2,
+                                                    .side = 1,
+                                                    .held = "bravo",
+                                                    .held_reason = "No.",
+                                                    .ahead = "alpha",
+                                                    .ahead_can_sync = can_sync},
+                      &judgement);
+        assert_non_null(strstr(judgement.conditions[0].text,
+                               can_sync ? "'noria --member alpha group sync --from bravo'"
+                                        : "'noria --member alpha history'"));
+        judgement_free(&judgement);
+    }
+}
+
+static void hear_probe(struct group *group, const char *text)
+{
+    group_take_probe(group, 2, 0, text, strlen(text));
+}
+
+static void only_the_later_of_two_agents_that_run_at_once_gives_way(void **state)
+{
+    static struct group group = {.membership.self = 1,
+                                 .peers = {{.id = 1}, {.id = 2}},
+                                 .peer_count = 2,
+                                 .probes.start = 100};
+    /* A replay from before a restart; the earlier agent; another member. */
+    hear_probe(&group, "{\"twin\":1,\"start\":100,\"sent\":99}");
+    hear_probe(&group, "{\"twin\":1,\"start\":150,\"sent\":160}");
+    hear_probe(&group, "{\"twin\":3,\"start\":100,\"sent\":160}");
+    assert_false(group_has_twin(&group));
+    hear_probe(&group, "{\"twin\":1,\"start\":100,\"sent\":101}");
+    assert_true(group_has_twin(&group));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -138,6 +176,8 @@ int main(void)
         cmocka_unit_test(the_judge_compares_what_members_hold),
         cmocka_unit_test(the_judge_lets_a_resource_allow_two_primaries),
         cmocka_unit_test(the_judge_of_the_replica_counts_members),
+        cmocka_unit_test(a_member_of_an_earlier_version_is_not_told_to_sync),
+        cmocka_unit_test(only_the_later_of_two_agents_that_run_at_once_gives_way),
     };
     return cmocka_run_group_tests(tests, given_schema, forget_schema);
 }

@@ -1,9 +1,9 @@
 /*
  * The protocol of a device group on bad days. Each seed runs two to five members, whose clients
  * commit, lock and confirm; between any two messages or writes a member may crash, hang or be cut
- * off, its engine may refuse and its disk fill up. Some seeds restore or lose state folders, or
- * remove and add members. When the faults have ended, the commands that the members advise have to
- * make them in sync without a commit lost.
+ * off, its engine may refuse and its disk fill up. Some seeds restore or lose state folders, even
+ * all of them, or remove and add members. When the faults have ended, the commands that the members
+ * advise have to make them in sync without a commit lost.
  *
  *     NORIA_SEEDS=10000 unit_group_simulation       more seeds than the usual 300
  *     NORIA_SEED=17 unit_group_simulation           one alone
@@ -13,113 +13,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "tests/unit/group_members.h"
+#include "tests/unit/group_clients.h"
 
 #include <cmocka.h>
 
 #define STEPS 2500
-
-/* Clients. */
-
-static void edit(struct configuration *configuration)
-{
-    const size_t entry = draw(draw(2) ? FIRST_ROW : ENTRIES),
-                 fields = entry < FIRST_ROW ? FIELDS : 1;
-    unsigned *values = configuration->values[entry];
-    const bool exists = values[0], deletes = exists && !draw(6);
-    const size_t field = draw((unsigned)fields);
-    for (size_t i = 0; i < fields; i++)
-        if (deletes || !exists || i == field) /* few values, so that changes repeat and go back */
-            values[i] = deletes ? 0 : draw(3) ? 1 + draw(2) : ++world.last_value;
-    drop_orphans(configuration);
-}
-
-/* Most edits are valid, as a refused one gives the members little to do. */
-static void edit_with_care(struct configuration *configuration)
-{
-    const struct configuration before = *configuration;
-    do {
-        *configuration = before;
-        edit(configuration);
-    } while (
-        !(is_valid(configuration, world.count) && engine_takes(&before, configuration, false)) &&
-        draw(8));
-}
-
-static void ask(struct member *member)
-{
-    const unsigned kind = draw(14);
-    if (member->asks || world.request_count + 1 >= REQUESTS)
-        return;
-    member->base = member->wanted = member->running;
-    member->request = (struct protocol_request){
-        .kind = kind == 0                      ? ROUND_CONFIRMED_COMMIT
-                : kind == 1 && !member->locked ? ROUND_LOCK
-                                               : ROUND_COMMIT,
-        .alone = !draw(3),
-        .without = {draw(20) ? 0 : world.members[draw((unsigned)world.count)].id}};
-    for (unsigned left = member->request.kind == ROUND_LOCK ? 0 : 1 + draw(2); left; left--)
-        edit_with_care(&member->wanted);
-    member->asks = true;
-    member->own_serial = ++world.request_count;
-    protocol_request(member->protocol, &member->request);
-}
-
-/* @param winner SIDE_BOTH: the settings are in no conflict. */
-static void note_shown(struct decision *decision, const struct shown_settings *settings,
-                       enum side winner)
-{
-    for (size_t i = 0; i < settings->count; i++) {
-        const struct shown_setting *setting = &settings->list[i];
-        const size_t entry = entry_of(setting->path), field = (size_t)(setting->path[4] - '0');
-        for (size_t side = 0; side < 2; side++)
-            decision->shown[side].values[entry][field] =
-                (unsigned)strtoul(setting->values[side], NULL, 10);
-        decision->promised.values[entry][field] =
-            decision->shown[winner == SIDE_BOTH ? setting->taken : winner].values[entry][field];
-        world.resolved[entry][field] = world.resolved[entry][field] || winner != SIDE_BOTH;
-    }
-}
-
-/* Decide one conflict or all. Without faults, the person does as the conflicts advise. */
-static struct decision resolve(struct member *member)
-{
-    const struct open_conflicts open = protocol_conflicts(member->protocol);
-    struct decision decision = {0};
-    if (!open.conflicts || strlen(open.members[SIDE_THEIRS]) != 1) /* a former member */
-        return decision;
-    const struct conflict *list = open.conflicts->list;
-    const size_t chosen = draw((unsigned)open.conflicts->count);
-    const enum side advised = world.faults ? SIDE_BOTH : list[chosen].advised;
-    const enum side winner = advised == SIDE_BOTH ? (enum side)draw(2) : advised;
-    bool all = draw(2);
-    for (size_t i = 0; i < open.conflicts->count; i++)
-        all = all && list[i].advised == list[chosen].advised;
-    for (size_t side = 0; side < 2; side++)
-        decision.sides[side] = &world.members[open.members[side][0] - 'a'];
-    decision.promised = decision.shown[0] = decision.shown[1] = *committed(decision.sides[0]);
-    note_shown(&decision, &open.conflicts->merged, SIDE_BOTH);
-    for (size_t i = 0; i < open.conflicts->count; i++)
-        if (all || i == chosen)
-            note_shown(&decision, &list[i].settings, winner);
-    seen.resolved += protocol_resolve(member->protocol, decision.sides[winner]->id, &chosen, !all,
-                                      "root", NULL) == DONE;
-    return decision;
-}
-
-static void sync_from(struct member *member, const struct member *source)
-{
-    if (protocol_sync(member->protocol, source->id, NULL) == DONE)
-        world.lossy = true;
-}
-
-/* A held member advises to mend its engine, or else that another member syncs from it. */
-static void give_way_to(const struct member *member)
-{
-    const char *reason, *ahead = protocol_sync_source(member->protocol, member->id);
-    if (ahead && protocol_sync_state(member->protocol, member->id, &reason) == MEMBER_HELD)
-        sync_from(&world.members[ahead[0] - 'a'], member);
-}
 
 /* What the agent does by itself. @return Whether there was something to do. */
 static bool attend(struct member *member)
@@ -197,11 +95,25 @@ static void bring_back(struct member *member)
     start(member);
 }
 
+/* The member is left with the configuration of its first start. */
+static void lose_journal(struct member *member)
+{
+    struct disk disk = {0};
+    crash(member);
+    edit(&disk.running);
+    copy_disk(&member->disk, &disk);
+    world.lossy = true;
+}
+
 static void strike(struct member *member)
 {
     const unsigned fault = draw(world.seed % 7 ? 18 : 20);
     if (!member->up) {
         bring_back(member);
+    } else if (world.seed % 13 == 0 && !draw(10)) {
+        for (size_t i = 0; i < world.count; i++)
+            if (draw(8))
+                lose_journal(&world.members[i]);
     } else if (fault < 3) {
         crash(member);
     } else if (fault < 5) {
@@ -232,7 +144,8 @@ static void check_members(void)
                "an engine does not hold its member's configuration");
         for (size_t k = 0; k < i && one->up; k++) {
             const struct member *other = &world.members[k];
-            if (other->up && vector_same(&one->log.vector, &other->log.vector))
+            if (other->up && one->log.vector.count &&
+                vector_same(&one->log.vector, &other->log.vector))
                 expect(equal(committed(one), committed(other)),
                        "equal vectors have different entries");
         }
@@ -313,6 +226,8 @@ static void become_in_sync(const struct member *but)
         world.decision = (struct decision){0};
         if (member->picky)
             give_way_to(member);
+        if (member != but)
+            start_anew(member);
         pass_time(200);
     }
 }
@@ -379,6 +294,8 @@ static void play(uint64_t seed)
             resolve(member);
         else if (seed % 11 == 0 && !draw(200) && is_awake(member))
             sync_from(member, &world.members[draw((unsigned)world.count)]);
+        else if (seed % 13 == 0 && !draw(50) && is_awake(member))
+            start_anew(member);
         else if (!work(member) && !draw(4))
             pass_time(draw(8) ? 10 : 500);
         check_members();
@@ -415,7 +332,7 @@ static bool play_seeds(void (*play_one)(uint64_t seed))
     return count >= 300;
 }
 
-static void members_become_level_and_lose_nothing(void **state)
+static void members_get_in_sync_and_lose_nothing(void **state)
 {
     const bool many = play_seeds(play);
     play(2420); /* a sync between members whose logs have no common version */
@@ -427,11 +344,12 @@ static void members_become_level_and_lose_nothing(void **state)
         "%lu confirmations, %lu rollbacks\n",
         seen.commits, seen.errors, seen.catch_ups, seen.merges, seen.invalid, seen.resolved,
         seen.confirmed, seen.taken_back);
-    print_message("%lu decided merges compared with their lists, %lu removals, %lu lost journals\n",
-                  seen.compared, seen.removals, seen.losses);
+    print_message("%lu decided merges compared with their lists, %lu removals, %lu lost journals, "
+                  "%lu new starts\n",
+                  seen.compared, seen.removals, seen.losses, seen.foundings);
     assert_true(!many || (seen.commits && seen.errors && seen.merges && seen.invalid &&
                           seen.resolved && seen.confirmed && seen.taken_back && seen.compared &&
-                          seen.removals && seen.losses && seen.syncs));
+                          seen.removals && seen.losses && seen.syncs && seen.foundings));
 }
 
 static void commit_alone(struct member *member)
@@ -474,6 +392,89 @@ static void advice_helps_with_an_engine_that_goes_on_refusing(void **state)
                 (seen.invalid > invalid && seen.syncs > syncs));
 }
 
+/* Two members merge while the third is away, whose engine may refuse the result. */
+static void play_with_a_picky_member_away(uint64_t seed)
+{
+    struct member *away = &world.members[2];
+    found(seed, 3);
+    away->picky = true;
+    for (size_t i = 0; i < world.count; i++)
+        world.members[i].side = (unsigned)i;
+    announce();
+    run_dry();
+    for (size_t i = 0; i < 6; i++)
+        commit_alone(&world.members[i % 2]);
+    if (seed % 2)
+        commit_alone(away);
+    world.members[1].side = 0;
+    announce();
+    become_in_sync(away);
+    set_sides(1);
+    become_in_sync(NULL);
+}
+
+static void advice_helps_a_member_that_was_away_during_a_merge(void **state)
+{
+    const unsigned long invalid = seen.invalid, syncs = seen.syncs;
+    assert_true(!play_seeds(play_with_a_picky_member_away) ||
+                (seen.invalid > invalid && seen.syncs > syncs));
+}
+
+static void run_for(uint64_t milliseconds)
+{
+    for (const uint64_t end = world.now + milliseconds; run_dry(), world.now < end;)
+        pass_time(100);
+}
+
+/* The first of two members in conflict begins a sync, while the other one hangs for a time. */
+static void sync_from_a_slow_member(uint64_t hangs)
+{
+    found(1, 2);
+    world.members[0].side = 1;
+    announce();
+    for (struct member *member = world.members; run_dry(), member < world.members + 2; member++) {
+        member->base = member->wanted = member->running;
+        member->wanted.values[0][0] = member->id;
+        member->asks = true;
+        member->own_serial = ++world.request_count;
+        protocol_request(member->protocol, &member->request);
+    }
+    set_sides(1);
+    run_for(1000);
+    assert_non_null(protocol_conflicts(world.members[0].protocol).conflicts);
+    world.members[1].hangs_until = world.now + hangs;
+    assert_int_equal(protocol_sync(world.members[0].protocol, world.members[1].id, NULL), DONE);
+}
+
+static void a_sync_outlasts_a_silent_source_and_a_broken_ring(void **state)
+{
+    for (unsigned breaks = 0; breaks < 2; breaks++) {
+        sync_from_a_slow_member(breaks ? 0 : 10000);
+        world.members[0].side = breaks;
+        announce();
+        run_for(3000);
+        set_sides(1);
+        run_for(10000);
+        assert_true(is_in_sync(NULL));
+        assert_int_equal(world.members[0].running.values[0][0], world.members[1].id);
+        clean_up();
+    }
+}
+
+static void a_sync_ends_if_its_source_stays_silent(void **state)
+{
+    struct error error = {0};
+    sync_from_a_slow_member(60000);
+    run_for(26000);
+    assert_false(protocol_awaits_sync(world.members[0].protocol));
+    protocol_end_sync(world.members[0].protocol, &error);
+    assert_non_null(strstr(error_message(&error), "b has not sent its configuration within 25 s"));
+    error_clear(&error);
+    run_for(40000);
+    assert_int_equal(world.members[0].running.values[0][0], world.members[0].id);
+    clean_up();
+}
+
 /* While corosync forms a new ring, messages wait. Then each member's come in a burst. */
 static void a_ring_that_has_stalled_makes_no_member_silent(void **state)
 {
@@ -502,8 +503,11 @@ static void a_ring_that_has_stalled_makes_no_member_silent(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(members_become_level_and_lose_nothing),
+        cmocka_unit_test(members_get_in_sync_and_lose_nothing),
         cmocka_unit_test(advice_helps_with_an_engine_that_goes_on_refusing),
+        cmocka_unit_test(advice_helps_a_member_that_was_away_during_a_merge),
+        cmocka_unit_test(a_sync_outlasts_a_silent_source_and_a_broken_ring),
+        cmocka_unit_test(a_sync_ends_if_its_source_stays_silent),
         cmocka_unit_test(a_ring_that_has_stalled_makes_no_member_silent)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -106,7 +106,7 @@ static struct world {
 /* What all seeds have come across. */
 static struct {
     unsigned long commits, errors, merges, catch_ups, invalid, resolved, confirmed, taken_back;
-    unsigned long compared, removals, losses, syncs;
+    unsigned long compared, removals, losses, syncs, foundings;
 } seen;
 
 static void expect(bool holds, const char *what)
@@ -384,6 +384,7 @@ static void publish(struct member *member)
     member->running = member->target;
     seen.merges += member->job && member->job->merges;
     seen.syncs += member->job && member->job->replaces;
+    seen.foundings += member->job && member->job->founds;
     seen.catch_ups += member->kind == ROUND_CATCH_UP;
     seen.confirmed += member->unconfirmed_ends && member->kind == ROUND_COMMIT;
     if (member->kind == ROUND_LOCK)

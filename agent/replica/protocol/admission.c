@@ -53,12 +53,12 @@ static enum admission judge_holder(const struct protocol *protocol, const struct
     if (locked)
         refuse(err, tag, NULL,
                "A session on %s has locked running: try again when it is done. "
-               "'noria commit --without %s%s' passes over that member.",
+               "'noria commit --without %s%s' leaves that member out.",
                name, name, alone);
     else
         refuse(err, tag, NULL,
                "A confirmed commit is pending on %s: confirm or cancel it there first. "
-               "'noria commit --without %s%s' passes over that member.",
+               "'noria commit --without %s%s' leaves that member out.",
                name, name, alone);
     return ADMISSION_REFUSE;
 }
@@ -88,17 +88,27 @@ static enum admission refuse_minority(const struct protocol *protocol, const str
 static enum admission judge_self(const struct protocol *protocol, bool any_size, uint64_t waited,
                                  struct error *err)
 {
-    const char *held = protocol->self.status.held;
+    const char *held = protocol->self.status.held, *fresh = protocol_fresh_source(protocol);
     const bool empty = !protocol->log->vector.count;
     if (protocol->broken)
         fail(err, TAG_RESOURCE_DENIED, NULL,
              "The agent lacks memory: run 'systemctl restart noriad'.");
     else if (empty && !held && waited < CATCH_UP_MS)
         return ADMISSION_WAIT;
-    else if (empty)
+    else if (empty && fresh)
+        fail(err, TAG_RESOURCE_DENIED, NULL,
+             "All members that are present have lost the group's configuration. 'noria group sync "
+             "--from %s' starts anew with what that member has now.",
+             fresh);
+    else if (empty && !held)
         fail(err, TAG_RESOURCE_DENIED, NULL,
              "This member has lost the group's configuration, and gets it from the next member "
-             "that it meets. If no member has it any more, run 'noria group leave'.");
+             "that it meets. If no member will return, run 'noria group leave'.");
+    else if (empty)
+        fail(err, TAG_RESOURCE_DENIED, NULL,
+             "This member has lost the group's configuration, and cannot take it back: %s 'noria "
+             "alarms' shows the ways out.",
+             held);
     else if (held && !any_size)
         fail(err, TAG_RESOURCE_DENIED, NULL,
              "This member lacks commits of the group, and cannot catch up: %s Commit on another "

@@ -43,8 +43,8 @@ static void hold(struct protocol *protocol, const char *reason)
 static void hold_unreadable(struct protocol *protocol)
 {
     merging_clear(protocol);
-    hold(protocol, "The entries of the other members cannot be read: they may run a newer "
-                   "version, to which this member is to be upgraded.");
+    hold(protocol, "This member cannot read the configuration of the others. If they run a newer "
+                   "version, upgrade this member.");
 }
 
 /* Who merges. */
@@ -248,7 +248,7 @@ void catch_up_receive_package(struct protocol *protocol, struct wire_reader *rea
         catch_up->token != protocol->self.token)
         return;
     if (!package_open(&package, reader->at, (size_t)(reader->end - reader->at)))
-        hold(protocol, "What the other members send cannot be read.");
+        hold(protocol, "This member cannot read what the others send.");
     else if (vector_same(&package.log.vector, &source->status.vector))
         reconcile_package(protocol, source, &package);
     else

@@ -135,14 +135,14 @@ void conflicts_read(struct wire_reader *reader, struct conflicts *conflicts)
     }
 }
 
-void conflicts_write_details(struct text *out, const struct conflicts *conflicts)
+void conflicts_write_details(struct text *out, const struct conflicts *conflicts, bool merged)
 {
     for (size_t i = 0; i < conflicts->count; i++) {
         wire_add_number(out, conflicts->list[i].advised);
         write_settings(out, &conflicts->list[i].settings, 1);
     }
     wire_add_number(out, conflicts->merged_total);
-    write_settings(out, &conflicts->merged, 0);
+    write_settings(out, &conflicts->merged, merged ? 0 : conflicts->merged.count);
 }
 
 void conflicts_read_details(struct wire_reader *reader, struct conflicts *conflicts)
@@ -156,6 +156,14 @@ void conflicts_read_details(struct wire_reader *reader, struct conflicts *confli
     }
     conflicts->merged_total = wire_number(reader);
     read_settings(reader, &conflicts->merged);
+}
+
+void conflicts_keep_merged(struct conflicts *conflicts, struct conflicts *earlier)
+{
+    if (conflicts->merged.count)
+        return;
+    conflicts->merged = earlier->merged;
+    earlier->merged = (struct shown_settings){0};
 }
 
 void conflicts_clear(struct conflicts *conflicts)

@@ -98,20 +98,25 @@ struct conflicts {
     struct conflict *list; /**< Owned. */
     size_t count, room;
     struct shown_settings merged; /**< What the merge changes beside the conflicts. */
-    size_t merged_total;          /**< With those that are not listed. */
+    size_t merged_total;          /**< More than `merged` has: that list has not come yet. */
     bool detailed; /**< If not, an earlier version has listed one setting of each entry. */
 };
 
 /** Add an empty conflict. @return NULL for want of memory. */
 struct conflict *conflicts_add(struct conflicts *conflicts);
 
-/** Append the fields that all versions read; and those that earlier versions ignore. */
+/** Append the fields that all versions read. */
 void conflicts_write(struct text *out, const struct conflicts *conflicts);
-void conflicts_write_details(struct text *out, const struct conflicts *conflicts);
+
+/** Append those that earlier versions ignore. @param merged With that list, which has no limit. */
+void conflicts_write_details(struct text *out, const struct conflicts *conflicts, bool merged);
 
 /** Read them in that order. The reader is bad for want of memory, too. */
 void conflicts_read(struct wire_reader *reader, struct conflicts *conflicts);
 void conflicts_read_details(struct wire_reader *reader, struct conflicts *conflicts);
+
+/** Move the list `merged` from an earlier message about the same conflicts, if it was left out. */
+void conflicts_keep_merged(struct conflicts *conflicts, struct conflicts *earlier);
 
 /** Free them, and empty the list. */
 void conflicts_clear(struct conflicts *conflicts);

@@ -147,7 +147,9 @@ struct review {
 struct sync {
     uint32_t source;       /**< 0: no package is wanted. */
     struct commit_id pull; /**< {0}: the source is still to be asked. */
-    char *orders;          /**< Of the last job. Owned. */
+    uint64_t since;
+    struct error error; /**< Why the last one has ended without a job. */
+    char *orders;       /**< Of the last job. Owned. */
 };
 
 struct protocol {
@@ -157,8 +159,9 @@ struct protocol {
     struct peer self;
     struct peer peers[PROTOCOL_MEMBERS_MAX]; /**< The other members. */
     size_t peer_count;
-    bool broken;         /**< The log lacks a stored delta, for want of memory. */
-    bool status_changed; /**< The others are still to be told. */
+    bool broken;           /**< The log lacks a stored delta, for want of memory. */
+    bool status_changed;   /**< The others are still to be told. */
+    uint64_t told_edition; /**< Of the conflicts whose merged settings they have been told. */
     bool taking_back;
     uint64_t spoke;     /**< When this member last sent a vote. */
     uint64_t echo;      /**< When it sent the last vote that has come back. */

@@ -140,6 +140,11 @@ enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const 
     if (!finder)
         return refuse(err, TAG_DATA_MISSING, NULL,
                       "The members that are present have no conflict.");
+    if (finder->status.conflicts.merged.count < finder->status.conflicts.merged_total)
+        return refuse(
+            err, TAG_IN_USE, NULL,
+            "The list of the merge's changes is still on its way, and nothing was decided: "
+            "'noria group conflicts' shows it in a moment.");
     const struct peer *opponent = protocol_any_member(protocol, finder->status.opponent);
     const bool ours = on_one_side(protocol_any_member(protocol, winner), finder);
     if (!ours && !on_one_side(protocol_any_member(protocol, winner), opponent))

@@ -6,9 +6,8 @@
 #include "agent/replica/protocol/versions.h"
 #include "base/array.h"
 
-/* Each status message carries the list, so it has so many conflicts and other settings at most. */
+/* Each status message carries the conflicts. A decision takes only listed ones; the next follow. */
 #define CONFLICTS_SHOWN 1000
-#define MERGED_SHOWN 1000
 
 static struct entry_versions versions_of(const struct planned_entry *entry, const char *base)
 {
@@ -192,9 +191,9 @@ void merge_plan_changes(const struct merge_plan *plan, struct text changes[2])
 /* What people see. */
 
 static bool copy_settings(struct shown_settings *to, const struct shown_settings *from,
-                          enum side taken, size_t most)
+                          enum side taken)
 {
-    for (size_t i = 0; i < from->count && to->count < most; i++) {
+    for (size_t i = 0; i < from->count; i++) {
         const struct shown_setting *setting = &from->list[i];
         if (!shown_settings_add(to, setting->path, setting->values[SIDE_OURS],
                                 setting->values[SIDE_THEIRS], taken))
@@ -227,7 +226,7 @@ static bool show_difference(const struct merge_plan *plan, const struct planned_
     bool failed = false;
     if (!choice->open) {
         conflicts->merged_total += difference->settings.count;
-        return copy_settings(&conflicts->merged, &difference->settings, choice->side, MERGED_SHOWN);
+        return copy_settings(&conflicts->merged, &difference->settings, choice->side);
     }
     while (at < conflicts->count && conflicts->list[at].choice != difference->choice)
         at++;
@@ -242,8 +241,7 @@ static bool show_difference(const struct merge_plan *plan, const struct planned_
         conflict->name = wire_copy(entry->owner ? entry->owner : entry->name, &failed);
     for (size_t side = 0; side < 2; side++)
         keep_later_note(&conflict->notes[side], entry->notes[side], &failed);
-    return !failed &&
-           copy_settings(&conflict->settings, &difference->settings, SIDE_BOTH, SIZE_MAX) &&
+    return !failed && copy_settings(&conflict->settings, &difference->settings, SIDE_BOTH) &&
            conflict->settings.count;
 }
 

@@ -65,7 +65,10 @@ char *merge_plan_text(const struct merge_plan *plan, const char *name, bool *fai
 /** Write what the merge changes on each side, as a job has it. */
 void merge_plan_changes(const struct merge_plan *plan, struct text changes[2]);
 
-/** List the first conflicts of a detailed plan, each whole. @return false for want of memory. */
+/**
+ * List the first conflicts of a detailed plan, each whole, and all settings that need no decision.
+ * @return false for want of memory.
+ */
 bool merge_plan_show(const struct merge_plan *plan, struct conflicts *conflicts);
 
 /** Free what the plan owns, and empty it. */

@@ -125,6 +125,7 @@ void protocol_free(struct protocol *protocol)
     if (!protocol)
         return;
     free(protocol->sync.orders);
+    error_clear(&protocol->sync.error);
     round_clear(protocol);
     catch_up_clear(protocol);
     review_clear(protocol);
@@ -160,6 +161,9 @@ void protocol_set_members(struct protocol *protocol, uint32_t self,
     if (peer_count)
         memcpy(protocol->peers, peers, peer_count * sizeof(*peers));
     protocol->peer_count = peer_count;
+    /* A ring that forms anew may have lost messages. */
+    protocol->sync.pull = (struct commit_id){0};
+    protocol->told_edition = 0;
     status_changed(protocol);
     advance(protocol);
 }

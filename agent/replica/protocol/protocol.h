@@ -58,6 +58,7 @@ struct protocol_job {
     const char *decider; /**< Of a merge: the user who has decided last; else NULL. */
     bool merges;         /**< A catch-up in which this member has commits of its own. */
     bool replaces;       /**< A catch-up by protocol_sync(). */
+    bool founds;         /**< A sync from a member that has lost all commits. */
     const char *orders;  /**< Of a sync: the other member's, or NULL if it tells none. */
     bool only_check;     /**< Check it for all members, prepare it, and end it without a change. */
 };
@@ -174,11 +175,17 @@ void protocol_ended(struct protocol *protocol, enum job_end end, struct error *e
  */
 enum outcome protocol_sync(struct protocol *protocol, uint32_t source, struct error *err);
 
-/** Whether the job of a sync is still to begin. Without the other member, it never does. */
+/** Whether the job of a sync is still to begin. That ends after a time without the package. */
 bool protocol_awaits_sync(const struct protocol *protocol);
 
-/** Give up a sync whose job has not begun. */
-void protocol_cancel_sync(struct protocol *protocol);
+/** End a sync whose job has not begun. @param[out] err Why it has failed, if it has. */
+void protocol_end_sync(struct protocol *protocol, struct error *err);
+
+/** If all present members have lost their commits: another one, for a sync. Else NULL. */
+const char *protocol_fresh_source(const struct protocol *protocol);
+
+/** Whether a member is known to run a version with reviews and syncs. */
+bool protocol_can_sync(const struct protocol *protocol, const char *member);
 
 /** The name of a member that answers and has commits that the given one lacks; or NULL. */
 const char *protocol_sync_source(const struct protocol *protocol, uint32_t member);

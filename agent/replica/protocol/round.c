@@ -484,7 +484,7 @@ static void take_veto(struct protocol *protocol, uint32_t member, const struct e
         fail(own, error->tag, error->path, "On %s: %s", name, error_message(error));
     else
         fail(own, error->tag, error->path,
-             "On %s: %s 'noria commit --without %s%s' passes over that member.", name,
+             "On %s: %s 'noria commit --without %s%s' leaves that member out.", name,
              error_message(error), name, alone_option(protocol));
     own->outcome = error->outcome;
     if (error->app_tag)
@@ -514,8 +514,8 @@ void round_receive_end(struct protocol *protocol, uint32_t sender, struct commit
     else if (round->own && !round->decided && !round->aborted &&
              ++protocol->attempts > ATTEMPTS_MAX)
         fail(&round->error, TAG_RESOURCE_DENIED, NULL,
-             "%s does not come to an end with this commit, and nothing was changed: 'noria commit "
-             "--without %s%s' passes over it.",
+             "%s drops out of this commit again and again, and nothing was changed: 'noria commit "
+             "--without %s%s' leaves that member out.",
              protocol_name(protocol, sender), protocol_name(protocol, sender),
              alone_option(protocol));
     abort_round(protocol);

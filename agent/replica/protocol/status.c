@@ -2,6 +2,7 @@
  * What members say of themselves, and what follows from it for people.
  */
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/replica/protocol/internal.h"
 
@@ -81,9 +82,10 @@ void status_send(struct protocol *protocol, struct commit_id round, enum stage s
     wire_add_string(&out, error->path);
     wire_add_string(&out, error->app_tag);
     wire_add_string(&out, error->message);
-    conflicts_write_details(&out, &status->conflicts);
+    conflicts_write_details(&out, &status->conflicts, protocol->told_edition != status->edition);
     wire_add_number(&out, status->sides);
-    protocol_send(protocol, &out);
+    if (protocol_send(protocol, &out))
+        protocol->told_edition = status->edition;
 }
 
 void status_receive(struct protocol *protocol, struct peer *peer, struct wire_reader *reader)
@@ -120,7 +122,12 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
     if (!peer->known || token != peer->token)
         peer->changed = protocol_now(protocol);
     /* The peer may have dropped our status, if it did not know of this member then. */
-    protocol->status_changed = protocol->status_changed || !peer->known;
+    if (!peer->known) {
+        protocol->status_changed = true;
+        protocol->told_edition = 0;
+    }
+    if (status.conflicts.count && status.edition == peer->status.edition)
+        conflicts_keep_merged(&status.conflicts, &peer->status.conflicts);
     status_clear(&peer->status);
     peer->status = status;
     peer->token = token;
@@ -254,6 +261,14 @@ size_t protocol_side_size(const struct protocol *protocol)
                  !(forked && status_with_conflicts(protocol));
     }
     return count;
+}
+
+bool protocol_can_sync(const struct protocol *protocol, const char *member)
+{
+    for (size_t i = 0; i < protocol->peer_count; i++)
+        if (!strcmp(protocol->peers[i].member.name, member))
+            return protocol->peers[i].status.conflicts.detailed;
+    return true;
 }
 
 const char *protocol_sync_source(const struct protocol *protocol, uint32_t member)

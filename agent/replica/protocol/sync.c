@@ -8,9 +8,31 @@
 
 #include "agent/replica/protocol/internal.h"
 
-static bool can_send(const struct peer *peer)
+/* So long the package may take, in milliseconds. Its sender may be silent or away meanwhile. */
+#define SYNC_MS 25000
+
+static bool answers(const struct peer *peer)
 {
-    return peer && status_is_known(peer) && !peer->silent;
+    return peer && peer->member.present && peer->known && !peer->silent;
+}
+
+const char *protocol_fresh_source(const struct protocol *protocol)
+{
+    const char *name = NULL;
+    for (size_t i = 0; i < protocol->peer_count; i++) {
+        const struct peer *peer = &protocol->peers[i];
+        if (peer->member.present && (!peer->known || peer->status.vector.count))
+            return NULL;
+        name = !name && answers(peer) ? peer->member.name : name;
+    }
+    return protocol->log->vector.count ? NULL : name;
+}
+
+/* A member without commits is a source only if no catch-up is going to fill it. */
+static bool is_source(const struct protocol *protocol, const struct peer *peer)
+{
+    return answers(peer) &&
+           (peer->status.vector.count || peer->status.held || protocol_fresh_source(protocol));
 }
 
 static bool is_occupied(const struct protocol *protocol)
@@ -18,29 +40,37 @@ static bool is_occupied(const struct protocol *protocol)
     return protocol->round.active || protocol->catch_up.state == CATCH_UP_RUNNING;
 }
 
-static bool is_frozen(const struct protocol *protocol)
+static enum outcome check_self(const struct protocol *protocol, struct error *err)
 {
-    return protocol->self.status.local.locked || protocol->self.status.local.unconfirmed;
+    if (protocol->broken)
+        return refuse(err, TAG_RESOURCE_DENIED, NULL,
+                      "The agent lacks memory: run 'systemctl restart noriad'.");
+    if (protocol->self.status.local.locked)
+        return refuse(err, TAG_IN_USE, NULL,
+                      "A session has locked running: try again when it is done. 'noria show "
+                      "netconf-state/sessions' lists the sessions.");
+    if (protocol->self.status.local.unconfirmed)
+        return refuse(err, TAG_IN_USE, NULL,
+                      "A confirmed commit is pending: 'noria commit --cancel' ends it.");
+    return DONE;
 }
 
 enum outcome protocol_sync(struct protocol *protocol, uint32_t source, struct error *err)
 {
-    if (!can_send(protocol_peer(protocol, source)))
+    const struct peer *peer = protocol_peer(protocol, source);
+    struct sync *sync = &protocol->sync;
+    if (!is_source(protocol, peer))
         return refuse(err, TAG_RESOURCE_DENIED, NULL,
-                      "%s is away, hangs, or lacks the group's configuration: 'noria group' shows "
-                      "the other members.",
-                      protocol_name(protocol, source));
-    if (protocol->broken)
-        return refuse(err, TAG_RESOURCE_DENIED, NULL,
-                      "The agent lacks memory: run 'systemctl restart noriad'.");
-    if (is_frozen(protocol))
-        return refuse(err, TAG_IN_USE, NULL, "%s",
-                      protocol->self.status.local.locked
-                          ? "A session has locked running: try again when it is done. 'noria show "
-                            "netconf-state/sessions' lists the sessions."
-                          : "A confirmed commit is pending: 'noria commit --cancel' ends it.");
-    protocol->sync.source = source;
-    protocol->sync.pull = (struct commit_id){0};
+                      "%s %s. 'noria group' shows the other members.",
+                      protocol_name(protocol, source),
+                      answers(peer) ? "has lost the group's configuration, and is still catching up"
+                                    : "is away or does not answer");
+    if (check_self(protocol, err) != DONE)
+        return REFUSED;
+    error_clear(&sync->error);
+    sync->source = source;
+    sync->pull = (struct commit_id){0};
+    sync->since = protocol_now(protocol);
     sync_advance(protocol);
     return DONE;
 }
@@ -50,17 +80,34 @@ bool protocol_awaits_sync(const struct protocol *protocol)
     return protocol->sync.source;
 }
 
-void protocol_cancel_sync(struct protocol *protocol)
+void protocol_end_sync(struct protocol *protocol, struct error *err)
 {
     protocol->sync.source = 0;
+    error_move(err, &protocol->sync.error);
+}
+
+static enum outcome check_time(const struct protocol *protocol, struct error *err)
+{
+    if (protocol_now(protocol) - protocol->sync.since < SYNC_MS)
+        return DONE;
+    if (is_occupied(protocol))
+        return fail(err, TAG_IN_USE, NULL,
+                    "This member is busy with a commit, and nothing was changed: try again. 'noria "
+                    "status' shows whether an engine hangs.");
+    return fail(err, TAG_OPERATION_FAILED, NULL,
+                "%s has not sent its configuration within %d s, and nothing was changed. 'noria "
+                "group' shows whether that member is away or hangs.",
+                protocol_name(protocol, protocol->sync.source), SYNC_MS / 1000);
 }
 
 void sync_advance(struct protocol *protocol)
 {
     struct sync *sync = &protocol->sync;
-    if (!can_send(protocol_peer(protocol, sync->source)) || is_frozen(protocol))
+    if (sync->source &&
+        (check_self(protocol, &sync->error) != DONE || check_time(protocol, &sync->error) != DONE))
         sync->source = 0;
-    if (!sync->source || sync->pull.author || is_occupied(protocol))
+    if (!sync->source || sync->pull.author || is_occupied(protocol) ||
+        !is_source(protocol, protocol_peer(protocol, sync->source)))
         return;
     struct text out = protocol_message(MESSAGE_PULL);
     protocol->catch_up.state = CATCH_UP_IDLE;
@@ -71,10 +118,22 @@ void sync_advance(struct protocol *protocol)
     vector_write(&out, &protocol->log->vector);
     vector_write(&out, &protocol->log->checkpoint);
     if (!protocol_send(protocol, &out))
-        sync->source = 0;
+        sync->pull = (struct commit_id){0};
 }
 
-static void begin_job(struct protocol *protocol, struct package *package)
+/*
+ * Give the package of a member without commits a first one, as a founding does. A member that
+ * returns with the former commits then shares none with it, so their differences are conflicts.
+ * @param[out] delta The package borrows it.
+ */
+static bool begin_log(struct protocol *protocol, struct package *package, struct text *delta)
+{
+    delta_of_founding(delta, protocol_next_id(protocol));
+    package->delta = delta->data;
+    return !delta->failed && version_log_apply(&package->log, package->delta);
+}
+
+static bool begin_job(struct protocol *protocol, struct package *package, bool founds)
 {
     struct catch_up *catch_up = &protocol->catch_up;
     struct reconciliation *work = &catch_up->work;
@@ -94,7 +153,7 @@ static void begin_job(struct protocol *protocol, struct package *package)
     sync->orders = wire_copy(wire_string(&package->reader), &work->failed);
     if (work->failed) {
         reconciliation_clear(work);
-        return;
+        return false;
     }
     snprintf(catch_up->member, sizeof(catch_up->member), "%s",
              protocol_name(protocol, sync->source));
@@ -102,23 +161,33 @@ static void begin_job(struct protocol *protocol, struct package *package)
                                           .member = catch_up->member,
                                           .changes = work->changes.length ? work->changes.data : "",
                                           .replaces = true,
+                                          .founds = founds,
                                           .orders = sync->orders};
     catch_up->state = CATCH_UP_RUNNING;
     protocol->host.begin(protocol->host.arg, &catch_up->job);
+    return true;
 }
 
 void sync_receive_package(struct protocol *protocol, struct wire_reader *reader)
 {
     struct sync *sync = &protocol->sync;
     struct package package;
+    struct text delta = {0};
     if (!commit_id_same(commit_id_read(reader), sync->pull) || reader->bad)
         return;
     sync->pull = (struct commit_id){0};
-    if (is_occupied(protocol))
+    if (is_occupied(protocol) || !is_source(protocol, protocol_peer(protocol, sync->source)))
         return;
-    if (package_open(&package, reader->at, (size_t)(reader->end - reader->at)) && package.whole &&
-        package.log.vector.count)
-        begin_job(protocol, &package);
+    const bool read =
+        package_open(&package, reader->at, (size_t)(reader->end - reader->at)) && package.whole;
+    const bool founds = !package.log.vector.count;
+    if (!read || (founds && !begin_log(protocol, &package, &delta)) ||
+        !begin_job(protocol, &package, founds))
+        fail(&sync->error, TAG_OPERATION_FAILED, NULL,
+             "This member cannot read the configuration of %s, and nothing was changed. If 'noria "
+             "show device-group/status' shows a newer version there, upgrade this member.",
+             protocol_name(protocol, sync->source));
     sync->source = 0;
     package_close(&package);
+    text_free(&delta);
 }

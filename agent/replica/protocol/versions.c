@@ -76,6 +76,12 @@ void delta_of_log(struct text *out, const struct version_log *log, const struct 
     delta_end(out);
 }
 
+void delta_of_founding(struct text *out, struct commit_id id)
+{
+    const struct vector first = {.ids = &id, .count = 1};
+    delta_of_log(out, &(struct version_log){.vector = first, .checkpoint = first}, NULL);
+}
+
 bool delta_confirms(const char *deltas)
 {
     return deltas[0] == '0' + DELTA_CONFIRM && deltas[1] == ' ';

@@ -87,6 +87,9 @@ void delta_of_commit(struct text *out, const struct version_log *log, enum delta
 /** Write the delta that brings another log to this one. @param known Its vector; NULL: replace. */
 void delta_of_log(struct text *out, const struct version_log *log, const struct vector *known);
 
+/** Write the delta that begins a log with its first commit. */
+void delta_of_founding(struct text *out, struct commit_id id);
+
 /** Whether deltas begin with the mark DELTA_CONFIRM. */
 bool delta_confirms(const char *deltas);
 
