@@ -1,4 +1,4 @@
-"""tools/demo group: from two empty nodes to a pair of directors, as docs/group.md walks it.
+"""tools/demo group: from two empty nodes to a pair of directors (docs/getting-started.md).
 
                        client ──► 192.0.2.1 (VRRP)
                   ┌────────────────────┴────────────────────┐
