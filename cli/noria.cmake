@@ -25,14 +25,16 @@ install(FILES cli/completion.bash RENAME noria
 install(FILES cli/completion.zsh RENAME _noria
   DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
 
-# noria.conf(5): all settings, from the modules that are installed (dist/install.cmake).
-add_executable(noria-reference cli/reference/main.c)
+# noria.conf(5) and noria-alarms(7), from the modules that are installed (dist/install.cmake).
+add_executable(noria-reference cli/reference/alarms.c cli/reference/main.c cli/reference/roff.c
+  cli/reference/settings.c)
 target_link_libraries(noria-reference PRIVATE noria_grammar PkgConfig::NORIA_CLIENT)
 set(yuma /usr/share/yuma/modules)
-add_custom_command(OUTPUT noria.conf.5 DEPENDS noria-reference ${modules} VERBATIM
-  COMMAND noria-reference noria.conf.5
+add_custom_command(OUTPUT noria.conf.5 noria-alarms.7 DEPENDS noria-reference ${modules} VERBATIM
+  COMMAND noria-reference noria.conf.5 noria-alarms.7
     ${CMAKE_SOURCE_DIR}/yang:${yuma}/ietf:${yuma}/ietf-derived:${yuma}/netconfcentral ${modules})
-add_custom_target(reference ALL DEPENDS noria.conf.5)
+add_custom_target(reference ALL DEPENDS noria.conf.5 noria-alarms.7)
 # With the command, so that whoever builds that alone has its manual.
 add_dependencies(noria-cli reference)
 install(FILES ${CMAKE_BINARY_DIR}/noria.conf.5 DESTINATION ${CMAKE_INSTALL_MANDIR}/man5)
+install(FILES ${CMAKE_BINARY_DIR}/noria-alarms.7 DESTINATION ${CMAKE_INSTALL_MANDIR}/man7)

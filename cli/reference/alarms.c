@@ -1,0 +1,73 @@
+/*
+ * noria-alarms(7): each alarm type with the description of its identity, in alphabetical order.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "cli/reference/pages.h"
+#include "cli/reference/roff.h"
+
+static const char introduction[] =
+    ".TH NORIA-ALARMS 7 2026-12-29 Noria\n"
+    ".nh\n.ad l\n"
+    ".SH NAME\nnoria-alarms \\- all alarms of Noria, and what to do about each\n"
+    ".SH DESCRIPTION\n"
+    ".B noria alarms\nlists the active alarms of a node.\n"
+    "Each alarm has a type, which this page explains.\n"
+    "Its \\fIresource\\fR is the object that has the fault, and its \\fItext\\fR gives the cause.\n"
+    "A \\fIqualifier\\fR tells several alarms of one type on one resource apart.\n"
+    ".PP\n"
+    "An alarm clears by itself when its cause is gone, unless this page says otherwise.\n"
+    "To run an action that this page names, use\n.BR \"noria call\" .\n"
+    ".SH ALARMS\n";
+
+struct alarm_type {
+    const char *name, *description; /* borrowed from the modules */
+};
+
+struct alarm_types {
+    struct alarm_type *all;
+    size_t count, room;
+};
+
+/* An identity that others are derived from is abstract, and is left out. */
+static bool collect(struct alarm_types *types, const struct lysc_ident *identity)
+{
+    for (size_t i = 0; i < LY_ARRAY_COUNT(identity->derived); i++)
+        if (!collect(types, identity->derived[i]))
+            return false;
+    if (identity->derived)
+        return true;
+    if (!array_grow(&types->all, types->count, &types->room, sizeof(*types->all)))
+        return false;
+    types->all[types->count++] = (struct alarm_type){identity->name, identity->dsc};
+    return true;
+}
+
+static int compare_names(const void *one, const void *other)
+{
+    const struct alarm_type *a = one, *b = other;
+    return strcmp(a->name, b->name);
+}
+
+bool page_write_alarms(FILE *out, const struct ly_ctx *ctx)
+{
+    const struct lys_module *module = ly_ctx_get_module_implemented(ctx, "noria-alarms");
+    struct alarm_types types = {0};
+    bool good = false;
+    for (size_t i = 0; module && i < LY_ARRAY_COUNT(module->identities); i++)
+        if (!strcmp(module->identities[i].name, "noria-alarm"))
+            good = collect(&types, &module->identities[i]);
+    if (good && types.all) {
+        qsort(types.all, types.count, sizeof(*types.all), compare_names);
+        fputs(introduction, out);
+        for (size_t i = 0; i < types.count; i++) {
+            roff_line(out, ".TP\n\\fB", types.all[i].name, "\\fR");
+            roff_line(out, "", types.all[i].description, "");
+        }
+        fputs(".SH SEE ALSO\n.BR noria (1),\n.BR noria.conf (5),\n.BR noriad (8)\n", out);
+    }
+    free(types.all);
+    return good;
+}

@@ -1,0 +1,290 @@
+/*
+ * noria.conf(5): each setting with its description, in the words of 'noria set'.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "cli/grammar/place.h"
+#include "cli/grammar/quantity.h"
+#include "cli/grammar/value.h"
+#include "cli/grammar/vocabulary.h"
+#include "cli/reference/pages.h"
+#include "cli/reference/roff.h"
+
+static const char introduction[] =
+    ".TH NORIA.CONF 5 2026-12-29 Noria\n"
+    ".nh\n.ad l\n"
+    ".SH NAME\nnoria.conf \\- all settings of Noria\n"
+    ".SH DESCRIPTION\n"
+    "There is no file named noria.conf.\n"
+    "The agent stores its configuration itself, and you change it with\n.B noria set\nand\n"
+    ".BR \"noria commit\" .\n"
+    "This page lists the words that can follow\n.BR set .\n"
+    ".B noria config\nprints the configuration in these words, and\n"
+    ".B noria load\nreads them from a file.\n"
+    ".SH EXAMPLE\n"
+    "These commands configure two web servers behind an address that moves by VRRP:\n"
+    ".PP\n.EX\n"
+    "noria set virtual\\-server web address 192.0.2.80:80\n"
+    "noria set virtual\\-server web real\\-server 198.51.100.11:80\n"
+    "noria set virtual\\-server web real\\-server 198.51.100.12:80 weight 2\n"
+    "noria set virtual\\-server web health check page http url /\n"
+    "noria set vrrp instance web interface eth0 vrid 51\n"
+    "noria set vrrp instance web virtual\\-address 192.0.2.80/24\n"
+    "noria commit\n"
+    ".EE\n.PP\n"
+    "The setting\n.B weight\nof the third line is described under the heading\n"
+    ".BR \"virtual\\-server NAME real\\-server ADDRESS PORT\" .\n"
+    "A line is such a heading, followed by settings and their values.\n"
+    "Replace the words in capitals with your own names and addresses.\n"
+    ".SH CONTENTS\n"
+    "The parts follow in this order, after the section on syntax:\n";
+
+static const char syntax[] =
+    ".SH SYNTAX\n"
+    "A line cannot go back to an outer heading.\n"
+    "So put the outer settings first, or use a second line.\n"
+    "Repeat the name of a setting to give it several values.\n"
+    "Quote words as in a shell.\n"
+    "If several modules have one name in the same place, write MODULE:NAME.\n"
+    "\\(lqvolume NAME\\(rq is short for \\(lqvolumes resource NAME\\(rq.\n"
+    ".PP\n"
+    "Times take a unit: 500ms, 5s, 2min, 1h30m, 1d, 1w.\n"
+    "The sizes 64K, 10G and 10GiB count by 1024.\n"
+    "1GB and 100Mbit count by 1000.\n"
+    "A bare number is in the unit that the setting names.\n"
+    "A value that would have to be rounded is refused.\n"
+    "Numbers can be hexadecimal, as in 0x10.\n"
+    ".PP\n"
+    "An address can carry its port, protocol or prefix length, as in [2001:db8::1]:53/udp.\n"
+    "A port can be a name from /etc/services, and a prefix length can be a netmask.\n"
+    "The network 10.1.2.3/8 is taken as 10.0.0.0/8, with a warning.\n"
+    ".PP\n"
+    "A switch also takes yes, no, on and off.\n"
+    "Its name alone turns it on, and noNAME turns it off.\n"
+    "Names and fixed values can be in any letter case, and can have _ for \\-.\n"
+    "The words of keepalived and other programs work, too, and are listed as \\(lqAlso\\(rq.\n"
+    "NETCONF takes only YANG's own form of names and values.\n";
+
+/* The parts that most readers look for come first. The others follow in the modules' order. */
+static const char *const first_parts[] = {
+    "virtual-servers", "vrrp",    "directors", "health-engine", "mail",        "device-group",
+    "group-sync",      "volumes", "storage",   "cluster",       "compute-pool"};
+#define FIRST_PARTS (sizeof(first_parts) / sizeof(*first_parts))
+
+/* A place that was described, and need not be again where a grouping has put it once more. */
+struct described {
+    const struct lysc_node *node;
+    char *way;
+};
+
+struct page {
+    FILE *out;
+    struct described *described;
+    size_t count, room;
+};
+
+static void write_default(FILE *out, const struct lysc_node *node)
+{
+    const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node;
+    char quantity[QUANTITY_SIZE];
+    if (node->nodetype != LYS_LEAF || !leaf->dflt)
+        return;
+    const char *value = lyd_value_get_canonical(node->module->ctx, leaf->dflt);
+    if (quantity_write(value, leaf->units, quantity))
+        value = quantity;
+    else if (value_type(node)->basetype == LY_TYPE_IDENT)
+        value = strchr(value, ':') + 1;
+    if (*value)
+        roff_line(out, "Default: ", value, ".");
+}
+
+static void write_choice(FILE *out, const char *name, const char *description)
+{
+    fputs(".br\n\\fB", out);
+    roff_text(out, name);
+    roff_line(out, "\\fR: ", description, "");
+}
+
+static bool write_identity(const struct lysc_ident *identity, void *out)
+{
+    write_choice(out, identity->name, identity->dsc);
+    return true;
+}
+
+/* Whether the names of a row end at a node. @param[out] in The name of the place where they begin.
+ */
+static bool leads_to(const char *names, const struct lysc_node *node, const char **in)
+{
+    const char *end = names + strlen(names), *name;
+    do {
+        name = memrchr(names, ' ', (size_t)(end - names));
+        name = name ? name + 1 : names;
+        if (!node || strncmp(node->name, name, (size_t)(end - name)) != 0 || node->name[end - name])
+            return false;
+        node = lysc_data_parent(node);
+        end = name - (name > names);
+    } while (name > names);
+    *in = node ? node->name : "";
+    return true;
+}
+
+/* Each word once, and none that only spells the node's own name. */
+static void write_synonyms(FILE *out, const struct lysc_node *node)
+{
+    char all[256] = "", word[64];
+    const char *in, *unit = NULL;
+    for (const struct synonym *row = vocabulary_settings; row->words; row++) {
+        const char *at = row->words;
+        if (!leads_to(row->means, node, &in))
+            continue;
+        for (int length; sscanf(at, "%63s%n", word, &length) == 1; at += length) {
+            if (!vocabulary_has(row, word, in) || vocabulary_same(word, node->name) ||
+                vocabulary_has(&(struct synonym){.words = all}, word, in))
+                continue;
+            snprintf(all + strlen(all), sizeof(all) - strlen(all), " %s", word);
+            unit = row->unit;
+        }
+    }
+    if (*all)
+        roff_line(out, "Also: ", all + 1, unit ? " (in that program's unit)." : ".");
+}
+
+static void write_leaf(FILE *out, const struct lysc_node *node)
+{
+    const struct lysc_type *type = value_type(node);
+    char *may_be = value_is_absent(node) ? NULL : value_describe(node);
+    fputs(".TP\n\\fB", out);
+    roff_text(out, node->name);
+    roff_line(out, "\\fR \\fI", may_be, "\\fR");
+    free(may_be);
+    roff_line(out, "", node->dsc, "");
+    write_default(out, node);
+    if (node->flags & LYS_MAND_TRUE)
+        fputs("Required.\n", out);
+    if (node->nodetype == LYS_LEAFLIST)
+        fputs("Can be given several times.\n", out);
+    write_synonyms(out, node);
+    if (type->basetype == LY_TYPE_ENUM || type->basetype == LY_TYPE_BITS) {
+        const struct lysc_type_bitenum_item *items = ((const struct lysc_type_enum *)type)->enums;
+        for (size_t i = 0; i < LY_ARRAY_COUNT(items); i++)
+            if (items[i].dsc)
+                write_choice(out, items[i].name, items[i].dsc);
+    }
+    value_each_identity(type, write_identity, out);
+}
+
+/* Equal texts of a context have the same address. */
+static bool is_alike(const struct lysc_node *one, const struct lysc_node *other)
+{
+    const struct lysc_node *a = lysc_node_child(one), *b = lysc_node_child(other);
+    if (one->name != other->name || one->dsc != other->dsc)
+        return false;
+    for (; a && b && is_alike(a, b); a = a->next, b = b->next)
+        ;
+    return !a && !b;
+}
+
+/* The words that lead into a node. @return To be freed; NULL for want of memory. */
+static char *way_into(const char *way, const struct lysc_node *node)
+{
+    const struct lysc_node *key;
+    char *text = NULL;
+    size_t size;
+    FILE *out = open_memstream(&text, &size);
+    if (!out)
+        return NULL;
+    if (!place_is_short(&(struct place){.ctx = node->module->ctx}, node))
+        fprintf(out, "%s%s", way, *way ? " " : "");
+    fputs(node->name, out);
+    for (size_t i = 0; (key = place_key(node, i)); i++) {
+        fputc(' ', out);
+        for (const char *at = key->name; *at; at++)
+            fputc(*at >= 'a' && *at <= 'z' ? *at - 'a' + 'A' : *at, out);
+    }
+    return fclose(out) ? NULL : text;
+}
+
+static bool write_place(struct page *page, const char *before, const struct lysc_node *node)
+{
+    const struct place place = {.ctx = node->module->ctx, .in = node};
+    const struct lysc_node *child;
+    char *way = way_into(before, node);
+    bool good =
+        way && array_grow(&page->described, page->count, &page->room, sizeof(*page->described));
+    if (!good)
+        return free(way), false;
+    page->described[page->count++] = (struct described){node, way};
+    roff_line(page->out, *before ? ".SS " : ".SH ", way, "");
+    for (size_t i = 0; i + 1 < page->count; i++)
+        if (is_alike(page->described[i].node, node))
+            return roff_line(page->out, "As ", page->described[i].way, "."), true;
+    roff_line(page->out, "", node->dsc, "");
+    write_synonyms(page->out, node);
+    for (size_t i = 0; (child = place_key(node, i)); i++)
+        write_leaf(page->out, child);
+    for (child = NULL; (child = place_next(&place, child));)
+        if (child->nodetype & LYD_NODE_TERM)
+            write_leaf(page->out, child);
+    for (child = NULL; good && (child = place_next(&place, child));)
+        if (!(child->nodetype & LYD_NODE_TERM))
+            good = write_place(page, way, child);
+    return good;
+}
+
+static size_t rank_of(const struct lysc_node *part)
+{
+    size_t rank = 0;
+    while (rank < FIRST_PARTS && strcmp(first_parts[rank], part->name) != 0)
+        rank++;
+    return rank;
+}
+
+/* Write each top-level container, in the page's order. */
+static bool write_parts(struct page *page, const struct ly_ctx *ctx,
+                        bool (*write)(struct page *, const struct lysc_node *))
+{
+    const struct place top = {.ctx = ctx};
+    for (size_t rank = 0; rank <= FIRST_PARTS; rank++)
+        for (const struct lysc_node *part = NULL; (part = place_next(&top, part));)
+            if (!lysc_data_parent(part) && rank_of(part) == rank && !write(page, part))
+                return false;
+    return true;
+}
+
+/* An entry of the contents has the first sentence of the part's description. */
+static bool write_contents_entry(struct page *page, const struct lysc_node *part)
+{
+    const char *text = part->dsc ? part->dsc : "";
+    size_t length = 0;
+    while (text[length] && !(text[length] == '.' && strchr(" \n", text[length + 1])))
+        length++;
+    char *sentence = strndup(text, length);
+    if (!sentence)
+        return false;
+    roff_line(page->out, ".TP 18n\n\\fB", part->name, "\\fR");
+    roff_line(page->out, "", sentence, ".");
+    free(sentence);
+    return true;
+}
+
+static bool write_part(struct page *page, const struct lysc_node *part)
+{
+    return write_place(page, "", part);
+}
+
+bool page_write_settings(FILE *out, const struct ly_ctx *ctx)
+{
+    struct page page = {.out = out};
+    fputs(introduction, out);
+    bool good = write_parts(&page, ctx, write_contents_entry);
+    fputs(syntax, out);
+    good = good && write_parts(&page, ctx, write_part);
+    fputs(".SH SEE ALSO\n.BR noria (1),\n.BR noria-alarms (7),\n.BR noriad (8)\n", out);
+    for (size_t i = 0; i < page.count; i++)
+        free(page.described[i].way);
+    free(page.described);
+    return good;
+}
