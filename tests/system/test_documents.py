@@ -116,12 +116,11 @@ def test_cli_knows_the_calls_that_a_page_shows(shown, page):
         assert (explained.status, explained.err) == (0, ""), f"{page}: {line}"
 
 
-def test_documents_link_to_headings_that_exist():
-    for page in [*manual.PAGES.values(), SOURCE / "NEWS.md", SOURCE / "CONTRIBUTING.md"]:
-        for name, anchor in re.findall(r"\]\(([\w./-]*)#([\w-]+)\)", page.read_text()):
-            text = (page.parent / name if name else page).read_text().lower()
-            assert anchor in [re.sub(r"[^\w -]", "", heading).replace(" ", "-") for heading in
-                              re.findall(r"^#+ (.*)", text, re.M)], f"{page.name}: {name}#{anchor}"
+def test_the_manual_is_short():
+    """Rare rules belong into the YANG modules and the manual pages."""
+    words = {name: len(page.read_text().split()) for name, page in manual.PAGES.items()
+             if name != "docs/developing.md"}
+    assert sum(words.values()) <= 28000, words
 
 
 def test_the_request_of_the_manual_page_is_answered(shown):

@@ -1,4 +1,4 @@
-"""The pages link to files that exist, and those for developers name only such files."""
+"""The pages link to files and headings that exist. Those for developers name only such files."""
 
 import fnmatch
 import os
@@ -42,5 +42,25 @@ def test_documents_for_developers_name_files_of_the_tree():
 def test_documents_link_to_files_of_the_tree():
     links = [(page, pathlib.Path(target)) for page in PAGES
              for target in re.findall(r"\]\(([\w./-]+)(?:#[\w-]*)?\)", page.read_text())]
-    assert (SOURCE / "README.md", pathlib.Path("docs/cli.md")) in links
+    assert (SOURCE / "README.md", pathlib.Path("docs/how-to.md")) in links
     assert [(page, target) for page, target in links if not (page.parent / target).exists()] == []
+
+
+def list_anchors(page):
+    return [re.sub(r"[^\w -]", "", heading).replace(" ", "-")
+            for heading in re.findall(r"^#+ (.*)", page.read_text().lower(), re.M)]
+
+
+def test_documents_link_to_headings_that_exist():
+    links = [(page, name, anchor) for page in PAGES
+             for name, anchor in re.findall(r"\]\(([\w./-]*)#([^)]*)\)", page.read_text())]
+    assert (SOURCE / "README.md", "docs/operating.md", "users") in links
+    assert [(str(page.relative_to(SOURCE)), name, anchor) for page, name, anchor in links
+            if anchor not in list_anchors(page.parent / name if name else page)] == []
+
+
+def test_each_page_of_the_manual_is_linked_from_another():
+    pages = [page for page in PAGES if page.parent == SOURCE / "docs" and page.name != "README.md"]
+    linked = {name for page in [*pages, SOURCE / "docs" / "README.md"]
+              for name in re.findall(r"\]\(([\w-]+\.md)", page.read_text()) if name != page.name}
+    assert [page.name for page in pages if page.name not in linked] == []

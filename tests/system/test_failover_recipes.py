@@ -103,10 +103,11 @@ def fixture_ask(bridge):
 
 
 def read_recipes():
-    """The blocks of commands in the section of vrrp.md, for a node that has only eth0."""
+    """The commands in the section of vrrp.md, for a node with only eth0; then backup-only."""
     section = (SOURCE / "docs" / "vrrp.md").read_text().split("## Connections that go on")[1]
     return re.findall(r"(?:^    noria set .*\n)+",
-                      section.split("\n## ")[0].replace("eth1", "eth0"), re.M)
+                      section.split("\n## ")[0].replace("eth1", "eth0"), re.M) + re.findall(
+        r"^    noria set .* backup-only .*\n", (SOURCE / "docs" / "how-to.md").read_text(), re.M)
 
 
 def commit(node, *blocks):

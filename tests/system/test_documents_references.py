@@ -1,0 +1,75 @@
+"""The manual pages that the build makes from the YANG modules, and the manual's comparison with
+keepalived."""
+
+import re
+import subprocess
+
+import pytest
+
+import manual
+from cli import noria
+from daemon import BUILD
+from test_import import run as run_import
+
+# Advice is a sentence that begins with one of these verbs, or has one after a condition.
+VERBS = ("add ask bring call cancel change check choose clean commit configure connect correct "
+         "create decide delete enable end enlarge find fix free give have install let look make "
+         "mend mount move provide put raise read remove renew repair replace restart restore resume "
+         "route run set start stop synchronise turn unmount upgrade use wait widen").split()
+ADVICE = re.compile(rf"\. (?:{'|'.join(map(str.title, VERBS))}) |"
+                    rf"(?:[;:]|\. (?:If|To|When) [^.]*,) (?:{'|'.join(VERBS)}) ")
+
+
+def read_page(name):
+    return (BUILD / name).read_text().replace("\\&", "").replace("\\-", "-")
+
+
+@pytest.fixture(name="node")
+def fixture_node(daemon_factory):
+    return daemon_factory(null="all")
+
+
+def commit(node, text):
+    """Returns the configuration of load balancing."""
+    done = noria(node, "load", "-", text=text)
+    assert (done.status, done.err) == (0, "")
+    assert noria(node, "commit").status == 0
+    return [line for line in noria(node, "config").lines
+            if re.match("(set )?(director|virtual-server|vrrp) ", line)]
+
+
+def test_the_reference_of_alarms_says_what_to_do_about_each_type(session):
+    subprocess.run(["mandoc", "-T", "lint", "-W", "warning", BUILD / "noria-alarms.7"], check=True)
+    entries = dict(re.findall(r"^\\fB(\S+)\\fR\n(.*?)^\.(?:TP|SH)", read_page("noria-alarms.7"),
+                              re.M | re.S))
+    types = session.get("alarms/alarm-inventory/alarm-type/alarm-type-id")
+    assert "quorum-lost" in entries
+    assert list(entries) == sorted(name.split(":")[1] for name in types)
+    assert [name for name, text in entries.items()
+            if not ADVICE.search(text.replace("\n.sp\n", " "))] == []
+
+
+def test_the_reference_of_settings_has_contents_and_paragraphs():
+    page = read_page("noria.conf.5")
+    headings = re.findall(r"^\.SH (.*)", page, re.M)
+    contents = re.findall(r"^\\fB(\S+)\\fR", page.split(".SH CONTENTS")[1].split(".SH")[0], re.M)
+    assert contents[:2] == ["virtual-servers", "vrrp"]
+    assert headings == ["NAME", "DESCRIPTION", "EXAMPLE", "CONTENTS", "SYNTAX", *contents, "SEE ALSO"]
+    assert "\n.sp\nPrefer mh" in page
+
+
+def test_the_example_of_the_reference_is_committed(node):
+    lines = re.findall(r"^noria (set .*\n)", read_page("noria.conf.5"), re.M)
+    assert any("198.51.100.12" in line for line in commit(node, "".join(lines)))
+
+
+def test_both_sides_of_the_comparison_with_keepalived_are_the_same(node, tmp_path):
+    lines = manual.blocks("docs/from-keepalived.md")[0].text.splitlines()
+    column = lines[1].index("set ")
+    (tmp_path / "keepalived.conf").write_text("".join(f"{line[:column]}\n" for line in lines))
+    imported = run_import("keepalived", tmp_path / "keepalived.conf")
+    assert (imported.returncode, imported.stderr) == (0, "")
+    left = commit(node, imported.stdout.replace("tcp-192.0.2.80-80", "web"))
+    right = commit(node, "delete vrrp\ndelete virtual-servers\ndelete directors\n"
+                   + "".join(f"{line[column:]}\n" for line in lines))
+    assert left and left == right
