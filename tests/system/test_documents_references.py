@@ -14,8 +14,8 @@ from test_import import run as run_import
 # Advice is a sentence that begins with one of these verbs, or has one after a condition.
 VERBS = ("add ask bring call cancel change check choose clean commit configure connect correct "
          "create decide delete enable end enlarge find fix free give have install let look make "
-         "mend mount move provide put raise read remove renew repair replace restart restore resume "
-         "route run set start stop synchronise turn unmount upgrade use wait widen").split()
+         "mend mount move provide put raise read remove renew repair replace restart restore "
+         "resume route run set start stop synchronise turn unmount upgrade use wait widen").split()
 ADVICE = re.compile(rf"\. (?:{'|'.join(map(str.title, VERBS))}) |"
                     rf"(?:[;:]|\. (?:If|To|When) [^.]*,) (?:{'|'.join(VERBS)}) ")
 
@@ -54,7 +54,8 @@ def test_the_reference_of_settings_has_contents_and_paragraphs():
     headings = re.findall(r"^\.SH (.*)", page, re.M)
     contents = re.findall(r"^\\fB(\S+)\\fR", page.split(".SH CONTENTS")[1].split(".SH")[0], re.M)
     assert contents[:2] == ["virtual-servers", "vrrp"]
-    assert headings == ["NAME", "DESCRIPTION", "EXAMPLE", "CONTENTS", "SYNTAX", *contents, "SEE ALSO"]
+    assert headings == ["NAME", "DESCRIPTION", "EXAMPLE", "CONTENTS", "SYNTAX", *contents,
+                        "SEE ALSO"]
     assert "\n.sp\nPrefer mh" in page
 
 
