@@ -37,6 +37,7 @@ struct import {
     bool for_pacemaker;    /**< Whether a cluster of Heartbeat is to run by pacemaker. */
     bool other_node;       /**< Whether programs, users and files are taken to exist. */
     bool alone;            /**< Whether other files are never read (include). */
+    bool recoded;          /**< Whether a file had octets that are not UTF-8. */
     struct lyd_node *tree; /**< The first of the top-level nodes, or NULL. Owned. */
     struct leftover *leftovers;
     size_t leftover_count, leftover_room;

@@ -82,6 +82,7 @@ struct output {
     char *begin, *to;
     unsigned line;    /* number of the last one */
     bool comment;     /* whether it has begun in that line */
+    bool recoded;     /* whether any line has Windows-1252 */
     unsigned western; /* the first line that has Windows-1252 and is no comment, or 0 */
 };
 
@@ -111,6 +112,7 @@ static void take_odd(struct output *output, unsigned char octet)
     if (octet >= 0x80) {
         if (!output->western && !output->comment)
             output->western = output->line;
+        output->recoded = true;
         output->to = put_western(octet, output->to);
     } else if (octet) {
         *output->to++ = octet == '\f' || octet == '\v' ? ' ' : '?';
@@ -150,6 +152,7 @@ char *input_decode(struct import *import, const char *name, const char *octets, 
         at = *at == '\r' || *at == '\n' ? take_line_end(&output, at) : take_character(&output, at);
     *output.to = '\0';
     free(converted.data);
+    import->recoded |= output.recoded;
     if (output.western)
         import_left(import, (struct place){import_file(import, name), output.western},
                     "characters that are not in UTF-8 are taken as Windows-1252 (Western "

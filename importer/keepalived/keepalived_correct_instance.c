@@ -180,14 +180,27 @@ static void correct_interval(const struct instance *instance)
 
 /* Authentication. */
 
-/* Whether Noria's type has it. keepalived itself cannot have a '"' in one. */
-static bool is_password(const char *text)
+/* keepalived takes eight octets. A character that they end in stays whole. */
+static void cut_password(char *text)
 {
-    size_t length = strlen(text);
-    for (size_t i = 0; i < length; i++)
-        if (text[i] < ' ' || text[i] > '~')
+    size_t length = strnlen(text, 8);
+    while (((unsigned char)text[length] & 0xC0) == 0x80)
+        length++;
+    explicit_bzero(text + length, strlen(text + length));
+}
+
+/*
+ * Whether Noria's type has it, and keepalived gets the same octets as from the file. keepalived
+ * itself cannot have a '"' in one.
+ */
+static bool is_password(const struct import *import, const char *text)
+{
+    const unsigned char *at = (const unsigned char *)text;
+    for (; *at; at++)
+        if (*at < ' ' || *at == 0x7F || (*at == 0xC2 && at[1] < 0xA0) ||
+            (*at > 0x7F && import->recoded))
             return false;
-    return length && text[length - 1] != '\\' && !strstr(text, "$_") && !strstr(text, "${_");
+    return *text && at[-1] != '\\' && !strstr(text, "$_") && !strstr(text, "${_");
 }
 
 /* @return Whether the instance can go on; without its password its peers would not hear it. */
@@ -212,17 +225,18 @@ static bool correct_authentication(const struct instance *instance)
                                     : "it lacks auth_pass");
         return true;
     }
-    char *password = import_text("%.8s", pass->words[1]);
-    bool taken = is_password(password);
+    const size_t length = strlen(pass->words[1]);
+    cut_password(pass->words[1]);
+    bool taken = is_password(instance->import, pass->words[1]);
     if (!taken)
+        import_left(
+            instance->import, pass->place,
+            "auth_pass: Noria takes printable characters of a file in UTF-8, and no '\\' at "
+            "the end; the instance is left out, since its peers would refuse it without a "
+            "password. Give all nodes another one");
+    else if (length > 8)
         import_left(instance->import, pass->place,
-                    "auth_pass: Noria takes printable characters of ASCII, and no '\\' at the end; "
-                    "the instance is left out, since its peers would refuse it without a password");
-    else if (strlen(pass->words[1]) > 8)
-        import_left(instance->import, pass->place,
-                    "auth_pass: keepalived takes its first eight characters");
-    explicit_bzero(password, strlen(password));
-    free(password);
+                    "auth_pass: keepalived takes its first eight octets");
     if (taken && !strcmp(type, "AH") && is(instance, "state", "MASTER") &&
         !is(instance, "priority", OWNER))
         take(instance, "state", "BACKUP", "with auth_type AH no instance begins as MASTER");

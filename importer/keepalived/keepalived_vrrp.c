@@ -133,7 +133,7 @@ static void take_silence(const struct reading *reading, const struct statement *
                 statement_on(statement, true) ? "false" : "true");
 }
 
-/* Only the first eight characters of a password count; type and password are there. */
+/* The correction has cut the password; type and password are there. */
 static void take_authentication(const struct reading *reading, const struct statement *statement)
 {
     const char *type = statement_argument(statement_find(statement->child, "auth_type", NULL));
@@ -142,11 +142,9 @@ static void take_authentication(const struct reading *reading, const struct stat
     if (type && !strcmp(type, "AH"))
         import_leaf(reading->import, statement->place, reading->node, "authentication/type",
                     "header");
-    char *password = import_text("%.8s", statement_argument(pass) ? statement_argument(pass) : "");
     import_secret(reading->import, pass ? pass->place : statement->place, reading->node,
-                  "authentication/password", password);
-    explicit_bzero(password, strlen(password));
-    free(password);
+                  "authentication/password",
+                  statement_argument(pass) ? statement_argument(pass) : "");
 }
 
 /* The sync daemons of the table, which follow this instance. */

@@ -77,7 +77,7 @@ INSTANCE = """
 2preempt_delay 10|preempt_delay 0
 2accept|no_accept|accept;no_accept|no_accept;accept
 strict_mode|strict_mode off
-2authentication {;auth_type PASS;auth_pass 123456789;}|authentication {;auth_type AH;auth_pass x;}
+2authentication {;auth_type PASS;auth_pass ü1234567;}|authentication {;auth_type AH;auth_pass x;}
 2use_vmac|use_vmac own@N|use_vmac own@N 02:00:00:00:00:0@N|use_vmac own@N 02:00:00:00:01:
 use_vmac_addr
 vmac_xmit_base

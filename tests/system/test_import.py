@@ -550,7 +550,7 @@ def test_no_password_is_repeated(tmp_path):
     file = tmp_path / "keepalived.conf"
     file.write_text("vrrp_instance V {\n interface eth0\n virtual_router_id 1\n"
                     " authentication { auth_type PASS\n auth_pass s3cr\u00e9t }\n"
-                    " virtual_ipaddress { 192.0.2.1 }\n}\n")
+                    " virtual_ipaddress { 192.0.2.1 }\n}\n", encoding="latin-1")
     done = run("keepalived", file)
     assert done.returncode == 3
     assert "auth_pass" in done.stderr and "s3cr" not in done.stderr + done.stdout

@@ -5,6 +5,7 @@ import subprocess
 import pytest
 
 from netconf import RpcError, wait_for
+from test_import import run as run_import
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from vrrp import instance, run, vrrp
 
@@ -193,3 +194,25 @@ def test_a_password_is_for_those_who_may_read_it_and_in_no_open_file(nodes):
     assert "se.cret" not in node.daemon.log()
     assert (node.daemon.run / "vrrp").stat().st_mode & 0o077 == 0
     assert (node.daemon.run / "vrrp" / "keepalived.conf").stat().st_mode & 0o077 == 0
+
+
+@pytest.mark.once
+def test_a_password_beyond_ascii_is_that_of_a_peers_own_keepalived(nodes, tmp_path):
+    """Its eighth octet is the first half of a character. With another password both are master."""
+    text = ("vrrp_instance web {\ninterface eth0\nvirtual_router_id 51\npriority 100\n"
+            "authentication {\nauth_type PASS\nauth_pass gr\u00fcn12\u00e4x\n}\n"
+            "virtual_ipaddress {\n10.9.0.1/24\n}\n}\n")
+    node, peer = nodes(1), nodes(2)
+    (tmp_path / "own.conf").write_text(text, encoding="utf-8")
+    with subprocess.Popen(["ip", "netns", "exec", peer.name, "keepalived", "-n", "-P", "-f",
+                           tmp_path / "own.conf", "-p", tmp_path / "pid",
+                           "-r", tmp_path / "child"]) as other:
+        try:
+            wait_for(peer.holds, "the peer to be master")
+            with node.daemon.session() as session:
+                session.set(run_import("keepalived", "-", text=text.replace("100", "150")).stdout)
+                wait_for(lambda: node.holds() and not peer.holds(), "the peer to give way")
+                wait_for(lambda: session.get("vrrp/instance/statistics/advertisements-sent")
+                         not in ([], ["0"]), "keepalived's dump to be read", pause=0.5)
+        finally:
+            other.terminate()

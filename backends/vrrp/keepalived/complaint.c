@@ -28,6 +28,7 @@ static const char *const harmless[] = {
     "first IPv6 VIP address",
     "should be link-local multicast",
     "does not have any delay set",
+    "Truncating auth_pass",
     "unicast with use_vmac requires vmac_xmit_base", /* this and the next are about an ipvlan */
     "vmac_xmit_base is only valid with a vmac",
     NULL};

@@ -4,6 +4,8 @@
 #include "backends/vrrp/keepalived/dump.h"
 
 #include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define OWNER 255
 
@@ -63,10 +65,24 @@ static void take_counters(const json_t *stats, struct vrrp_counters *counters)
     };
 }
 
+/* keepalived may cut a password within a character, and jansson refuses what is not UTF-8. */
+static json_t *load(const char *text, size_t length)
+{
+    char *ascii = malloc(length + 1);
+    if (!ascii)
+        return NULL;
+    for (size_t i = 0; i < length; i++)
+        ascii[i] = (char)((unsigned char)text[i] < 0x80 ? text[i] : '?');
+    json_t *all = json_loadb(ascii, length, 0, NULL);
+    explicit_bzero(ascii, length);
+    free(ascii);
+    return all;
+}
+
 bool vrrp_dump_read(const char *text, size_t length,
                     void (*take)(const struct vrrp_dumped *dumped, void *arg), void *arg)
 {
-    json_t *all = json_loadb(text, length, 0, NULL), *one;
+    json_t *all = load(text, length), *one;
     size_t i;
     json_array_foreach(all, i, one)
     {
