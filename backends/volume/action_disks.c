@@ -332,8 +332,8 @@ static bool peer_has_data(const struct action *action)
     return false;
 }
 
-/* Whether the volume has a disk on this node that is not attached; else the action has ended. */
-static bool is_detached(struct action *action, const struct drbd_place *place, const char *more)
+/* Whether the volume has a detached disk that this node can attach; else the action has ended. */
+static bool can_attach(struct action *action, const struct drbd_place *place, const char *more)
 {
     if (!place->disk)
         action_refuse(action, TAG_OPERATION_FAILED, "%s has no disk on %s.", action->target,
@@ -341,6 +341,10 @@ static bool is_detached(struct action *action, const struct drbd_place *place, c
     else if (action->device && strcmp(action->device->disk, "Diskless") != 0)
         action_refuse(action, TAG_IN_USE, "%s is attached to %s%s.", action->target, place->disk,
                       more);
+    else if (volume_attach_may_hang(action->volume, action->resource, action->number))
+        action_refuse(action, TAG_IN_USE,
+                      "%s is primary on this node. " VOLUME_ATTACH_MAY_HANG " %s", action->name,
+                      volume_demotion_advice(action->node));
     else
         return true;
     return false;
@@ -392,7 +396,7 @@ static void begin_creation(struct action *action, void (*job)(struct volume_job 
     const struct drbd_place place = volume_disk_place(action->volume, action->place);
     struct volume_disk disk = *volume_disk_find(action->runtime, action->number);
     const char *word = action_input(action, "confirm");
-    if (!is_detached(action, &place, ", which has metadata"))
+    if (!can_attach(action, &place, ", which has metadata"))
         return;
     if (!volume_disk_check_owner(action->volume, &place, &disk)) {
         action_refuse(action, TAG_IN_USE, "%s", disk.why);
@@ -454,7 +458,7 @@ void action_attach(struct action *action)
 {
     const struct drbd_place place = volume_disk_place(action->volume, action->place);
     struct volume_disk *disk = volume_disk_find(action->runtime, action->number);
-    if (!action_is_up(action) || !is_detached(action, &place, " already"))
+    if (!action_is_up(action) || !can_attach(action, &place, " already"))
         return;
     disk->state = VOLUME_DISK_FINE;
     if (action_input(action, "confirm")) { /* the monitor finds again whether it holds data */

@@ -170,21 +170,37 @@ static void add_create_md(const struct action *action, struct command_queue *com
                                 slots ? option : target, slots ? target : NULL));
 }
 
-/* A device of an attached volume whose name has passed to another disk, or NULL. */
-static const char *find_renamed(const struct action *action)
+/* Whether a name still leads to the attached device; else the fault says why not. */
+static bool is_attached_device(struct action *action, const char *device, const char *minor,
+                               uint64_t identity)
+{
+    const enum drbd_backing backing = drbd_disk_backs(device, minor);
+    if (backing == DRBD_BACKING_OTHER || drbd_disk_identity(device) != identity)
+        return volume_fail(action->fault,
+                           "%s is not the disk that %s has attached, so it gets no new metadata. "
+                           "Configure the name that the attached disk has in /dev/disk/by-id.",
+                           device, action->name);
+    return backing == DRBD_BACKING_SAME || identity != DRBD_NO_IDENTITY ||
+           volume_fail(
+               action->fault,
+               "Nothing shows that %s is the disk that %s has attached. Call down, and then "
+               "create-metadata of the volume, which names what it would erase.",
+               device, action->name);
+}
+
+static bool has_its_devices(struct action *action)
 {
     CHILDREN(action->node, "volume", node) {
         const struct volume_disk *disk =
             volume_disk_find(action->runtime, leaf_number(node, "number"));
         const struct drbd_place place = volume_disk_place(action->volume, node);
-        if (!disk || !disk->noted || !place.disk)
-            continue;
-        if (drbd_disk_identity(place.disk) != disk->identity)
-            return place.disk;
-        if (place.meta && drbd_disk_identity(place.meta) != disk->meta_identity)
-            return place.meta;
+        if (disk && disk->noted && place.disk &&
+            (!is_attached_device(action, place.disk, place.minor, disk->identity) ||
+             (place.meta &&
+              !is_attached_device(action, place.meta, place.minor, disk->meta_identity))))
+            return false;
     }
-    return NULL;
+    return true;
 }
 
 /* Unrelated data have no common past that DRBD could go back to: the metadata are made anew. */
@@ -211,7 +227,6 @@ void action_discard_my_data(struct action *action)
         return;
     const size_t count = find_winner(action, &winner);
     const bool unrelated = action->runtime->refused && !action->runtime->split_brain;
-    const char *renamed = unrelated ? find_renamed(action) : NULL;
     next_peer(action, &first);
     if (drbd_is_primary(action->resource)) {
         action_refuse(action, TAG_IN_USE,
@@ -231,11 +246,8 @@ void action_discard_my_data(struct action *action)
     } else if (action->runtime->order.kind == VOLUME_ORDER_DISCONNECT) {
         action_refuse(action, TAG_OPERATION_FAILED,
                       "%s is ordered to stay disconnected. Call connect first.", action->name);
-    } else if (renamed) {
-        action_refuse(action, TAG_OPERATION_FAILED,
-                      "%s is not the disk that %s has attached, so it gets no new metadata. "
-                      "Configure the name that the attached disk has in /dev/disk/by-id.",
-                      renamed, action->name);
+    } else if (unrelated && !has_its_devices(action)) {
+        action_refuse(action, TAG_OPERATION_FAILED, "%s", action->fault);
     } else if (!action_input(action, "confirm")) {
         refuse_discard(action, &winner, unrelated);
     } else {

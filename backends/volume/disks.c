@@ -197,12 +197,24 @@ static bool is_written(const struct drbd_resource *resource, const struct drbd_d
     return strcmp(device->disk, "Inconsistent") != 0 || drbd_current_peer(resource, device->volume);
 }
 
+/* Whether a configured name has passed to another device since the attach. */
+static bool is_renamed(const struct drbd_place *place)
+{
+    return place->disk &&
+           (drbd_disk_backs(place->disk, place->minor) == DRBD_BACKING_OTHER ||
+            (place->meta && drbd_disk_backs(place->meta, place->minor) == DRBD_BACKING_OTHER));
+}
+
 static void note_attached(struct volume *volume, struct volume_runtime *runtime,
                           struct volume_disk *disk, const struct lyd_node *node)
 {
     const struct drbd_place place = volume_disk_place(volume, volume_place_of(node, disk->number));
     disk->fresh = false;
     disk->noted = disk->probe = true;
+    if (is_renamed(&place) && disk->identity) { /* the stored identities are the attached ones */
+        disk->state = VOLUME_DISK_FINE;
+        return;
+    }
     const uint64_t identity = place.disk ? drbd_disk_identity(place.disk) : 0;
     if (disk->identity && disk->identity != identity) /* the newest data were on the other disk */
         runtime->ahead = false;

@@ -45,6 +45,25 @@ static void create(struct volume *volume, const struct lyd_node *place)
     action_begin(volume->backend, &own->call, action_create_metadata);
 }
 
+/* A primary of DRBD 9 attaches its disk only before its peers have theirs (negotiation.c). */
+static bool waits_for_primary(const struct volume *volume, const char *name, unsigned number)
+{
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, name);
+    if (volume->version != DRBD_9 || !resource || drbd_is_primary(resource))
+        return false;
+    for (size_t i = 0; i < resource->connection_count; i++) {
+        const struct drbd_connection *connection = &resource->connections[i];
+        const struct drbd_peer_device *peer = drbd_peer_device_find(connection, number);
+        if (!drbd_is_connected(connection) || strcmp(connection->role, "Primary") != 0 ||
+            (peer && peer->client && !strcmp(peer->client, "true")))
+            continue;
+        if (!peer || !strcmp(peer->disk, "DUnknown") || !strcmp(peer->disk, "Diskless") ||
+            !strcmp(peer->disk, "Attaching"))
+            return true;
+    }
+    return false;
+}
+
 void volume_create_first_metadata(struct volume *volume, const struct change_set *changes)
 {
     for (size_t i = 0; i < changes->count && replica_in_group(volume->backend->agent); i++) {
@@ -53,11 +72,15 @@ void volume_create_first_metadata(struct volume *volume, const struct change_set
         CHILDREN(name ? change->after->node : NULL, "volume", place) {
             const unsigned number = leaf_number(place, "number");
             const struct volume_runtime *runtime = volume_runtime_find(volume, name);
-            const struct volume_disk *disk = runtime ? volume_disk_find(runtime, number) : NULL;
+            struct volume_disk *disk = runtime ? volume_disk_find(runtime, number) : NULL;
             /* A disk was missing if the same commit has made it later, as a logical volume. */
-            if (disk && disk->fresh &&
-                (disk->state == VOLUME_DISK_BARE || disk->state == VOLUME_DISK_MISSING) &&
-                !volume_place_of(change->before ? change->before->node : NULL, number))
+            if (!disk || !disk->fresh ||
+                (disk->state != VOLUME_DISK_BARE && disk->state != VOLUME_DISK_MISSING) ||
+                volume_place_of(change->before ? change->before->node : NULL, number))
+                continue;
+            if (waits_for_primary(volume, name, number))
+                disk->postponed = true;
+            else
                 create(volume, place);
         }
     }
@@ -69,10 +92,11 @@ void volume_resume_first_metadata(struct volume *volume)
         const struct volume_runtime *runtime = &volume->runtimes[i];
         for (size_t j = 0; runtime->configured && j < runtime->disk_count; j++) {
             struct volume_disk *disk = &runtime->disks[j];
-            if (!disk->inherited || !disk->fresh || disk->state != VOLUME_DISK_BARE ||
-                volume_is_busy(volume, runtime->name))
+            if (!disk->postponed || !disk->fresh || disk->state != VOLUME_DISK_BARE ||
+                volume_is_busy(volume, runtime->name) ||
+                waits_for_primary(volume, runtime->name, disk->number))
                 continue;
-            disk->inherited = false;
+            disk->postponed = false;
             if (replica_in_group(volume->backend->agent))
                 create(volume,
                        volume_place_of(volume_node_of(volume, runtime->name), disk->number));

@@ -3,7 +3,7 @@
  * a peer's state that comes before its own change of state. That blocks the attach, and all changes
  * of role. A new connection makes the nodes compare their data again.
  *
- * A primary is left alone, since it would serve the attached disk unchecked meanwhile.
+ * A primary would serve the attached disk unchecked meanwhile, so it begins no such attach.
  */
 #include <stdio.h>
 #include <string.h>
@@ -11,6 +11,22 @@
 #include "backends/volume/volume.h"
 
 #define PATIENCE_MS 5000
+
+/* DRBD negotiates only with peers that have a disk. It does not know yet those of a new volume. */
+bool volume_attach_may_hang(const struct volume *volume, const struct drbd_resource *resource,
+                            unsigned number)
+{
+    if (volume->version != DRBD_9 || !drbd_is_primary(resource))
+        return false;
+    for (size_t i = 0; i < resource->connection_count; i++) {
+        const struct drbd_connection *connection = &resource->connections[i];
+        const struct drbd_peer_device *peer = drbd_peer_device_find(connection, number);
+        if (drbd_is_connected(connection) &&
+            (!peer || (strcmp(peer->disk, "Diskless") != 0 && strcmp(peer->disk, "DUnknown") != 0)))
+            return true;
+    }
+    return false;
+}
 
 static bool negotiates(const struct drbd_resource *resource)
 {

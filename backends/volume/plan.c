@@ -55,8 +55,7 @@ static enum outcome refuse_at(const struct lyd_node *node, enum error_tag tag, c
     return REFUSED;
 }
 
-/* How to make a resource secondary, as a sentence. */
-static const char *advice(const struct lyd_node *node)
+const char *volume_demotion_advice(const struct lyd_node *node)
 {
     if (volume_is_clustered(node))
         return "Stop its resource in the cluster first. If it has none, call the action secondary "
@@ -81,7 +80,7 @@ static bool can_change(const struct volume *volume, const struct change_set *cha
         return volume_fail(
             why, "%s is primary on this node, so /dev/drbd%u may be in use, and %s. %s",
             resource->name, device->minor, after ? "cannot get another minor" : "cannot be removed",
-            advice(former));
+            volume_demotion_advice(former));
     if (!before || !strcmp(device->disk, "Diskless") ||
         (after && !volume_disks_differ(before, after, volume->node)))
         return true;
@@ -91,6 +90,11 @@ static bool can_change(const struct volume *volume, const struct change_set *cha
         return volume_fail(why, "There is no device %s. %s/%u keeps its disk %s.", disk,
                            resource->name, device->volume,
                            volume_on_node(before, volume->node, "disk"));
+    if (disk && volume_attach_may_hang(volume, resource, device->volume))
+        return volume_fail(why,
+                           "%s is primary on this node. " VOLUME_ATTACH_MAY_HANG
+                           " Change the disk of one node at a time (on-node), as a secondary. %s",
+                           resource->name, volume_demotion_advice(former));
     if (strcmp(device->disk, "UpToDate") != 0 || drbd_current_peer(resource, device->volume) ||
         (!drbd_is_primary(resource) && !drbd_has_primary_peer(resource)))
         return true;
@@ -117,7 +121,7 @@ static enum outcome check_use(const struct volume *volume, const struct change_s
         return DONE;
     const struct lyd_node *node = (change->before ? change->before : change->after)->node;
     volume_fail(why, "%s is primary on this node, and may be in use. %s", resource->name,
-                advice(node));
+                volume_demotion_advice(node));
     return refuse_at(node, TAG_IN_USE, why, err);
 }
 

@@ -26,7 +26,8 @@
 struct candidate {
     struct drbd_place place;
     struct volume_disk disk;
-    bool barred; /* it stays detached without a survey */
+    bool barred;   /* it stays detached without a survey */
+    bool may_hang; /* it stays detached while this node is primary */
 };
 
 /* The work for one resource. */
@@ -89,6 +90,7 @@ static bool plan_disks(struct volume *volume, struct task *task, struct volume_r
             continue;
         struct candidate *candidate = &task->candidates[task->count++];
         *candidate = (struct candidate){.place = place, .disk = *disk};
+        candidate->may_hang = volume_attach_may_hang(volume, resource, disk->number);
         candidate->barred = disk->state == VOLUME_DISK_LOST ||
                             !volume_disk_check_owner(volume, &place, &candidate->disk);
     }
@@ -135,6 +137,11 @@ static void prepare(const struct batch *batch, struct task *task)
         struct candidate *candidate = &task->candidates[i];
         if (!candidate->barred)
             volume_disk_survey(batch->owners, &candidate->place, &candidate->disk);
+        if (candidate->may_hang && candidate->disk.state == VOLUME_DISK_FINE) {
+            candidate->disk.state = VOLUME_DISK_MISSING;
+            snprintf(candidate->disk.why, sizeof(candidate->disk.why),
+                     VOLUME_ATTACH_MAY_HANG " The agent attaches it when this node is secondary.");
+        }
         partly = partly || candidate->disk.state != VOLUME_DISK_FINE;
     }
     if (partly && !volume_tool_run(
@@ -530,9 +537,10 @@ static void catch_up(void *arg)
 
 static bool has_got_disk(struct volume *volume, const struct volume_runtime *runtime)
 {
-    for (size_t i = 0; runtime->configured && i < runtime->disk_count; i++) {
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
+    for (size_t i = 0; resource && runtime->configured && i < runtime->disk_count; i++) {
         if (runtime->disks[i].state != VOLUME_DISK_MISSING ||
-            !drbd_resource_find(&volume->table, runtime->name))
+            volume_attach_may_hang(volume, resource, runtime->disks[i].number))
             continue;
         const struct drbd_place place =
             volume_disk_place(volume, volume_place_of(volume_node_of(volume, runtime->name),

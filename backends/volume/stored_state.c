@@ -69,7 +69,7 @@ static bool read_volume(const struct volume_runtime *runtime, const char *line)
             read.state = (enum volume_disk_state)i;
     read.used = used == '1';
     read.erased = erased == '1';
-    read.fresh = read.inherited = fresh == '1';
+    read.fresh = read.postponed = fresh == '1';
     struct volume_disk *disk = runtime ? volume_disk_find(runtime, read.number) : NULL;
     if (disk)
         *disk = read;

@@ -62,7 +62,7 @@ enum volume_disk_state {
     VOLUME_DISK_FINE,
     VOLUME_DISK_LOST,    /**< Detached by a fault or by hand: an operator attaches it. */
     VOLUME_DISK_BARE,    /**< The disk has no metadata. */
-    VOLUME_DISK_MISSING, /**< There is no such device, as early after a boot. */
+    VOLUME_DISK_MISSING, /**< No such device yet, as after a boot; or its attach may hang. */
     VOLUME_DISK_FOREIGN, /**< It is another disk, or its metadata are of another version. */
 };
 
@@ -80,7 +80,7 @@ struct volume_disk {
 
     char why[512];       /**< The state's meaning, and the remedy. */
     uint64_t found_uuid; /**< What the last survey has read, until the disk is attached. */
-    bool inherited;      /**< It was fresh at the start, and no metadata were tried since. */
+    bool postponed;      /**< It is fresh, and its first metadata are still to be tried. */
     bool changed;        /**< The kernel may still have the disk of the configuration before. */
     bool required;       /**< The commit that names it fails if the device is missing. */
     bool confirmed;      /**< The running attach accepts metadata with another UUID. */
@@ -461,6 +461,13 @@ void volume_roles_follow(struct volume *volume, const char *name);
 
 /* negotiation.c */
 
+/** Why such a disk is not attached. */
+#define VOLUME_ATTACH_MAY_HANG "DRBD 9 can hang if a primary attaches a disk beside a peer's disk."
+
+/** Whether this node must be secondary to attach a volume's disk. @param resource May be NULL. */
+bool volume_attach_may_hang(const struct volume *volume, const struct drbd_resource *resource,
+                            unsigned number);
+
 /** Connect a secondary anew if one of its disks stays Negotiating. Called each second. */
 void volume_negotiations_watch(struct volume *volume);
 
@@ -491,7 +498,7 @@ struct volume_plan {
 /** In a device group, call create-metadata for the volumes that a stored commit has added. */
 void volume_create_first_metadata(struct volume *volume, const struct change_set *changes);
 
-/** Make up for those calls where the last agent has ended before them. */
+/** Make up for those calls that had to wait, or that the last agent has not made. */
 void volume_resume_first_metadata(struct volume *volume);
 
 /** Whether a transaction is about more than the instances of VRRP that resources may follow. */
@@ -503,6 +510,9 @@ const char *volume_change_name(const struct change *change);
 /** Whether a disk is a logical volume that the same configuration has. */
 bool volume_is_logical(const struct schema *schema, const struct snapshot *running,
                        const char *disk);
+
+/** How to make a resource secondary, as a sentence. A static string. */
+const char *volume_demotion_advice(const struct lyd_node *node);
 
 /** Refuse changes below resources in use, by the table as it is now. */
 enum outcome volume_check_use(const struct volume *volume, const struct change_set *changes,

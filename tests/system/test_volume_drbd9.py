@@ -10,6 +10,7 @@ import re
 
 import pytest
 
+from test_volume_local_peer import without_identity
 from volume import confirmed, resource, run, volumes
 from volume_host import (DEVICE, OWN, REMOVE, SIZE, change, eventually, file_system, new_host,
                          volume)
@@ -304,6 +305,34 @@ def test_unrelated_data_are_not_discarded_on_another_disk(kernel):
     host.exchange(host.loops[0], "other")
     assert "is not the disk" in host.call(confirmed("discard-my-data", "discard-local-changes"))
     assert not [call for call in kernel.calls() if call.startswith("detach")]
+
+
+def test_a_discard_is_refused_if_nothing_identifies_the_disk(kernel, tmp_path):
+    """The stand-in has no devices in /sys, and the disk loses the name of its file."""
+    host = kernel.host
+    with without_identity(tmp_path, *host.loops):
+        kernel.become(role="Secondary", disk="Diskless")
+        kernel.become(role="Secondary", charlie=ALONE)
+        kernel.tell(*REFUSAL)
+        (kernel.folder / "refusal").write_text("\n".join(REFUSAL) + "\n", encoding="ascii")
+        eventually(lambda: host.condition("volume-refused"), "the refusal")
+        assert "create-metadata" in host.call(confirmed("discard-my-data", "discard-local-changes"))
+    assert not [call for call in kernel.calls() if call.startswith("detach")]
+
+
+def test_a_primary_attaches_no_disk_beside_that_of_a_peer(kernel):
+    host, new = kernel.host, kernel.host.disk("new", SIZE)
+    to_new = change(volume(0, f"<disk>{new}</disk>"))
+    assert "one node at a time" in host.set(to_new)
+    kernel.become(disk="Diskless")
+    for operation in ("<attach/>", "<create-metadata/>"):
+        assert "Call the action secondary first" in host.call(operation, "r0", 0)
+    run("drbdmeta", "--force", "0", "v09", new, "internal", "create-md", "2")
+    (kernel.folder / "adjust").write_text(ATTACH, encoding="ascii")
+    assert host.set(to_new) == ""
+    assert "when this node is secondary" in host.alarm("volume-diskless")
+    kernel.change(role="Secondary", disk="Diskless")
+    host.until("volume/disk-state", "UpToDate")
 
 
 def test_a_disk_that_stays_negotiating_gets_new_connections(kernel):

@@ -1,5 +1,6 @@
 #include "backends/volume/drbd/metadata.h"
 
+#include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -153,6 +154,26 @@ uint64_t drbd_disk_identity(const char *device)
     free(partition);
     free(text);
     return identity;
+}
+
+/* A device keeps its number while DRBD holds it. */
+enum drbd_backing drbd_disk_backs(const char *device, const char *minor)
+{
+    char path[NAME_MAX + 8], *number = read_attribute(device, "", "dev");
+    enum drbd_backing found = DRBD_BACKING_UNKNOWN;
+    snprintf(path, sizeof(path), "/sys/block/drbd%s/slaves", minor);
+    DIR *folder = opendir(path);
+    for (struct dirent *entry; folder && found != DRBD_BACKING_SAME && (entry = readdir(folder));) {
+        snprintf(path, sizeof(path), "%s/dev", entry->d_name);
+        char *held = *entry->d_name == '.' ? NULL : file_read_at(dirfd(folder), path, 4096, NULL);
+        if (held)
+            found = number && !strcmp(held, number) ? DRBD_BACKING_SAME : DRBD_BACKING_OTHER;
+        free(held);
+    }
+    if (folder)
+        closedir(folder);
+    free(number);
+    return found;
 }
 
 uint64_t drbd_disk_size(const char *device)

@@ -59,6 +59,13 @@ bool drbd_metadata_declare(const struct drbd_place *place, char fault[VOLUME_FAU
  */
 uint64_t drbd_disk_identity(const char *device);
 
+/** Whether a name leads to a device that DRBD has attached. */
+enum drbd_backing { DRBD_BACKING_UNKNOWN, DRBD_BACKING_SAME, DRBD_BACKING_OTHER };
+
+/** Ask the kernel whether a device is a disk or meta-disk of a minor. Reads /sys alone; any thread.
+ */
+enum drbd_backing drbd_disk_backs(const char *device, const char *minor);
+
 /** The size of a block device in octets; 0 if it is missing. Reads /sys alone; any thread. */
 uint64_t drbd_disk_size(const char *device);
 
