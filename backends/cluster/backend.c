@@ -139,6 +139,7 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     if (!cluster_orders_open(cluster))
         return fail_memory(err);
     backend_report_up(backend);
+    cluster_founding_open(cluster, running);
     cluster_watch(cluster, running);
     cluster_observe(cluster);
     cluster_undo_open(cluster);
@@ -162,6 +163,7 @@ static void cluster_stop(struct backend *backend)
     cluster->ending = true;
     cluster->closing += 4; /* the timers */
     readiness_unfollow(backend->agent, &cluster->maintenance.follower);
+    cluster_founding_close(cluster);
     cluster_restoring_close(cluster);
     cluster_undo_close(cluster);
     cluster_engines_close(cluster);

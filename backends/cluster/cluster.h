@@ -11,6 +11,7 @@
 #define NORIA_CLUSTER_CLUSTER_H
 
 #include "agent/core/backend.h"
+#include "backends/cluster/founding.h"
 #include "backends/cluster/maintenance.h"
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/model/paths.h"
@@ -62,6 +63,7 @@ struct cluster {
     struct cluster_maintenance maintenance;
     struct cluster_drift drift;
     struct cluster_undo undo;
+    struct cluster_founding founding;
     struct cluster_restoring restoring;
     struct cluster_waiting waiting;
     struct cluster_waiter preparing; /**< Of the transaction that is being prepared. */
@@ -128,6 +130,15 @@ struct cluster_peers cluster_peers_find(const struct backend_step *step);
 /** The same for a plain commit of a configuration, if it were made now. */
 struct cluster_peers cluster_peers_foresee(const struct backend *backend,
                                            const struct snapshot *after);
+
+/**
+ * An entry of the running datastore as one member's engines get it. peers.c
+ * @param entry May be NULL.
+ * @param[out] own With one reference; NULL if the entry is not for that member.
+ */
+enum outcome cluster_entry_of_member(const struct backend *backend, const struct snapshot *snapshot,
+                                     const struct entry *entry, const char *member,
+                                     struct entry **own, struct error *err);
 
 /** Settle that part when the step is applied. @return FAILED: nothing may change. peers.c */
 enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peers *peers);

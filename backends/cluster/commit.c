@@ -114,6 +114,7 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
                               ? seat->engine->base(seat->watcher)
                               : NULL,
                           changes->set.count);
+    cluster_founding_note(step);
     change(cluster, step, false);
 }
 

@@ -1,15 +1,22 @@
 #include "backends/cluster/founding.h"
 
+#include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "agent/datastore/lookup.h"
 #include "agent/replica/peers.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/shared_storage.h"
+#include "base/file.h"
+#include "base/state_folder.h"
 
 /* pacemaker waits 20 s for a coordinator before it elects one. */
 #define ONLINE_MS 90000
+
+#define NOTE_FILE "cluster-first-commit"
 
 struct founding {
     struct backend_step *step;
@@ -187,4 +194,63 @@ void cluster_founding_run(struct backend_step *step, bool back,
     }
     *founding = (struct founding){.step = step, .done = done};
     configure(founding, back ? RESOURCES : NODES, back, back ? end_cluster : on_started);
+}
+
+/* The note. */
+
+static bool change_note(int folder, const char *data, size_t size)
+{
+    return data ? file_replace(folder, NOTE_FILE, NOTE_FILE ".new", data, size)
+                : file_remove(folder, NOTE_FILE);
+}
+
+static void set_note(struct cluster *cluster, bool noted)
+{
+    cluster->founding.noted = noted;
+    cluster->founding.unfinished = cluster->founding.unfinished && noted;
+    if (!state_folder_change(cluster->backend->agent->options.state_dir, NOTE_FILE, "\n", noted,
+                             change_note))
+        log_warning(AREA_CLUSTER, "cannot store whether the cluster's first commit has ended: %s",
+                    state_folder_strerror(errno));
+}
+
+void cluster_founding_note(const struct backend_step *step)
+{
+    struct cluster *cluster = step->backend->data;
+    const struct cluster_changes *plan = step->plan;
+    if (!cluster_has_nodes(cluster, step->backend->agent->configured) &&
+        cluster_has_nodes(cluster, step->changes->after) && !step->rollback &&
+        !plan->peers.catches_up)
+        set_note(cluster, true);
+}
+
+/* A person gives an unfinished cluster up by stopping it, and making another commit. */
+static void on_transaction(void *arg, const struct change_set *changes)
+{
+    struct cluster *cluster = arg;
+    const struct agent *agent = cluster->backend->agent;
+    const bool given_up = changes && !(cluster->state && cluster->state->engine);
+    if (!cluster->founding.noted || cluster->drift.commits || agent->ending ||
+        (cluster->founding.unfinished && !given_up && !cluster_has_nodes(cluster, agent->running)))
+        return;
+    set_note(cluster, false);
+    cluster_observe(cluster);
+}
+
+void cluster_founding_open(struct cluster *cluster, const struct snapshot *running)
+{
+    struct cluster_founding *founding = &cluster->founding;
+    const struct agent *agent = cluster->backend->agent;
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/" NOTE_FILE, agent->options.state_dir);
+    founding->noted = founding->unfinished = !access(path, F_OK);
+    if (founding->noted && cluster_has_nodes(cluster, running))
+        set_note(cluster, false);
+    founding->follower = (struct transactions_follower){.ended = on_transaction, .arg = cluster};
+    transactions_follow(agent->transactions, &founding->follower);
+}
+
+void cluster_founding_close(struct cluster *cluster)
+{
+    transactions_unfollow(cluster->backend->agent->transactions, &cluster->founding.follower);
 }

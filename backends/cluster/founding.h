@@ -10,8 +10,25 @@
 #define NORIA_CLUSTER_FOUNDING_H
 
 #include "agent/core/backend.h"
+#include "agent/transaction/transaction.h"
 
 struct cluster;
+
+/** Whether an agent has ended during a commit of the first nodes, which a person has to repeat. */
+struct cluster_founding {
+    struct transactions_follower follower;
+    bool noted;      /**< The state folder has the note of such a commit. */
+    bool unfinished; /**< The note is that of an earlier agent. */
+};
+
+/** Read the note of an earlier agent, and begin to follow commits. */
+void cluster_founding_open(struct cluster *cluster, const struct snapshot *running);
+
+/** Store the note if a step that is being applied has the first nodes. A failure is logged. */
+void cluster_founding_note(const struct backend_step *step);
+
+/** Follow commits no more. The note stays. */
+void cluster_founding_close(struct cluster *cluster);
 
 /** A configured node that is not online yet, or NULL. The name belongs to the configuration. */
 const char *cluster_find_absent(const struct cluster *cluster,

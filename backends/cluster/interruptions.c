@@ -1,7 +1,6 @@
 #include "backends/cluster/interruptions.h"
 
 #include <fcntl.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,24 +12,32 @@
 #include "agent/readiness/readiness.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/standing.h"
-#include "backends/cluster/shared_storage.h"
+#include "agent/transaction/effective.h"
+#include "agent/transaction/gate.h"
+#include "backends/cluster/cluster.h"
+#include "backends/cluster/preview_reply.h"
 #include "backends/cluster/volumes.h"
+#include "base/array.h"
 #include "base/file.h"
 #include "base/mount_line.h"
 
 #define MOUNTS_MAX ((size_t)16 << 20)
 
-__attribute__((format(printf, 3, 4))) static enum outcome
-add(struct backend_call *call, struct error *err, const char *format, ...)
-{
-    char text[1024];
-    va_list values;
-    va_start(values, format);
-    vsnprintf(text, sizeof(text), format, values);
-    va_end(values);
-    return lyd_new_term(call->reply, NULL, CLUSTER_TAKEN_DOWN, text, 1, NULL) ? fail_memory(err)
-                                                                              : DONE;
-}
+#define ADD(SURVEY, ...)                                                                           \
+    cluster_reply_add((SURVEY)->call, CLUSTER_TAKEN_DOWN, (SURVEY)->err, __VA_ARGS__)
+
+/* A look at a commit with the values of one member after the other. */
+struct survey {
+    struct backend_call *call;
+    const struct change_set *changes;
+    bool restores;
+    struct cluster_restarts *restarts;
+    struct group_member members[GROUP_MEMBERS_MAX]; /* without a group: this node */
+    size_t member_count;
+    const struct group_member *member;
+    bool own; /* the member is this node */
+    struct error *err;
+};
 
 /* Replicated volumes. */
 
@@ -44,25 +51,54 @@ static bool may_move(const struct agent *agent, const struct lyd_node *before,
                (primary_here ? STANDING_MASTER : STANDING_BACKUP);
 }
 
-static enum outcome add_volume(struct backend_call *call, const struct lyd_node *before,
-                               const struct lyd_node *after, bool restores, struct error *err)
+/* If no member has told that role yet, each of the others may have it. */
+static bool may_be_primary(const struct survey *survey, const char *volume)
 {
-    struct agent *agent = call->backend->agent;
+    struct agent *agent = survey->call->backend->agent;
+    if (survey->own)
+        return standing_get(agent, STANDING_VOLUME, volume, STANDING_UNKNOWN) == STANDING_MASTER;
+    bool told = false;
+    for (size_t i = 0; i < survey->member_count; i++)
+        told =
+            told || group_member_holds(agent->group, survey->members[i].id, GROUP_PRIMARY, volume);
+    return readiness_peers(agent, SERVICE_VOLUME, volume).serving &&
+           (!told || group_member_holds(agent->group, survey->member->id, GROUP_PRIMARY, volume));
+}
+
+static enum outcome add_restart(const struct survey *survey, const struct lyd_node *primitive)
+{
+    struct cluster_restarts *restarts = survey->restarts;
+    if (!array_grow(&restarts->list, restarts->count, &restarts->room, sizeof(*restarts->list)))
+        return fail_memory(survey->err);
+    struct cluster_restart *restart = &restarts->list[restarts->count++];
+    *restart = (struct cluster_restart){.resource = leaf_value(primitive, "name")};
+    if (replica_in_group(survey->call->backend->agent))
+        snprintf(restart->node, sizeof(restart->node), "%s", survey->member->name);
+    return DONE;
+}
+
+static enum outcome add_volume(const struct survey *survey, const struct change *change)
+{
+    const struct backend *backend = survey->call->backend;
+    const struct lyd_node *before = change->before->node,
+                          *after = change->after ? change->after->node : NULL;
+    const struct lyd_node *primitive =
+        cluster_volumes_find_interrupted(backend->schema, survey->changes->after, change);
     const char *name = leaf_value(before, "name");
-    const bool here =
-        standing_get(agent, STANDING_VOLUME, name, STANDING_UNKNOWN) == STANDING_MASTER;
-    if (!here && !readiness_peers(agent, SERVICE_VOLUME, name).serving)
+    if (primitive)
+        return add_restart(survey, primitive);
+    if (!may_be_primary(survey, name))
         return DONE;
-    if (!leaf_flag(after, "enabled"))
-        return restores ? add(call, err, "the volume %s", name) : DONE;
-    if (may_move(agent, before, after, here))
-        return add(call, err, "the volume %s, unless its primary is master of the instance %s",
-                   name, leaf_value(after, "vrrp-instance"));
+    if (!after || leaf_is(after, "enabled", "false"))
+        return survey->restores ? ADD(survey, "the volume %s", name) : DONE;
+    if (may_move(backend->agent, before, after, survey->own))
+        return ADD(survey, "the volume %s, unless its primary is master of the instance %s", name,
+                   leaf_value(after, "vrrp-instance"));
     if (cluster_volume_loses_mount(before, after))
-        return add(call, err, "a file system%s of the volume %s",
+        return ADD(survey, "a file system%s of the volume %s",
                    child_node(before, "service") ? " and the services" : "", name);
     return cluster_volume_loses_service(before, after)
-               ? add(call, err, "services of the volume %s", name)
+               ? ADD(survey, "services of the volume %s", name)
                : DONE;
 }
 
@@ -118,15 +154,21 @@ static bool unmounts_on_any_node(const struct lyd_node *before, const struct lyd
     return found && leaf_value(child_node(before, "file-system"), "mount-point");
 }
 
-static enum outcome add_logical_volumes(struct backend_call *call, const struct lyd_node *before,
-                                        const struct lyd_node *after, struct error *err)
+static enum outcome add_logical_volumes(const struct survey *survey, const struct change *change)
 {
+    const struct backend *backend = survey->call->backend;
+    const struct lyd_node *before = change->before->node,
+                          *after = change->after ? change->after->node : NULL;
+    const struct lyd_node *top =
+        lookup_container(backend->schema, survey->changes->after, CLUSTER_STORAGE);
     const char *group = leaf_value(before, "name");
+    const bool by_dlm = leaf_is(before, "lock-type", "dlm");
     const bool shared =
-        replica_in_group(call->backend->agent) &&
-        (leaf_is(before, "lock-type", "dlm") || leaf_is(before, "lock-type", "sanlock"));
+        replica_in_group(backend->agent) && (by_dlm || leaf_is(before, "lock-type", "sanlock"));
     struct utsname own = {0};
     enum outcome outcome = DONE;
+    if ((by_dlm && child_node(top, "cluster-resources")) || (!shared && !survey->own))
+        return DONE;
     uname(&own);
     CHILDREN(before, "logical-volume", volume) {
         const char *name = leaf_value(volume, "name");
@@ -134,25 +176,56 @@ static enum outcome add_logical_volumes(struct backend_call *call, const struct 
         if (outcome == DONE &&
             (shared ? unmounts_on_any_node(volume, wanted)
                     : unmounts(volume, wanted, own.nodename) && is_mounted(group, name)))
-            outcome = add(call, err, "the file system of the logical volume %s/%s", group, name);
+            outcome = ADD(survey, "the file system of the logical volume %s/%s", group, name);
     }
     return outcome;
 }
 
-enum outcome cluster_interruptions_add(struct backend_call *call, const struct change *change,
-                                       const struct snapshot *after, bool restores,
+/* Members. */
+
+static enum outcome survey_entry(struct survey *survey, const struct entry *entry,
+                                 enum outcome (*add)(const struct survey *survey,
+                                                     const struct change *change))
+{
+    const struct backend *backend = survey->call->backend;
+    const struct change_set *changes = survey->changes;
+    const struct entry *wanted = snapshot_find(changes->after, entry->unit, entry->key);
+    const char *own = transactions_view(backend->agent->transactions)->member;
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < survey->member_count && outcome == DONE; i++) {
+        const char *member = survey->members[i].name;
+        struct entry *before = NULL, *after = NULL;
+        survey->member = &survey->members[i];
+        survey->own = survey->member_count == 1 || !strcmp(member, own);
+        outcome =
+            cluster_entry_of_member(backend, changes->before, entry, member, &before, survey->err);
+        if (outcome == DONE)
+            outcome = cluster_entry_of_member(backend, changes->after, wanted, member, &after,
+                                              survey->err);
+        if (outcome == DONE && before && before != after)
+            outcome = add(survey, &(struct change){entry->unit, before, after});
+        entry_unref(before);
+        entry_unref(after);
+    }
+    return outcome;
+}
+
+enum outcome cluster_interruptions_add(struct backend_call *call, const struct change_set *changes,
+                                       bool restores, struct cluster_restarts *restarts,
                                        struct error *err)
 {
-    if (!change->before)
-        return DONE;
-    const struct lyd_node *former = change->before->node,
-                          *wanted = change->after ? change->after->node : NULL;
-    if (!strcmp(change->unit->path, CLUSTER_VOLUME))
-        return add_volume(call, former, wanted, restores, err);
-    if (strcmp(change->unit->path, CLUSTER_STORAGE "/volume-group") != 0)
-        return DONE;
-    const struct lyd_node *top = lookup_container(call->backend->schema, after, CLUSTER_STORAGE);
-    const bool by_cluster =
-        child_node(top, "cluster-resources") && leaf_is(former, "lock-type", "dlm");
-    return by_cluster ? DONE : add_logical_volumes(call, former, wanted, err);
+    const struct agent *agent = call->backend->agent;
+    struct survey survey = {
+        .call = call, .changes = changes, .restores = restores, .restarts = restarts, .err = err};
+    survey.member_count = agent->group ? group_members(agent->group, survey.members) : 0;
+    if (!survey.member_count)
+        snprintf(survey.members[survey.member_count++].name, GROUP_NAME_SIZE, "%s",
+                 transactions_view(agent->transactions)->member);
+    EACH_ENTRY(agent->schema, changes->before, CLUSTER_VOLUME, entry)
+        if (survey_entry(&survey, entry, add_volume) != DONE)
+            return FAILED;
+    EACH_ENTRY(agent->schema, changes->before, CLUSTER_STORAGE "/volume-group", entry)
+        if (survey_entry(&survey, entry, add_logical_volumes) != DONE)
+            return FAILED;
+    return DONE;
 }

@@ -30,6 +30,9 @@
 static const struct condition_kind kinds[] = {
     [KIND_NOT_WATCHED] = {"cluster-not-watched", "unknown", UNKNOWN, .severity = ALARM_WARNING,
                           .advice = "Delete the setting 'watch'."},
+    [KIND_UNFINISHED] = {"cluster-unfinished", "unfinished", .severity = ALARM_WARNING,
+                         .advice = "Enter its changes again, and run 'noria commit'. To do without "
+                                   "the cluster, stop it here before the next commit."},
     [KIND_NOT_RUNNING] = {"noria-cluster:cluster-not-running", "not running", UNKNOWN,
                           ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
     [KIND_NO_ANSWER] = {"cluster-unknown", "unknown", UNKNOWN, .severity = ALARM_WARNING,
@@ -380,6 +383,10 @@ void cluster_judge(const struct cluster_facts *facts, struct judgement *judgemen
     const struct cluster_state *state = facts->state;
     const char *engine = leaf_value_or(settings_of(facts), "engine", "pacemaker");
     const bool configured = cluster_is_configured(facts->schema, facts->configuration);
+    if (facts->unfinished && !configured)
+        judgement_add(judgement, KIND_UNFINISHED, CLUSTER_TOP,
+                      "The agent ended during the commit that builds the cluster, so that commit "
+                      "was not stored.");
     if (configured && !state)
         judgement_add(judgement, KIND_NOT_WATCHED, CLUSTER_TOP,
                       "A cluster is configured, but the agent does not watch it.");

@@ -15,6 +15,7 @@
 /** The rows of cluster_conditions. */
 enum cluster_kind {
     KIND_NOT_WATCHED,
+    KIND_UNFINISHED,
     KIND_NOT_RUNNING,
     KIND_NO_ANSWER,
     KIND_ENGINES_COMPETE,
@@ -78,6 +79,7 @@ struct cluster_facts {
     bool elects;                       /**< The engine needs a coordinator. */
     bool had_quorum;                   /**< The node has had quorum since the engine's start. */
     bool is_new;                       /**< The agent has just started a new cluster. */
+    bool unfinished;                   /**< An agent has ended during the first commit. */
     bool committing;                   /**< The cluster may be ahead of the configuration. */
 };
 

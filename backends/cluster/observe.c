@@ -79,6 +79,7 @@ void cluster_observe(struct cluster *cluster)
                                         .elects = !cluster->engine->by_files,
                                         .had_quorum = cluster->had_quorum,
                                         .is_new = cluster->is_new,
+                                        .unfinished = cluster->founding.unfinished,
                                         .committing = cluster->drift.commits};
     struct judgement judgement = {.table = &cluster_conditions,
                                   .fresh_until = find_fresh_until(cluster)};

@@ -5,6 +5,9 @@
 #include "agent/replica/peers.h"
 
 #include "agent/datastore/lookup.h"
+#include "agent/datastore/member_rows.h"
+#include "agent/transaction/effective.h"
+#include "agent/transaction/gate.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/shared_storage.h"
 
@@ -80,6 +83,17 @@ struct cluster_peers cluster_peers_foresee(const struct backend *backend,
     return (struct cluster_peers){.grouped = grouped,
                                   .together = grouped && reaches_all_nodes(backend, after) &&
                                               all_nodes_run(backend, after)};
+}
+
+enum outcome cluster_entry_of_member(const struct backend *backend, const struct snapshot *snapshot,
+                                     const struct entry *entry, const char *member,
+                                     struct entry **own, struct error *err)
+{
+    const struct sharing *sharing = transactions_view(backend->agent->transactions)->sharing;
+    *own = NULL;
+    return entry && sharing_concerns(sharing, backend->schema, snapshot, entry, member)
+               ? member_rows_apply(backend->schema, snapshot, entry, member, own, err)
+               : DONE;
 }
 
 enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peers *peers)

@@ -3,13 +3,12 @@
  */
 #include <stdlib.h>
 #include <string.h>
-#include <sys/utsname.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/group/group.h"
 #include "agent/replica/peers.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/founding.h"
+#include "backends/cluster/node_list.h"
 #include "backends/cluster/shared_storage.h"
 #include "backends/cluster/volumes.h"
 
@@ -149,32 +148,14 @@ static enum outcome check_volumes(struct backend_step *step)
     return cluster_volumes_check(&change, &step->error);
 }
 
-/*
- * corosync also starts with a wrong address, and the cluster then fences the node as one that it
- * has never seen. In a device group, that node can refuse before the others have the address.
- */
-static enum outcome check_addresses(struct backend_step *step, const struct cluster_changes *plan)
+/* Only a new commit is checked. In a device group, a node refuses before the others have it. */
+static enum outcome check_nodes(struct backend_step *step, const struct cluster_changes *plan)
 {
-    const struct schema *schema = step->backend->schema;
-    struct utsname own;
-    if (!plan->peers.grouped || plan->peers.catches_up || step->rollback || step->keeps_data ||
-        cluster_engine_of(step->backend->data, plan->set.after)->engine->by_files || uname(&own))
+    if (!cluster_is_for_nodes(&plan->set) || plan->peers.catches_up || step->rollback ||
+        step->keeps_data ||
+        cluster_engine_of(step->backend->data, plan->set.after)->engine->by_files)
         return DONE;
-    const struct lyd_node *former =
-        lookup_node(schema, plan->set.before, CLUSTER_TOP "/node", own.nodename);
-    CHILDREN(lookup_node(schema, plan->set.after, CLUSTER_TOP "/node", own.nodename), "link",
-             link) {
-        const char *address = leaf_value(link, "address");
-        bool known = false;
-        CHILDREN(former, "link", old)
-            known = known || leaf_is(old, "address", address);
-        if (!known && group_lacks_address(address))
-            return refuse(&step->error, TAG_INVALID_VALUE, CLUSTER_TOP "/node",
-                          "No interface of %s has the address %s of its link %s. Correct the link, "
-                          "or give the node that address first.",
-                          own.nodename, address, leaf_value(link, "number"));
-    }
-    return DONE;
+    return cluster_node_list_check(step->backend->schema, &plan->set, &step->error);
 }
 
 static bool has_only_volumes(const struct change_set *changes)
@@ -282,7 +263,7 @@ static void check_plan(struct backend_step *step, enum outcome outcome)
         outcome = cluster_founding_plan(step);
     }
     if (matters && outcome == DONE)
-        outcome = check_addresses(step, changes);
+        outcome = check_nodes(step, changes);
     if (matters && outcome == DONE)
         outcome = cluster_check_change(cluster, changes, &step->error);
     if (matters && outcome == DONE)

@@ -7,6 +7,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/datastore/member_rows.h"
 #include "agent/replica/peers.h"
 #include "agent/transaction/effective.h"
 #include "agent/transaction/gate.h"
@@ -14,9 +15,10 @@
 #include "agent/transaction/transaction.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/interruptions.h"
+#include "backends/cluster/judge.h"
+#include "backends/cluster/preview_reply.h"
 #include "backends/cluster/shared_storage.h"
 #include "backends/cluster/volumes.h"
-#include "base/array.h"
 
 /* A question on its way. */
 struct asked {
@@ -25,8 +27,10 @@ struct asked {
     bool restores;        /* the candidate comes from an old revision */
     bool elsewhere;       /* the commit changes a cluster of which this member is no node then */
     const char **joining; /* as in the question; the array is owned */
-    char **disturbed;     /* resources whose volumes lose a mount or a service; owned */
-    size_t disturbed_count, disturbed_room;
+    struct cluster_restarts restarts;
+    struct transaction_request
+        validation;       /* its snapshots are owned, and have all members' entries */
+    struct error failure; /* of a warning that was not added */
     struct cluster_changes changes;
     struct cluster_waiter waiter;
 };
@@ -35,9 +39,10 @@ static void asked_free(struct asked *asked)
 {
     cluster_changes_end(&asked->changes);
     free((void *)asked->joining);
-    for (size_t i = 0; i < asked->disturbed_count; i++)
-        free(asked->disturbed[i]);
-    free((void *)asked->disturbed);
+    free(asked->restarts.list);
+    snapshot_unref(asked->validation.base);
+    snapshot_unref(asked->validation.target);
+    error_clear(&asked->failure);
     free(asked);
 }
 
@@ -81,13 +86,16 @@ static void put_move(struct rows *rows, const struct cluster_move *move)
 }
 
 /* The volume backend restarts these by itself, so the engine does not foresee it. */
-static void put_restart(struct rows *rows, const char *name)
+static void put_restart(struct rows *rows, const struct cluster_restart *restart)
 {
+    const char *name = restart->resource;
     const struct cluster *cluster = rows->call->backend->data;
     const struct cluster_resource *resource = cluster_resource_find(cluster->state, name);
     for (size_t i = 0; resource && i < resource->place_count; i++) {
         const struct cluster_place *place = &resource->places[i];
-        if (place->state == CLUSTER_RESOURCE_STARTED || place->state == CLUSTER_RESOURCE_PROMOTED)
+        if ((place->state == CLUSTER_RESOURCE_STARTED ||
+             place->state == CLUSTER_RESOURCE_PROMOTED) &&
+            (!*restart->node || sharing_same_node(restart->node, place->node)))
             put_move(rows, &(struct cluster_move){name, "restart", place->node, place->node});
     }
 }
@@ -103,12 +111,28 @@ static void put_moves(const struct asked *asked, const struct cluster_move *move
     struct rows rows = {.call = call, .interrupted = takes_down(asked)};
     for (size_t i = 0; i < count; i++)
         put_move(&rows, &moves[i]);
-    for (size_t i = 0; i < asked->disturbed_count; i++)
-        put_restart(&rows, asked->disturbed[i]);
+    for (size_t i = 0; i < asked->restarts.count; i++)
+        put_restart(&rows, &asked->restarts.list[i]);
     if (rows.interrupted && leaf_is(call->request, "for-commit", "true"))
         put(call->reply, "interrupts", "true");
     if (!rows.count && !rows.interrupted)
         put(call->reply, "outcome", "No resource would start, stop or move.");
+}
+
+static void on_missing_agent(void *arg, const char *resource, const char *agent)
+{
+    struct asked *asked = arg;
+    cluster_reply_warn_of_agent(asked->call, resource, agent, &asked->failure);
+}
+
+static enum outcome put_warnings(struct asked *asked, const struct cluster_move *moves,
+                                 size_t count, struct error *err)
+{
+    for (size_t i = 0; i < count; i++)
+        if (moves[i].resource && moves[i].to)
+            cluster_reply_check_volume(asked->call, asked->validation.target, moves[i].resource,
+                                       moves[i].to, &asked->failure);
+    return asked->failure.outcome == DONE ? DONE : fail_memory(err);
 }
 
 static void on_answer(void *arg, enum outcome outcome, const struct cluster_move *moves,
@@ -116,6 +140,8 @@ static void on_answer(void *arg, enum outcome outcome, const struct cluster_move
 {
     struct asked *asked = arg;
     struct backend_call *call = asked->call;
+    if (outcome == DONE)
+        outcome = put_warnings(asked, moves, count, err);
     const bool unknown = outcome == FAILED && asked->for_commit;
     if (outcome == DONE)
         put_moves(asked, moves, count);
@@ -146,31 +172,22 @@ static enum outcome find_changes(struct asked *asked, const struct change_set *a
     return outcome;
 }
 
-static enum outcome find_disturbed(struct asked *asked, const struct change_set *all,
-                                   struct error *err)
+/* A validation does not see the volumes of other members. */
+static enum outcome check_volumes(const struct asked *asked, const struct change_set *all,
+                                  struct error *err)
 {
-    for (size_t i = 0; i < all->count; i++) {
-        const struct lyd_node *primitive = cluster_volumes_find_interrupted(
-            asked->call->backend->schema, all->after, &all->changes[i]);
-        if (!primitive && cluster_interruptions_add(asked->call, &all->changes[i], all->after,
-                                                    asked->restores, err) != DONE)
-            return FAILED;
-        if (!primitive)
-            continue;
-        char *name = strdup(leaf_value(primitive, "name"));
-        if (!name || !array_grow((void *)&asked->disturbed, asked->disturbed_count,
-                                 &asked->disturbed_room, sizeof(name))) {
-            free(name);
-            return fail_memory(err);
-        }
-        asked->disturbed[asked->disturbed_count++] = name;
-    }
-    return DONE;
+    const struct agent *agent = asked->call->backend->agent;
+    const struct cluster_volumes_change change = {.schema = agent->schema,
+                                                  .changes = all,
+                                                  .before = all->before,
+                                                  .after = all->after,
+                                                  .grouped = true};
+    return replica_in_group(agent) && !asked->restores ? cluster_volumes_check(&change, err) : DONE;
 }
 
 static bool changes_nothing(const struct asked *asked)
 {
-    return !asked->changes.set.count && !asked->disturbed_count;
+    return !asked->changes.set.count && !asked->restarts.count;
 }
 
 /* Compare running with the candidate, which may be work in progress. */
@@ -179,19 +196,27 @@ static enum outcome compare(struct asked *asked, struct error *err)
     struct agent *agent = asked->call->backend->agent;
     enum rollback_kind rollback;
     struct snapshot *candidate = candidate_preview(agent, asked->call->origin->session, &rollback);
-    struct snapshot *valid = NULL;
+    struct transaction_request *validation = &asked->validation;
     struct change_set all = {0};
     asked->restores = rollback != ROLLBACK_NONE;
+    validation->rollback = rollback;
+    validation->base = snapshot_ref(agent->configured);
     enum outcome outcome =
-        transaction_validate(agent->schema, agent->configured, candidate, &valid, err);
+        candidate ? member_rows_settle(agent->schema, validation->base, &candidate, err)
+                  : fail_memory(err);
     if (outcome == DONE)
-        outcome = change_set_make(agent->configured, valid, &all, err);
+        outcome = transaction_validate(agent->schema, validation->base, candidate,
+                                       &validation->target, err);
+    if (outcome == DONE)
+        outcome = change_set_make(validation->base, validation->target, &all, err);
     if (outcome == DONE)
         outcome = find_changes(asked, &all, err);
     if (outcome == DONE)
-        outcome = find_disturbed(asked, &all, err);
+        outcome = check_volumes(asked, &all, err);
+    if (outcome == DONE)
+        outcome =
+            cluster_interruptions_add(asked->call, &all, asked->restores, &asked->restarts, err);
     change_set_free(&all);
-    snapshot_unref(valid);
     snapshot_unref(candidate);
     return outcome;
 }
@@ -260,13 +285,22 @@ static bool starts_cluster(const struct asked *asked)
            cluster_has_nodes(cluster, asked->changes.after);
 }
 
+/* Whether no cluster runs here, and neither the commit nor the question is about one. */
+static bool is_without_cluster(const struct asked *asked)
+{
+    const struct cluster *cluster = asked->call->backend->data;
+    return cluster->state && !cluster->state->engine && changes_nothing(asked) &&
+           !cluster_is_configured(asked->call->backend->schema, asked->validation.target) &&
+           !leaf_value(asked->call->request, "without-node");
+}
+
 /* Whether the reply needs no word of the cluster. */
 static bool is_answered(const struct asked *asked)
 {
     const struct cluster *cluster = asked->call->backend->data;
     if (asked->for_commit)
         return is_harmless(asked);
-    return starts_cluster(asked) ||
+    return starts_cluster(asked) || is_without_cluster(asked) ||
            (takes_down(asked) && changes_nothing(asked) && !cluster_manager_runs(cluster));
 }
 
@@ -284,6 +318,8 @@ static void ask(void *arg)
             put(call->reply, "outcome",
                 "This commit starts the cluster. Only a running cluster can tell where resources "
                 "would run.");
+        if (!asked->for_commit && is_without_cluster(asked) && !takes_down(asked))
+            put(call->reply, "outcome", "No cluster runs here, and no volume would be taken down.");
         asked_free(asked);
         call_done(call, DONE);
         return;
@@ -299,9 +335,40 @@ static void ask(void *arg)
         .joining = asked->joining,
         .restores = asked->restores,
         .peers = cluster_peers_foresee(call->backend, asked->changes.after),
+        .lacks_agent = on_missing_agent,
         .done = on_answer,
         .arg = asked};
     cluster->engine->preview(cluster->watcher, &question);
+}
+
+static void wait_for_cluster(struct asked *asked)
+{
+    if (asked->for_commit && changes_nothing(asked))
+        ask(asked);
+    else
+        cluster_wait(asked->call->backend->data, &asked->waiter);
+}
+
+/* Only a refusal is certain to come again. */
+static void on_validated(struct transaction_request *request, enum outcome outcome, bool stale,
+                         struct error *err)
+{
+    if (outcome == REFUSED && !stale)
+        on_answer(request->arg, outcome, NULL, 0, err);
+    else
+        wait_for_cluster(request->arg);
+}
+
+/* The preview promises nothing of a commit that any engine of this node would refuse. */
+static void validate(struct asked *asked)
+{
+    struct transaction_request *request = &asked->validation;
+    request->only_check = request->recovery = true;
+    request->user = "-";
+    request->protocol = "validate";
+    request->finished = on_validated;
+    request->arg = asked;
+    transactions_submit(asked->call->backend->agent->transactions, request);
 }
 
 void cluster_preview(struct backend *backend, struct backend_call *call)
@@ -319,8 +386,8 @@ void cluster_preview(struct backend *backend, struct backend_call *call)
     const enum outcome outcome = compare(asked, &err);
     if (outcome != DONE)
         on_answer(asked, outcome, NULL, 0, &err);
-    else if (asked->for_commit && changes_nothing(asked))
+    else if (changes_nothing(asked) && !takes_down(asked) && asked->for_commit)
         ask(asked);
     else
-        cluster_wait(backend->data, &asked->waiter);
+        validate(asked);
 }

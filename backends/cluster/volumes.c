@@ -14,6 +14,7 @@ struct search {
     bool (*matches)(struct search *search, const struct lyd_node *primitive);
     const struct lyd_node *like; /* the primitive that others are compared with */
     const char *volume;          /* that one's volume */
+    const char *name;            /* of the primitive that is looked for */
     const struct cluster_volumes_change *change;
     enum mistake mistake;
 };
@@ -55,6 +56,20 @@ static const struct lyd_node *find(struct search *search)
             if ((found = find_in(search, entry)))
                 return found;
     return NULL;
+}
+
+static bool has_name(struct search *search, const struct lyd_node *primitive)
+{
+    const char *name = leaf_value(primitive, "name");
+    return strlen(name) == strcspn(search->name, ":") && !strncmp(name, search->name, strlen(name));
+}
+
+const struct lyd_node *cluster_volumes_find_resource(const struct schema *schema,
+                                                     const struct snapshot *configuration,
+                                                     const char *name)
+{
+    return find(&(struct search){
+        .schema = schema, .configuration = configuration, .matches = has_name, .name = name});
 }
 
 static bool has_same_volume(const struct search *search, const struct lyd_node *primitive)

@@ -24,6 +24,11 @@ struct cluster_volumes_change {
 const char *cluster_volume_of(const struct schema *schema, const struct snapshot *configuration,
                               const struct lyd_node *primitive);
 
+/** A primitive by its name, or by that of an instance ("disk:1"); or NULL. Borrowed. */
+const struct lyd_node *cluster_volumes_find_resource(const struct schema *schema,
+                                                     const struct snapshot *configuration,
+                                                     const char *name);
+
 /** Refuse a change after which a resource cannot use its volume. Earlier mistakes pass. */
 enum outcome cluster_volumes_check(const struct cluster_volumes_change *change, struct error *err);
 

@@ -78,8 +78,10 @@ static bool show(const struct lyd_node *preview)
     DATA_FOR(preview, "fenced-unless-started", node)
         terminal_print(WARNING, "Start the cluster on %s soon, or pacemaker may fence that node.\n",
                        lyd_get_value(node));
+    DATA_FOR(preview, "warning", warning)
+        terminal_print(WARNING, "%s\n", lyd_get_value(warning));
     if (!data_is(preview, "interrupts", "true"))
-        return false;
+        return data_find(preview, "warning");
     terminal_print(WARNING, "That interrupts running services.\n");
     return true;
 }

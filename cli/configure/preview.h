@@ -7,7 +7,7 @@
 #include "cli/session.h"
 
 /**
- * Show the preview, and ask if it interrupts a service or is not known. Does nothing unless
+ * Show the preview, and ask if it interrupts a service, warns, or is not known. Does nothing unless
  * standard input and output are a terminal.
  * @return Whether the commit is to be made.
  */

@@ -1,6 +1,7 @@
 """A cluster that is brought up from nothing by NETCONF alone."""
 
 import base64
+import concurrent.futures
 import contextlib
 import re
 
@@ -10,6 +11,7 @@ from cli import advice_of, follow_advice, noria
 from cluster import CLUSTER, COROSYNC, NODE, Cluster, advised, look
 from netconf import RpcError, item, items, wait_for
 from test_cluster import drift
+from verdict import Verdict
 
 pytestmark = pytest.mark.once  # the cluster's own programs take the time
 
@@ -217,6 +219,40 @@ def test_one_commit_builds_a_cluster_with_its_resources_or_nothing(tmp_path, dae
             session.set(whole(1, "web"))
         wait_for(lambda: look(agent, "resource", "web", "state") == "started", "the resource")
         assert not look(agent, "resource", "lost")
+        agent.stop()
+
+
+def test_the_status_says_that_a_first_commit_of_a_cluster_has_to_be_repeated(tmp_path,
+                                                                             daemon_factory):
+    whole = nodes(1, "<without-fencing>true</without-fencing><option><name>stonith-enabled</name>"
+                     "<value>false</value></option><resource><name>web</name>"
+                     "<provider>pacemaker</provider><type>Dummy</type></resource>")
+
+    def commit():
+        with agent.session(timeout=150) as session:
+            session.set(whole)
+
+    def unfinished():
+        with agent.session() as session:
+            return Verdict(session).find("cluster-unfinished")
+    with (Cluster(tmp_path, 1, start=False) as cluster,
+          concurrent.futures.ThreadPoolExecutor() as pool):
+        agent = daemon_factory(prefix=cluster.nodes[0].prefix)
+        attempt = pool.submit(commit)
+        wait_for(lambda: cluster.nodes[0].pids("pacemakerd"), "the node to start")
+        agent.kill()
+        assert attempt.exception()
+        for _ in range(2):
+            agent.start()
+            wait_for(unfinished, "the condition")
+            assert not noria(agent, "configure", text="set snmp-agent location here\ncommit\n").status
+            done = noria(agent)
+            assert done.status and "run 'noria commit'" in " ".join(done.out.split()), done
+            agent.stop()
+        agent.start()
+        commit()
+        wait_for(lambda: look(agent, "resource", "web", "state") == "started", "the resource", 90)
+        assert not unfinished() and not (agent.state / "cluster-first-commit").exists()
         agent.stop()
 
 

@@ -288,12 +288,14 @@ def test_orders_on_what_the_cluster_lacks_are_refused(agent):
     assert look(agent, "node", "node-2", "state") == "online"
 
 
-def test_what_the_page_on_clusters_shows_can_be_applied(agent):
+def test_what_the_page_on_clusters_shows_can_be_applied(cluster, agent):
     for line, text in command_lines("docs/clusters.md"):
         if "engine heartbeat" in text:  # test_cluster_heartbeat_files.py applies it
             continue
         # A volume needs DRBD, so a dummy takes its place. clusters.scene has the real one.
         text = re.sub(r"^.* provider noria type volume .*\n", "", text, flags=re.M)
+        for address in re.findall(r" node node-1 .*address (\S+)", text):
+            cluster.nodes[0].ip("address", "replace", address, "dev", "lo")
         devices = "".join(f"cluster resource {device} class stonith type fence_dummy\n"
                           for device in re.findall(r" device (\w+)$", text, re.M))
         others = "".join(f"cluster resource {name} provider pacemaker type Dummy\n"

@@ -24,6 +24,13 @@ def fixture_node(tmp_path_factory):
         yield cluster.nodes[0]
 
 
+@pytest.fixture(name="bare", scope="module")
+def fixture_bare(tmp_path_factory):
+    """A node on which no cluster runs."""
+    with Cluster(tmp_path_factory.mktemp("bare"), 1, start=False) as cluster:
+        yield cluster.nodes[0]
+
+
 @pytest.fixture(name="agent")
 def fixture_agent(node, daemon_factory):
     agent = daemon_factory(prefix=node.prefix)
@@ -56,8 +63,9 @@ def test_a_cluster_refuses_wrong_parameters(node, agent, words, refusal):
 def test_a_cluster_refuses_a_volume_that_is_not_configured(agent):
     for entry in ("resource wrong", "clone copies member wrong"):
         do(agent, f"set cluster {entry} provider noria type volume parameter resource value wbe")
-        done = noria(agent, "validate")
-        assert done.status and "needs the volume wbe" in " ".join(done.err.split()), done
+        for line in ("validate", "call preview-changes"):
+            done = noria(agent, *line.split())
+            assert done.status and "needs the volume wbe" in " ".join(done.err.split()), done
         do(agent, "discard")
 
 
@@ -85,10 +93,41 @@ def test_a_cluster_guards_the_volume_of_a_resource(node, daemon_factory, tmp_pat
     node.run("umount", "--lazy", AGENTS)
 
 
-def test_the_preview_of_the_first_nodes_says_that_the_cluster_starts(daemon_factory):
+def test_the_preview_of_the_first_nodes_says_that_the_cluster_starts(bare, daemon_factory):
     assert "starts the cluster" in do(
-        daemon_factory(), "set cluster name first", "set cluster without-fencing true",
-        "set cluster node node-1 id 1 link 0 address 127.0.0.1", "call preview-changes")
+        daemon_factory(prefix=bare.prefix), "set cluster name first",
+        "set cluster without-fencing true", "set cluster node node-1 id 1 link 0 address 127.0.0.1",
+        "call preview-changes")
+
+
+@pytest.mark.parametrize("words, refusal", [
+    ("node-2 id 1", "have the same id 1"),
+    ("node-2 id 65536", "takes 1 to 65535"),
+    ("node-2 link 0 address 10.98.0.1", "have the same address 10.98.0.1"),
+    ("node-2 link 0 address fd00::2", "either IPv4 or IPv6"),
+    ("node-2 link 1 address 10.98.1.2", "node-1 lacks link 1"),
+    ("node-1 link 0 address 10.98.0.77", "No interface of node-1 has the address 10.98.0.77")])
+def test_wrong_nodes_of_a_cluster_are_refused_before_the_commit(bare, daemon_factory, words,
+                                                                refusal):
+    agent = daemon_factory(prefix=bare.prefix)
+    do(agent, "set cluster name shop", *(
+        f"set cluster node node-{number} id {number} link 0 address 10.98.0.{number}"
+        for number in (1, 2)), "validate", f"set cluster node {words}")
+    for line in ("validate", "call preview-changes", "commit"):
+        done = noria(agent, *line.split())
+        assert done.status and refusal in " ".join(done.err.split()), done
+    assert not list((bare.folder / "etc").iterdir())
+
+
+def test_the_preview_of_a_cluster_warns_of_an_agent_that_is_missing(node, agent):
+    assert "warning" not in do(agent, f"set cluster resource typo {DUMMY}", "call preview-changes")
+    do(agent, "set cluster resource typo type Dumy")
+    terminal = Terminal(agent, "commit")
+    terminal.wait_for("[y/N]")
+    terminal.type("n\n")
+    said = " ".join(terminal.end().out.split())
+    assert said.count("typo cannot start on node-1, where its agent ocf:pacemaker:Dumy") == 1
+    assert "<primitive" not in element(node, "typo")
 
 
 def test_a_new_clone_of_a_cluster_is_monitored_in_each_role(node, agent):

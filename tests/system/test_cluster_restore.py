@@ -94,8 +94,10 @@ def test_a_first_commit_ends_with_an_agent_and_can_be_repeated(tmp_path):
         wait_for(lambda: look(last, "engine") == "none", "the last node to stop")
         first.start()
         in_sync(first, last)
+        wait_for(lambda: "builds the cluster" in " ".join(noria(first).out.split()), "the advice")
         commit(last)
         wait_for(lambda: look(first, "resource", "web", "state") == "started", "the resource", 150)
+        assert "builds the cluster" not in " ".join(noria(first).out.split())
         wait_for(lambda: not drift(first) and "rollback-failed" not in first.alarms(), "no alarm")
         assert "cluster-quorum-lost" not in last.log()
 

@@ -111,6 +111,28 @@ def test_a_member_refuses_to_be_a_node_with_an_address_that_it_lacks(members):
     assert "No interface of node-3 has the address 10.98.0.2" in done.err, done
 
 
+@pytest.mark.parametrize("node, more, warning", [
+    ("node-1", "", ""), ("node-2", "", "node-2, which lacks the volume web"),
+    ("node-1", "set --member node-1 volume web enabled false", "which has disabled the volume web")])
+def test_the_preview_of_a_group_warns_of_a_node_without_the_volume(members, node, more, warning):
+    """The member that is asked has no part in the volume, and so needs no DRBD."""
+    done = members[1].configure(
+        "set volume web node node-1 address 10.98.0.1:7788",
+        "set volume web node node-3 address 10.98.0.3:7788",
+        "set volume web volume 0 minor 0 disk /dev/absent", more,
+        "set cluster resource disk provider noria type volume parameter resource value web",
+        f"set cluster location here resource disk node {node} score 100", "call preview-changes")
+    said = " ".join(done.out.split())
+    assert "start" in said and warning in said and ("the volume" in said) == bool(warning), done
+
+
+def test_the_preview_of_a_group_refuses_a_volume_that_no_member_has(members):
+    done = members[0].configure(
+        "set cluster resource disk provider noria type volume parameter resource value wbe",
+        "call preview-changes")
+    assert "needs the volume wbe" in " ".join(done.err.split()), done
+
+
 def test_a_group_refuses_nodes_that_would_take_the_quorum(members):
     first = members[0]
     assert "<ok/>" in edit(first, nodes(4, "<quorum><two-node>false</two-node></quorum>"),

@@ -8,10 +8,11 @@ import signal
 import pytest
 
 from cli import Terminal, in_terminal, noria
+from group_engines import listening
 from netconf import item, items
 from volume_host import fixture_host, fixture_router  # noqa: F401 (fixtures)
-from volume_host import (BASE, DEVICE, FOLLOWS, REMOVE, WEB, WWW, change, eventually, file_system,
-                         is_alive, remains, service, volume)
+from volume_host import (BASE, DEVICE, FOLLOWS, OWN, REMOVE, WEB, WWW, change, eventually,
+                         file_system, is_alive, remains, service, volume)
 
 pytestmark = pytest.mark.kernel
 
@@ -61,6 +62,21 @@ def test_a_commit_at_a_terminal_asks_before_it_stops_a_service(host):
     assert "a file system and the services of the volume r0" in terminal.end().out
     assert host.pid_of("app") and host.call("<secondary/>") == ""
     assert in_terminal(host.daemon, "commit").out == "Committed.\n"
+
+
+def test_the_preview_counts_the_member_values_of_the_primary(router, host):
+    def preview(*lines):
+        done = [noria(host.daemon, *line.split()) for line in (*lines, "call preview-changes")]
+        assert not any(one.status for one in done[:-1]), done
+        noria(host.daemon, "discard")
+        return " ".join((done[-1].out + done[-1].err).split())
+    host.serve()
+    assert "r0 is primary on this node" in preview("delete volume r0")
+    assert host.set(listening()) == ""
+    assert not (done := noria(host.daemon, "group", "invite", "--address", "10.9.0.7")).status, done
+    point = "volume r0 volume 0 file-system mount-point"
+    assert "a file system of the volume r0" in preview(f"set --member {OWN} {point} {WWW}")
+    assert "no volume" in preview(f"set {point} {WWW}", f"set --member {OWN} {point} {WEB}")
 
 
 def test_services_follow_an_address(router, host):

@@ -74,6 +74,8 @@ struct cluster_question {
     const char *const *joining; /**< New nodes that the change starts; ended by NULL. */
     bool restores;              /**< As in struct cluster_review. */
     struct cluster_peers peers;
+    /** Called before done() for a new resource whose agent this node lacks; perhaps repeatedly. */
+    void (*lacks_agent)(void *arg, const char *resource, const char *agent);
     /** Called once. Everything is borrowed for the call; the error is the callee's to take. */
     void (*done)(void *arg, enum outcome outcome, const struct cluster_move *moves, size_t count,
                  struct error *err);

@@ -124,6 +124,13 @@ static void check_parameters(struct walk *walk, struct primitive *primitive,
     free(path);
 }
 
+/* The agent of a bundle's member is in the container. */
+static bool is_absent(const struct walk *walk, const struct primitive *primitive)
+{
+    return !primitive->metadata && !*walk->advice->metadata->missing.text &&
+           !xml_is(primitive->element->parent, "bundle");
+}
+
 static void advise(struct walk *walk, struct primitive *primitive,
                    const struct lyd_node *configured)
 {
@@ -139,6 +146,8 @@ static void advise(struct walk *walk, struct primitive *primitive,
     const bool outdated = !same_agent || former.promotable != primitive->promotable ||
                           former.default_timeout != primitive->default_timeout;
     look_up(walk, primitive, !same_agent);
+    if (walk->advice->lacks_agent && !same_agent && is_absent(walk, primitive))
+        walk->advice->lacks_agent(walk->advice->arg, name, primitive->agent.text);
     if (walk->advice->checks && !leaf_is(configured, "check-parameters", "false"))
         check_parameters(walk, primitive, same_agent ? &former : NULL, configured);
     if (!walk->advice->follows && (!wanted || (former.element && outdated)))

@@ -17,6 +17,9 @@ struct cib_advice {
     const xmlDoc *before; /**< The CIB without the change. */
     bool follows;         /**< Another member has made the change, so advice is only added. */
     bool checks;          /**< Refuse the wrong parameters that the change brings. */
+    /** As in struct cluster_question; may be NULL. */
+    void (*lacks_agent)(void *arg, const char *resource, const char *agent);
+    void *arg;
 };
 
 /**

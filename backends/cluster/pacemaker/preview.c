@@ -160,7 +160,9 @@ static enum outcome write_step(struct preview *preview, struct cib *cib, struct 
     const struct cib_advice advice = {.metadata = preview->previews->metadata,
                                       .since = preview->begun,
                                       .before = preview->document,
-                                      .checks = !preview->question.restores};
+                                      .checks = !preview->question.restores,
+                                      .lacks_agent = preview->question.lacks_agent,
+                                      .arg = preview->question.arg};
     struct cib_leaving leaving = {0};
     cib_leaving_unmark(cib);
     enum outcome outcome = cib_plan(cib, &change, err);

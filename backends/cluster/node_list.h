@@ -1,0 +1,16 @@
+/*
+ * Mistakes in the list of nodes with which corosync cannot form a cluster. Any thread.
+ */
+#ifndef NORIA_CLUSTER_NODE_LIST_H
+#define NORIA_CLUSTER_NODE_LIST_H
+
+#include "agent/datastore/snapshot.h"
+
+/**
+ * Check the nodes after a change against each other, and against this node's interfaces.
+ * @return REFUSED with the first mistake.
+ */
+enum outcome cluster_node_list_check(const struct schema *schema, const struct change_set *changes,
+                                     struct error *err);
+
+#endif
