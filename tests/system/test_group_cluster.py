@@ -107,8 +107,9 @@ def test_a_preview_after_the_commit_of_another_member_has_its_own_error(members)
 
 def test_a_member_refuses_to_be_a_node_with_an_address_that_it_lacks(members):
     done = members[0].configure("set cluster quorum two-node false",
-                                "set cluster node node-3 id 3 link 0 address 10.98.0.2", "commit")
-    assert "No interface of node-3 has the address 10.98.0.2" in done.err, done
+                                "set cluster node node-3 id 3 link 0 address 10.98.0.9",
+                                "set cluster node node-3 link 1 address 10.98.1.3", "commit")
+    assert "No interface of node-3 has the address 10.98.0.9" in done.err, done
 
 
 @pytest.mark.parametrize("node, more, warning", [
