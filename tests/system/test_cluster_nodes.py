@@ -245,7 +245,8 @@ def test_the_status_says_that_a_first_commit_of_a_cluster_has_to_be_repeated(tmp
         for _ in range(2):
             agent.start()
             wait_for(unfinished, "the condition")
-            assert not noria(agent, "configure", text="set snmp-agent location here\ncommit\n").status
+            other = noria(agent, "configure", text="set snmp-agent location here\ncommit\n")
+            assert not other.status, other
             done = noria(agent)
             assert done.status and "run 'noria commit'" in " ".join(done.out.split()), done
             agent.stop()

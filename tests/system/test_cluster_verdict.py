@@ -6,6 +6,7 @@ import signal
 
 import pytest
 
+from cli import noria
 from cluster import Cluster, look, order
 from heartbeat import HeartbeatCluster
 from netconf import wait_for
@@ -105,6 +106,8 @@ def test_the_verdict_on_a_healthy_pair_has_no_alarm(tmp_path, daemon_factory):
             places = look(here, "resource", "pg", "on-node")
             assert {name: place["state"] for name, place in places.items()} == {
                 "node-1": "unpromoted", "node-2": "unpromoted", node: "promoted"}
+            shown = " ".join(noria(here, "cluster").out.split())
+            assert f"{node} (promoted)" in shown and shown.count("(promoted)") == 1
         order(here, "clear", resource="pg-clone")
         order(here, "stop", resource="disk")
         assert wait_until_well(here) == {"cluster-stop"}

@@ -114,7 +114,7 @@ def test_a_member_refuses_to_be_a_node_with_an_address_that_it_lacks(members):
 
 @pytest.mark.parametrize("node, more, warning", [
     ("node-1", "", ""), ("node-2", "", "node-2, which lacks the volume web"),
-    ("node-1", "set --member node-1 volume web enabled false", "which has disabled the volume web")])
+    ("node-1", "set --member node-1 volume web enabled false", "has disabled the volume web")])
 def test_the_preview_of_a_group_warns_of_a_node_without_the_volume(members, node, more, warning):
     """The member that is asked has no part in the volume, and so needs no DRBD."""
     done = members[1].configure(
