@@ -130,6 +130,15 @@ def test_the_preview_of_a_cluster_warns_of_an_agent_that_is_missing(node, agent)
     assert "<primitive" not in element(node, "typo")
 
 
+def test_the_preview_of_a_cluster_warns_of_a_unit_that_is_missing(agent):
+    """Under systemd, pacemaker has metadata for any name of a unit."""
+    units = {"plain": "systemd-journald", "whole": "systemd-journald.socket",
+             "instance": "getty@tty9", "typo": "ngnix", "template": "gety@tty9.service"}
+    said = do(agent, *(f"set cluster resource {name} class systemd type {unit}"
+                       for name, unit in units.items()), "call preview-changes")
+    assert [name for name in units if f"{name} cannot start" in said] == ["typo", "template"]
+
+
 def test_a_new_clone_of_a_cluster_is_monitored_in_each_role(node, agent):
     do(agent, "set cluster clone data promotable true member db provider pacemaker type Stateful",
        "commit")

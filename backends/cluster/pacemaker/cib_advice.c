@@ -127,8 +127,12 @@ static void check_parameters(struct walk *walk, struct primitive *primitive,
 /* The agent of a bundle's member is in the container. */
 static bool is_absent(const struct walk *walk, const struct primitive *primitive)
 {
-    return !primitive->metadata && !*walk->advice->metadata->missing.text &&
-           !xml_is(primitive->element->parent, "bundle");
+    const char *agent = primitive->agent.text;
+    if (xml_is(primitive->element->parent, "bundle"))
+        return false;
+    if (!strncmp(agent, "systemd:", strlen("systemd:")))
+        return !metadata_has_unit(agent + strlen("systemd:"));
+    return !primitive->metadata && !*walk->advice->metadata->missing.text;
 }
 
 static void advise(struct walk *walk, struct primitive *primitive,

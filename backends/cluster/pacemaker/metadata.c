@@ -1,9 +1,11 @@
 #include "backends/cluster/pacemaker/metadata.h"
 
 #include <libxml/parser.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "agent/program/command.h"
 #include "backends/cluster/model/area.h"
@@ -84,6 +86,30 @@ bool metadata_store(struct metadata *metadata, const char *agent,
         return true;
     answer_free(answer, NULL);
     return false;
+}
+
+static bool has_file(const char *name, int length, const char *suffix)
+{
+    static const char *const folders[] = {
+        "/etc/systemd/system",    "/run/systemd/system",          "/run/systemd/transient",
+        "/run/systemd/generator", "/run/systemd/generator.early", "/run/systemd/generator.late",
+        "/lib/systemd/system",    "/usr/lib/systemd/system",      "/usr/local/lib/systemd/system"};
+    char path[PATH_MAX];
+    for (size_t i = 0; i < sizeof(folders) / sizeof(*folders); i++) {
+        snprintf(path, sizeof(path), "%s/%.*s%s", folders[i], length, name, suffix);
+        if (!access(path, F_OK))
+            return true;
+    }
+    return false;
+}
+
+/* A name may lack ".service", and may be an instance of a template (systemd.unit(5)). */
+bool metadata_has_unit(const char *name)
+{
+    const char *at = strchr(name, '@'), *dot = strrchr(name, '.');
+    const int length = (int)strlen(name), stem = at ? (int)(at - name) + 1 : 0;
+    return has_file(name, length, "") || has_file(name, length, ".service") ||
+           (at && (has_file(name, stem, ".service") || (dot && has_file(name, stem, dot))));
 }
 
 void metadata_clear(struct metadata *metadata)

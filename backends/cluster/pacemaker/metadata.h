@@ -44,6 +44,9 @@ struct program *metadata_read(struct metadata *metadata, uv_loop_t *loop, struct
 bool metadata_store(struct metadata *metadata, const char *agent,
                     const struct program_result *result);
 
+/** Whether this node has the file of a systemd unit. pacemaker gives metadata for any such name. */
+bool metadata_has_unit(const char *name);
+
 /** Free all answers. */
 void metadata_clear(struct metadata *metadata);
 
