@@ -23,8 +23,8 @@ from group_engines import GROUP, listening
 from netconf import wait_for
 from rig import commanding, obey, own_number, play_scene, reach
 from volume import confirmed, resource, run, volumes
-from volume_host import (BASE, DEVICE, FOLLOWS, FORCE, OVERWRITE, REMOVE, SIZE, WEB, Host,
-                         change, file_system, remains, service, volume)
+from volume_host import (BASE, DEVICE, FOLLOWS, FORCE, OVERWRITE, REMOVE, SIZE, WEB, WWW, Host,
+                         change, file_system, further_volume, remains, service, volume)
 
 ADDRESS, PORT = "10.99.0.100", 7000
 LONG = 90  # seconds
@@ -206,6 +206,12 @@ def half_a_copy_is_back_first(client, alpha, bravo):
 def roles_in_a_group(client, alpha, bravo):
     """No second primary; then a maintenance and lost disks move the volume."""
     serve_in_group(alpha, bravo)
+    until(lambda: "r0" in bravo.group(), "the role to be told")
+    for member, taken_down in (("node-1", True), ("node-2", False)):
+        bravo.do("set", "--member", member, *"volume r0 volume 0 file-system".split(),
+                 "mount-point", WWW)
+        assert ("of the volume r0" in bravo.do("call", "preview-changes")) == taken_down
+        bravo.do("discard")
     alpha.cut(True)
     bravo.until("peer/connection-state", "Connecting")
     client.served_by(1, "10.99.0.1")
@@ -468,6 +474,19 @@ def unrelated_data_are_refused(client, alpha, bravo, _charlie):
     assert (error := bravo.set(change(
         "<node><name>absent</name><node-id>2</node-id><address>10.98.0.9</address>"
         "<port>7800</port></node>"))) == "", error
+
+
+@scene
+def primary_gets_a_further_volume_first(client, alpha, bravo, _charlie):
+    """A primary attaches no disk beside that of a peer, so the secondary waits for it."""
+    serve_in_group(alpha, bravo)
+    for number, origin in enumerate((alpha, bravo, bravo), 1):
+        disks = [node.disk(f"disk{number}", SIZE) for node in (alpha, bravo)]
+        assert (error := origin.set(change(further_volume(number, disks[0])))) == "", error
+        alpha.reaches({f"disk{number}": "Inconsistent", f"peer-disk{number}": "Inconsistent"}, LONG)
+        assert (error := alpha.call(FORCE)) == "", error
+        bravo.reaches({f"disk{number}": "UpToDate"}, LONG)
+        client.served_by(1, "10.99.0.1")
 
 
 @scene
