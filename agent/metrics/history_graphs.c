@@ -9,19 +9,22 @@
 #define ANSWER_MS 3000
 #define ALL_NS UINT64_C(5000000000) /* for all graphs of a page */
 #define PERIOD 10800                /* seconds */
-#define PERIOD_WORDS "last 3 h"
+#define PERIOD_WORDS "up to 3 h"
 #define RESOLUTION 60
 #define VALUES_MOST 180 /* of a graph: finer values are put together */
 #define SECOND INT64_C(1000000000)
 
-/* Put values together until they are few enough. */
+/* Put values together until they are few enough. A short history fills its graph. */
 static void read_values(char *answer, struct page_graph *graph)
 {
     char *rest;
     strtoll(answer, &answer, 10); /* the start */
     strtoll(answer, &answer, 10); /* the resolution */
-    size_t count = strtoull(answer, &answer, 10), each = (count + VALUES_MOST - 1) / VALUES_MOST;
+    size_t count = strtoull(answer, &answer, 10);
     char *word = strtok_r(answer, "\t ", &rest);
+    for (; count && word && *word == 'U'; count--)
+        word = strtok_r(NULL, " ", &rest);
+    const size_t each = (count + VALUES_MOST - 1) / VALUES_MOST;
     *graph = (struct page_graph){0};
     for (size_t i = 0; i < count && word;) {
         double sum = 0;
@@ -35,6 +38,8 @@ static void read_values(char *answer, struct page_graph *graph)
         }
         graph->values[graph->count++] = known ? sum / (double)known : (double)NAN;
     }
+    if (graph->count && isnan(graph->values[graph->count - 1]))
+        graph->count--; /* its interval is not over */
 }
 
 static bool find(void *arg, const char *kind, const char *resource, const char *metric,

@@ -58,11 +58,19 @@ static void add_path(struct text *html, const struct page_graph *graph, double t
     }
 }
 
+static bool has_line(const struct page_graph *graph)
+{
+    for (size_t i = 1; i < graph->count; i++)
+        if (!isnan(graph->values[i - 1]) && !isnan(graph->values[i]))
+            return true;
+    return false;
+}
+
 void page_graph_draw(struct text *html, const struct page_graph *graph, const char *label,
                      double least)
 {
     double top = larger(page_graph_most(graph), least);
-    if (isnan(page_graph_last(graph)))
+    if (!has_line(graph))
         return;
     html_put(html,
              "<svg class=\"graph\" viewBox=\"0 0 160 32\" preserveAspectRatio=\"none\" "

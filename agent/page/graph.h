@@ -37,7 +37,7 @@ double page_graph_last(const struct page_graph *graph);
 double page_graph_most(const struct page_graph *graph);
 
 /**
- * Draw a graph.
+ * Draw a graph; nothing if it has no two values in a row.
  * @param label Text for screen readers, which says what the graph shows.
  * @param least The value that reaches the top, if none is larger; 0: the largest one does.
  */

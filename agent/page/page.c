@@ -29,7 +29,8 @@ bool page_put_graph(struct page_writer *page, const char *kind, const char *reso
 {
     struct page_graph graph;
     const struct page_graphs *graphs = page->graphs;
-    if (!graphs || !graphs->find(graphs->arg, kind, resource, metric, &graph))
+    if (!graphs || !graphs->find(graphs->arg, kind, resource, metric, &graph) ||
+        page_graph_most(&graph) <= 0)
         return false;
     page_graph_draw(
         &page->body, &graph,
@@ -124,8 +125,9 @@ static void put_sections(struct page_writer *page)
     page_put_section(page, &view_group);
     for (const struct view_section *const *section = view_registry; *section; section++)
         page_put_section(page, *section);
+    text_add_string(&page->body, "</div>");
     page_put_node(page);
-    text_add_string(&page->body, "</div></div>");
+    text_add_string(&page->body, "</div>");
 }
 
 /* Copy the file up to a mark. @return What follows the mark. */

@@ -20,9 +20,10 @@ struct listing {
 };
 
 /* @param count How many were put before this one. */
-static void begin_fault(struct page_writer *page, size_t count)
+static void begin_fault(struct page_writer *page, size_t count, const char *class)
 {
-    text_add_string(&page->body, count ? "<li>" : "<ul class=\"faults\"><li>");
+    html_put(&page->body, count ? "<li class=\"%s\">" : "<ul class=\"faults\"><li class=\"%s\">",
+             class);
 }
 
 /* The real servers that have a condition of their own or an order, and the sorry servers in use. */
@@ -36,16 +37,17 @@ static void put_faults(struct page_writer *page, const struct view_row *server,
                          !data_is(real->object, "enabled", "false");
         if ((!own && !data_find(real->object, "order/kind")) || count++ >= REASONS_MOST)
             continue;
-        begin_fault(page, count - 1);
+        begin_fault(page, count - 1, "real");
         page_put_text(page, "<b>%s</b>", real, "{:endpoint}");
         page_put_text(page, "%s", real, " {*}[ for {#SINCE}][: {#WHY}]");
         text_add_string(&page->body, "</li>");
     }
     if (count > REASONS_MOST)
-        html_put(&page->body, "<li>and %s more</li>", show("%zu", count - REASONS_MOST).text);
+        html_put(&page->body, "<li class=\"real\">and %s more</li>",
+                 show("%zu", count - REASONS_MOST).text);
     DATA_FOR(server->object, "sorry-server", sorry)
         if (data_is(sorry, "in-use", "true")) {
-            begin_fault(page, count++);
+            begin_fault(page, count++, "sorry");
             html_put(&page->body, "sorry server <b>%s</b> serves in their place</li>",
                      format_endpoint(sorry).text);
         }
@@ -55,11 +57,16 @@ static void put_faults(struct page_writer *page, const struct view_row *server,
 
 static void put_real(struct page_writer *page, const struct view_row *real)
 {
-    page_put_text(page, "<li><span>%s</span>", real, "{:endpoint}");
+    static const char *const figures[] = {"weight {#WEIGHT}", "{#OPEN} open|",
+                                          "checked {health/status/check/last-run:age} ago|"};
+    page_put_text(page, "<li><span>%s</span> ", real, "{:endpoint}");
     page_put_state(page, real, "{*}");
-    page_put_text(page, "<span class=\"about\">%s</span>", real,
-                  "weight {#WEIGHT}[, {#OPEN} open]"
-                  "[, checked {health/status/check/last-run:age} ago]");
+    for (size_t i = 0; i < sizeof(figures) / sizeof(*figures); i++) {
+        text_add_string(&page->body, " <span class=\"about\">");
+        page_put_text(page, "%s", real, figures[i]);
+        text_add_string(&page->body, "</span>");
+    }
+    page_put_text(page, " <bdi class=\"why\">%s</bdi>", real, "{#WHY}");
     text_add_string(&page->body, "</li>");
 }
 
@@ -113,10 +120,6 @@ static void put_server(struct page_writer *page, const struct view_row *row, str
     page_put_text(page, "<bdi class=\"about\">%s</bdi>", row, "{#DESCRIPTION}");
     view_rows_add(&reals, &view_real_servers, lyd_parent(server), &page->state->node_status);
     view_rows_sort(&reals);
-    put_faults(page, row, &reals);
-    put_reals(page, name, &reals, listing);
-    page->body.failed |= reals.failed;
-    free(reals.list);
     text_add_string(&page->body, "</th><td class=\"status\">");
     page_put_state(page, row, "{#STATE}");
     page_put_text(page, "</td><td class=\"number\" data-label=\"Up\">%s</td>", row,
@@ -129,7 +132,13 @@ static void put_server(struct page_writer *page, const struct view_row *row, str
         page_put_graph(page, "virtual-server", name, "connections", "New connections a second");
         text_add_string(&page->body, "</td>");
     }
-    text_add_string(&page->body, "</tr>");
+    html_put(&page->body, "</tr><tr class=\"reals %s\"><td colspan=\"%s\">",
+             page_class(row->standing.tone), page->graphs ? "7" : "6");
+    put_faults(page, row, &reals);
+    put_reals(page, name, &reals, listing);
+    text_add_string(&page->body, "</td></tr>");
+    page->body.failed |= reals.failed;
+    free(reals.list);
 }
 
 static void put_heading(struct page_writer *page)
