@@ -30,8 +30,14 @@ struct alarm_control {
 /** The service. */
 struct alarms {
     struct agent *agent;
-    uv_mutex_t lock; /**< Guards the next three. */
+    uv_mutex_t lock; /**< Guards the next five. */
     struct alarm_list list;
+    /**
+     * What alarms_rename() has prepared, while it has the mark 'recalled': an active version under
+     * each new path, and a cleared one under each old path.
+     */
+    struct alarm_list renamed;
+    int64_t renamed_until; /**< By milliseconds_now(). */
     struct alarm_control control;
     int64_t last_changed;    /**< Of the list, or 0. */
     atomic_bool changed;     /**< The core thread has yet to have that stored. */

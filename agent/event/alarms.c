@@ -12,7 +12,11 @@
 #include "agent/event/event.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/milliseconds.h"
 #include "base/path_name.h"
+
+/* Within this time after a rename, the judges have looked at the entry under its new name. */
+#define RENAME_MS 30000
 
 /* Which changes are told. */
 
@@ -111,6 +115,14 @@ static bool is_type(const struct ly_ctx *ctx, const char *type)
     return false;
 }
 
+/* What a rename has prepared for an alarm, or NULL. */
+static struct alarm *find_renamed(const struct alarms *alarms, const struct alarm_id *id)
+{
+    struct alarm **place = alarms->renamed.count ? alarm_list_find(&alarms->renamed, id) : NULL;
+    return place && (*place)->recalled && milliseconds_now() < alarms->renamed_until ? *place
+                                                                                     : NULL;
+}
+
 /* Change an alarm, or raise one that is not there. Returns whether anything is new. */
 static bool change(struct alarms *alarms, const struct alarm_id *id, int severity,
                    const struct alarm_impact *impact, const char *text)
@@ -119,6 +131,15 @@ static bool change(struct alarms *alarms, const struct alarm_id *id, int severit
     const struct alarm *before = place ? *place : NULL;
     if (place)
         (*place)->recalled = false;
+    struct alarm *renamed = find_renamed(alarms, id);
+    const struct alarm *former = before;
+    if (renamed && renamed->cleared == (severity == ALARM_CLEARED)) {
+        renamed->recalled = false;
+        if (renamed->cleared)
+            text = alarm_last(renamed)->text;
+        else if (!before || before->cleared)
+            former = renamed;
+    }
     if (severity == ALARM_CLEARED
             ? !before || before->cleared
             : before && !before->cleared && (int)before->severity == severity &&
@@ -129,15 +150,16 @@ static bool change(struct alarms *alarms, const struct alarm_id *id, int severit
         return false;
     }
     struct alarm *after =
-        before ? alarm_copy(before, alarms->control.history - 1) : alarm_new(id, clock_now());
-    int64_t time = alarm_time(before, clock_now());
+        former ? alarm_copy(former, alarms->control.history - 1) : alarm_new(id, clock_now());
+    int64_t time = alarm_time(former, clock_now());
     if (!after || !alarm_add_change(after, time, severity, text) ||
         (severity != ALARM_CLEARED && !alarm_set_impact(after, impact))) {
         log_error(AREA_EVENT, "alarm %s on %s is lost: out of memory", id->type, id->resource);
         alarm_unref(after);
         return false;
     }
-    if (severity != ALARM_CLEARED && (!before || before->cleared))
+    after->number = before ? before->number : 0;
+    if (severity != ALARM_CLEARED && (!former || former->cleared))
         after->raised = time;
     if (severity != ALARM_CLEARED)
         after->severity = (enum alarm_severity)severity;
@@ -202,9 +224,49 @@ bool alarm_is_active(struct agent *agent, const struct alarm_id *id, const char 
         return false;
     uv_mutex_lock(&agent->alarms->lock);
     struct alarm **place = alarm_list_find(&agent->alarms->list, id);
-    bool active = place && !(*place)->cleared && (!resource || stands_for(*place, resource));
+    const struct alarm *alarm =
+        place && !(*place)->cleared ? *place : find_renamed(agent->alarms, id);
+    bool active = alarm && !alarm->cleared && (!resource || stands_for(alarm, resource));
     uv_mutex_unlock(&agent->alarms->lock);
     return active;
+}
+
+/* Without memory, the alarm ends and begins as that of any entry that goes or comes. */
+static void prepare_rename(struct alarms *alarms, const struct alarm *alarm, const char *to,
+                           const char *rest, const char *text)
+{
+    struct alarm *new = alarm_copy(alarm, alarms->control.history), *old = alarm_copy(alarm, 0);
+    char *resource;
+    if (!new || !old || !alarm_add_change(old, 0, ALARM_CLEARED, text) ||
+        asprintf(&resource, "%s%s", to, rest) < 0) {
+        alarm_unref(new);
+        alarm_unref(old);
+        return;
+    }
+    free(new->resource);
+    new->resource = resource;
+    new->recalled = old->recalled = old->cleared = true;
+    alarm_list_put(&alarms->renamed, new);
+    alarm_list_put(&alarms->renamed, old);
+}
+
+void alarms_rename(struct agent *agent, const char *from, const char *to, const char *name)
+{
+    struct alarms *alarms = agent->alarms;
+    char text[ALARM_TEXT_MAX];
+    if (!alarms)
+        return;
+    snprintf(text, sizeof(text), "It was renamed to %s.", name);
+    uv_mutex_lock(&alarms->lock);
+    if (milliseconds_now() >= alarms->renamed_until)
+        alarm_list_clear(&alarms->renamed);
+    alarms->renamed_until = milliseconds_now() + RENAME_MS;
+    for (size_t i = 0; i < alarms->list.count; i++) {
+        const struct alarm *alarm = alarms->list.alarms[i];
+        if (!alarm->cleared && resource_is_within(alarm->resource, from))
+            prepare_rename(alarms, alarm, to, alarm->resource + strlen(from), text);
+    }
+    uv_mutex_unlock(&alarms->lock);
 }
 
 /* What the other files call. */
@@ -325,6 +387,7 @@ size_t alarms_compress(struct alarms *alarms, bool (*wanted)(const struct alarm 
 static void alarms_free(struct alarms *alarms)
 {
     alarm_list_clear(&alarms->list);
+    alarm_list_clear(&alarms->renamed);
     uv_mutex_destroy(&alarms->lock);
     free(alarms);
 }

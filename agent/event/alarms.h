@@ -47,6 +47,13 @@ void alarm_clear(struct agent *agent, const struct alarm_id *id, const char *tex
 void alarm_clear_unconfirmed(struct agent *agent, const struct alarm_id *id, const char *text);
 
 /**
+ * An entry gets another name. Its judges then clear its active alarms and raise them anew. The
+ * clearing will name the rename, and each new alarm has no delay and continues the old history.
+ * @param from, to The entry's paths. @param name The new one.
+ */
+void alarms_rename(struct agent *agent, const char *from, const char *to, const char *name);
+
+/**
  * Whether an alarm is active, perhaps since before the start.
  * @param resource Only if the alarm's impact has this resource; NULL: in any case.
  */

@@ -71,6 +71,13 @@ struct history_feed *history_feed_new(struct agent *agent, const struct history_
 /** Send a sample to the program. @return false: it does not take any. */
 bool history_feed_send(struct history_feed *feed, struct sample *sample);
 
+/**
+ * Have the files of an entry's resources renamed before the next sample is sent. Any thread.
+ * @param label The first label of those resources.
+ */
+void history_feed_rename(struct history_feed *feed, const char *label, const char *from,
+                         const char *to);
+
 /** Have a sending under way end, and each one after it fail. Any thread. */
 void history_feed_cut(struct history_feed *feed);
 

@@ -14,6 +14,7 @@
 #include "agent/metrics/worker.h"
 #include "agent/program/child_watch.h"
 #include "agent/program/program.h"
+#include "agent/transaction/renames.h"
 #include "base/log.h"
 #include "base/stall.h"
 
@@ -35,6 +36,7 @@ struct metrics_history {
     uv_timer_t again;
     struct worker *worker; /* Whose thread feeds the program, or NULL. */
     struct history_feed *feed;
+    struct rename_follower renames;
 };
 
 /* A sample on its way to the program. */
@@ -66,6 +68,16 @@ static void on_sample(void *arg, struct sample *sample, const struct snapshot *r
     log_debug(AREA_AGENT, "the history lacks a sample: " NAME " is too slow");
     sample_unref(sample);
     free(message);
+}
+
+/* The first label of an entry's metrics is called as its list. */
+static void on_rename(void *arg, const struct rename *rename)
+{
+    const struct metrics_history *history = arg;
+    if (rename->phase != RENAME_STORED || !history->feed)
+        return;
+    history_feed_rename(history->feed, rename->unit->list->name, rename->from, rename->to);
+    sampler_hurry(history->backend->agent->sampler);
 }
 
 /* The program. */
@@ -207,6 +219,8 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     history->backend = backend;
     uv_timer_init(backend->loop, &history->again);
     history->again.data = history;
+    history->renames = (struct rename_follower){.told = on_rename, .arg = history};
+    renames_follow(backend->agent->transactions, &history->renames);
     backend->data = history;
     return DONE;
 }
@@ -251,8 +265,10 @@ static void stop(struct backend *backend)
 {
     struct metrics_history *history = backend->data;
     backend->data = NULL;
-    if (history)
-        uv_close((uv_handle_t *)&history->again, on_closed);
+    if (!history)
+        return;
+    renames_unfollow(backend->agent->transactions, &history->renames);
+    uv_close((uv_handle_t *)&history->again, on_closed);
 }
 
 static const char *const claims[] = {HISTORY, NULL};

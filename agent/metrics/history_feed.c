@@ -22,8 +22,9 @@ struct fed {
 struct history_feed {
     struct agent *agent;
     const struct history_settings *settings;
-    uv_mutex_t lock; /* Guards cut, and the end of the connection. */
+    uv_mutex_t lock; /* Guards the next two, and the end of the connection. */
     bool cut;
+    struct text renames; /* A label and the names of two files, a zero behind each. */
     struct history_client client;
     struct fed *sources; /* As a sample has them. Owned. */
     size_t source_count;
@@ -141,6 +142,43 @@ static void add_values(struct history_feed *feed, struct sample *sample, size_t 
     }
 }
 
+/* Renames. */
+
+void history_feed_rename(struct history_feed *feed, const char *label, const char *from,
+                         const char *to)
+{
+    uv_mutex_lock(&feed->lock);
+    text_add(&feed->renames, label, strlen(label) + 1);
+    history_add_resource(&feed->renames, from);
+    text_add(&feed->renames, "", 1);
+    history_add_resource(&feed->renames, to);
+    text_add(&feed->renames, "", 1);
+    uv_mutex_unlock(&feed->lock);
+}
+
+static void add_renames(struct history_feed *feed, const struct sample *sample)
+{
+    uv_mutex_lock(&feed->lock);
+    struct text renames = feed->renames;
+    feed->renames = (struct text){0};
+    uv_mutex_unlock(&feed->lock);
+    for (size_t at = 0; at < renames.length && !renames.failed;) {
+        const char *label = renames.data + at, *from = strchr(label, '\0') + 1;
+        const char *to = strchr(from, '\0') + 1;
+        for (size_t i = 0; i < sample->count; i++) {
+            const struct metric_source *source = sample->sources[i].source;
+            if (!*source->labels || strcmp(*source->labels, label) != 0)
+                continue;
+            add(&feed->text, "rename\t%s\t%s", source->resource, from);
+            add(&feed->text, "\t%s\n", to);
+        }
+        at = (size_t)(strchr(to, '\0') + 1 - renames.data);
+    }
+    text_free(&renames);
+}
+
+/* Sending. */
+
 static bool send_text(struct history_feed *feed)
 {
     size_t sent = 0;
@@ -194,6 +232,7 @@ bool history_feed_send(struct history_feed *feed, struct sample *sample)
         if (!begin(feed) || !define_groups(feed, sample))
             return false;
     }
+    add_renames(feed, sample);
     add(&feed->text, "at\t%lld\n", (long long)(sample->time / SECOND));
     for (size_t i = 0; i < sample->count; i++)
         if (feed->sources[i].count)
@@ -215,6 +254,7 @@ void history_feed_free(struct history_feed *feed)
     forget_sources(feed);
     history_client_close(&feed->client);
     text_free(&feed->text);
+    text_free(&feed->renames);
     uv_mutex_destroy(&feed->lock);
     free(feed);
 }

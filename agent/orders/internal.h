@@ -8,6 +8,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/orders/orders.h"
+#include "agent/transaction/renames.h"
 #include "agent/transaction/transaction.h"
 #include "base/hash_table.h"
 #include "base/state_file.h"
@@ -30,6 +31,7 @@ struct order_target {
     struct order *order;   /**< What holds, or NULL. Owned. */
     int64_t due;     /**< When it is to be ended, by milliseconds_now(); 0: not after a span. */
     bool over;       /**< Its engine was asked to end it. */
+    bool copied;     /**< What holds is a copy for a rename (orders_copy()). */
     uint64_t number; /**< Its place, or that of the end of the last one. */
     struct order_giving *newest; /**< What will hold when it is stored, or NULL. */
 };
@@ -49,6 +51,7 @@ struct orders {
     int64_t next_end;   /**< When the timer fires, by milliseconds_now(); or 0. */
     char unstored[256]; /**< See orders_why_unstored(); or "". */
     struct transactions_follower follower;
+    struct rename_follower renames;
 };
 
 /* orders.c */

@@ -105,7 +105,7 @@ static void hold(struct orders *orders, struct order_target *target, struct orde
     uv_mutex_lock(&orders->lock);
     target->order = order;
     uv_mutex_unlock(&orders->lock);
-    target->over = false;
+    target->over = target->copied = false;
     target->due = order && term_is_duration(order->since, order->until)
                       ? due_of(order, milliseconds_now())
                       : 0;
@@ -367,21 +367,67 @@ static void on_due(uv_timer_t *due)
     }
 }
 
-/* Targets that are deleted. */
+/* Targets that are renamed or deleted. */
+
+void orders_copy(struct orders *orders, const char *from, const char *to)
+{
+    const struct order_target *source = find(orders, from);
+    if (!source || !source->order || find(orders, to))
+        return;
+    struct order *made = copy(orders, source->order);
+    struct order_target *target = made ? find_or_add(orders, to) : NULL;
+    if (!target) {
+        free(made);
+        return; /* orders_update_copy() tries again */
+    }
+    uv_mutex_lock(&orders->lock);
+    target->order = made;
+    uv_mutex_unlock(&orders->lock);
+    target->due = source->due;
+    target->copied = true;
+    orders->type->hold(orders->arg, target->name, made, ORDER_STORED);
+    state_file_changed(orders->file);
+}
+
+void orders_update_copy(struct orders *orders, const char *from, const char *to)
+{
+    const struct order_target *target = find(orders, to);
+    struct order wanted, held;
+    orders_read(orders, from, &wanted);
+    orders_read(orders, to, &held);
+    if ((!target || target->copied) && (wanted.kind != held.kind || wanted.since != held.since))
+        orders_set(orders, to, &wanted, NULL, NULL);
+}
 
 /* The engine may know of another one with the same name already. */
+static void forget_entry(struct orders *orders, const char *name)
+{
+    if (!find(orders, name))
+        return;
+    orders_forget(orders, name);
+    orders->type->hold(orders->arg, name, &none, ORDER_GIVEN);
+}
+
+static void on_rename(void *arg, const struct rename *rename)
+{
+    struct orders *orders = arg;
+    if (strcmp(rename->unit->path, orders->type->unit) != 0)
+        return;
+    if (rename->phase == RENAME_PLANNED)
+        orders_copy(orders, rename->from, rename->to);
+    else if (rename->phase == RENAME_STORED)
+        orders_update_copy(orders, rename->from, rename->to);
+    else if (rename->phase == RENAME_DROPPED)
+        forget_entry(orders, rename->to);
+}
+
 static void on_transaction(void *arg, const struct change_set *changes)
 {
     struct orders *orders = arg;
     for (size_t i = 0; changes && i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
-        if (change->after || strcmp(change->unit->path, orders->type->unit) != 0)
-            continue;
-        const char *name = leaf_value(change->before->node, "name");
-        if (!find(orders, name))
-            continue;
-        orders_forget(orders, name);
-        orders->type->hold(orders->arg, name, &none, ORDER_GIVEN);
+        if (!change->after && !strcmp(change->unit->path, orders->type->unit))
+            forget_entry(orders, leaf_value(change->before->node, "name"));
     }
 }
 
@@ -462,8 +508,11 @@ struct orders *orders_open(const struct orders_type *type, struct agent *agent, 
     orders->file =
         state_file_open(&orders->file_type, &agent->loop, agent->options.state_dir, orders);
     orders->follower = (struct transactions_follower){.ended = on_transaction, .arg = orders};
-    if (type->unit)
+    orders->renames = (struct rename_follower){.told = on_rename, .arg = orders};
+    if (type->unit) {
         transactions_follow(agent->transactions, &orders->follower);
+        renames_follow(agent->transactions, &orders->renames);
+    }
     if (!orders->file) {
         orders_close(orders);
         return NULL;
@@ -487,8 +536,10 @@ void orders_close(struct orders *orders)
     if (!orders)
         return;
     state_file_close(orders->file);
-    if (orders->type->unit)
+    if (orders->type->unit) {
         transactions_unfollow(orders->agent->transactions, &orders->follower);
+        renames_unfollow(orders->agent->transactions, &orders->renames);
+    }
     struct order_target *target;
     while ((target = hash_table_next(&orders->targets, NULL)))
         drop(orders, target);

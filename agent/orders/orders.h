@@ -65,7 +65,8 @@ struct orders_type {
     const struct order_kind *kinds;
     /**
      * Path of the unit whose entries, by their key "name", are the targets. Orders are forgotten
-     * with them, and each is told as the event resource-order. NULL: the engine sees to both.
+     * and renamed with them, and each is told as the event resource-order. NULL: the engine sees to
+     * all that.
      */
     const char *unit;
     /**
@@ -144,6 +145,16 @@ bool orders_is_over(const struct orders *orders, const char *target);
 
 /** Why orders that hold are not stored; NULL if all are. Borrowed until the next turn. */
 const char *orders_why_unstored(const struct orders *orders);
+
+/**
+ * Give a target that is being renamed its order under the new name, too. hold() is called as for a
+ * stored order, and nobody is told. A type with a unit does not need this, or the next function.
+ */
+void orders_copy(struct orders *orders, const char *from, const char *to);
+
+/** Have the new name follow what was ordered under the old one since, unless it has its own order.
+ */
+void orders_update_copy(struct orders *orders, const char *from, const char *to);
 
 /** Forget a target that is gone; hold() is not called. */
 void orders_forget(struct orders *orders, const char *target);

@@ -8,6 +8,7 @@
 #include "agent/group/group.h"
 #include "agent/orders/orders.h"
 #include "agent/readiness/report.h"
+#include "agent/transaction/renames.h"
 #include "agent/transaction/transaction.h"
 #include "base/hash_table.h"
 
@@ -58,6 +59,7 @@ struct services {
 
     struct services_assessor assessor;
     struct transactions_follower commits;
+    struct rename_follower renames;
     struct services_waiter *waiters; /**< Of readiness_refresh(), the oldest first. */
     struct hash_table gates[SERVICE_KINDS];
 
@@ -121,6 +123,9 @@ void services_send_heartbeats(struct services *services);
 
 /** Free the gates of services that are gone. @param all Those of the others, too. */
 void services_drop_gates(struct services *services, bool all);
+
+/** Give a service its gate under its new name: for renames_follow(). @param arg The part. */
+void services_renamed(void *arg, const struct rename *rename);
 
 /* maintenance.c */
 

@@ -34,6 +34,8 @@ enum outcome readiness_start(struct agent *agent, struct error *err)
     services->reports = (struct reports){.members = {{.report = services->own}}, .count = 1};
     services->commits = (struct transactions_follower){.ended = on_commit, .arg = agent};
     transactions_follow(agent->transactions, &services->commits);
+    services->renames = (struct rename_follower){.told = services_renamed, .arg = services};
+    renames_follow(agent->transactions, &services->renames);
     return services->own && services_duty_open(services) ? DONE : fail_memory(err);
 }
 
@@ -63,6 +65,7 @@ void readiness_stop(struct agent *agent)
         return;
     orders_close(services->orders);
     transactions_unfollow(agent->transactions, &services->commits);
+    renames_unfollow(agent->transactions, &services->renames);
     agent->services = NULL;
     uv_close((uv_handle_t *)&services->news, on_closed);
     uv_close((uv_handle_t *)&services->tick, on_closed);

@@ -8,12 +8,25 @@
 #include "agent/readiness/internal.h"
 #include "base/milliseconds.h"
 
-/* A service gets a gate when it is first unready. */
+/* After a rename, the members need this long to report on the new name. */
+#define RENAME_MS 3000
+
+/* A service gets a gate when it is first unready, or is renamed. */
 struct named_gate {
     struct hash_link link;
     struct gate gate;
+    int64_t renamed_until; /* Until then it repeats its last answer. By milliseconds_now(). */
+    char *former;          /* The name before a rename, or NULL. Owned. */
     char name[];
 };
+
+/* The gate of a service that has just been renamed, or NULL. */
+static struct named_gate *find_renamed(const struct services *services, enum service_kind kind,
+                                       const char *name)
+{
+    struct named_gate *named = hash_table_find_text(&services->gates[kind], name);
+    return named && named->former && milliseconds_now() < named->renamed_until ? named : NULL;
+}
 
 static struct service_state or_not_yet(struct service_state state)
 {
@@ -42,6 +55,12 @@ struct service_peers readiness_peers(struct agent *agent, enum service_kind kind
     if (!services)
         return (struct service_peers){0};
     struct service_peers peers = reports_count_peers(&services->reports, kind, name);
+    const struct named_gate *renamed = find_renamed(services, kind, name);
+    if (renamed && !peers.ready_serving) {
+        const struct service_peers former =
+            reports_count_peers(&services->reports, kind, renamed->former);
+        peers = former.ready_serving ? former : peers;
+    }
     /* An earlier version tells its roles in its summary. */
     const bool has_role = agent->group && (kind == SERVICE_INSTANCE || kind == SERVICE_VOLUME);
     for (size_t i = 0; has_role && i < services->peer_count; i++)
@@ -59,22 +78,50 @@ bool readiness_has_gateway(const struct agent *agent, const char *server)
 
 /* Gates. */
 
-static bool has_name(const void *thing, const void *name)
+static struct named_gate *find_named(struct hash_table *gates, const char *name, bool make)
 {
-    return !strcmp(((const struct named_gate *)thing)->name, name);
+    struct named_gate *named = hash_table_find_text(gates, name);
+    if (named || !make || !(named = calloc(1, sizeof(*named) + strlen(name) + 1)))
+        return named;
+    memcpy(named->name, name, strlen(name) + 1);
+    hash_table_add_text(gates, &named->link, named->name);
+    return named;
 }
 
 static struct gate *find_gate(struct hash_table *gates, const char *name, bool make)
 {
-    const uint64_t hash = hash_text(0, name);
-    struct named_gate *named = hash_table_find(gates, hash, has_name, name);
-    if (named || !make)
-        return named ? &named->gate : NULL;
-    if (!(named = calloc(1, sizeof(*named) + strlen(name) + 1)))
-        return NULL;
-    memcpy(named->name, name, strlen(name) + 1);
-    hash_table_add(gates, &named->link, hash);
-    return &named->gate;
+    struct named_gate *named = find_named(gates, name, make);
+    return named ? &named->gate : NULL;
+}
+
+static void rename_gate(struct services *services, enum service_kind kind,
+                        const struct rename *rename)
+{
+    struct hash_table *gates = &services->gates[kind];
+    struct named_gate *named = find_named(gates, rename->to, rename->phase == RENAME_APPLIES);
+    if (!named)
+        return;
+    if (rename->phase == RENAME_APPLIES) {
+        const struct gate *former = find_gate(gates, rename->from, false);
+        named->gate = former ? *former : (struct gate){0};
+        named->renamed_until = INT64_MAX;
+        free(named->former);
+        named->former = strdup(rename->from);
+    } else if (rename->phase != RENAME_PLANNED) {
+        named->renamed_until = milliseconds_now() + RENAME_MS;
+        services_wake_at(services, named->renamed_until);
+    }
+}
+
+void services_renamed(void *arg, const struct rename *rename)
+{
+    struct services *services = arg;
+    if (services->self && !strcmp(rename->unit->path, RENAMES_INSTANCE))
+        rename_gate(services, SERVICE_INSTANCE, rename);
+    if (!services->self || strcmp(rename->unit->path, RENAMES_SERVER) != 0)
+        return;
+    rename_gate(services, SERVICE_ROUTE, rename);
+    rename_gate(services, SERVICE_ADDRESS, rename);
 }
 
 void services_drop_gates(struct services *services, bool all)
@@ -84,9 +131,11 @@ void services_drop_gates(struct services *services, bool all)
         const json_t *kept = all ? NULL : report_part(services->own, REPORT_FITNESS, kind);
         for (struct named_gate *next, *named = hash_table_next(gates, NULL); named; named = next) {
             next = hash_table_next(gates, named);
-            if (json_object_get(kept, named->name))
+            if (json_object_get(kept, named->name) ||
+                (!all && find_renamed(services, kind, named->name)))
                 continue;
             hash_table_remove(gates, &named->link);
+            free(named->former);
             free(named);
         }
         if (all)
@@ -116,6 +165,11 @@ bool readiness_allows(struct agent *agent, enum service_kind kind, const char *n
         return false;
     if (!services || !services->self)
         return true;
+    const struct named_gate *renamed = find_renamed(services, kind, name);
+    if (renamed && renamed->renamed_until != INT64_MAX)
+        services_wake_at(services, renamed->renamed_until);
+    if (renamed && !renamed->gate.forced)
+        return !renamed->gate.closed;
     const struct service_state own = or_not_yet(report_fitness(services->own, kind, name));
     struct gate *gate = find_gate(&services->gates[kind], name, own.readiness != READINESS_READY);
     if (!gate)

@@ -27,8 +27,6 @@ static void forget_order(struct steering *steering, struct steering_record *reco
 {
     static const struct steering_order none;
     struct steering_key key = steering_record_key(record);
-    if (record->order && steering_drains(record->order))
-        notice_drain(steering->agent, &key, record->order->kind, "cancelled", record->connections);
     /* Else it would be known again if the same is configured anew before the next start. */
     char target[ORDER_TARGET_SIZE];
     steering_target_of_key(&key, target);
@@ -57,6 +55,8 @@ static void check_record(struct steering *steering, struct steering_record *reco
     bool keeps_order = leaves ? goes_on_leaving(steering, record) : configured;
     bool keeps_verdict = record->verdict.health == STEERING_UNCHECKED || configured ||
                          is_early(steering, record->unconfirmed);
+    if (!keeps_order && record->order && steering_drains(record->order))
+        notice_drain(steering->agent, &key, record->order->kind, "cancelled", record->connections);
     if (!keeps_order)
         forget_order(steering, record);
     if (!keeps_verdict)
@@ -113,6 +113,22 @@ void steering_forget_of(struct steering *steering, const struct entry *server)
         steering_table_service(&steering->table, leaf_value(server->node, "name"));
     if (service)
         check_service(steering, service);
+}
+
+void steering_forget_orders(struct steering *steering, const char *name)
+{
+    struct steering_service *service = steering_table_service(&steering->table, name);
+    if (!service)
+        return;
+    for (struct steering_record *record = service->records, *next; record; record = next) {
+        next = record->next_of_service;
+        if (record->order)
+            forget_order(steering, record);
+        uv_mutex_lock(&steering->lock);
+        steering_tidy(steering, record);
+        uv_mutex_unlock(&steering->lock);
+    }
+    steering_note(steering, service);
 }
 
 static void check_changed(struct steering *steering, const struct change *change)

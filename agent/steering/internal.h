@@ -11,6 +11,7 @@
 #include "agent/steering/standing.h"
 #include "agent/steering/store.h"
 #include "agent/steering/ways.h"
+#include "agent/transaction/renames.h"
 #include "agent/transaction/transaction.h"
 #include "base/state_file.h"
 
@@ -19,6 +20,7 @@ struct standing_fact {
     const char *kind; /**< A constant text. */
     char *name;       /**< Owned. */
     int value;
+    bool frozen; /**< Its name is being given up by a rename, so it keeps its value. */
 };
 
 /** All of that. */
@@ -30,6 +32,9 @@ struct standing {
 
 /** Free what it owns, and empty it. */
 void standing_clear(struct standing *standing);
+
+/** Give a VRRP instance its facts under its new name. */
+void standing_rename_instance(struct steering *steering, const struct rename *rename);
 
 /** An order for a host. */
 struct host {
@@ -71,6 +76,7 @@ struct steering {
     struct steering_follower *followers;
     struct steering_workplace *workplaces; /**< Written under the lock. */
     struct transactions_follower transactions;
+    struct rename_follower renames;
     struct standing standing;
     struct ways *ways;     /**< Owned. */
     struct orders *orders; /**< On real servers, as they are stored. */
@@ -132,8 +138,16 @@ void steering_forget(struct steering *steering, const struct change_set *changes
 /** The same for one virtual server. */
 void steering_forget_of(struct steering *steering, const struct entry *server);
 
+/** Forget the orders on the real servers of a name, and tell nobody: another name has them. */
+void steering_forget_orders(struct steering *steering, const char *name);
+
 /** Forget what a transaction has ended, and bring its orders about: for transactions_follow(). */
 void steering_transaction_ended(void *arg, const struct change_set *changes);
+
+/* renames.c */
+
+/** Follow a rename: for renames_follow(). */
+void steering_renamed(void *arg, const struct rename *rename);
 
 /* workplaces.c */
 

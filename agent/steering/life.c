@@ -90,6 +90,8 @@ enum outcome steering_start(struct agent *agent, struct error *err)
     steering->transactions =
         (struct transactions_follower){.ended = steering_transaction_ended, .arg = steering};
     transactions_follow(agent->transactions, &steering->transactions);
+    steering->renames = (struct rename_follower){.told = steering_renamed, .arg = steering};
+    renames_follow(agent->transactions, &steering->renames);
     steering_soon(steering);
     if (steering->table.records.count)
         log_info(AREA_STEERING, "restored verdicts and orders of %zu real servers",
@@ -110,6 +112,7 @@ void steering_stop(struct agent *agent)
     shared_orders_close(steering);
     state_file_close(steering->verdicts);
     transactions_unfollow(agent->transactions, &steering->transactions);
+    renames_unfollow(agent->transactions, &steering->renames);
     agent->steering = NULL;
     uv_close((uv_handle_t *)&steering->turn, closed);
 }

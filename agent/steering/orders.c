@@ -80,8 +80,11 @@ static bool put_order(struct steering *steering, const struct steering_key *key,
 static bool recall_order(struct steering *steering, const struct steering_key *key,
                          const struct steering_order *order)
 {
+    uv_mutex_lock(&steering->lock);
     struct steering_record *record = steering_table_add(&steering->table, key);
-    return record && steering_record_order(record, order);
+    const bool put = record && steering_record_order(record, order);
+    uv_mutex_unlock(&steering->lock);
+    return put;
 }
 
 static bool hold(void *arg, const char *target, const struct order *general, enum order_cause cause)

@@ -206,6 +206,22 @@ static void import(void *arg, const char *target)
     state_file_changed(shared->file);
 }
 
+void shared_orders_adopt(struct steering *steering, const char *target)
+{
+    struct shared_orders *shared = steering->shared;
+    if (!shared || !shared->member)
+        return;
+    import(&(struct importing){shared, ORDER_ON_REAL}, target);
+    struct order_page *page = order_book_find(&shared->book, ORDER_ON_REAL, target);
+    if (!page)
+        return;
+    json_t *slots = json_array();
+    settle(shared, page, NULL);
+    if (order_page_to_json(page, slots))
+        send_json(shared, json_pack("{sO}", "slots", slots));
+    json_decref(slots);
+}
+
 static void follow_membership(struct shared_orders *shared)
 {
     const bool member = group_self(shared->steering->agent->group);

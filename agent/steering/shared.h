@@ -35,6 +35,10 @@ void shared_orders_note(struct steering *steering, enum order_scope scope, const
 /** Note that an order is forgotten with its real server. */
 void shared_orders_forget(struct steering *steering, const char *target, bool is_elsewhere);
 
+/** A real server has got its order by a rename: enter it under that target, and tell the members.
+ */
+void shared_orders_adopt(struct steering *steering, const char *target);
+
 /**
  * Share what a call has ordered, which holds here and is stored, and end the call: when all members
  * that are present hold it, or after two seconds, and the backends here have carried it out. Its

@@ -42,7 +42,7 @@ void standing_set(struct agent *agent, const char *kind, const char *name, int v
         return;
     struct standing *standing = &agent->steering->standing;
     struct standing_fact *fact = find(standing, kind, name);
-    if (fact && fact->value == value)
+    if (fact && (fact->value == value || fact->frozen))
         return;
     if (!fact && !(fact = add(standing, kind, name)))
         return;
@@ -83,6 +83,65 @@ void standing_unfollow(struct agent *agent, struct standing_follower *follower)
         at = &(*at)->next;
     if (*at)
         *at = follower->next;
+}
+
+/* Renames. */
+
+static const char *const instance_kinds[] = {STANDING_INSTANCE, STANDING_MASTER_ELSEWHERE,
+                                             STANDING_PRIORITY_LIMIT, STANDING_GIVES_WAY,
+                                             STANDING_PEER_BEHIND};
+
+static void drop(struct standing *standing, const char *kind, const char *name)
+{
+    struct standing_fact *fact = find(standing, kind, name);
+    if (!fact)
+        return;
+    free(fact->name);
+    *fact = standing->facts[--standing->count];
+}
+
+/* Plans need the fact. Followers and other members learn of it when the rename applies. */
+static void copy_fact(struct steering *steering, const char *kind, const struct rename *rename)
+{
+    drop(&steering->standing, kind, rename->to);
+    const struct standing_fact *source = find(&steering->standing, kind, rename->from);
+    if (!source)
+        return;
+    const int value = source->value;
+    struct standing_fact *fact = NULL;
+    if (rename->phase == RENAME_APPLIES)
+        standing_set(steering->agent, kind, rename->to, value);
+    else if ((fact = add(&steering->standing, kind, rename->to)))
+        fact->value = value;
+}
+
+/* The volumes let go of the old name before keepalived has the new one: their limits must stay. */
+static void freeze_limits(struct standing *standing, const struct rename *rename)
+{
+    static const char *const kinds[] = {STANDING_PRIORITY_LIMIT, STANDING_GIVES_WAY};
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
+        struct standing_fact *fact = find(standing, kinds[i], rename->from);
+        if (fact)
+            fact->frozen = rename->phase == RENAME_APPLIES;
+    }
+}
+
+void standing_rename_instance(struct steering *steering, const struct rename *rename)
+{
+    const char *gone = rename->phase == RENAME_STORED    ? rename->from
+                       : rename->phase == RENAME_DROPPED ? rename->to
+                                                         : NULL;
+    freeze_limits(&steering->standing, rename);
+    if (gone) {
+        readiness_set_serving(steering->agent, SERVICE_INSTANCE, gone, false);
+        group_set_role(steering->agent->group, GROUP_MASTER, gone, false);
+    }
+    for (size_t i = 0; i < sizeof(instance_kinds) / sizeof(*instance_kinds); i++) {
+        if (gone)
+            drop(&steering->standing, instance_kinds[i], gone);
+        else if (rename->phase != RENAME_REVERTS)
+            copy_fact(steering, instance_kinds[i], rename);
+    }
 }
 
 void standing_clear(struct standing *standing)

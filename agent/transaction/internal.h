@@ -15,6 +15,7 @@
 #include "agent/datastore/references.h"
 #include "agent/datastore/unique.h"
 #include "agent/transaction/gate.h"
+#include "agent/transaction/renames.h"
 
 /** One backend's part in a transaction. */
 struct transaction_part {
@@ -37,6 +38,8 @@ struct transaction {
     struct snapshot *effective;     /**< What the engines get of after. One reference. */
     struct snapshot *replaced;      /**< The former effective snapshot. One reference. */
     struct change_set effects;      /**< From replaced to effective. Owned. */
+    struct change_set joined;       /**< The effects by renames_join(). Owned. */
+    bool applies;                   /**< Its first apply has begun. */
     struct transaction_part *parts; /**< As in agent->backends; those without changes are passed
                                          over. Owned. */
     size_t at;                      /**< The part whose step runs. */
@@ -67,6 +70,7 @@ struct entry_indexes {
 struct transactions {
     struct agent *agent;
     struct transactions_follower *followers;
+    struct rename_follower *rename_followers;
     uv_sem_t turn; /**< Who makes a target has it until that is applied, or is not. */
     struct entry_indexes indexes, effective_indexes;
     struct sharing sharing;

@@ -209,7 +209,10 @@ enum outcome transaction_set_up(struct transaction *transaction, struct error *e
         outcome = refuse_late_loss(transaction, err);
     if (outcome == DONE)
         outcome = index_both(transaction, err);
-    return outcome == DONE ? share_out(transaction, err) : outcome;
+    if (outcome == DONE)
+        outcome = share_out(transaction, err);
+    return outcome == DONE ? renames_join(&transaction->effects, &transaction->joined, err)
+                           : outcome;
 }
 
 void transaction_number(struct transaction *transaction)

@@ -196,6 +196,7 @@ static void transaction_free(struct transaction *transaction)
     free(transaction->parts);
     change_set_free(&transaction->changes);
     change_set_free(&transaction->effects);
+    change_set_free(&transaction->joined);
     snapshot_unref(transaction->after);
     snapshot_unref(transaction->effective);
     snapshot_unref(transaction->replaced);
@@ -232,6 +233,8 @@ void transaction_finish(struct transaction *transaction)
         publish(transaction);
     else if (transaction->indexed)
         transaction_unindex(transaction);
+    renames_tell(queue, &transaction->joined,
+                 transaction->journaled ? RENAME_STORED : RENAME_DROPPED);
     if (transaction->begun)
         hooks_of(transaction)->ended(request, transaction->outcome);
     secret_keys_remove(transaction->error.path);
@@ -305,6 +308,8 @@ void transaction_apply(struct transaction *transaction, uint32_t before, uint32_
     }
     transaction->phase = APPLYING;
     transaction->at = 0;
+    transaction->applies = true;
+    renames_tell(transaction->queue, &transaction->joined, RENAME_APPLIES);
     run_step(transaction);
 }
 
@@ -441,6 +446,8 @@ void transaction_undo(struct transaction *transaction)
 {
     transaction->phase = REVERTING;
     transaction->at = transaction->queue->agent->backend_count;
+    if (transaction->applies)
+        renames_tell(transaction->queue, &transaction->joined, RENAME_REVERTS);
     run_step(transaction);
 }
 
@@ -498,6 +505,7 @@ static void start(struct transaction *transaction)
         return;
     }
     transaction->phase = PREPARING;
+    renames_tell(queue, &transaction->joined, RENAME_PLANNED);
     run_step(transaction);
 }
 

@@ -5,6 +5,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/steering/ways.h"
+#include "agent/transaction/renames.h"
 #include "backends/health/fifo.h"
 #include "backends/health/service.h"
 
@@ -14,7 +15,6 @@
 
 /* One virtual server of a transaction. */
 struct exchange {
-    const char *name;              /* borrowed from an entry of the transaction */
     struct health_service *before; /* at work before the transaction, then the plan's */
     struct health_service *after;  /* the plan's, then at work */
 };
@@ -59,10 +59,10 @@ static enum outcome service_of(struct health_engine *engine, const struct entry 
 static enum outcome plan_exchange(struct health_engine *engine, const struct change *change,
                                   struct plan *plan, struct error *err)
 {
-    const struct entry *entry = change->after ? change->after : change->before;
+    const struct entry *entry = change->before ? change->before : change->after;
     struct exchange *exchange = &plan->exchanges[plan->count];
-    *exchange = (struct exchange){.name = leaf_value(entry->node, "name")};
-    exchange->before = hash_table_find_text(&engine->services, exchange->name);
+    *exchange = (struct exchange){
+        .before = hash_table_find_text(&engine->services, leaf_value(entry->node, "name"))};
     enum outcome outcome =
         change->after ? service_of(engine, change->after, &exchange->after, err) : DONE;
     if (outcome == DONE && (exchange->before || exchange->after))
@@ -85,14 +85,18 @@ static enum outcome plan_fifos(const struct backend *backend, const struct chang
 
 void health_prepare(struct backend *backend, struct backend_step *step)
 {
-    const struct change_set *changes = step->changes;
+    struct change_set joined;
+    const struct change_set *changes = &joined;
+    enum outcome outcome = renames_join(step->changes, &joined, &step->error);
     struct plan *plan = calloc(1, sizeof(*plan) + changes->count * sizeof(*plan->exchanges));
-    enum outcome outcome = plan ? DONE : fail_memory(&step->error);
+    if (outcome == DONE && !plan)
+        outcome = fail_memory(&step->error);
     for (size_t i = 0; plan && i < changes->count && outcome == DONE; i++)
         if (is_virtual_server(&changes->changes[i]))
             outcome = plan_exchange(backend->data, &changes->changes[i], plan, &step->error);
         else if (is_fifo(&changes->changes[i]))
             outcome = plan_fifos(backend, changes, plan, &step->error);
+    change_set_free(&joined);
     if (outcome == DONE)
         step->plan = plan;
     else
@@ -107,38 +111,6 @@ static void swap_fifos(struct health_engine *engine, struct plan *plan)
         return;
     engine->fifos = plan->fifos;
     plan->fifos = before;
-}
-
-/* Order by what clients connect to. */
-static int order_served(const void *a, const void *b)
-{
-    const struct health_service *one = *(struct health_service *const *)a;
-    const struct health_service *other = *(struct health_service *const *)b;
-    int order = strcmp(one->virtual_address, other->virtual_address);
-    order = order ? order : strcmp(one->virtual_port, other->virtual_port);
-    return order ? order : strcmp(one->protocol, other->protocol);
-}
-
-/*
- * A virtual server with a new name takes the place of the old one: if that had lost its quorum, the
- * new one begins without, too, so that its sorry servers go on to serve.
- */
-static void inherit_quorums(struct plan *plan)
-{
-    struct health_service **lost = calloc(plan->count + 1, sizeof(struct health_service *));
-    size_t count = 0;
-    for (size_t i = 0; lost && i < plan->count; i++)
-        if (!plan->exchanges[i].after && plan->exchanges[i].before->lost)
-            lost[count++] = plan->exchanges[i].before;
-    if (count)
-        qsort(lost, count, sizeof(struct health_service *), order_served);
-    for (size_t i = 0; count && i < plan->count; i++) {
-        struct health_service *after = plan->exchanges[i].after;
-        if (after && !plan->exchanges[i].before &&
-            bsearch(&after, lost, count, sizeof(struct health_service *), order_served))
-            after->lost = true;
-    }
-    free(lost);
 }
 
 static bool is_marks(const struct change *change)
@@ -158,7 +130,6 @@ void health_apply(struct backend *backend, struct backend_step *step)
 {
     struct plan *plan = step->plan;
     swap_fifos(backend->data, plan);
-    inherit_quorums(plan);
     for (size_t i = 0; i < step->changes->count; i++)
         if (is_marks(&step->changes->changes[i]))
             health_set_marks(backend, step->changes->changes[i].after);

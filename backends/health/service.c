@@ -3,6 +3,8 @@
  */
 #include "backends/health/service.h"
 
+#include <string.h>
+
 #include "agent/core/agent.h"
 #include "agent/steering/ways.h"
 #include "backends/health/announcements.h"
@@ -59,6 +61,12 @@ static void carry_checks(const struct health_server *from, struct health_server 
     }
 }
 
+/* The steering and the conditions know a service by its name. */
+static bool has_same_name(const struct health_service *one, const struct health_service *other)
+{
+    return one && other && !strcmp(one->name, other->name);
+}
+
 static void carry_server(struct health_server *from, struct health_server *to)
 {
     to->order = from->order;
@@ -68,7 +76,7 @@ static void carry_server(struct health_server *from, struct health_server *to)
     to->since = from->since;
     to->up_at = from->up_at;
     to->told = from->told;
-    to->told_once = from->told_once;
+    to->told_once = from->told_once && has_same_name(from->service, to->service);
     if (to->flap && from->flap)
         *to->flap = *from->flap;
     to->history = from->history;
@@ -108,6 +116,7 @@ static bool is_flapping(const struct health_server *server)
 static void retire(struct health_service *from, const struct health_service *to)
 {
     struct agent *agent = from->engine->backend->agent;
+    const bool stays = has_same_name(from, to);
     service_for_each_check(from, probe_unsubscribe);
     for (size_t i = 0; i < from->server_count; i++) {
         struct health_server *server = &from->servers[i];
@@ -118,16 +127,16 @@ static void retire(struct health_service *from, const struct health_service *to)
         /* What damps flaps may go with the change, or come back with its end. */
         if (is_flapping(server) != (next && is_flapping(next)))
             notice_flapping(server, !is_flapping(server));
-        if (server->by_way && !(next && next->by_way))
+        if (server->by_way && !(next && next->by_way && stays))
             steering_leave_way(agent, &key);
-        if (next)
+        if (next && stays)
             continue;
         watch_end(from, server);
         server->told_once = false;
         steering_set_verdict(agent, &key,
                              &(struct steering_verdict){.weight = STEERING_WEIGHT_CONFIGURED});
     }
-    if (to)
+    if (stays)
         return;
     steering_set_quorum_lost(agent, from->name, false, false);
     watch_end(from, NULL);
@@ -179,9 +188,9 @@ void service_settle(struct health_engine *engine, struct health_service *from,
         retire(from, to);
     if (to)
         settle(to);
-    if (!to || from)
+    if (!to || has_same_name(from, to))
         return;
-    if (to->hook_at_start && to->lost == lost) /* else a change is announced */
+    if (!from && to->hook_at_start && to->lost == lost) /* else a change is announced */
         hook_quorum(to, &(struct health_quorum){lost, to->weight_up});
     /* What the steering knows is of before a restart, or of before this was taken back. */
     steering_set_quorum_lost(engine->backend->agent, to->name, to->lost, false);

@@ -145,10 +145,10 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
 void service_free(struct health_service *service);
 
 /**
- * Put a service to work in place of another one of the same name, up to service_settle(); what both
- * have in common is carried over. Where nothing is known of a check, what another service has found
- * by the same one holds for it, too: so all services of a commit begin before one settles. Cannot
- * fail, and can be undone by the reverse. service.c
+ * Put a service to work in place of the same virtual server's former one, up to service_settle();
+ * what both have in common is carried over. Where nothing is known of a check, what another service
+ * has found by the same one holds for it, too: so all services of a commit begin before one
+ * settles. Cannot fail, and can be undone by the reverse. service.c
  * @param from At work, from then on at rest; NULL: there was none.
  * @param to NULL: the virtual server is not checked any more.
  */

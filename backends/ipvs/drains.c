@@ -212,6 +212,8 @@ static bool add_name(struct ipvs_drains *drains, const char *name)
         if (!steering_drains(&rows[i].server.order))
             continue;
         any = true;
+        if (!entry)
+            break; /* during a rename, the other name has the connections */
         char *copy = strdup(name);
         if (copy && array_grow(&drains->draining, drains->draining_count, &drains->draining_room,
                                sizeof *drains->draining))

@@ -11,6 +11,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/program/generated_file.h"
+#include "agent/transaction/renames.h"
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/own.h"
@@ -173,6 +174,45 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
     return true;
 }
 
+/* Renames. keepalived knows an instance by its interface and router ID, so it keeps the state. */
+
+/* The file of the old name stays: keepalived would take its removal for the end of an order. */
+static void rename_item(struct vrrp *vrrp, const struct entry *from, const struct entry *to)
+{
+    const bool group = !strcmp(from->unit->path, RENAMES_SYNC_GROUP);
+    struct vrrp_states *states = &vrrp->states;
+    uv_mutex_lock(&states->lock);
+    const bool made = vrrp_states_find(states, group, leaf_value(to->node, "name"), true);
+    struct vrrp_item *old = vrrp_states_find(states, group, leaf_value(from->node, "name"), false);
+    struct vrrp_item *new = vrrp_states_find(states, group, leaf_value(to->node, "name"), false);
+    struct vrrp_item gone = {0};
+    if (made && old) {
+        gone = *new = *old;
+        snprintf(new->name, sizeof(new->name), "%s", leaf_value(to->node, "name"));
+        new->filed = old->configured = false;
+    } else if (new) {
+        new->configured = true;
+    }
+    uv_mutex_unlock(&states->lock);
+    vrrp_states_tidy(states);
+    if (*gone.name)
+        vrrp_tell_renamed(vrrp, &gone);
+}
+
+/* @param back To the names before the change. */
+static void rename_items(struct vrrp *vrrp, const struct change_set *changes, bool back)
+{
+    struct change_set joined;
+    renames_join(changes, &joined, NULL); /* without memory, they go and come */
+    for (size_t i = 0; i < joined.count; i++) {
+        const struct change *change = &joined.changes[i];
+        if (change_is_rename(change) && strcmp(change->unit->path, RENAMES_SERVER) != 0)
+            rename_item(vrrp, back ? change->after : change->before,
+                        back ? change->before : change->after);
+    }
+    change_set_free(&joined);
+}
+
 /* Steps. */
 
 void vrrp_apply(struct backend *backend, struct backend_step *step)
@@ -182,9 +222,13 @@ void vrrp_apply(struct backend *backend, struct backend_step *step)
     enum outcome outcome = DONE;
     if (plan->stuck)
         step->notes = strdup("keepalived is stopped or hangs, and has not taken the change yet.\n");
-    if (!vrrp_obey(vrrp, step->changes->after, &plan->text, step->changes))
+    rename_items(vrrp, step->changes, false);
+    if (!vrrp_obey(vrrp, step->changes->after, &plan->text, step->changes)) {
         outcome = fail(&step->error, TAG_OPERATION_FAILED, NULL, "Cannot write %s/%s: %s.",
                        vrrp->folder, VRRP_CONFIGURATION, strerror(errno));
+        rename_items(vrrp, step->changes, true);
+        vrrp_note_configured(vrrp);
+    }
     step_done(step, outcome);
 }
 
@@ -193,6 +237,8 @@ void vrrp_revert(struct backend *backend, struct backend_step *step)
     struct vrrp *vrrp = backend->data;
     struct vrrp_text text;
     enum outcome outcome = vrrp_text_make(vrrp, step->changes->before, &text, &step->error);
+    if (outcome == DONE)
+        rename_items(vrrp, step->changes, true);
     if (outcome == DONE && !vrrp_obey(vrrp, step->changes->before, &text, NULL))
         outcome = fail(&step->error, TAG_OPERATION_FAILED, NULL, "Cannot write %s/%s: %s.",
                        vrrp->folder, VRRP_CONFIGURATION, strerror(errno));

@@ -87,13 +87,19 @@ void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before
         vrrp_listener_wake(vrrp);
 }
 
-void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item)
+void vrrp_tell_renamed(struct vrrp *vrrp, const struct vrrp_item *item)
 {
     conditions_forget(vrrp->backend->agent, &vrrp_conditions, vrrp_item_path(item).text);
+    if (!item->group)
+        group_set_role(vrrp->backend->agent->group, GROUP_STANDBY, item->name, false);
+}
+
+void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    vrrp_tell_renamed(vrrp, item);
     if (item->group)
         return;
     /* Another instance may get its name. */
-    group_set_role(vrrp->backend->agent->group, GROUP_STANDBY, item->name, false);
     standing_set(vrrp->backend->agent, STANDING_MASTER_ELSEWHERE, item->name, 0);
     standing_set(vrrp->backend->agent, STANDING_INSTANCE, item->name, STANDING_UNKNOWN);
 }

@@ -183,6 +183,9 @@ void vrrp_note_fault(const struct vrrp *vrrp, struct vrrp_item *item, bool may_p
 /** An instance or a group is not configured any more: its alarms end, and nobody follows it. */
 void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item);
 
+/** An item has lost this name by a rename. The steering moves its standing. */
+void vrrp_tell_renamed(struct vrrp *vrrp, const struct vrrp_item *item);
+
 /** keepalived has ended: no instance takes part any more, which is told. */
 void vrrp_tell_end(struct vrrp *vrrp);
 

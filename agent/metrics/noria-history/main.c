@@ -8,6 +8,7 @@
  *     at TIME                            samples of a moment follow
  *     put NUMBER RESOURCE VALUES
  *     end
+ *     rename KIND FROM TO                the first word of resources changes
  *     read KIND RESOURCE METRIC FUNCTION START END RESOLUTION
  *     draw FORMAT WIDTH HEIGHT START END TITLE UNIT BASE (KIND RESOURCE METRIC LEGEND)...
  *
@@ -31,6 +32,7 @@
 #include "agent/metrics/noria-history/checksums.h"
 #include "agent/metrics/noria-history/draw.h"
 #include "agent/metrics/noria-history/journal.h"
+#include "agent/metrics/noria-history/rename.h"
 #include "agent/metrics/noria-history/store.h"
 #include "base/task.h"
 #include "base/text.h"
@@ -186,6 +188,8 @@ static bool run_request(struct client *client, char **words, size_t count)
         if (client)
             client->feeds = true;
         return store_define(store, (unsigned)strtoul(words[1], NULL, 10), words[2], words[3]);
+    } else if (!strcmp(words[0], "rename") && count == 4) {
+        rename_resources(store, journal.folder, words[1], words[2], words[3]);
     } else if (!strcmp(words[0], "read") && count == 8) {
         answer_read(client, words);
     } else if (!strcmp(words[0], "draw") && count >= 13) {
@@ -196,12 +200,19 @@ static bool run_request(struct client *client, char **words, size_t count)
     return true;
 }
 
+/* A rename writes the samples that it concerns, and must not be done twice. */
+static bool is_for_journal(const char *line)
+{
+    return strncmp(line, "read\t", 5) != 0 && strncmp(line, "draw\t", 5) != 0 &&
+           strncmp(line, "rename\t", 7) != 0;
+}
+
 /* @param client NULL: the line is the journal's. */
 static bool take_line(struct client *client, char *line)
 {
     char *words[WORDS_MAX] = {NULL};
     size_t count = 0;
-    if (client && strncmp(line, "read\t", 5) != 0 && strncmp(line, "draw\t", 5) != 0)
+    if (client && is_for_journal(line))
         journal_add(&journal, line);
     while (line && count < WORDS_MAX)
         words[count++] = strsep(&line, "\t");
@@ -254,7 +265,7 @@ static void take_client(int listener)
 
 static void take_again(char *line)
 {
-    if (strncmp(line, "read\t", 5) != 0 && strncmp(line, "draw\t", 5) != 0)
+    if (is_for_journal(line))
         take_line(NULL, line);
 }
 

@@ -544,6 +544,32 @@ const char *store_read(struct store *store, const char *kind, const char *resour
     return values->values ? NULL : "This metric of the resource is not kept";
 }
 
+static void drop_series(struct store *store, struct series *series)
+{
+    if (!series)
+        return;
+    hash_table_remove(&store->series, &series->link);
+    free(series->path);
+    free(series->times);
+    free(series->values);
+    free(series);
+}
+
+void store_rename(struct store *store, const char *kind, const char *from, const char *to)
+{
+    char old[PATH_SIZE], new[PATH_SIZE];
+    if (!store_file(store, kind, from, old, sizeof(old)) ||
+        !store_file(store, kind, to, new, sizeof(new)))
+        return;
+    const uint64_t replaced = size_of(new);
+    if (rename(old, new))
+        return;
+    store->size -= replaced < store->size ? replaced : store->size;
+    store->files -= replaced && store->files;
+    drop_series(store, hash_table_find_text(&store->series, old));
+    drop_series(store, hash_table_find_text(&store->series, new));
+}
+
 bool store_close(struct store *store)
 {
     bool whole = true;
@@ -551,11 +577,7 @@ bool store_close(struct store *store)
         struct series *next = hash_table_next(&store->series, series);
         series->retry = 0;
         whole &= write_series(store, series);
-        hash_table_remove(&store->series, &series->link);
-        free(series->path);
-        free(series->times);
-        free(series->values);
-        free(series);
+        drop_series(store, series);
         series = next;
     }
     for (struct kind *kind = hash_table_next(&store->kinds, NULL); kind;) {

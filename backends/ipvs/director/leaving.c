@@ -122,11 +122,13 @@ static bool plan_service(struct ipvs_part *part, struct ipvs_service *service,
     const struct lyd_node *removal = child_node(service->node, "graceful-removal"), *child;
     const struct former *before =
         removal && held ? hash_table_find_text(formers, leaf_value(service->node, "name")) : NULL;
-    if (!before)
+    /* Without a former one of its name, it is the service's former owner under a new name. */
+    const struct lyd_node *was = before ? before->node : removal && held ? held->node : NULL;
+    if (!was)
         return true;
     bool *desired = ipvs_leaving_mark_desired(service, held);
     bool complete = desired;
-    LY_LIST_FOR(lyd_child(before->node), child)
+    LY_LIST_FOR(lyd_child(was), child)
     {
         if (complete && !strcmp(child->schema->name, "real-server") &&
             is_gone(child, service->node))

@@ -218,15 +218,18 @@ size_t ipvs_part_take_back(struct ipvs_part *part, struct error *err)
     return stuck + take_back_table(part, err);
 }
 
-static bool same_name(const struct lyd_node *a, const struct lyd_node *b)
+/* @param a, b The virtual servers of one service, before and after a commit. */
+static bool is_same_server(const struct ipvs_part *part, const struct lyd_node *a,
+                           const struct lyd_node *b)
 {
-    const char *one = leaf_value(a, "name"), *other = leaf_value(b, "name");
-    return one && other && strcmp(one, other) == 0;
+    const char *name = leaf_value(b, "name");
+    return leaf_is(a, "name", name) ||
+           (!ipvs_steered_entry(part->engine->directors, name) && !ipvs_group_member(lyd_child(a)));
 }
 
 /*
  * Services that were another entry's or nobody's have counted for someone else until now; and to
- * take a service over from another program is worth a line in the log.
+ * take a service over from another program is worth a line in the log. A new name changes nothing.
  */
 static void note_taken(const struct ipvs_part *part)
 {
@@ -237,7 +240,7 @@ static void note_taken(const struct ipvs_part *part)
         const struct ipvs_service *service = &part->desired.services[i];
         const struct ipvs_service *old = ipvs_index_find(&held, &service->id);
         char text[IPVS_TEXT_SIZE];
-        if (!old || (old->node && same_name(old->node, service->node)))
+        if (!old || (old->node && is_same_server(part, old->node, service->node)))
             continue;
         if (!old->node)
             log_notice(AREA_IPVS,

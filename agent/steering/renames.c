@@ -1,0 +1,70 @@
+/*
+ * Orders on real servers, and the roles of VRRP instances, follow a rename.
+ *
+ * Both names have them while the transaction runs: the engines plan with the new name, and running
+ * still shows the old one. Health checks give their results anew under the new name.
+ */
+#include <string.h>
+
+#include "agent/steering/internal.h"
+
+/* Call a function with both targets of each real server that has an order under a name. */
+static void each_order(struct steering *steering, const char *name, const struct rename *rename,
+                       void (*function)(struct steering *steering, const char *from,
+                                        const char *to))
+{
+    const struct steering_service *service = steering_table_service(&steering->table, name);
+    char from[ORDER_TARGET_SIZE], to[ORDER_TARGET_SIZE];
+    for (const struct steering_record *record = service ? service->records : NULL, *next; record;
+         record = next) {
+        next = record->next_of_service; /* this one may go */
+        if (!record->order)
+            continue;
+        steering_target_of_key(&(struct steering_key){rename->from, record->address, record->port},
+                               from);
+        steering_target_of_key(&(struct steering_key){rename->to, record->address, record->port},
+                               to);
+        function(steering, from, to);
+    }
+}
+
+static void copy_order(struct steering *steering, const char *from, const char *to)
+{
+    orders_copy(steering->orders, from, to);
+}
+
+static void update_order(struct steering *steering, const char *from, const char *to)
+{
+    orders_update_copy(steering->orders, from, to);
+}
+
+static void share_order(struct steering *steering, const char *from, const char *to)
+{
+    shared_orders_adopt(steering, to);
+}
+
+static void rename_server(struct steering *steering, const struct rename *rename)
+{
+    struct steering_service *service = steering_table_service(&steering->table, rename->to);
+    if (rename->phase == RENAME_PLANNED) {
+        each_order(steering, rename->from, rename, copy_order);
+    } else if (rename->phase == RENAME_APPLIES && service) {
+        steering_note(steering, service); /* its drains are counted from now on */
+    } else if (rename->phase == RENAME_STORED) {
+        each_order(steering, rename->from, rename, update_order);
+        each_order(steering, rename->to, rename, update_order);
+        each_order(steering, rename->to, rename, share_order);
+        steering_forget_orders(steering, rename->from);
+    } else if (rename->phase == RENAME_DROPPED) {
+        steering_forget_orders(steering, rename->to);
+    }
+}
+
+void steering_renamed(void *arg, const struct rename *rename)
+{
+    struct steering *steering = arg;
+    if (!strcmp(rename->unit->path, RENAMES_SERVER))
+        rename_server(steering, rename);
+    else if (!strcmp(rename->unit->path, RENAMES_INSTANCE))
+        standing_rename_instance(steering, rename);
+}

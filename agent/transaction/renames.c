@@ -1,0 +1,222 @@
+#include "agent/transaction/renames.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/event/alarms.h"
+#include "agent/transaction/internal.h"
+#include "base/array.h"
+#include "base/hash_table.h"
+#include "base/log.h"
+#include "base/text.h"
+
+/* The children that say which object of its engine an entry is. Ended by NULL. */
+static const struct identity {
+    const char *unit;
+    const char *children[8];
+} identities[] = {
+    {RENAMES_SERVER,
+     {"director", "address", "port", "protocol", "firewall-mark", "address-family", "member"}},
+    {RENAMES_INSTANCE, {"interface", "address-family", "virtual-router-id", "id-space"}},
+    {RENAMES_SYNC_GROUP, {"member"}},
+};
+
+/* An entry that a commit deletes. */
+struct deleted {
+    struct hash_link link;
+    char *identity; /* Owned. */
+    struct change *change;
+};
+
+bool change_is_rename(const struct change *change)
+{
+    return change->before && change->after && strcmp(change->before->key, change->after->key) != 0;
+}
+
+static const char *name_of(const struct entry *entry)
+{
+    return leaf_value(entry->node, "name");
+}
+
+/* The name that a VRRP instance has after the changes. */
+static const char *new_instance_name(const struct change_set *joined, const char *name)
+{
+    for (size_t i = 0; i < joined->count; i++) {
+        const struct change *change = &joined->changes[i];
+        if (change_is_rename(change) && !strcmp(change->unit->path, RENAMES_INSTANCE) &&
+            !strcmp(name_of(change->before), name))
+            return name_of(change->after);
+    }
+    return name;
+}
+
+/* The members of a sync group are VRRP instances, which the same commit may rename. */
+static void add_values(struct text *text, const struct lyd_node *node,
+                       const struct change_set *joined)
+{
+    if (node->schema->nodetype == LYS_LEAFLIST)
+        text_add_string(text, new_instance_name(joined, lyd_get_value(node)));
+    else if (node->schema->nodetype == LYS_LEAF)
+        text_add_string(text, lyd_get_value(node));
+    for (const struct lyd_node *child = lyd_child_no_keys(node); child; child = child->next)
+        add_values(text, child, joined);
+    text_add_string(text, " ");
+}
+
+static int compare_texts(const void *a, const void *b)
+{
+    return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+/* The order of members means nothing. @return To be freed; NULL for want of memory. */
+static char *identity_of(const struct identity *identity, const struct entry *entry,
+                         const struct change_set *joined)
+{
+    struct text whole = {0};
+    char **parts = NULL;
+    size_t count = 0, room = 0;
+    for (const char *const *name = identity->children; *name; name++)
+        CHILDREN(entry->node, *name, child) {
+            struct text part = {0};
+            text_add_string(&part, *name);
+            add_values(&part, child, joined);
+            if (array_grow(&parts, count, &room, sizeof(*parts)) &&
+                (parts[count] = text_take(&part)))
+                count++;
+            else
+                whole.failed = true;
+            text_free(&part);
+        }
+    if (count)
+        qsort(parts, count, sizeof(*parts), compare_texts);
+    for (size_t i = 0; i < count; i++) {
+        text_add_string(&whole, parts[i]);
+        free(parts[i]);
+    }
+    free(parts);
+    return text_take(&whole);
+}
+
+/* Move each renamed entry from its deletion to its creation. @return Whether there was memory. */
+static bool pair(const struct identity *identity, struct change_set *joined, struct change *changes,
+                 size_t count)
+{
+    struct hash_table table = {0};
+    struct deleted *deleted = calloc(count, sizeof(*deleted));
+    bool whole = deleted;
+    for (size_t i = 0; i < count && whole; i++) {
+        if (changes[i].after)
+            continue;
+        deleted[i].change = &changes[i];
+        whole = (deleted[i].identity = identity_of(identity, changes[i].before, joined)) != NULL;
+        if (whole && !hash_table_find_text(&table, deleted[i].identity))
+            hash_table_add_text(&table, &deleted[i].link, deleted[i].identity);
+    }
+    for (size_t i = 0; i < count && whole && table.count; i++) {
+        if (changes[i].before || !changes[i].after)
+            continue;
+        char *text = identity_of(identity, changes[i].after, joined);
+        struct deleted *former = text ? hash_table_find_text(&table, text) : NULL;
+        whole = text;
+        free(text);
+        if (!former)
+            continue;
+        changes[i].before = former->change->before;
+        former->change->before = NULL;
+        hash_table_remove(&table, &former->link);
+    }
+    hash_table_clear(&table);
+    for (size_t i = 0; deleted && i < count; i++)
+        free(deleted[i].identity);
+    free(deleted);
+    return whole;
+}
+
+/* Join the changes of one unit, from the first on. @return How many these are; 0: no memory. */
+static size_t join_unit(struct change_set *joined, size_t first)
+{
+    struct change *changes = &joined->changes[first];
+    bool deletes = false, creates = false;
+    size_t count = 0;
+    for (; first + count < joined->count && changes[count].unit == changes->unit; count++) {
+        deletes |= !changes[count].after;
+        creates |= !changes[count].before;
+    }
+    for (size_t i = 0; deletes && creates && i < sizeof(identities) / sizeof(*identities); i++)
+        if (!strcmp(identities[i].unit, changes->unit->path) &&
+            !pair(&identities[i], joined, changes, count))
+            return 0;
+    return count;
+}
+
+enum outcome renames_join(const struct change_set *changes, struct change_set *joined,
+                          struct error *err)
+{
+    *joined = (struct change_set){.before = changes->before, .after = changes->after};
+    if (!changes->count)
+        return DONE;
+    if (!(joined->changes = calloc(changes->count, sizeof(*joined->changes))))
+        return fail_memory(err);
+    memcpy(joined->changes, changes->changes, changes->count * sizeof(*joined->changes));
+    joined->count = changes->count;
+    for (size_t first = 0, count; first < joined->count; first += count) {
+        if (!(count = join_unit(joined, first))) {
+            change_set_free(joined);
+            return fail_memory(err);
+        }
+    }
+    size_t kept = 0;
+    for (size_t i = 0; i < joined->count; i++)
+        if (joined->changes[i].before || joined->changes[i].after)
+            joined->changes[kept++] = joined->changes[i];
+    joined->count = kept;
+    return DONE;
+}
+
+/* Followers. */
+
+void renames_follow(struct transactions *queue, struct rename_follower *follower)
+{
+    follower->next = queue->rename_followers;
+    queue->rename_followers = follower;
+}
+
+void renames_unfollow(struct transactions *queue, struct rename_follower *follower)
+{
+    struct rename_follower **at = &queue->rename_followers;
+    while (*at && *at != follower)
+        at = &(*at)->next;
+    if (*at)
+        *at = follower->next;
+}
+
+static void rename_alarms(struct agent *agent, const struct entry *from, const struct entry *to)
+{
+    char *old_path = lyd_path(from->node, LYD_PATH_STD, NULL, 0);
+    char *new_path = lyd_path(to->node, LYD_PATH_STD, NULL, 0);
+    if (old_path && new_path)
+        alarms_rename(agent, old_path, new_path, name_of(to));
+    free(old_path);
+    free(new_path);
+}
+
+void renames_tell(struct transactions *queue, const struct change_set *joined,
+                  enum rename_phase phase)
+{
+    for (size_t i = 0; i < joined->count; i++) {
+        const struct change *change = &joined->changes[i];
+        if (!change_is_rename(change))
+            continue;
+        const struct rename rename = {change->unit, name_of(change->before), name_of(change->after),
+                                      phase};
+        if (phase == RENAME_APPLIES)
+            rename_alarms(queue->agent, change->before, change->after);
+        else if (phase == RENAME_REVERTS)
+            rename_alarms(queue->agent, change->after, change->before);
+        else if (phase == RENAME_STORED)
+            log_notice(AREA_COMMIT, "%s %s is renamed to %s", change->unit->list->name, rename.from,
+                       rename.to);
+        for (struct rename_follower *one = queue->rename_followers; one; one = one->next)
+            one->told(one->arg, &rename);
+    }
+}
