@@ -46,6 +46,8 @@ struct command {
     unsigned char least, most;
     bool may_be_private; /**< It edits and commits in one session, and so takes --private. */
     bool gives_orders;   /**< A warning follows if orders are not stored. */
+    bool names_entries;  /**< Its words lead to an entry, whose address may stand for its name. */
+    const char *work;    /**< What its progress is called (progress.h); NULL: the general words. */
     const char *help;    /**< More for "noria COMMAND --help": options, examples; NULL: nothing. */
 };
 
@@ -72,7 +74,8 @@ extern const char command_common_options[];
 /** Find a command by its name; NULL: there is none. */
 const struct command *command_find(const char *name);
 
-/** command_find() that tells an error, with the name that was meant if one is like it. */
+/** command_find() that also takes other words for a command (guesses.h), or tells what was meant.
+ */
 const struct command *command_look_up(const char *name);
 
 /** Write how a command is called, what it does, and its options. */
@@ -80,6 +83,10 @@ void command_help(const struct command *command);
 
 /** Check how many words follow a command, and that none is an option. @return false: it is told. */
 bool command_check(const struct command *command, int argc, char **argv);
+
+/** Run a command whose words are checked. @param argv May be changed. */
+enum status command_perform(const struct command *command, struct session *session, int argc,
+                            char **argv);
 
 /** Say what is wrong with a command line, and how the command is called. @return STATUS_UNKNOWN. */
 enum status command_usage(const char *name, const char *format, ...)

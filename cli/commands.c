@@ -12,6 +12,9 @@
 #include "cli/grammar/value.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
+#include "cli/guesses.h"
+#include "cli/look/display.h"
+#include "cli/progress.h"
 #include "cli/terminal.h"
 
 const struct command_group command_groups[] = {
@@ -32,18 +35,6 @@ const char command_common_options[] =
     "      --subsystem           be the subsystem 'netconf' of sshd\n"
     "  -h, --help                this text; after a command, more about it\n"
     "  -V, --version             name and version\n";
-
-/* Commands of other programs, each with advice on the command of Noria. */
-static const struct {
-    const char *word, *advice;
-} guesses[] = {
-    {"import", "'noria-import FORMAT FILE | noria load -' loads another program's file"},
-    {"diff", "'noria compare' shows what a commit would change"},
-    {"rename", "change the name with 'noria edit'"},
-    {"apply", "'noria commit' makes the candidate the running configuration"},
-    {"save", "'noria commit' also stores the configuration"},
-    {"list", "'noria servers' lists the virtual servers"},
-};
 
 const struct command *command_at(const struct command_group *group, size_t number)
 {
@@ -90,14 +81,13 @@ enum status command_option(int option, char **argv)
 
 const struct command *command_look_up(const char *name)
 {
-    const struct command *found = command_find(name);
+    const struct command *found = command_find(guess_command(name) ? guess_command(name) : name);
     const char *like = NULL;
     size_t least = like_limit(name);
     if (found)
         return found;
-    for (size_t i = 0; i < sizeof(guesses) / sizeof(*guesses); i++)
-        if (!strcmp(name, guesses[i].word))
-            return terminal_error("there is no command '%s'; %s", name, guesses[i].advice), NULL;
+    if (guess_advice(name))
+        return terminal_error("there is no command '%s'; %s", name, guess_advice(name)), NULL;
     const struct command *command;
     for (const struct command_group *group = command_groups; group->title; group++)
         for (size_t i = 0; (command = command_at(group, i)); i++)
@@ -121,6 +111,7 @@ void command_help(const struct command *command)
 bool command_check(const struct command *command, int argc, char **argv)
 {
     int words = argc - 1, most = command->most;
+    *argv = (char *)command->name; /* it may have been called by another word */
     if (words < command->least)
         return command_usage(argv[0], "%.*s is missing", (int)strcspn(command->usage, " "),
                              command->usage),
@@ -135,6 +126,19 @@ bool command_check(const struct command *command, int argc, char **argv)
             return command_usage(argv[0], "unexpected argument '%s'", word), false;
     }
     return true;
+}
+
+enum status command_perform(const struct command *command, struct session *session, int argc,
+                            char **argv)
+{
+    struct format words[2];
+    progress_name(command->work ? command->work : "Waiting for the agent");
+    const enum status status =
+        !command->names_entries || look_name_entry(session, argc, argv, words)
+            ? command->run(session, argc, argv)
+            : STATUS_UNKNOWN;
+    progress_name(NULL);
+    return status;
 }
 
 bool command_value(struct session *session, const char *path, const char *value,

@@ -15,8 +15,9 @@ _noria() {
         esac
     done
     COMPREPLY=()
-    if [[ ${words[at]} =~ ^(load|backup|restore|support|--socket)$ && ${words[-1]} != -* ]] &&
-        ((at < ${#words[@]} - 1)); then
+    [[ ${words[at]} != import || ${#words[@]} -le $((at + 2)) ]] || words[at]=load # a file follows
+    if [[ ${words[-1]} != -* ]] && ((at < ${#words[@]} - 1)) &&
+        [[ ${words[at]} =~ ^(load|backup|restore|support|--socket)$ || ${words[-2]} == -o ]]; then
         compopt -o default 2>/dev/null
         return
     fi

@@ -83,6 +83,10 @@ static int read_options(int argc, char **argv, struct options *options)
             terminal.json = true;
         else if (option == 'S')
             terminal.secrets = true;
+        else if (optopt && strchr("LlSAaEeDd", optopt))
+            return fprintf(stderr, "In place of ipvsadm's options, 'noria servers' lists virtual "
+                                   "servers, and 'noria set' changes them. See noria --help.\n"),
+                   STATUS_UNKNOWN;
         else
             return fprintf(stderr, "See noria --help.\n"), STATUS_UNKNOWN;
     }
@@ -175,7 +179,7 @@ static int run(int argc, char **argv)
         session_close(session);
         return STATUS_UNKNOWN;
     }
-    status = (int)command->run(session, count, words);
+    status = (int)command_perform(command, session, count, words);
     fflush(stdout); /* what was asked for need not wait for the end of the session */
     if (command->gives_orders && status == STATUS_WELL)
         look_warn_of_unstored_orders(session);

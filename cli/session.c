@@ -14,6 +14,7 @@
 #include "base/file.h"
 #include "cli/libnetconf2.h"
 #include "cli/modules.h"
+#include "cli/progress.h"
 #include "cli/reach.h"
 #include "view/data.h"
 #include "view/format.h"
@@ -255,6 +256,7 @@ enum outcome session_send(struct session *session, struct nc_rpc *rpc, struct ly
     ly_err_clean(session->ctx, NULL);
     if (reply)
         *reply = NULL;
+    progress_begin();
     while (rpc && (type = nc_send_rpc(session->netconf, rpc, 1000, &id)) == NC_MSG_WOULDBLOCK)
         ;
     if (type == NC_MSG_RPC)
@@ -264,6 +266,7 @@ enum outcome session_send(struct session *session, struct nc_rpc *rpc, struct ly
             envelope = operation = NULL;
             type = nc_recv_reply(session->netconf, rpc, id, WAIT_MS, &envelope, &operation);
         } while (type == NC_MSG_NOTIF || type == NC_MSG_WOULDBLOCK);
+    progress_end();
     if (type == NC_MSG_REPLY) {
         outcome = read_reply(envelope, err);
     } else if (nc_session_get_status(session->netconf) != NC_STATUS_RUNNING) {

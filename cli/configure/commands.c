@@ -23,6 +23,14 @@ static const char commit_help[] =
     "  --without MEMBER   in a device group: do not ask this member\n"
     "  --alone            in a device group: commit with less than half of it\n";
 
+static const char rename_help[] =
+    "  noria rename virtual-server tcp-192.0.2.80-80 web\n"
+    "  noria rename vrrp instance VI_1 front\n"
+    "  noria rename virtual-server web health check tcp port-open\n"
+    "References, member values and placements follow. The commit keeps connections,\n"
+    "addresses, check results, orders, alarms and the history of metrics. Where a new\n"
+    "name would stop a service or touch data, the command names the safe way.\n";
+
 static const char compare_help[] =
     "'-' is what a commit removes from the running configuration, '+' what it adds.\n"
     "With REVISION, '-' was removed since that revision, and '+' was added.\n";
@@ -44,6 +52,7 @@ const struct command configure_commands[] = {
      .least = 1,
      .most = ANY_WORDS,
      .summary = "Change the candidate: add or set configuration",
+     .names_entries = true,
      .run = configure_set,
      .help = set_help},
     {.name = "delete",
@@ -51,8 +60,16 @@ const struct command configure_commands[] = {
      .least = 1,
      .most = ANY_WORDS,
      .summary = "Change the candidate: delete configuration",
+     .names_entries = true,
      .run = configure_delete,
      .help = "  --member NAME  delete what holds on that member of a device group alone\n"},
+    {.name = "rename",
+     .usage = "NAME KEY ... NEW",
+     .most = ANY_WORDS,
+     .summary = "Change the candidate: give an entry another name",
+     .names_entries = true,
+     .run = configure_rename,
+     .help = rename_help},
     {.name = "compare",
      .usage = "[REVISION]",
      .most = 1,
@@ -64,6 +81,7 @@ const struct command configure_commands[] = {
      .most = ANY_WORDS,
      .summary = "Make the candidate the running configuration",
      .run = configure_commit,
+     .work = "Committing",
      .help = commit_help},
     {.name = "discard",
      .usage = "",
@@ -77,13 +95,27 @@ const struct command configure_commands[] = {
      .usage = "[--candidate] [--xml] [NAME [KEY] ...]",
      .most = ANY_WORDS,
      .summary = "The running configuration, as 'load' reads it",
-     .run = configure_config},
+     .names_entries = true,
+     .run = configure_config,
+     .help = "  --candidate    the candidate, with the changes that are not committed\n"
+             "  --xml          as XML; --json writes JSON\n"
+             "  --member NAME  as that member of a device group has it\n"},
     {.name = "load",
      .usage = "[--replace] FILE|-",
      .most = ANY_WORDS,
      .summary = "Change the candidate as a file says",
      .run = configure_load,
+     .work = "Loading",
      .help = load_help},
+    {.name = "import",
+     .usage = "FORMAT [FILE]",
+     .most = ANY_WORDS,
+     .summary = "Convert another program's file, for 'load'",
+     .run = configure_import,
+     .need = NEEDS_NOTHING,
+     .help = "This runs noria-import(8), which changes nothing. 'noria import' alone lists the\n"
+             "formats.\n"
+             "  noria import keepalived /etc/keepalived/keepalived.conf | noria load -\n"},
     {.name = "history",
      .usage = "",
      .summary = "The last commits: when, by whom and what for",
@@ -98,6 +130,7 @@ const struct command configure_commands[] = {
      .usage = "[NAME [KEY] ...]",
      .most = ANY_WORDS,
      .summary = "Change the configuration in $EDITOR, and commit it",
+     .names_entries = true,
      .run = configure_edit,
      .may_be_private = true},
     {.name = "configure",

@@ -3,6 +3,7 @@
  */
 #include "cli/configure/complete.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,6 +23,7 @@ static const struct {
 } purposes[] = {
     {"set", NEXT_SET, NULL, NULL},
     {"delete", NEXT_EXISTS, NULL, NULL},
+    {"rename", NEXT_EXISTS, NULL, NULL},
     {"config", NEXT_EXISTS, NULL, NULL},
     {"show", NEXT_EXISTS, NULL, NULL},
     {"edit", NEXT_EXISTS, NULL, NULL},
@@ -126,17 +128,29 @@ static size_t drop_options(const struct command *command, const char *subcommand
 {
     size_t kept = 1;
     for (size_t i = 1; i < count; i++) {
-        if (strncmp(words[i], "--", 2) != 0)
-            words[kept++] = words[i];
-        else if (complete_takes_value(command, subcommand, words[i]))
+        if (*words[i] == '-' && complete_takes_value(command, subcommand, words[i]))
             i++;
+        else if (strncmp(words[i], "--", 2) != 0 &&
+                 !(*words[i] == '-' && isalpha((unsigned char)words[i][1])))
+            words[kept++] = words[i];
     }
     return kept;
 }
 
-/* @param words The command and the whole words behind it. They are rearranged. */
-static void offer_arguments(struct session *session, const struct command *command, char **words,
-                            size_t count, const char *begin)
+/* 'show' also takes the containers that have nothing but state. */
+static void offer_parts(struct session *session, const char *begin)
+{
+    const struct ly_ctx *ctx = session_schema(session, NULL);
+    const struct lys_module *module;
+    for (uint32_t index = 0; ctx && (module = ly_ctx_get_module_iter(ctx, &index));)
+        for (const struct lysc_node *node = module->compiled ? module->compiled->data : NULL; node;
+             node = node->next)
+            if (node->nodetype == LYS_CONTAINER && strcmp(node->name, "virtual-servers") != 0)
+                complete_offer(node->name, "a part of the data", begin);
+}
+
+void complete_arguments(struct session *session, const struct command *command, char **words,
+                        size_t count, const char *begin)
 {
     const char *subcommand = count > 1 ? words[1] : NULL, *before = words[count - 1];
     if (*begin == '-') {
@@ -150,6 +164,8 @@ static void offer_arguments(struct session *session, const struct command *comma
             complete_subcommands(command, begin);
         else if (count == 1U + has_subcommands)
             complete_names(session, command->name, words[count - 1], begin);
+        if (session && count == 1 && !strcmp(command->name, "show"))
+            offer_parts(session, begin);
         if (session)
             offer_configuration(session, words, count, begin);
     }
@@ -160,7 +176,7 @@ enum status configure_complete(struct session *session, int argc, char **argv)
     const char *last = argc > 1 ? argv[argc - 1] : "";
     const struct command *command = argc > 2 ? command_find(argv[1]) : NULL;
     if (command)
-        offer_arguments(session, command, argv + 1, (size_t)argc - 2, last);
+        complete_arguments(session, command, argv + 1, (size_t)argc - 2, last);
     else if (argc == 3 && *argv[1] == '-')
         complete_names(session, "", argv[1], last);
     else if (argc <= 2 && *last == '-')

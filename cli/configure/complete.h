@@ -4,6 +4,7 @@
 #ifndef NORIA_CLIENT_COMPLETE_H
 #define NORIA_CLIENT_COMPLETE_H
 
+#include "cli/command.h"
 #include "cli/configure/candidate.h"
 #include "cli/grammar/next.h"
 
@@ -22,5 +23,13 @@ enum outcome complete_configuration(struct session *session, const char *command
  * @return Whether anything is known to follow.
  */
 bool complete_explain(struct session *session, char **words);
+
+/**
+ * Offer all that can follow a command: options, names, and words of the configuration.
+ * @param session May be NULL.
+ * @param words The command and the whole words behind it. They are rearranged.
+ */
+void complete_arguments(struct session *session, const struct command *command, char **words,
+                        size_t count, const char *begin);
 
 #endif

@@ -9,10 +9,22 @@
 
 #define NAMESPACE(MODULE) " xmlns=\"urn:noria:yang:noria-" MODULE "\">"
 
+static complete_taker taker;
+static void *taker_arg;
+
+void complete_redirect(complete_taker take, void *arg)
+{
+    taker = take;
+    taker_arg = arg;
+}
+
 void complete_offer(const char *word, const char *about, const char *begin)
 {
     char *safe = terminal_text(word); /* a shell may show words as they are */
-    if (safe && !strcmp(safe, word) && !strncmp(word, begin, strlen(begin)))
+    const bool fits = safe && !strcmp(safe, word) && !strncmp(word, begin, strlen(begin));
+    if (fits && taker)
+        taker(taker_arg, word, about);
+    else if (fits)
         printf("%s\t%s\n", word, about);
     free(safe);
 }
@@ -64,13 +76,16 @@ struct search {
     bool takes_value; /* the word is an option that needs a value */
 };
 
-/* The long options in a text such as "[--confirm SECONDS|--cancel]". */
+/* The options in a text such as "[--confirm SECONDS|--cancel]". */
 static void search_syntax(struct search *search, const char *syntax, const char *about,
                           const char *known)
 {
     char name[32];
-    for (const char *at = syntax; (at = strstr(at, "--")) && sscanf(at, "%31[a-z-]", name) == 1;) {
+    for (const char *at = syntax; (at = strchr(at, '-')) && sscanf(at, "%31[a-z-]", name) == 1;) {
+        const bool begins = at == syntax || strchr(" [|", at[-1]);
         at += strlen(name);
+        if (!begins || (name[1] != '-' && strlen(name) != 2))
+            continue;
         if (search->offers && !(known && strstr(known, name)))
             complete_offer(name, about, search->word);
         search->takes_value |=
@@ -98,8 +113,11 @@ static void search_options(struct search *search, const struct command *command,
 void complete_options(const struct command *command, const char *subcommand, const char *begin)
 {
     search_options(&(struct search){.word = begin, .offers = true}, command, subcommand);
-    if (command)
-        complete_offer("--help", "more about this command", begin);
+    if (!command)
+        return;
+    complete_offer("--help", "more about this command", begin);
+    if (!taker && command->need == NEEDS_AGENT)
+        complete_offer("--json", "write data as JSON (RFC 7951)", begin);
 }
 
 bool complete_takes_value(const struct command *command, const char *subcommand, const char *word)
@@ -126,12 +144,26 @@ static const struct source {
                                                     "</real-server></virtual-server>"
                                                     "</virtual-servers>",
      "real-server", "address", "a real server"},
-    {" graph ", NULL,
+    {" graph log ", NULL,
      "<virtual-servers" NAMESPACE("virtual-server") "<virtual-server><name/></virtual-server>"
                                                     "</virtual-servers>",
      "virtual-server", "name", "a virtual server"},
-    {" fail-over --vrrp ", NULL, "<vrrp" NAMESPACE("vrrp") "<instance><name/></instance></vrrp>",
-     "instance", "name", "a VRRP instance"},
+    {" -m ", " graph ", "<metrics" NAMESPACE("metrics") "<metric><name/></metric></metrics>",
+     "metric", "name", "a metric"},
+    {" volumes ", NULL, "<volumes" NAMESPACE("volume") "<resource><name/></resource></volumes>",
+     "resource", "name", "a replicated volume"},
+    {" storage ", NULL,
+     "<storage" NAMESPACE("storage") "<volume-group><name/></volume-group></storage>",
+     "volume-group", "name", "a volume group"},
+    {" cluster ", NULL,
+     "<cluster" NAMESPACE("cluster") "<status><node><name/></node></status></cluster>", "node",
+     "name", "a node of the cluster"},
+    {" cluster ", NULL,
+     "<cluster" NAMESPACE("cluster") "<status><resource><name/></resource></status></cluster>",
+     "resource", "name", "a resource of the cluster"},
+    {" fail-over --vrrp vrrp log ", NULL,
+     "<vrrp" NAMESPACE("vrrp") "<instance><name/></instance></vrrp>", "instance", "name",
+     "a VRRP instance"},
     {" --director ", NULL,
      "<directors" NAMESPACE("director") "<director><name/></director></directors>", "director",
      "name", "a director"},
@@ -139,6 +171,31 @@ static const struct source {
      "<history" NAMESPACE("history") "<revision><number/></revision></history>", "revision",
      "number", "a revision"},
 };
+
+/* Words that need no agent. */
+static const struct {
+    const char *command, *word, *choices, *about;
+} fixed[] = {
+    {"import", "import",
+     "keepalived ldirectord ipvsadm drbd heartbeat haresources corosync cib cman lvm fstab",
+     "a format"},
+    {"top", "-s", "in out new", "an order"},
+    {"drain", "--director", "main", "a director"},
+    {"resume", "--director", "main", "a director"},
+};
+
+static void offer_fixed(const char *command, const char *word, const char *begin)
+{
+    char choice[16];
+    int length;
+    for (size_t i = 0; i < sizeof(fixed) / sizeof(*fixed); i++) {
+        if (strcmp(fixed[i].command, command) != 0 || strcmp(fixed[i].word, word) != 0)
+            continue;
+        for (const char *at = fixed[i].choices; sscanf(at, "%15s%n", choice, &length) == 1;
+             at += length)
+            complete_offer(choice, fixed[i].about, begin);
+    }
+}
 
 static bool is_among(const char *words, const char *word)
 {
@@ -162,6 +219,7 @@ static void offer_entries(const struct source *source, const struct lyd_node *no
 void complete_names(struct session *session, const char *command, const char *word,
                     const char *begin)
 {
+    offer_fixed(command, word, begin);
     for (size_t i = 0; session && i < sizeof(sources) / sizeof(*sources); i++) {
         const struct source *source = &sources[i];
         struct lyd_node *data = NULL;

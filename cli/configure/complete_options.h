@@ -34,4 +34,10 @@ bool complete_takes_value(const struct command *command, const char *subcommand,
 void complete_names(struct session *session, const char *command, const char *word,
                     const char *begin);
 
+/** What gets the offers in place of standard output. */
+typedef void (*complete_taker)(void *arg, const char *word, const char *about);
+
+/** Give the offers to a function from now on. @param take NULL: print them again. */
+void complete_redirect(complete_taker take, void *arg);
+
 #endif

@@ -27,6 +27,8 @@ enum status configure_compare_revision(struct session *session, const char *numb
 /* The commands; commands.c lists them. */
 enum status configure_set(struct session *session, int argc, char **argv);
 enum status configure_delete(struct session *session, int argc, char **argv);
+enum status configure_rename(struct session *session, int argc, char **argv);
+enum status configure_import(struct session *session, int argc, char **argv);
 enum status configure_load(struct session *session, int argc, char **argv);
 enum status configure_config(struct session *session, int argc, char **argv);
 enum status configure_compare(struct session *session, int argc, char **argv);

@@ -2,25 +2,18 @@
  * load: a file of lines, JSON or XML becomes an edit of the candidate.
  */
 #include <errno.h>
-#include <fcntl.h>
-#include <regex.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "base/file.h"
 #include "cli/configure/configure.h"
+#include "cli/configure/file_text.h"
 #include "cli/configure/passwords.h"
 #include "cli/grammar/change.h"
 #include "cli/grammar/place.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/withheld.h"
+#include "cli/progress.h"
 #include "cli/terminal.h"
-
-/* Bytes of a file to be loaded. */
-#define FILE_MAX (256 << 20)
-
-#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 
 struct load {
     struct session *session;
@@ -54,27 +47,6 @@ static bool has_deletion(const char *text)
     return found;
 }
 
-/* The format of noria-import that a text seems to have, or NULL. */
-static const char *foreign_format(const char *text)
-{
-    static const char *const signs[][2] = {
-        {"keepalived", "^[ \t]*(global_defs|vrrp_instance|virtual_server)[^{]*[[:space:]]*\\{"},
-        {"ipvsadm", "^(ipvsadm +)?-A +-"},
-        {"ldirectord", "^virtual6? *="},
-        {"drbd", "^[ \t]*(resource [^{]*|common *)\\{"},
-        {"corosync", "^totem *\\{"},
-    };
-    const char *found = NULL;
-    for (size_t i = 0; !found && i < sizeof(signs) / sizeof(*signs); i++) {
-        regex_t sign;
-        if (regcomp(&sign, signs[i][1], REG_EXTENDED | REG_NEWLINE | REG_NOSUB))
-            continue;
-        found = regexec(&sign, text, 0, NULL, 0) ? NULL : signs[i][0];
-        regfree(&sign);
-    }
-    return found;
-}
-
 static enum outcome read_lines(struct load *load, bool on_present, struct error *err)
 {
     struct error reason = {0};
@@ -86,14 +58,10 @@ static enum outcome read_lines(struct load *load, bool on_present, struct error 
         lyd_dup_siblings(load->present, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS,
                          &load->draft.tree))
         return fail_memory(err);
+    progress_begin();
     outcome = draft_read(&load->draft, load->text, &line, &reason);
-    const char *format = outcome == REFUSED ? foreign_format(load->text) : NULL;
-    if (format)
-        refuse(err, reason.tag, NULL,
-               "%s is a file of %s: convert it with 'noria-import %s FILE | noria load -'. Nothing "
-               "was changed.",
-               load->name, format, format);
-    else if (outcome == REFUSED)
+    progress_end();
+    if (outcome == REFUSED)
         refuse(err, reason.tag, NULL, "%s:%u: %s Nothing was changed.", load->name, line,
                error_message(&reason));
     else if (outcome == FAILED)
@@ -191,6 +159,8 @@ static enum outcome make_edit(struct load *load, struct lyd_node **edit, struct 
                       load->name);
     enum outcome outcome = lines ? read_lines(load, deletes, err)
                                  : read_data(load, first == '<' ? LYD_XML : LYD_JSON, err);
+    if (outcome == REFUSED)
+        file_text_explain(load->name, load->text, err);
     if (outcome == DONE)
         outcome = passwords_make(load->session, &load->draft, err);
     const bool withheld =
@@ -210,24 +180,6 @@ static enum outcome make_edit(struct load *load, struct lyd_node **edit, struct 
     return DONE;
 }
 
-/* All of a file. @return To be freed; NULL: errno says why. */
-static char *read_file(const char *name)
-{
-    char *text = NULL;
-    size_t size = 0;
-    int fd = strcmp(name, "-") != 0 ? open(name, O_RDONLY | O_CLOEXEC) : STDIN_FILENO;
-    bool whole = fd >= 0 && file_read(fd, FILE_MAX, &text, &size);
-    int reason = !whole ? errno : strlen(text) != size ? EILSEQ : 0; /* a NUL: this is no text */
-    if (fd > STDIN_FILENO)
-        close(fd);
-    if (!reason)
-        return text;
-    if (whole)
-        free(text);
-    errno = reason;
-    return NULL;
-}
-
 enum status configure_load(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
@@ -235,22 +187,20 @@ enum status configure_load(struct session *session, int argc, char **argv)
     struct line doubts = {0};
     struct passwords passwords = {0};
     struct company company = {0};
-    bool replace = argc > 1 && !strcmp(argv[1], "--replace");
-    if (argc != 2 + replace)
+    const bool replace = command_take_option(&argc, argv, "--replace");
+    if (argc != 2)
         return command_usage(argv[0], "name one file");
-    const char *name = argv[1 + replace];
-    char *text = read_file(name);
+    const char *name = argv[1];
+    char *text = file_text_read(name);
     if (!text) {
         terminal_error("cannot read %s: %s", name,
-                       errno == EILSEQ ? "it is not a text file, or is in UTF-16 and not in UTF-8"
-                                       : strerror(errno));
+                       errno == EILSEQ ? "it is not a text file" : strerror(errno));
         return STATUS_UNKNOWN;
     }
     passwords_leave_input();
-    const size_t mark = strlen(BYTE_ORDER_MARK);
     struct load load = {.session = session,
                         .name = strcmp(name, "-") != 0 ? name : "standard input",
-                        .text = text + (strncmp(text, BYTE_ORDER_MARK, mark) ? 0 : mark),
+                        .text = text,
                         .replace = replace,
                         .draft = {.ctx = session_schema(session, &err),
                                   .doubts = &doubts,

@@ -12,6 +12,7 @@
 
 #include "cli/command.h"
 #include "cli/configure/complete.h"
+#include "cli/configure/complete_options.h"
 #include "cli/grammar/line.h"
 #include "cli/terminal.h"
 
@@ -85,6 +86,30 @@ static void add_next(struct next *next, const char *word, const char *about)
     words[next->count++].about = strdup(about);
 }
 
+static void take_offer(void *arg, const char *word, const char *about)
+{
+    struct next *next = arg;
+    for (size_t i = 0; i < next->count; i++)
+        if (next->words[i].word && !strcmp(next->words[i].word, word))
+            return;
+    add_next(next, word, about);
+}
+
+/* Options, and names that the agent knows, as a shell gets them. */
+static void find_arguments(const struct prompt *prompt, char *const *words, size_t count,
+                           struct next *next)
+{
+    const struct command *command = command_find(*words);
+    char **copy = command ? calloc(count, sizeof(*copy)) : NULL;
+    if (!copy)
+        return;
+    memcpy(copy, words, count * sizeof(*copy));
+    complete_redirect(take_offer, next);
+    complete_arguments(prompt->session, command, copy, count - 1, words[count - 1]);
+    complete_redirect(NULL, NULL);
+    free(copy);
+}
+
 static void find_next(const struct prompt *prompt, const struct typed *typed, struct next *next,
                       struct error *err)
 {
@@ -100,6 +125,10 @@ static void find_next(const struct prompt *prompt, const struct typed *typed, st
     }
     if (count >= 2) {
         complete_configuration(prompt->session, words[0], words + 1, count - 2, next, err);
+        if (!next->count || *words[count - 1] == '-')
+            find_arguments(prompt, words, count, next);
+        if (next->count && err)
+            error_clear(err);
         return;
     }
     const struct command *command;

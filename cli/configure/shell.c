@@ -12,6 +12,7 @@
 #include "cli/grammar/draft.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/place.h"
+#include "cli/progress.h"
 #include "cli/terminal.h"
 
 /* A session at the prompt. */
@@ -125,6 +126,8 @@ static enum status run(struct shell *shell, struct line *line)
         return STATUS_UNKNOWN;
     if (help && count > 1)
         return command_help(command), STATUS_WELL;
+    if (command->run == configure_import)
+        return terminal_error("leave the prompt first, and use 'noria import'"), STATUS_UNKNOWN;
     if (command->run == configure_shell) {
         terminal_print(PLAIN, "'?' lists what can come next, Tab completes it; 'exit' leaves.\n");
         return STATUS_WELL;
@@ -139,7 +142,7 @@ static enum status run(struct shell *shell, struct line *line)
     if (shell->locked) /* a conflict is told by the commit */
         candidate_update(shell->session, NULL);
     const enum status status = command_check(command, count, copy)
-                                   ? command->run(shell->session, count, copy)
+                                   ? command_perform(command, shell->session, count, copy)
                                    : STATUS_UNKNOWN;
     free(copy);
     return status;
@@ -178,6 +181,7 @@ enum status configure_shell(struct session *session, int argc, char **argv)
     if (!session_schema(session, &err))
         return command_failed(&err);
     passwords_leave_input();
+    progress_name(NULL); /* it would write over the prompt */
     shell.prompt = prompt_begin(session);
     if (!shell.prompt) {
         fail_memory(&err);

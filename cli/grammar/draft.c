@@ -3,6 +3,7 @@
  */
 #include "cli/grammar/draft.h"
 
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -10,6 +11,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "cli/grammar/endpoint.h"
 #include "cli/grammar/respell.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/walk.h"
@@ -258,6 +260,14 @@ static enum outcome look_up(const struct walk *walk, const char *name,
                       "without a name.",
                       name, place_called(&walk->place), lyd_get_value(lyd_child(walk->at)),
                       LYD_NAME(lyd_child(walk->at)), walk->place.in->name);
+    struct endpoint_address address;
+    if (walk->at && !strcmp(LYD_NAME(walk->at), "virtual-server") &&
+        isdigit((unsigned char)*name) &&
+        endpoint_read_address(lyd_get_value(lyd_child(walk->at)), &address))
+        return refuse(
+            err, TAG_UNKNOWN_ELEMENT, NULL,
+            "A virtual server has a name: write 'virtual-server NAME address %s port %s'.",
+            address.address, name);
     return place_look_up(&walk->place, name, node, err);
 }
 

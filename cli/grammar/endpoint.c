@@ -3,11 +3,14 @@
  */
 #include "cli/grammar/endpoint.h"
 
+#include <arpa/inet.h>
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "cli/grammar/value.h"
+
+static const char *const protocols[] = {"tcp", "udp", "sctp"};
 
 static const struct lysc_node *sibling(const struct lysc_node *leaf, const char *name)
 {
@@ -59,7 +62,6 @@ static char *cut(char *separator)
 /* Take "udp:", "udp6:" or "tcp://" from the beginning. @return The protocol, or NULL. */
 static const char *take_protocol(char **text)
 {
-    static const char *const protocols[] = {"tcp", "udp", "sctp"};
     for (size_t i = 0; i < sizeof(protocols) / sizeof(*protocols); i++) {
         if (strncasecmp(*text, protocols[i], strlen(protocols[i])) != 0)
             continue;
@@ -109,4 +111,31 @@ bool endpoint_split(const struct lysc_node *leaf, const char *word, struct endpo
            add(endpoint, length_leaf, length) && add(endpoint, is_main ? last_leaf : NULL, last) &&
            add(endpoint, is_main || !strcmp(leaf->name, "port") ? protocol_of(leaf) : NULL,
                protocol);
+}
+
+static bool is_number(const char *text, size_t digits)
+{
+    return *text && strlen(text) <= digits && !text[strspn(text, "0123456789")];
+}
+
+bool endpoint_read_address(const char *word, struct endpoint_address *address)
+{
+    char text[80], *host = text;
+    struct in6_addr octets;
+    if (strlen(word) >= sizeof(text))
+        return false;
+    stpcpy(text, word);
+    *address = (struct endpoint_address){.protocol = take_protocol(&host)};
+    const char *suffix = cut(strrchr(host, '/')), *port = take_port(&host);
+    for (size_t i = 0; suffix && i < sizeof(protocols) / sizeof(*protocols); i++)
+        if (!strcasecmp(suffix, protocols[i])) {
+            address->protocol = protocols[i];
+            suffix = NULL;
+        }
+    if ((suffix && !is_number(suffix, 3)) || (port && !is_number(port, 5)))
+        return false;
+    stpcpy(address->port, port ? port : "");
+    const int family = strchr(host, ':') ? AF_INET6 : AF_INET;
+    return inet_pton(family, host, &octets) == 1 &&
+           inet_ntop(family, &octets, address->address, sizeof(address->address));
 }

@@ -1,11 +1,12 @@
 /*
  * Words that hold the values of several leaves: "192.0.2.80:80", "192.0.2.1/24", "53/udp",
- * "udp:0.0.0.0:161", "192.0.2.1-192.0.2.9". A pure function; any thread.
+ * "udp:0.0.0.0:161", "192.0.2.1-192.0.2.9". Pure functions; any thread.
  */
 #ifndef NORIA_CLI_ENDPOINT_H
 #define NORIA_CLI_ENDPOINT_H
 
 #include <libyang/libyang.h>
+#include <netinet/in.h>
 #include <stdbool.h>
 
 /** The values in a word. */
@@ -24,5 +25,16 @@ struct endpoint {
  * @return false: the word is no such thing, or a sibling that it needs does not exist.
  */
 bool endpoint_split(const struct lysc_node *leaf, const char *word, struct endpoint *endpoint);
+
+/** An IP address as a word names it. */
+struct endpoint_address {
+    char address[INET6_ADDRSTRLEN]; /**< Canonical. */
+    char port[sizeof("65535")];     /**< Or "". */
+    const char *protocol;           /**< "tcp", "udp", "sctp"; or NULL. A static string. */
+};
+
+/** Read such a word without a schema. A prefix length is left out. @return false: it is no address.
+ */
+bool endpoint_read_address(const char *word, struct endpoint_address *address);
 
 #endif

@@ -220,6 +220,28 @@ static void list_all_names(FILE *out, const struct place *place)
     fputs(told ? "." : "nothing.", out);
 }
 
+/* The list at a place whose name people leave out, as in "vrrp VI_1"; or NULL. */
+static const struct lysc_node *main_list(const struct place *place)
+{
+    const struct lysc_node *list = place_find(place, "virtual-server");
+    if (!list && place->in && !strcmp(place->in->name, "vrrp"))
+        list = place_find(place, "instance");
+    return list && list->nodetype == LYS_LIST ? list : NULL;
+}
+
+/* The line that has a word as the name of an entry, or as a setting of one. */
+static void suggest_entry(FILE *out, const struct place *place, const char *word)
+{
+    const struct lysc_node *list = main_list(place);
+    if (!list || place->calls)
+        return;
+    const char *top = strcmp(list->name, "instance") != 0 ? "" : "vrrp ";
+    if (place_find(&(struct place){.ctx = place->ctx, .in = list}, word))
+        fprintf(out, " It belongs to an entry, as in '%s%s NAME %s'.", top, list->name, word);
+    else
+        fprintf(out, " An entry is named as in '%s%s %s'.", top, list->name, word);
+}
+
 /* The name that is most like a word, if one is; then all. */
 static void suggest_names(FILE *out, const struct place *place, const char *word)
 {
@@ -234,6 +256,8 @@ static void suggest_names(FILE *out, const struct place *place, const char *word
         fprintf(out, "; did you mean '%s'?", like->name);
     fputs(like ? " There can be " : "; there can be ", out);
     list_all_names(out, place);
+    if (!like)
+        suggest_entry(out, place, word);
 }
 
 enum outcome place_look_up(const struct place *place, const char *name,

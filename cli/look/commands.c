@@ -63,7 +63,9 @@ const struct command look_commands[] = {
      .usage = "[PATH|NAME [KEY] ...]",
      .most = ANY_WORDS,
      .summary = "Configuration and state: virtual-server web",
-     .run = look_show},
+     .names_entries = true,
+     .run = look_show,
+     .help = "Alone, it lists the parts that there are. 'noria show /' shows them all.\n"},
     {.name = NULL},
 };
 

@@ -83,6 +83,7 @@ enum colour look_colour_of(enum tone tone);
 /** Some conditions. If it is empty: all that are no alarms. */
 struct look_choice {
     const struct view_section *section; /**< Those of its areas. */
+    const struct lyd_node *among;       /**< With a section: not those of objects that it lacks. */
     const char *path;                   /**< Those that count for this object (view_path()). */
 };
 
@@ -128,6 +129,26 @@ struct format look_server_path(const char *name);
  */
 const char *look_server_name(struct session *session, const char *command, const char *word,
                              struct format *room);
+
+/**
+ * The same for a virtual server or a VRRP instance, where the command itself refuses a wrong name.
+ * @param list "virtual-server" or "instance".
+ * @return The name, else the word. NULL: several have the address, which is told.
+ */
+const char *look_entry_name(struct session *session, NC_DATASTORE source, const char *list,
+                            const char *word, struct format *room);
+
+/**
+ * Put the name for the address in a line such as "delete virtual-server 192.0.2.80:80".
+ * A real server without a port gets its own, or as a new one the virtual server's.
+ * @param room Holds the new words. @return false: an error is told.
+ */
+bool look_name_entry(struct session *session, int argc, char **argv, struct format room[static 2]);
+
+struct endpoint_address;
+
+/** Whether the leaves address, port and protocol of an entry fit an address. */
+bool look_is_at(const struct lyd_node *entry, const struct endpoint_address *address);
 
 /** Subtree filters. */
 extern const char filter_alarms[], filter_node_status[];

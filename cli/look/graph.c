@@ -272,5 +272,9 @@ enum status look_graph(struct session *session, int argc, char **argv)
     struct graph graph = {.span = "1d"};
     if (!read_line(argc, argv, &graph))
         return STATUS_UNKNOWN;
+    struct format name;
+    if (!strncmp(*graph.metrics, "virtual-server-", 15) &&
+        !(graph.resource = look_server_name(session, argv[0], graph.resource, &name)))
+        return STATUS_UNKNOWN;
     return graph.file ? draw_file(session, &graph) : draw_terminal(session, &graph);
 }

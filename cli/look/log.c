@@ -203,6 +203,11 @@ enum status look_log(struct session *session, int argc, char **argv)
     }
     choice.names = argv + optind;
     choice.name_count = (size_t)(argc - optind);
+    struct format name; /* events have the name of a virtual server, and not its address */
+    if (choice.name_count == 1 && strchr(*choice.names, ':') &&
+        look_entry_name(session, NC_DATASTORE_RUNNING, "virtual-server", argv[optind], &name) ==
+            name.text)
+        argv[optind] = name.text;
     if (!since)
         since = choice.last == SIZE_MAX ? "1d" : "all";
     if (!read_since(since, start))

@@ -79,6 +79,30 @@ void look_node_status_free(struct look_node_status *node_status)
 
 /* Drawing. */
 
+/* Whether a view's path leaves the data at the name of a list entry. */
+static bool is_of_another(const char *path, const struct lyd_node *node)
+{
+    const size_t length = strlen(LYD_NAME(node));
+    if (strcmp(LYD_NAME(node), "status") != 0) { /* paths leave that container out */
+        if (strncmp(path, LYD_NAME(node), length) != 0 || path[length] != *VIEW_STEP)
+            return false;
+        path += length + 1;
+    }
+    const char *key = strchr(path, *VIEW_STEP);
+    bool other = false;
+    for (const struct lyd_node *child = lyd_child(node); key && child; child = child->next) {
+        const char *name = data_text(child, "name");
+        if (!strcmp(LYD_NAME(child), "status"))
+            other |= is_of_another(path, child);
+        else if (*name && !strncmp(key + 1, name, strlen(name)) &&
+                 key[1 + strlen(name)] == *VIEW_STEP)
+            return false;
+        else
+            other |= *name && key[1];
+    }
+    return other;
+}
+
 static bool is_chosen(const struct view_condition *condition, const struct look_choice *choice)
 {
     if (choice->path)
@@ -87,6 +111,8 @@ static bool is_chosen(const struct view_condition *condition, const struct look_
                 view_path_is_within(choice->path, condition->path));
     if (!choice->section)
         return !condition->alarm;
+    if (choice->among && is_of_another(condition->path, choice->among))
+        return false;
     for (size_t i = 0; i < 2 && choice->section->areas[i]; i++) {
         const char *area = choice->section->areas[i];
         if (!strcmp(condition->area, area) ||

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/grammar/endpoint.h"
 #include "cli/look/display.h"
 #include "view/data.h"
 
@@ -115,12 +116,93 @@ enum status look_section(struct session *session, const struct view_section *sec
     return status;
 }
 
+/* One object of a section. */
+
+/* Whether a node, or one below it, has a name, an address or a device. */
+static bool is_named(const struct lyd_node *node, const char *word)
+{
+    static const char *const leaves[] = {"name", "address", "device", "disk", "mount-point"};
+    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++)
+        if (data_is(node, leaves[i], word))
+            return true;
+    for (const struct lyd_node *child = lyd_child(node); child; child = child->next)
+        if (lyd_child(child) && is_named(child, word))
+            return true;
+    return false;
+}
+
+/*
+ * Take the objects of a table out of the data that the word does not name.
+ * @param[in,out] tone The worst of those that stay. @return How many stay.
+ */
+static size_t keep_named(const struct view_table *table, const struct lyd_node *top,
+                         const char *word, const struct view_status *node_status, enum tone *tone)
+{
+    struct view_rows rows = {0};
+    size_t kept = 0;
+    if (strchr(table->objects, '[') && strchr(table->objects, '[') == strrchr(table->objects, '['))
+        view_rows_add(&rows, table, top, node_status); /* other objects go with their parents */
+    for (size_t i = 0; i < rows.count; i++) {
+        const struct view_row *row = &rows.list[i];
+        if (i + 1 < rows.count && row[1].object == row->object)
+            continue;
+        if (!is_named(row->object, word)) {
+            lyd_free_tree((struct lyd_node *)row->object);
+            continue;
+        }
+        kept++;
+        *tone = row->standing.tone > *tone ? row->standing.tone : *tone;
+    }
+    free(rows.list);
+    return kept;
+}
+
+static enum status show_named(const struct asked *asked, const struct lyd_node *data,
+                              const char *word)
+{
+    const struct view_section *section = asked->section;
+    const struct view_status *node_status = &asked->node_status.view;
+    const struct lyd_node *top = data_sibling(data, strchr(section->container, ':') + 1);
+    struct endpoint_address address;
+    const char *name = endpoint_read_address(word, &address) ? address.address : word;
+    enum tone tone = TONE_NONE;
+    size_t count = 0;
+    for (const struct view_table *table = section->tables; table->objects; table++)
+        count += keep_named(table, top, name, node_status, &tone);
+    if (!count || !*word) {
+        terminal_error("there is no '%s' among what 'noria %s' lists", word, section->command);
+        return STATUS_UNKNOWN;
+    }
+    if (!look_json(data)) {
+        show_section(section, data, node_status, false);
+        show_conditions(node_status, &(struct look_choice){.section = section, .among = top});
+        show_missing_reasons(node_status, tone);
+    }
+    return look_status_of(tone != TONE_NONE ? tone : tone_of_areas(section, node_status));
+}
+
+static bool means_all(const char *word)
+{
+    return !word || !strcmp(word, "status") || !strcmp(word, "list") || !strcmp(word, "show");
+}
+
 static enum status look_engine(struct session *session, int argc, char **argv)
 {
     const struct view_section *const *section = view_registry;
     while (!(*section)->command || strcmp((*section)->command, argv[0]) != 0)
         section++;
-    return look_section(session, *section);
+    if (means_all(argv[1]))
+        return look_section(session, *section);
+    struct asked asked = {.section = *section};
+    struct lyd_node *data = NULL;
+    if (!look_node_status_read(session, *section, &asked.node_status))
+        return STATUS_UNKNOWN;
+    const enum status status = look_read(session, (*section)->filter, &data)
+                                   ? show_named(&asked, data, argv[1])
+                                   : STATUS_UNKNOWN;
+    lyd_free_all(data);
+    look_node_status_free(&asked.node_status);
+    return status;
 }
 
 const struct command *look_engine_command(size_t number)
@@ -131,7 +213,8 @@ const struct command *look_engine_command(size_t number)
          *section && count < COMMANDS_MOST; section++)
         if ((*section)->command)
             commands[count++] = (struct command){.name = (*section)->command,
-                                                 .usage = "",
+                                                 .usage = "[NAME]",
+                                                 .most = 1,
                                                  .summary = (*section)->summary,
                                                  .run = look_engine};
     return number < count ? &commands[number] : NULL;

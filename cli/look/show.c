@@ -119,15 +119,60 @@ static char *make_filter(const struct ly_ctx *ctx, char **words, size_t count, s
     return filter;
 }
 
+static size_t count_lines(const struct lyd_node *node)
+{
+    size_t count = 1;
+    for (const struct lyd_node *child = below(node); child; child = child->next)
+        count += count_lines(child);
+    return count;
+}
+
+/* All data are thousands of lines. */
+static void show_parts(const struct lyd_node *data)
+{
+    static const struct column columns[] = {{.heading = "PART"},
+                                            {.heading = "LINES", .right = true},
+                                            {.heading = "WHAT IT HAS", .shrinks = SHRINK_CUT},
+                                            {.heading = NULL}};
+    struct table *table = table_new(columns);
+    for (const struct lyd_node *node = data; node; node = node->next) {
+        /* Other modules describe their containers as containers. */
+        const bool own = node->schema && !strncmp(node->schema->module->name, "noria-", 6);
+        const char *about = own && node->schema->dsc ? node->schema->dsc : "";
+        table_cell(table, STRONG, "%s", LYD_NAME(node));
+        table_cell(table, PLAIN, "%zu", count_lines(node));
+        table_cell(table, PLAIN, "%.*s", (int)strcspn(about, ".:;"), about);
+    }
+    table_show(table, 0);
+    terminal_print(PLAIN, "\n'noria show PART' shows one part, and 'noria show /' all of them.\n"
+                          "'noria status' sums the node up; 'noria config' has the settings.\n");
+}
+
+/* "show config", "show servers": a command whose name is no part of the data. */
+static const struct command *command_behind_show(const char *word)
+{
+    static const char *const names[] = {"config", "status", "servers", "connections", "log"};
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+        if (!strcmp(word, names[i]))
+            return command_find(word);
+    return NULL;
+}
+
 enum status look_show(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
     struct lyd_node *data = NULL;
-    if (argc > 1 && !strcmp(argv[1], "config"))
-        return command_find("config")->run(session, argc - 1, argv + 1);
+    const struct command *other = argc > 1 ? command_behind_show(argv[1]) : NULL;
+    if (other)
+        return command_check(other, argc - 1, argv + 1)
+                   ? command_perform(other, session, argc - 1, argv + 1)
+                   : STATUS_UNKNOWN;
+    const bool lists = !argv[1] && !terminal.json;
+    if (argc == 2 && !strcmp(argv[1], "/"))
+        argv[1] = NULL;
     const bool whole = !argv[1] || (strchr("/<", *argv[1]) && argc == 2);
     /* The schema says what is secret, and takes longer to load than a small reply. */
-    const bool untyped = whole && terminal.secrets && !terminal.json;
+    const bool untyped = whole && !lists && terminal.secrets && !terminal.json;
     const struct ly_ctx *ctx = untyped ? NULL : session_schema(session, &err);
     char *filter = ctx && !whole ? make_filter(ctx, argv + 1, (size_t)argc - 1, &err) : NULL;
     const bool read = (ctx || untyped) && (whole || filter) &&
@@ -136,9 +181,11 @@ enum status look_show(struct session *session, int argc, char **argv)
     if (!read)
         return command_failed(&err), STATUS_UNKNOWN;
     const bool hidden = look_hide_secrets(&data);
-    if (!look_json(data))
+    if (lists)
+        show_parts(data);
+    else if (!look_json(data))
         show_tree(data, 0);
-    if (hidden)
+    if (hidden && !lists)
         terminal_error(SECRETS_LEFT_OUT);
     else if (!data)
         terminal_error("there are no data there");

@@ -8,6 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cli/configure/candidate.h"
+#include "cli/grammar/endpoint.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
 #include "cli/look/display.h"
@@ -20,6 +22,7 @@
 
 #define OPERATIONS "urn:noria:yang:noria-operations"
 #define HOST "/noria-operations:drain-host/"
+#define HOST_ORDERS "<host-orders xmlns=\"" OPERATIONS "\"/>"
 #define SERVER_NAMES                                                                               \
     "<virtual-servers "                                                                            \
     "xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server><name/></virtual-server></"     \
@@ -34,6 +37,7 @@ struct target {
     struct format timeout;   /* in seconds, or "" */
     struct format host_text; /* holds host */
     struct format server_text;
+    char replaced[512]; /* the order of another user that a drain replaces, or "" */
     bool wait;
     size_t orders; /* real servers of the virtual server that had an order before */
     bool lacking;  /* a member of the group has not got the order */
@@ -43,6 +47,12 @@ static void target_clear(struct target *target)
 {
     free(target->address);
     free(target->port);
+}
+
+static bool is_target(const struct lyd_node *real, const struct target *target)
+{
+    return !target->address ||
+           (data_is(real, "address", target->address) && data_is(real, "port", target->port));
 }
 
 static size_t count_orders(const struct lyd_node *server)
@@ -58,14 +68,12 @@ static enum status find_real(const struct lyd_node *server, const char *word, st
 {
     const struct lyd_node *found = NULL;
     size_t count = 0;
-    DATA_FOR(server, "real-server", real) {
-        bool whole = !strcmp(format_endpoint(real).text, word);
-        if (!whole && !data_is(real, "address", word))
-            continue;
-        found = real;
-        count = whole ? 1 : count + 1;
-        if (whole)
-            break;
+    struct endpoint_address address;
+    DATA_FOR(endpoint_read_address(word, &address) ? server : NULL, "real-server", real) {
+        if (look_is_at(real, &address)) {
+            found = real;
+            count++;
+        }
     }
     if (count != 1) {
         if (count)
@@ -79,6 +87,45 @@ static enum status find_real(const struct lyd_node *server, const char *word, st
     target->address = strdup(data_text(found, "address"));
     target->port = strdup(data_text(found, "port"));
     return target->address && target->port ? STATUS_WELL : STATUS_UNKNOWN;
+}
+
+/* @param order A node with owner, reason and since; or NULL. */
+static void note_replaced(struct session *session, const struct lyd_node *order, const char *kind,
+                          struct target *target)
+{
+    struct company company = {0};
+    const char *owner = data_text(order, "owner"), *reason = data_text(order, "reason");
+    if (!*owner || *target->replaced)
+        return;
+    company_read(session, &company);
+    if (!company.self || strcmp(company.self, owner) != 0)
+        snprintf(target->replaced, sizeof(target->replaced),
+                 "the %.20s that %.64s ordered %.20s ago%s%.255s%s", kind, owner,
+                 format_age(data_text(order, "since")).text, *reason ? " (" : "", reason,
+                 *reason ? ")" : "");
+    company_clear(&company);
+}
+
+static void note_replaced_of_host(struct session *session, struct target *target)
+{
+    struct lyd_node *data = NULL;
+    session_get(session, HOST_ORDERS, &data, NULL);
+    DATA_FOR(data, "host", host)
+        if (data_is(host, "address", target->host))
+            note_replaced(session, host, "drain", target);
+    lyd_free_all(data);
+}
+
+static void note_replaced_of_server(struct session *session, const struct lyd_node *server,
+                                    struct target *target)
+{
+    const char *asked = "";
+    DATA_FOR(server, "real-server", real) {
+        if (!is_target(real, target) || data_is(real, "order/owner", asked))
+            continue;
+        asked = data_text(real, "order/owner");
+        note_replaced(session, data_find(real, "order"), data_text(real, "order/kind"), target);
+    }
 }
 
 static enum status read_target(struct session *session, int argc, char **argv,
@@ -117,6 +164,8 @@ static enum status read_target(struct session *session, int argc, char **argv,
         !command_value(session, HOST "address", target->host, &target->host_text))
         return STATUS_UNKNOWN;
     target->host = target->host ? target->host_text.text : NULL;
+    if (target->host && drains)
+        note_replaced_of_host(session, target);
     if (target->host)
         return STATUS_WELL;
     struct operate_server server;
@@ -125,11 +174,14 @@ static enum status read_target(struct session *session, int argc, char **argv,
         return STATUS_UNKNOWN;
     if (!operate_read(session, target->server, &server)) {
         director_mention_option(session, argv[0], target->server);
+        fail_over_mention(session, argv[0], target->server);
         return STATUS_UNKNOWN;
     }
     target->orders = count_orders(server.server);
     enum status status =
         words == 2 ? find_real(server.server, argv[optind + 1], target) : STATUS_WELL;
+    if (status == STATUS_WELL && drains)
+        note_replaced_of_server(session, server.server, target);
     lyd_free_all(server.data);
     return status;
 }
@@ -176,8 +228,7 @@ static enum outcome read_host(struct session *session, const char *address,
                               struct progress *progress, struct error *err)
 {
     struct lyd_node *data = NULL;
-    enum outcome outcome =
-        session_get(session, "<host-orders xmlns=\"" OPERATIONS "\"/>", &data, err);
+    enum outcome outcome = session_get(session, HOST_ORDERS, &data, err);
     DATA_FOR(data_sibling(data, "host-orders"), "host", host) {
         if (!data_is(host, "address", address))
             continue;
@@ -196,10 +247,7 @@ static enum outcome read_server(struct session *session, const struct target *ta
     if (!operate_read(session, target->server, &server))
         return fail(err, TAG_OPERATION_FAILED, NULL, "the virtual server cannot be read any more");
     DATA_FOR(server.server, "real-server", real) {
-        if (target->address &&
-            (!data_is(real, "address", target->address) || !data_is(real, "port", target->port)))
-            continue;
-        if (!data_is(real, "order/kind", "drain"))
+        if (!is_target(real, target) || !data_is(real, "order/kind", "drain"))
             continue;
         progress->all++;
         progress->drained += data_is(real, "order/drained", "true");
@@ -302,6 +350,9 @@ enum status operate_drain(struct session *session, int argc, char **argv)
     enum status status = order(session, argc, argv, &target);
     if (target.host && *target.host_text.text)
         director_mention(session, target.host);
+    if (status == STATUS_WELL && *target.replaced)
+        terminal_print(WARNING, "This replaces %s. One 'noria resume' ends both.\n",
+                       target.replaced);
     if (status == STATUS_WELL) {
         terminal_print(PLAIN,
                        "No new clients from now on. 'noria resume %s%s%s%s' takes it back.\n",

@@ -251,14 +251,33 @@ enum status operate_fail_over(struct session *session, int argc, char **argv)
     const enum status status = read_request(argc, argv, &request);
     if (status != STATUS_WELL)
         return status;
+    struct format name;
+    if (request.name && !(request.name = look_entry_name(session, NC_DATASTORE_RUNNING, "instance",
+                                                         request.name, &name)))
+        return STATUS_UNKNOWN;
     /* A volume that is stuck already does not count against this move. */
     request.awaits_volumes = !request.force && giver_read(session, NULL) != GIVER_STUCK;
     return fail_over_begin(session, &request);
 }
 
+void fail_over_mention(struct session *session, const char *command, const char *word)
+{
+    bool read;
+    struct lyd_node *data = read_instances(session, &read);
+    DATA_FOR(data, "instance", instance)
+        if (data_is(instance, "name", word))
+            terminal_error("for a VRRP instance, use 'noria %s %s'",
+                           strcmp(command, "drain") != 0 ? "resume --vrrp" : "fail-over", word);
+    lyd_free_all(data);
+}
+
 enum status fail_over_end(struct session *session, const struct fail_over *request, bool *found)
 {
+    struct format room;
     const char *name = request->name;
+    *found = true;
+    if (name && !(name = look_entry_name(session, NC_DATASTORE_RUNNING, "instance", name, &room)))
+        return STATUS_UNKNOWN;
     bool read;
     struct lyd_node *data = read_instances(session, &read);
     enum status status = read ? STATUS_WELL : STATUS_UNKNOWN;

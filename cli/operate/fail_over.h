@@ -27,4 +27,7 @@ enum status fail_over_end(struct session *session, const struct fail_over *reque
 /** session_call() for a move. It waits some seconds for a taker that is not ready yet. */
 enum outcome fail_over_call_patiently(struct session *session, const char *xml, struct error *err);
 
+/** If a word that was given to 'drain' or 'resume' names an instance, show the right line. */
+void fail_over_mention(struct session *session, const char *command, const char *word);
+
 #endif

@@ -19,6 +19,8 @@ from netconf import wait_for
 NORIA = str(BUILD / "bin" / "noria")
 # YANG modules of this build: the user's cache can have others of the same revision.
 CACHE = tempfile.TemporaryDirectory(prefix="noria-cache-")
+PROGRESS = re.compile(r"\r([A-Z][a-z ]+): \d+ s\x1b\[K")
+ERASED = "\r\x1b[K"
 COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
 
@@ -80,6 +82,17 @@ class Terminal:
                                         env=environment(**more))
         os.close(slave)
         self.seen = ""
+        self.progress, self.in_progress = [], False
+
+    def without_progress(self, text):
+        """A busy machine brings the line of progress into any command. It is kept apart."""
+        found = PROGRESS.findall(text)
+        self.progress += found
+        self.in_progress |= bool(found)
+        if not self.in_progress:
+            return text
+        self.in_progress = text.endswith(" s\x1b[K") or ERASED not in text
+        return PROGRESS.sub("", text).replace(ERASED, "")
 
     def read(self):
         """What it has written until now."""
@@ -90,7 +103,7 @@ class Terminal:
                 break
             if not data:
                 break
-            self.seen += data.decode(errors="replace")
+            self.seen += self.without_progress(data.decode(errors="replace"))
         return self.seen
 
     def type(self, text):

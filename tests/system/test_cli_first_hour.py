@@ -1,12 +1,14 @@
 """What people type first: the command does it, or shows the right line."""
 
 import json
+import re
 import subprocess
 
 import pytest
 
-from cli import NORIA, advice_of, environment, follow_advice, noria
-from daemon import SOURCE
+from cli import NORIA, Terminal, advice_of, environment, follow_advice, noria
+from daemon import BUILD, SOURCE, YANG_DIRS
+from netconf import item, items
 
 CONFIGURATION = """\
 set virtual-server web address 192.0.2.80 port 80 real-server 198.51.100.11 80
@@ -46,6 +48,54 @@ def test_cli_finds_a_virtual_server_by_its_address(daemon):
     assert "192.0.2.99" in noria(daemon, "servers", "192.0.2.80").out
 
 
+def test_cli_takes_addresses_in_lines_of_configuration(daemon):
+    for line in ("set virtual-server 192.0.2.80:80 real-server 198.51.100.12 weight 2",
+                 "set virtual-server 192.0.2.53:53/udp description old",
+                 "set virtual-server new address 192.0.2.9:25 real-server 198.51.100.13",
+                 "delete virtual-server 2001:db8::80 real-server 2001:db8::11"):
+        do(daemon, line)
+    assert sorted(do(daemon, "compare").splitlines()) == [
+        "+ virtual-server dns description old",
+        "+ virtual-server new address 192.0.2.9 port 25",
+        "+ virtual-server new real-server 198.51.100.13 25",
+        "+ virtual-server web real-server 198.51.100.12 80 weight 2",
+        "- virtual-server six real-server 2001:db8::11 443"]
+    refused = noria(daemon, "delete", "virtual-server", "192.0.2.53:53")
+    assert refused.status == 3 and "several entries" in refused.err
+    do(daemon, "drain six [2001:DB8:0::11]:443")
+
+
+def test_cli_shows_one_vrrp_instance(daemon):
+    for number in (1, 2):
+        do(daemon, f"set vrrp instance VI_{number} interface lo vrid {number} enabled false "
+                   f"virtual-address 192.0.2.{number}/24")
+    do(daemon, "commit")
+    for word in ("VI_2", "192.0.2.2", "192.0.2.2/24"):
+        for shown in (do(daemon, f"vrrp {word}"), do(daemon, f"vrrp {word} --json"),
+                      do(daemon, f"config vrrp instance {word}")):
+            assert "VI_2" in shown and "VI_1" not in shown
+    assert noria(daemon, "vrrp", "VI_3").status == 3
+    assert "'noria resume --vrrp VI_1'" in noria(daemon, "resume", "VI_1").err
+    assert "VI_1: there was no order" in do(daemon, "resume --vrrp 192.0.2.1")
+
+
+def test_cli_says_that_a_drain_replaces_the_order_of_another(daemon):
+    real = "virtual-server web real-server 198.51.100.11"
+    do(daemon, f"set {real} maintenance order drain owner anna reason disk")
+    do(daemon, "commit")
+    assert re.search(r"replaces the drain that anna ordered \d+ s ago \(disk\)",
+                     do(daemon, "drain web"))
+    assert "replaces" not in do(daemon, "drain web 198.51.100.11")
+
+
+def test_cli_shows_the_progress_of_long_work(daemon):
+    with daemon.session() as session:
+        session.edit(items(item("slow", "<delay>1500</delay>")))
+    terminal = Terminal(daemon, "commit")
+    assert "Committed" in terminal.end().out
+    assert set(terminal.progress) == {"Committing"} and not terminal.in_progress
+
+
 def test_cli_shows_how_to_drain_a_real_server(daemon):
     refused = noria(daemon, "drain", "198.51.100.11")
     assert refused.status == 3 and "drain" not in noria(daemon, "servers", "web").out
@@ -68,11 +118,19 @@ def test_cli_gives_a_check_the_type_that_it_is_named_after(daemon):
 
 
 def test_cli_names_what_was_meant(daemon):
-    for line, said in (("set virtual-server web real-server 198.51.100.12 weight 2",
-                        "needs its port in front of 'weight'"),
-                       ("import", "noria-import"), ("diff", "noria compare"),
-                       ("rename web www", "noria edit")):
+    for line, said in (("undrain web", "'noria resume'"), ("-Ln", "'noria servers'"),
+                       ("delete web", "as in 'virtual-server web'"),
+                       ("set real-server 192.0.2.1 80", "'virtual-server NAME real-server'"),
+                       ("set vrrp VI_1 priority 5", "as in 'vrrp instance VI_1'"),
+                       ("set virtual_server 192.0.2.9 80", "NAME address 192.0.2.9 port 80")):
         assert said in noria(daemon, *line.split()).err
+    for line, same in (("diff", "compare"), ("volume", "volumes"), ("vrrp status", "vrrp"),
+                       ("show servers dns", "servers dns")):
+        assert noria(daemon, *line.split()) == noria(daemon, *same.split())
+    assert 5 < len(do(daemon, "show").splitlines()) < 40 < len(do(daemon, "show /").splitlines())
+    imported = noria(daemon, "import", "--yang-dirs", YANG_DIRS, "ipvsadm",
+                     text="-A -t 192.0.2.9:80 -s rr\n", PATH=str(BUILD))
+    assert imported.status == 0 and "tcp-192.0.2.9-80" in imported.out
     assert do(daemon, "version") == do(daemon, "--version")
     assert noria(daemon, "group", "status") == noria(daemon, "group")
 
@@ -98,8 +156,21 @@ def test_cli_names_the_file_of_another_program(daemon, tmp_path):
                           ("drbd", "resource r0 {\n}\n"), ("corosync", "totem {\n}\n")):
         refused = noria(daemon, "load", "-", text=text)
         assert refused.status == 1 and f"'noria-import {program} FILE" in refused.err
-    (tmp_path / "file").write_text(CONFIGURATION, encoding="utf-16")
-    assert "UTF-16" in noria(daemon, "load", str(tmp_path / "file")).err
+    for said, text in (("HAProxy", "global\n  daemon\nfrontend web\n  bind :80\n"),
+                       ("nginx", "upstream web {\n}\n"),
+                       ("YAML", "virtual-servers:\n  - name: web\n"),
+                       ("noria-import cib", '<cib epoch="1"><configuration/></cib>'),
+                       ("noria-import heartbeat", "keepalive 2\ndeadtime 10\n"),
+                       ("ipvsadm -Sn", "IP Virtual Server version 1.2.1 (size=4096)\n"),
+                       ("standard input:1:", "virtual-server web prot 80\n")):
+        assert said in noria(daemon, "load", "-", text=text).err
+    for encoding in ("utf-16", "utf-16-le", "utf-16-be"):
+        (tmp_path / "file").write_text(f"virtual-server web description {encoding}\u20ac\r\n",
+                                       encoding=encoding)
+        do(daemon, f"load {tmp_path}/file")
+        assert f"{encoding}\u20ac" in do(daemon, "compare")
+    (tmp_path / "file").write_bytes(b"\x7fELF\0\0")
+    assert "not a text file" in noria(daemon, "load", str(tmp_path / "file")).err
 
 
 def test_cli_completes_options_and_names(daemon):
@@ -114,9 +185,23 @@ def test_cli_completes_options_and_names(daemon):
             ("--me", ["--member"]), ("commit --co", ["--confirm", "--comment"]),
             ("config --c", ["--candidate"]), ("load --r", ["--replace"]),
             ("group re", ["remove", "resolve"]), ("group sync --f", ["--from"]),
-            ("group hand-over --f", ["--force"]), ("group leave --", ["--help"]),
+            ("group hand-over --f", ["--force"]), ("group leave --", ["--help", "--json"]),
+            ("top -s ", ["in", "out", "new"]), ("top -d", ["-d"]), ("import k", ["keepalived"]),
+            ("graph -m node-load1", ["node-load1", "node-load15"]), ("log s", ["six"]),
+            ("rename virtual-server w", ["web"]), ("show ag", ["agent"]),
+            ("config --m", ["--member"]),
             ("drain --host 198", ["198.51.100.11"]), ("drain --reason ", []),
             ("drain --wait --reason x w", ["web"]), ("graph s", ["six"]),
             ("rollback ", ["2", "1"]), ("set --member alpha virtual-s", ["virtual-server"]),
             ("help roll", ["rollback"]), ("--member ", [])):
         assert sorted(offered(line)) == sorted(words), line
+
+
+def test_cli_completes_options_and_names_at_its_prompt(daemon):
+    prompt = Terminal(daemon, "configure")
+    prompt.wait_for("noria# ")
+    for typed, completed in (("commit --conf\t", "irm"), ("\x15graph dns-\t", "tcp")):
+        prompt.type(typed)
+        prompt.wait_for(completed)
+    prompt.type("\x15exit\n")
+    assert prompt.end().status == 0

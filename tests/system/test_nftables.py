@@ -115,6 +115,15 @@ def test_source_nat_brings_replies_back(session, network, family, protocol):
     counts(session, "web", oper_status="active", translated_connections=1, denied_packets=None)
 
 
+def test_a_new_name_keeps_the_rules_and_their_connections(agent, session, network, kept):
+    session.set(servers(virtual("web", nat=True, clients=[V4.stranded], most=50)))
+    assert network.connect(V4.stranded, V4.virtual, keep=kept) == V4.director
+    assert noria(agent, "configure", text="rename web shop\ncommit\n").status == 0
+    assert network.all_work(kept) and network.connect(V4.client, V4.virtual) is None
+    assert network.connect(V4.stranded, V4.virtual) == V4.director
+    counts(session, "shop", oper_status="active", translated_connections=1)
+
+
 @BOTH
 def test_only_allowed_clients_are_served(session, network, family):
     session.set(servers(virtual("web", family.virtual, clients=[family.routed])

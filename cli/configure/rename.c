@@ -1,0 +1,95 @@
+/*
+ * rename: an entry of the candidate gets another name. The edit deletes the entry and adds it; the
+ * agent sees that both are one object (agent/transaction/renames.h).
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/configure/configure.h"
+#include "cli/grammar/change.h"
+#include "cli/grammar/draft.h"
+#include "cli/grammar/rename.h"
+
+/* Whether running has the entry at which a place ends. */
+static enum outcome find_running(struct session *session, const struct lyd_node *place, bool *found,
+                                 struct error *err)
+{
+    struct lyd_node *running = NULL;
+    char *path = lyd_path(rename_end_of(place), LYD_PATH_STD, NULL, 0);
+    const enum outcome outcome =
+        path ? candidate_read(session, NC_DATASTORE_RUNNING, place, &running, err)
+             : fail_memory(err);
+    *found = running && !lyd_find_path(running, path, 0, NULL);
+    lyd_free_all(running);
+    free(path);
+    return outcome;
+}
+
+/*
+ * If running has both names, the agent would take the commit for an edit of the one that stays,
+ * and leave the orders with the name.
+ * @param place It gets the new name.
+ */
+static enum outcome check_free(struct session *session, struct lyd_node *place, const char *name,
+                               struct error *err)
+{
+    const struct lyd_node *entry = rename_end_of(place);
+    bool has_old = false, has_new = false;
+    if (lyd_parent(entry) != place) /* the agent keeps nothing by the names within an entry */
+        return DONE;
+    enum outcome outcome = find_running(session, place, &has_old, err);
+    if (has_old && !lyd_change_term(lyd_child(entry), name))
+        outcome = find_running(session, place, &has_new, err);
+    if (!has_new)
+        return outcome;
+    return refuse(err, TAG_DATA_EXISTS, NULL,
+                  "The running configuration still has another %s '%s': commit first.",
+                  LYD_NAME(entry), name);
+}
+
+/* "rename OLD NEW" means a virtual server. */
+static enum outcome read_place(const struct ly_ctx *ctx, char **words, size_t count,
+                               struct lyd_node **place, struct error *err)
+{
+    if (count == 1 && draft_path(ctx, words, count, place, NULL) != DONE)
+        return draft_path(ctx, (char *[]){"virtual-server", *words}, 2, place, err);
+    return count == 1 ? DONE : draft_path(ctx, words, count, place, err);
+}
+
+/* A leaf behind the entry is no part of a place. @return Whether the last word is the key. */
+static bool ends_with_key(const struct lyd_node *place, const char *word)
+{
+    const struct lyd_node *key = lyd_child(rename_end_of(place));
+    return !key || key->next || !strcmp(lyd_get_value(key), word);
+}
+
+enum status configure_rename(struct session *session, int argc, char **argv)
+{
+    struct error err = {0};
+    struct lyd_node *place = NULL, *old = NULL, *new = NULL, *edit = NULL;
+    if (argc < 3)
+        return command_usage(argv[0], "name an entry, and its new name");
+    const char *name = argv[argc - 1];
+    const size_t count = (size_t)argc - 2 - (argc > 3 && !strcmp(argv[argc - 2], "to"));
+    const struct ly_ctx *ctx = session_schema(session, &err);
+    enum outcome outcome = ctx ? read_place(ctx, argv + 1, count, &place, &err) : FAILED;
+    if (outcome == DONE && !ends_with_key(place, argv[count]))
+        outcome = refuse(&err, TAG_INVALID_VALUE, NULL,
+                         "Only entries have names. 'noria set' changes a setting.");
+    if (outcome == DONE)
+        outcome = candidate_read(session, NC_DATASTORE_CANDIDATE, NULL, &old, &err);
+    if (old && lyd_dup_siblings(old, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &new))
+        outcome = fail_memory(&err);
+    if (outcome == DONE)
+        outcome = rename_entry(new, place, name, &err);
+    if (outcome == DONE)
+        outcome = check_free(session, place, name, &err);
+    if (outcome == DONE)
+        outcome = change_between(old, new, &edit, &err);
+    const enum status status = configure_finish(session, outcome, edit, &err);
+    lyd_free_all(place);
+    lyd_free_all(old);
+    lyd_free_all(new);
+    lyd_free_all(edit);
+    return status;
+}

@@ -1,0 +1,63 @@
+#include "cli/progress.h"
+
+#include <pthread.h>
+#include <semaphore.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+/* The thread reads it only while the main thread is within a step. */
+static struct {
+    const char *work;
+    struct timespec named;
+    bool runs;
+    pthread_t thread;
+    sem_t ended;
+} progress;
+
+/* A job in the background leaves the terminal alone. */
+static bool is_watched(void)
+{
+    const char *kind = getenv("TERM");
+    return kind && *kind && strcmp(kind, "dumb") != 0 && tcgetpgrp(STDERR_FILENO) == getpgrp();
+}
+
+static void *show(void *arg)
+{
+    struct timespec next;
+    bool shown = false;
+    clock_gettime(CLOCK_MONOTONIC, &next);
+    for (next.tv_sec++; sem_clockwait(&progress.ended, CLOCK_MONOTONIC, &next); next.tv_sec++) {
+        dprintf(STDERR_FILENO, "\r%s: %lld s\033[K", progress.work,
+                (long long)(next.tv_sec - progress.named.tv_sec));
+        shown = true;
+    }
+    if (shown)
+        dprintf(STDERR_FILENO, "\r\033[K");
+    return NULL;
+}
+
+void progress_name(const char *work)
+{
+    progress.work = work && is_watched() ? work : NULL;
+    clock_gettime(CLOCK_MONOTONIC, &progress.named);
+}
+
+void progress_begin(void)
+{
+    progress.runs = progress.work && !sem_init(&progress.ended, 0, 0) &&
+                    !pthread_create(&progress.thread, NULL, show, NULL);
+}
+
+void progress_end(void)
+{
+    if (!progress.runs)
+        return;
+    sem_post(&progress.ended);
+    pthread_join(progress.thread, NULL);
+    sem_destroy(&progress.ended);
+    progress.runs = false;
+}
