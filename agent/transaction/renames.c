@@ -105,7 +105,7 @@ static bool pair(const struct identity *identity, struct change_set *joined, str
     struct deleted *deleted = calloc(count, sizeof(*deleted));
     bool whole = deleted;
     for (size_t i = 0; i < count && whole; i++) {
-        if (changes[i].after)
+        if (changes[i].after || !changes[i].before)
             continue;
         deleted[i].change = &changes[i];
         whole = (deleted[i].identity = identity_of(identity, changes[i].before, joined)) != NULL;

@@ -191,7 +191,7 @@ static const char *port_in_line(char **argv, int key, int end, struct endpoint_a
 static void add_port(struct session *session, NC_DATASTORE source, int argc, char **argv, int key,
                      struct format *room)
 {
-    struct endpoint_address address, own;
+    struct endpoint_address address = {0}, own;
     struct lyd_node *data = NULL;
     const int at = find_portless(argc, argv, key, &address);
     char *name = at ? format_xml(argv[key]) : NULL, *filter;

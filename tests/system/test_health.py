@@ -127,12 +127,12 @@ def test_a_virtual_server_of_another_name_has_the_same_verdicts(session, listene
     """Its real servers have not changed, whatever they serve."""
     other, settings = one_up_one_down(session, listener, alpha)
     renamed = server(name, health(settings) + listener.real() + other.real(), "192.0.2.1", 80)
+    changes = state_of(session, other, "web")["changes"]
     session.set(servers(server("web", operation="delete") + renamed))
     assert judged(session, (listener, other), name) == [("up", -1), ("down", None)]
     down = state_of(session, other, name)
     assert down["checks"]["port"]["state"] == "down"
-    assert (down["changes"][0]["cause"], down["changes"][0]["error"]) == (
-        "configuration", "connect: Connection refused")
+    assert down["changes"] == changes
     # Each alarm is of the new name alone, with what is wrong.
     wait_for(lambda: sorted(standing(session)) == [
         (name, "connect: Connection refused")], f"the alarm: {standing(session)}")
