@@ -91,10 +91,11 @@ struct view_section {
     const char *container; /**< The path of its top-level container. */
     const char *areas[2];  /**< Of the status, which give its status. The second may be NULL. */
     const char *filter;    /**< A subtree filter for what its tables read. */
-    const struct view_table *tables;        /**< Ended by one without objects. */
-    const char *id, *title;                 /**< On the page. */
-    const char *command, *summary;          /**< Its command and the line of --help; or NULL. */
-    const char *nothing;                    /**< What the command says if there is no row. */
+    const struct view_table *tables; /**< Ended by one without objects. */
+    const char *id, *title;          /**< On the page. */
+    const char *command, *summary;   /**< Its command and the line of --help; or NULL. */
+    const char *nothing;             /**< What the command says if there is no row. */
+    const char *witness; /**< A leaf without which `nothing` is not known to be true; or NULL. */
     const struct event_sentence *sentences; /**< May be NULL. */
 };
 

@@ -99,8 +99,12 @@ static enum status show_asked(const struct lyd_node *data, void *arg)
     const struct asked *asked = arg;
     const struct view_status *node_status = &asked->node_status.view;
     const enum tone tone = tone_of_areas(asked->section, node_status);
+    const char *witness = asked->section->witness;
     if (!show_section(asked->section, data, node_status, false))
-        terminal_print(PLAIN, "%s\n", asked->section->nothing);
+        terminal_print(PLAIN, "%s\n",
+                       !witness || data_find(data, witness)
+                           ? asked->section->nothing
+                           : "This is hidden from you, or the agent does not watch it.");
     show_conditions(node_status, &(struct look_choice){.section = asked->section});
     show_missing_reasons(node_status, tone);
     return look_status_of(tone);

@@ -178,9 +178,11 @@ def test_an_idle_agent_beside_a_cluster_costs_nothing(watcher):
 def test_a_node_without_a_cluster_has_none(daemon):
     wait_for(lambda: look(daemon, "engine") == "none", "the agent to look")
     assert status(daemon) == {"engine": "none"}
+    assert noria(daemon, "cluster").lines[0] == "No cluster runs here."
     with daemon.session() as session:
         session.set(f'<cluster xmlns="{CLUSTER}"><watch>false</watch></cluster>')
     assert status(daemon) == {}
+    assert "does not watch it" in noria(daemon, "cluster").lines[0]
 
 
 def test_a_node_that_ends_is_told_by_its_end(cluster, watcher):

@@ -92,6 +92,7 @@ const struct view_section cluster_view = {
     .command = "cluster",
     .summary = "Nodes and resources of the cluster",
     .nothing = "No cluster runs here.",
+    .witness = "status/engine",
     .filter =
         "<cluster "
         "xmlns=\"urn:noria:yang:noria-cluster\"><status><engine/><name/><membership/><manager/>"
