@@ -224,13 +224,25 @@ void history_feed_cut(struct history_feed *feed)
     uv_mutex_unlock(&feed->lock);
 }
 
+/* Close the connection after a failure, so that the next sample opens a new one. @return false. */
+static bool disconnect(struct history_feed *feed)
+{
+    text_free(&feed->text);
+    uv_mutex_lock(&feed->lock);
+    history_client_close(&feed->client);
+    uv_mutex_unlock(&feed->lock);
+    return false;
+}
+
 bool history_feed_send(struct history_feed *feed, struct sample *sample)
 {
     feed->text.length = 0;
     if (feed->client.fd < 0) {
         forget_sources(feed);
-        if (!begin(feed) || !define_groups(feed, sample))
+        if (!begin(feed))
             return false;
+        if (!define_groups(feed, sample))
+            return disconnect(feed);
     }
     add_renames(feed, sample);
     add(&feed->text, "at\t%lld\n", (long long)(sample->time / SECOND));
@@ -238,13 +250,7 @@ bool history_feed_send(struct history_feed *feed, struct sample *sample)
         if (feed->sources[i].count)
             add_values(feed, sample, i);
     text_add_string(&feed->text, "end\n");
-    if (send_text(feed))
-        return true;
-    text_free(&feed->text);
-    uv_mutex_lock(&feed->lock);
-    history_client_close(&feed->client);
-    uv_mutex_unlock(&feed->lock);
-    return false;
+    return send_text(feed) || disconnect(feed);
 }
 
 void history_feed_free(struct history_feed *feed)

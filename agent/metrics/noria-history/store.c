@@ -266,8 +266,12 @@ static bool write_series(struct store *store, struct series *series)
 static struct kind *find_kind(struct store *store, const char *name)
 {
     struct kind *kind = hash_table_find_text(&store->kinds, name);
-    if (kind || !(kind = calloc(1, sizeof(*kind))) || !(kind->name = strdup(name)))
+    if (kind || !(kind = calloc(1, sizeof(*kind))))
         return kind;
+    if (!(kind->name = strdup(name))) {
+        free(kind);
+        return NULL;
+    }
     hash_table_add_text(&store->kinds, &kind->link, kind->name);
     return kind;
 }
