@@ -8,6 +8,7 @@ from checks import SLACK
 from commits import TAKEN_BACK, WAYS, Change, commit
 from ledger import Ledger, fill, listed
 from lvm import describe_mounts, wanted_mount
+from machines import DRBD9
 from replicas import ADDRESS, INSTANCE, MINORS, RESOURCES, SERVICE, Replicas, path_of
 from world import (HELD, NODES, SERVED, STUCK, Complaint, Configuration, Fact, Failure, Node,
                    Outage, need, step)
@@ -227,6 +228,19 @@ class Volumes(Replicas):
             node.machine.run("blockdev", "--flushbufs", device)
         self.new_disks.add((node, device))
 
+    def demote_for_attach(self, node: Node, resource: str) -> None:
+        """With DRBD 9, a connected primary attaches no disk. Do what its refusal advises."""
+        state = self.state(node, resource)
+        if not (DRBD9 and state.primary and state.connected):
+            return
+        if resource == "hand":
+            node.call(f"{path_of(resource)} secondary")
+        elif node.peer in self.yielded:
+            self.resume(node.peer)
+        if resource == "web" and node.call(f"{INSTANCE} fail-over hold-time 3600").ok:
+            self.yielded.add(node)
+        self.world.check()
+
     def create_metadata(self, node: Node, resource: str, volume: str) -> None:
         node.must_call(f"{path_of(resource, volume)} create-metadata")
         self.new_disks.discard((node, self.disk(node, resource, volume)))
@@ -287,7 +301,7 @@ class Volumes(Replicas):
             node.excuse("volume hand 1")
             commit(node, Change(self.describe_volume(node, "hand", "1"), accepted=True))
             self.world.wait_for_group()
-        for node in self.world.nodes:
+        for node in (primary, primary.peer):  # DRBD 9 needs this order
             self.initialise(node, "hand", "1")
         primary.must_call(f"{path_of('hand')} {FORCE}")
         primary.excused.clear()
@@ -430,6 +444,8 @@ class Volumes(Replicas):
         elif replica.state.alone or replica.order:
             node.call(f"{path} connect")
         replica.order = ""
+        if any(device.disk == "Diskless" for device in replica.state.devices.values()):
+            self.demote_for_attach(node, resource)
         for volume, device in replica.state.devices.items():
             if self.world.grouped and node in self.reinstalled and device.disk != "Diskless":
                 self.initialise(node, resource, volume)
