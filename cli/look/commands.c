@@ -65,7 +65,7 @@ const struct command look_commands[] = {
      .summary = "Configuration and state: virtual-server web",
      .names_entries = true,
      .run = look_show,
-     .help = "Alone, it lists the parts that there are. 'noria show /' shows them all.\n"},
+     .help = "Alone at a terminal, it lists the parts. 'noria show /' shows them all.\n"},
     {.name = NULL},
 };
 

@@ -127,7 +127,7 @@ static size_t count_lines(const struct lyd_node *node)
     return count;
 }
 
-/* All data are thousands of lines. */
+/* All data are thousands of lines, so a terminal gets a list of the parts. Scripts get all. */
 static void show_parts(const struct lyd_node *data)
 {
     static const struct column columns[] = {{.heading = "PART"},
@@ -167,7 +167,7 @@ enum status look_show(struct session *session, int argc, char **argv)
         return command_check(other, argc - 1, argv + 1)
                    ? command_perform(other, session, argc - 1, argv + 1)
                    : STATUS_UNKNOWN;
-    const bool lists = !argv[1] && !terminal.json;
+    const bool lists = !argv[1] && terminal.live && !terminal.json;
     if (argc == 2 && !strcmp(argv[1], "/"))
         argv[1] = NULL;
     const bool whole = !argv[1] || (strchr("/<", *argv[1]) && argc == 2);

@@ -127,7 +127,9 @@ def test_cli_names_what_was_meant(daemon):
     for line, same in (("diff", "compare"), ("volume", "volumes"), ("vrrp status", "vrrp"),
                        ("show servers dns", "servers dns")):
         assert noria(daemon, *line.split()) == noria(daemon, *same.split())
-    assert 5 < len(do(daemon, "show").splitlines()) < 40 < len(do(daemon, "show /").splitlines())
+    for script in ("show", "show /"):
+        assert len(do(daemon, script).splitlines()) > 40
+    assert 5 < len(Terminal(daemon, "show").end().out.splitlines()) < 40
     imported = noria(daemon, "import", "--yang-dirs", YANG_DIRS, "ipvsadm",
                      text="-A -t 192.0.2.9:80 -s rr\n", PATH=str(BUILD))
     assert imported.status == 0 and "tcp-192.0.2.9-80" in imported.out

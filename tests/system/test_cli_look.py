@@ -116,7 +116,7 @@ def test_cli_sends_no_control_codes_where_they_are_not_wanted(daemon, shop, way)
 
 
 def test_cli_shows_no_control_codes_of_descriptions(daemon, shop):
-    for found in (in_terminal(daemon, "servers", columns=300), noria(daemon, "show", "/")):
+    for found in (in_terminal(daemon, "servers", columns=300), noria(daemon, "show")):
         assert WIDE in found.out
         assert not set(COLOUR.sub("", found.out)) & {"\x85", "\u202e", "\x1b"}
 
