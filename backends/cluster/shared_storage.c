@@ -168,6 +168,10 @@ static void make_volume(struct making *making, const char *group, const struct l
     strcat(name, "-");
     add_name(name, leaf_value(volume, "name"));
     char *mount = make_mount(name, group, volume);
+    if (!mount) {
+        make(making, "group", NULL); /* this fails for lack of memory */
+        return;
+    }
     make(making, shared ? "clone" : "group",
          format("<name>%s</name>%s" OPTION(
                     "failure-timeout",
@@ -177,7 +181,7 @@ static void make_volume(struct making *making, const char *group, const struct l
                               PARAMETER("vg_access_mode", "lvmlockd")
                                   PARAMETER("activation_mode", "%s") OPERATIONS("") "</member>%s",
                 name, shared ? OPTION("interleave", "true") : "", name, group,
-                leaf_value(volume, "name"), activation, mount ? mount : ""));
+                leaf_value(volume, "name"), activation, mount));
     free(mount);
     make(making, "order",
          format("<name>%s-order</name><first>" LOCKS "</first><then>%s</then>", name, name));

@@ -421,10 +421,14 @@ void nodes_configure(const struct nodes_change *change)
         nodes_undo_run(change->undo, change->loop, change->manager, change->done, change->arg);
         return;
     }
-    struct nodes *nodes =
-        count && concerns(change->schema, change->changes) ? calloc(1, sizeof(*nodes)) : NULL;
-    if (!nodes) { /* the file stays as it is, where it is nobody's */
+    if (!count || !concerns(change->schema, change->changes)) { /* corosync.conf stays as it is */
         change->done(change->arg, DONE, &err);
+        return;
+    }
+    struct nodes *nodes = calloc(1, sizeof(*nodes));
+    if (!nodes) {
+        change->done(change->arg, fail_memory(&err), &err);
+        error_clear(&err);
         return;
     }
     nodes->change = *change;
