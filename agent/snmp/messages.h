@@ -40,9 +40,6 @@ enum snmp_message {
     SNMP_LATER,    /**< Fetch first, then ask again: settings are being changed. */
 };
 
-/** Kinds of sockets. */
-enum snmp_socket { SOCKET_DATAGRAMS, SOCKET_CONNECTION };
-
 /** Write what noria-snmp needs to know of users and targets. */
 void messages_put_managers(struct octets *octets, const struct snmp_settings *settings);
 

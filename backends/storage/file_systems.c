@@ -113,13 +113,14 @@ bool storage_make(struct storage *storage, const struct storage_part *part,
     bool lone = !part->wide.shared || step->mode == STORAGE_EXCLUSIVE;
     struct disk_content content;
     int wanted = is_to_make(storage, part, step, &content, text);
-    if (wanted > 0 && !lone) {
+    const bool switches = wanted > 0 && !lone;
+    if (switches) {
         if (!switch_mode(storage, part, volume, step->mode, STORAGE_EXCLUSIVE, text))
             return false;
         wanted = is_to_make(storage, part, step, &content, text);
     }
     bool fine = wanted > 0 ? format(storage, part, step, &content, text) : !wanted;
-    if (fine && !lone && wanted >= 0)
+    if (fine && switches)
         fine = switch_mode(storage, part, volume, STORAGE_EXCLUSIVE, step->mode, text);
     if (fine && wanted > 0)
         log_notice(AREA_STORAGE, "%s/%s: %s made", part->wide.name, volume->name,

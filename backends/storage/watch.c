@@ -2,6 +2,7 @@
  * The watcher: a thread that reads the state and has it judged. Its tools take no lock, and do not
  * run during a commit.
  */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -359,7 +360,8 @@ static void watch(void *arg)
 
 bool storage_watch_begin(struct storage *storage)
 {
-    return !uv_thread_create(&storage->watcher, watch, storage);
+    errno = -uv_thread_create(&storage->watcher, watch, storage);
+    return !errno;
 }
 
 void storage_watch_end(struct storage *storage)

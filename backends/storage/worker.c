@@ -2,6 +2,8 @@
  * The worker: a thread that does one job after the other, and may wait for tools.
  */
 #include "agent/core/agent.h"
+#include <errno.h>
+
 #include "backends/storage/storage.h"
 
 static void on_core(void *arg)
@@ -38,7 +40,8 @@ static void run_thread(void *arg)
 bool storage_worker_begin(struct storage *storage)
 {
     storage->last = &storage->first;
-    return !uv_thread_create(&storage->worker, run_thread, storage);
+    errno = -uv_thread_create(&storage->worker, run_thread, storage);
+    return !errno;
 }
 
 void storage_worker_end(struct storage *storage)
