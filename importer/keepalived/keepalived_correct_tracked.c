@@ -62,6 +62,7 @@ static const struct definition {
     {"vrrp_script", "track_script", "script", NULL},
     {"track_file", "track_file", "file", NULL},
     {"vrrp_track_file", "track_file", "file", NULL},
+    {"track_process", "track_process", "process", NULL},
     {"vrrp_track_process", "track_process", "process", NULL},
     {"bfd_instance", "track_bfd", "neighbor_ip", "neighbour_ip"},
 };
