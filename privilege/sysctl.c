@@ -75,15 +75,17 @@ static const struct parameter *find(const struct privilege_sysctl *sysctl)
 static bool is_list(const char *value)
 {
     static const char allowed[] = "0123456789,-:/abcdefghijklmnopqrstuvwxyz";
-    return strlen(value) < VALUE_SIZE && value[strspn(value, allowed)] == '\0';
+    return value[strspn(value, allowed)] == '\0';
 }
 
 /* Whether a value may be written: numbers in the range with single spaces or tabs between them. */
 static bool is_allowed(const struct parameter *parameter, const char *value)
 {
     unsigned left = parameter->numbers ? parameter->numbers : 1;
-    if (!value || parameter->list || !parameter->most)
-        return value && parameter->list && is_list(value);
+    if (!value || strlen(value) >= VALUE_SIZE)
+        return false;
+    if (parameter->list || !parameter->most)
+        return parameter->list && is_list(value);
     for (; left; left--) {
         char *end;
         errno = 0;

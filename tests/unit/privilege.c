@@ -93,6 +93,11 @@ static void test_sysctl_values(void **state)
         assert_refused(privilege_write_sysctls(NULL, two, 2, true, &failed), cases[i].number);
         assert_int_equal(failed, 1);
     }
+    char zeros[1000];
+    size_t refused;
+    snprintf(zeros, sizeof(zeros), "%0900d", 1);
+    const struct privilege_sysctl too_long = {.name = "vs/conntrack", .value = zeros};
+    assert_refused(privilege_write_sysctls(NULL, &too_long, 1, true, &refused), EINVAL);
     assert_false(privilege_promote_secondaries(NULL, "../../ip_forward", true));
 }
 
