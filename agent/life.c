@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -35,6 +34,7 @@
 #include "agent/transaction/storage_watch.h"
 #include "agent/transaction/transaction.h"
 #include "base/clock.h"
+#include "base/descriptor_limit.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/memory.h"
@@ -96,17 +96,6 @@ static void on_root_end(uv_poll_t *poll, int status, int events)
 
 /* The start. */
 
-/* Each session takes some descriptors; the soft limit of old is for programs that use select(2). */
-static void raise_descriptor_limit(void)
-{
-    struct rlimit limit;
-    if (getrlimit(RLIMIT_NOFILE, &limit))
-        return;
-    limit.rlim_cur = limit.rlim_max;
-    if (setrlimit(RLIMIT_NOFILE, &limit))
-        log_info(AREA_AGENT, "cannot raise the limit of descriptors: %s", strerror(errno));
-}
-
 static enum outcome open_loop(struct agent *agent, struct error *err)
 {
     static const int numbers[AGENT_SIGNALS] = {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2};
@@ -138,7 +127,8 @@ enum outcome life_give_up_rights(int *end, struct error *err)
 {
     signal(SIGPIPE, SIG_IGN);
     signal(SIGCHLD, SIG_DFL); /* if it is ignored, no exit status of a program is to be had */
-    raise_descriptor_limit();
+    if (!descriptor_limit_raise())
+        log_info(AREA_AGENT, "cannot raise the limit of descriptors: %s", strerror(errno));
     *end = root_start();
     if (*end < 0)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot start noria-root: %s.",

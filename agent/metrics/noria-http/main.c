@@ -10,21 +10,17 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include "agent/metrics/noria-http/server.h"
 #include "base/background.h"
+#include "base/descriptor_limit.h"
 #include "base/sandbox.h"
 
 int main(void)
 {
-    struct rlimit files;
     signal(SIGPIPE, SIG_IGN);
-    if (!getrlimit(RLIMIT_NOFILE, &files)) {
-        files.rlim_cur = files.rlim_max;
-        setrlimit(RLIMIT_NOFILE, &files);
-    }
+    descriptor_limit_raise();
     background_enter(BACKGROUND_WORK); /* commits go first */
     fcntl(STDIN_FILENO, F_SETFL, O_NONBLOCK);
     if (!sandbox_enter(SANDBOX_CLIENTS)) {

@@ -12,11 +12,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include "agent/restconf/messages.h"
 #include "agent/restconf/noria-restconf/relay.h"
+#include "base/descriptor_limit.h"
 #include "base/milliseconds.h"
 #include "base/sandbox.h"
 
@@ -186,12 +186,8 @@ static bool take_turn(void)
 
 int main(void)
 {
-    struct rlimit files;
     signal(SIGPIPE, SIG_IGN);
-    if (!getrlimit(RLIMIT_NOFILE, &files)) {
-        files.rlim_cur = files.rlim_max;
-        setrlimit(RLIMIT_NOFILE, &files);
-    }
+    descriptor_limit_raise();
     fcntl(STDIN_FILENO, F_SETFL, O_NONBLOCK);
     if (!sandbox_enter(SANDBOX_CLIENTS)) {
         fprintf(stderr, "cannot give up its rights: %s\n", strerror(errno));
