@@ -9,10 +9,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/pidfd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/pidfd.h"
 #include "privilege/operations.h"
 
 int operation_shares_namespace(pid_t pid, enum privilege_namespace kind)
@@ -90,14 +90,15 @@ int operation_end_volume_user(pid_t pid, unsigned minor, bool kills)
     if (pid <= 1)
         return privilege_refuse(EPERM, "send signal %d to process %d", number, (int)pid);
     /* The descriptor keeps the number from meaning another process between look and signal. */
-    const int fd = pidfd_open(pid, 0);
+    const int fd = pidfd_of(pid);
     if (fd < 0 && errno != ENOSYS)
         return -1;
     int result = -1;
     if (!operation_uses_volume(pid, minor))
         errno = EPERM;
     else
-        result = fd < 0 ? kill(pid, number) : pidfd_send_signal(fd, number, NULL, 0);
+        result =
+            fd < 0 ? kill(pid, number) : (int)syscall(SYS_pidfd_send_signal, fd, number, NULL, 0);
     const int error = errno;
     if (fd >= 0)
         close(fd);

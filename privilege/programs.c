@@ -11,13 +11,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/pidfd.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/array.h"
 #include "base/file.h"
+#include "base/pidfd.h"
 #include "base/process.h"
 #include "base/task.h"
 #include "privilege/companion.h"
@@ -213,12 +213,13 @@ int operation_signal_daemon(pid_t pid, int number)
     for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
         known = known || numbers[i] == number;
     /* It cannot become another process between the look and the signal. */
-    int fd = pid > 1 ? pidfd_open(pid, 0) : -1;
+    int fd = pid > 1 ? pidfd_of(pid) : -1;
     if (fd < 0 && pid > 1 && errno != ENOSYS)
         return -1;
-    int result = known && pid > 1 && is_daemon(pid)
-                     ? fd < 0 ? kill(pid, number) : pidfd_send_signal(fd, number, NULL, 0)
-                     : privilege_refuse(EPERM, "send signal %d to process %d", number, (int)pid);
+    int result =
+        known && pid > 1 && is_daemon(pid)
+            ? fd < 0 ? kill(pid, number) : (int)syscall(SYS_pidfd_send_signal, fd, number, NULL, 0)
+            : privilege_refuse(EPERM, "send signal %d to process %d", number, (int)pid);
     int error = errno;
     if (fd >= 0)
         close(fd);

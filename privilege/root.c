@@ -11,7 +11,6 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/mount.h>
-#include <sys/pidfd.h>
 #include <sys/socket.h>
 #include <sys/statvfs.h>
 #include <sys/un.h>
@@ -19,6 +18,7 @@
 #include <unistd.h>
 
 #include "base/log.h"
+#include "base/pidfd.h"
 #include "privilege/companion.h"
 #include "privilege/privilege.h"
 
@@ -108,7 +108,7 @@ int root_start(void)
     if (ends < 0 || (sandboxed && !watch_end(commands)))
         return -1;
     int control = start_server((char *[]){"noria-root", NULL}, false, &process);
-    pidfd = control < 0 ? -1 : pidfd_open(process, 0);
+    pidfd = control < 0 ? -1 : pidfd_of(process);
     if (!watch_end(pidfd))
         return -1;
     root_connect(control, false);

@@ -6,12 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/pidfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "agent/program/launch.h"
 #include "base/file.h"
+#include "base/pidfd.h"
 
 #define GRACE_MS 1000
 
@@ -459,7 +459,7 @@ static bool open_files(struct program *program, uv_loop_t *loop,
 /* Wait for the end of the process. */
 static void watch(struct program *program, uv_loop_t *loop)
 {
-    program->pidfd = pidfd_open(program->pid, 0);
+    program->pidfd = pidfd_of(program->pid);
     if (program->pidfd >= 0 && !open_poll(program, &program->exit, loop, program->pidfd) &&
         !uv_poll_start(&program->exit, UV_READABLE, on_exit_event))
         return;

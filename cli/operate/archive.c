@@ -12,12 +12,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/pidfd.h"
 
 #define BLOCK 512
 #define LIMIT_MS 20000
@@ -80,7 +80,7 @@ bool archive_add(struct archive *archive, const char *name, const char *text, si
 /* Wait for a process, and kill it after LIMIT_MS. @return Whether it ended with status 0. */
 static bool wait_for_end(pid_t process)
 {
-    int status = 0, fd = (int)syscall(SYS_pidfd_open, process, 0);
+    int status = 0, fd = pidfd_of(process);
     struct pollfd ended = {.fd = fd, .events = POLLIN};
     if (fd >= 0 && poll(&ended, 1, LIMIT_MS) <= 0)
         kill(process, SIGKILL);

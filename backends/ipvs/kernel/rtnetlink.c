@@ -18,6 +18,7 @@
 #include "privilege/privilege.h"
 
 #define RECEIVE_SIZE (32 * 1024)
+#define PROTOCOL_ATTRIBUTE 11 /* IFA_PROTO of Linux 5.18; older kernels pass over it */
 #define SILENCE_SECONDS 5
 #define READINGS 100 /* until two agree; each takes a millisecond */
 
@@ -125,10 +126,10 @@ static int take_address(int fd, const struct nlmsghdr *msg, void *data)
 {
     const struct reading *reading = data;
     struct ipvs_addresses *addresses = reading->addresses;
-    struct nlattr *attrs[IFA_PROTO + 1];
+    struct nlattr *attrs[PROTOCOL_ATTRIBUTE + 1];
     const struct ifaddrmsg *body = nlmsg_data(msg);
     if (msg->nlmsg_type != RTM_NEWADDR ||
-        nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, IFA_PROTO, NULL) < 0 ||
+        nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, PROTOCOL_ATTRIBUTE, NULL) < 0 ||
         body->ifa_family != reading->family) /* a kernel without IPv6 tells what it has instead */
         return 0;
     if (!array_grow(&addresses->list, addresses->count, &addresses->room, sizeof(*addresses->list)))
@@ -147,7 +148,8 @@ static int take_address(int fd, const struct nlmsghdr *msg, void *data)
         address->label[0] = '\0';
     address->no_prefix_route = flags & IFA_F_NOPREFIXROUTE;
     address->source = !(flags & (address->family == AF_INET6 ? IFA_F_DEPRECATED : IFA_F_SECONDARY));
-    address->ours = attrs[IFA_PROTO] && nla_get_u8(attrs[IFA_PROTO]) == IPVS_ADDRESS_PROTOCOL;
+    address->ours =
+        attrs[PROTOCOL_ATTRIBUTE] && nla_get_u8(attrs[PROTOCOL_ATTRIBUTE]) == IPVS_ADDRESS_PROTOCOL;
     addresses->count++;
     return 0;
 }
@@ -227,7 +229,7 @@ static int put_address(int fd, int mode, const struct ipvs_address *address)
         return ENODEV;
     struct nl_msg *msg = new_message(fd, RTM_NEWADDR, mode, address);
     if (msg && (nla_put_u32(msg, IFA_FLAGS, flags) != 0 ||
-                nla_put_u8(msg, IFA_PROTO, IPVS_ADDRESS_PROTOCOL) != 0 ||
+                nla_put_u8(msg, PROTOCOL_ATTRIBUTE, IPVS_ADDRESS_PROTOCOL) != 0 ||
                 (address->family == AF_INET6 &&
                  nla_put(msg, IFA_CACHEINFO, sizeof deprecated, &deprecated) != 0) ||
                 (address->label[0] && nla_put_string(msg, IFA_LABEL, address->label) != 0))) {
