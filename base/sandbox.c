@@ -23,6 +23,11 @@
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
+/*
+ * The lists are those of amd64 and arm64. libseccomp passes over a call that the processor lacks,
+ * such as open(2) on arm64, so the one that glibc takes in its place is listed, too.
+ */
+
 /* Calls on what the process has: none names a file, another process or an address. */
 static const int allowed[] = {
     SCMP_SYS(read),
@@ -204,7 +209,12 @@ static int allow_datagrams(scmp_filter_ctx filter)
     return error;
 }
 
-/* A kernel without seccomp(2) says EINVAL. */
+/* libseccomp tells each refusal of the kernel as ECANCELED, so the kernel is asked. */
+static bool lacks_seccomp(void)
+{
+    return prctl(PR_GET_SECCOMP) < 0 && errno == EINVAL;
+}
+
 static bool load_filter(scmp_filter_ctx filter, int error)
 {
     if (!error)
@@ -214,6 +224,8 @@ static bool load_filter(scmp_filter_ctx filter, int error)
     if (!error)
         error = seccomp_load(filter);
     seccomp_release(filter);
+    if (error == -ECANCELED && lacks_seccomp())
+        return true;
     errno = -error;
     return !error || error == -EINVAL || error == -ENOSYS;
 }
