@@ -7,6 +7,7 @@
 #include "agent/restconf/answer.h"
 #include "agent/restconf/syntax/decode.h"
 #include "agent/schema/libyang.h"
+#include "agent/schema/libyang_fields.h"
 
 static enum outcome read_input(struct request *request)
 {
@@ -31,14 +32,13 @@ static bool parse_anydata(struct lyd_node *output)
 {
     bool good = true;
     for (struct lyd_node *child = lyd_child(output); child && good; child = child->next) {
-        const struct lyd_node_any *any = (const struct lyd_node_any *)child;
-        union lyd_any_value value = {.tree = NULL};
-        if (!(child->schema->nodetype & LYD_NODE_ANY) || any->value_type != LYD_ANYDATA_XML)
+        const char *xml = libyang_any_text(child);
+        struct lyd_node *tree = NULL;
+        if (!xml)
             continue;
-        good = !lyd_parse_data_mem(LYD_CTX(child), any->value.xml ? any->value.xml : "", LYD_XML,
-                                   LYD_PARSE_ONLY, 0, &value.tree) &&
-               !lyd_any_copy_value(child, &value, LYD_ANYDATA_DATATREE);
-        lyd_free_all(value.tree);
+        good = !lyd_parse_data_mem(LYD_CTX(child), xml, LYD_XML, LYD_PARSE_ONLY, 0, &tree) &&
+               !libyang_any_copy(child, tree);
+        lyd_free_all(tree);
     }
     return good;
 }

@@ -241,8 +241,7 @@ static enum outcome check_target(struct request *request)
     struct rpc *rpc = &request->rpc;
     const struct target *target = &request->target;
     /* Rules look at the schema of a leaf, and at the keys above it. */
-    const struct lyd_node leaf = {.schema = target->schema,
-                                  .parent = (struct lyd_node_inner *)target->node};
+    const struct lyd_node leaf = {.schema = target->schema, .parent = (void *)target->node};
     const bool is_leaf = target->schema && target->schema->nodetype == LYS_LEAF;
     if (!access_reads(&rpc->access, is_leaf && !lysc_is_key(target->schema) ? &leaf : target->node))
         return refuse(&rpc->error, TAG_ACCESS_DENIED, NULL,

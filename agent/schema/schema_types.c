@@ -10,11 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "agent/schema/sample.h"
 #include "agent/schema/schema.h"
-
-/* After libyang's headers, which it does not include itself. */
-#include <libyang/plugins_types.h>
 
 /* libyang's type for XPath, and ours: for expressions, and for paths, which may have variables. */
 static const struct lyplg_type *xpath_type;
@@ -60,16 +58,17 @@ static void skip_space(const void **value, size_t *length, bool owned)
 }
 
 static LY_ERR store_expression(const struct ly_ctx *ctx, const struct lysc_type *type,
-                               const void *value, size_t length, uint32_t options,
+                               const void *value, size_t size, uint32_t options,
                                LY_VALUE_FORMAT format, void *prefixes, uint32_t hints,
                                const struct lysc_node *node, struct lyd_value *storage,
                                struct lys_glob_unres *unresolved, struct ly_err_item **err)
 {
     bool owned = options & LYPLG_TYPE_STORE_DYNAMIC;
+    size_t length = size / LIBYANG_BYTE;
     if (length <= SCHEMA_XPATH_MAX) {
         skip_space(&value, &length, owned);
-        return xpath_type->store(ctx, type, value, length, options, format, prefixes, hints, node,
-                                 storage, unresolved, err);
+        return xpath_type->store(ctx, type, value, length * LIBYANG_BYTE, options, format, prefixes,
+                                 hints, node, storage, unresolved, err);
     }
     memset(storage, 0, sizeof(*storage));
     if (owned)
@@ -109,7 +108,7 @@ static const void *print_path(const struct ly_ctx *ctx, const struct lyd_value *
         made = 1;
         text = restored;
         if (length)
-            *length = strlen(text);
+            *length = strlen(text) * LIBYANG_BYTE;
     }
     if (dynamic)
         *dynamic = made;
@@ -120,8 +119,8 @@ static LY_ERR limit_leaf(struct lysc_node *node, void *data, ly_bool *skip)
 {
     struct lysc_type *type =
         node->nodetype & LYD_NODE_TERM ? ((struct lysc_node_leaf *)node)->type : NULL;
-    if (type && type->plugin->store == xpath_type->store)
-        type->plugin = &expression_type;
+    if (type && libyang_plugin(type)->store == xpath_type->store)
+        libyang_set_plugin(type, &expression_type);
     return LY_SUCCESS;
 }
 
@@ -132,12 +131,12 @@ enum outcome schema_mend_xpath(struct ly_ctx *ctx, const struct sample *sample, 
     if (!path || path->nodetype != LYS_LEAF)
         return fail(err, TAG_OPERATION_FAILED, NULL,
                     "Cannot find the type of paths in ietf-netconf-acm.");
-    xpath_type = sample->xpath->plugin;
+    xpath_type = libyang_plugin(sample->xpath);
     expression_type = path_type = *xpath_type;
     expression_type.store = store_expression;
     path_type.store = store_path;
     path_type.print = print_path;
-    ((const struct lysc_node_leaf *)path)->type->plugin = &path_type;
+    libyang_set_plugin(((const struct lysc_node_leaf *)path)->type, &path_type);
     const struct lys_module *module;
     uint32_t index = 0;
     while ((module = ly_ctx_get_module_iter(ctx, &index)))
@@ -156,7 +155,7 @@ bool schema_is_plain_type(const struct lysc_type *type)
     case LY_TYPE_UNKNOWN:
         return false;
     case LY_TYPE_STRING: /* XPath has prefixes */
-        return type->plugin->free != xpath_type->free;
+        return libyang_plugin(type)->free != xpath_type->free;
     case LY_TYPE_UNION:
         LY_ARRAY_FOR(((const struct lysc_type_union *)type)->types, i)
         {

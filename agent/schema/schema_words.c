@@ -2,11 +2,11 @@
  * What libyang says of data that is not valid, in words that say what to do about it.
  */
 #include <inttypes.h>
-#include <libyang/plugins_types.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "agent/schema/schema.h"
 
 /* Names of a list that are told at most. */
@@ -91,7 +91,10 @@ static char *write_union(const struct lysc_type_union *type)
     bool addresses = LY_ARRAY_COUNT(type->types);
     LY_ARRAY_COUNT_TYPE i;
     LY_ARRAY_FOR(type->types, i)
-    addresses = addresses && strstr(type->types[i]->plugin->id, "-address");
+    {
+        const char *id = libyang_plugin(type->types[i])->id;
+        addresses = addresses && strstr(id, "-address") && !strstr(id, "-prefix");
+    }
     return addresses ? strdup("an address of IPv4 or IPv6") : NULL;
 }
 

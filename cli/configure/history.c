@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "base/clock.h"
 #include "cli/configure/configure.h"
 #include "cli/terminal.h"
@@ -54,12 +55,7 @@ static bool is_number(const char *word)
 /* Take the tree out of an anydata node. */
 static struct lyd_node *take_tree(struct lyd_node *reply, const char *name)
 {
-    struct lyd_node_any *any = (struct lyd_node_any *)data_find(reply, name);
-    if (!any || !any->schema || any->value_type != LYD_ANYDATA_DATATREE)
-        return NULL;
-    struct lyd_node *tree = any->value.tree;
-    any->value.tree = NULL;
-    return tree;
+    return libyang_any_take(data_find(reply, name));
 }
 
 enum status configure_compare_revision(struct session *session, const char *number)

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "cli/grammar/pairs.h"
 #include "cli/grammar/place.h"
 
@@ -213,10 +214,8 @@ bool change_drop_secrets(struct lyd_node **tree)
                 *tree = next;
             lyd_free_tree(node);
             dropped = true;
-        } else if (node->schema && node->schema->nodetype & LYD_NODE_ANY) {
-            struct lyd_node_any *any = (struct lyd_node_any *)node;
-            if (any->value_type == LYD_ANYDATA_DATATREE)
-                dropped |= change_drop_secrets(&any->value.tree);
+        } else if (libyang_any_place(node)) {
+            dropped |= change_drop_secrets(libyang_any_place(node));
         } else if (lyd_child(node)) {
             struct lyd_node *child = lyd_child(node);
             dropped |= change_drop_secrets(&child);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "base/array.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/place.h"
@@ -95,8 +96,8 @@ static char *describe_node(const struct lysc_node *node, bool with_type)
     char quantity[QUANTITY_SIZE];
     if (!type && value_units(node))
         fprintf(out, ", in %s", quantity_name(value_units(node)));
-    if (node->nodetype == LYS_LEAF && leaf->dflt) {
-        const char *value = lyd_value_get_canonical(node->module->ctx, leaf->dflt);
+    if (libyang_has_default(node)) {
+        const char *value = libyang_default(node, 0);
         const char *colon = value_type(node)->basetype == LY_TYPE_IDENT ? strchr(value, ':') : NULL;
         if (quantity_write(value, leaf->units, quantity))
             value = quantity;

@@ -4,10 +4,10 @@
 #include "cli/grammar/value.h"
 
 #include <inttypes.h>
-#include <libyang/plugins_types.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "agent/schema/schema.h"
 #include "base/yang_string.h"
 #include "cli/grammar/line.h"
@@ -28,7 +28,7 @@ const struct lysc_type *value_type(const struct lysc_node *node)
 
 bool value_type_is(const struct lysc_type *type, const char *part)
 {
-    return type->plugin && strstr(type->plugin->id, part);
+    return libyang_plugin(type) && strstr(libyang_plugin(type)->id, part);
 }
 
 bool value_type_is_number(const struct lysc_type *type)
@@ -251,7 +251,7 @@ static const struct lysc_pattern *broken_pattern(const struct lysc_type *type, c
 {
     struct lysc_pattern *const *patterns =
         type->basetype == LY_TYPE_STRING ? ((const struct lysc_type_str *)type)->patterns : NULL;
-    const char *named = strstr(message, "does not conform to ");
+    const char *named = strstr(message, "\" does not "); /* conform to, or match */
     LY_ARRAY_COUNT_TYPE i;
     LY_ARRAY_FOR(patterns, i)
     {

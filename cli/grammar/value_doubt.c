@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 
@@ -23,10 +24,9 @@ static const struct {
 /* The default of a leaf, or that of the engine if the description names it; 0: it is not known. */
 static double usual_value(const struct lysc_node *node)
 {
-    const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node;
     const char *named = node->dsc ? strstr(node->dsc, "Default:") : NULL;
-    if (node->nodetype == LYS_LEAF && leaf->dflt)
-        return (double)strtoull(lyd_value_get_canonical(node->module->ctx, leaf->dflt), NULL, 10);
+    if (libyang_has_default(node))
+        return (double)strtoull(libyang_default(node, 0), NULL, 10);
     return named ? (double)strtoull(named + strlen("Default:"), NULL, 10) : 0;
 }
 

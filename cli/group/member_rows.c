@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "base/text.h"
 #include "cli/configure/configure.h"
 #include "cli/grammar/draft.h"
@@ -286,9 +287,7 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
         !out || fclose(out) ? fail_memory(err) : check_member(session, member, err);
     if (outcome == DONE)
         outcome = session_call(session, xml, &reply, err);
-    const struct lyd_node_any *data = (struct lyd_node_any *)data_find(reply, "data");
-    const struct lyd_node *first =
-        data && data->value_type == LYD_ANYDATA_DATATREE ? data->value.tree : NULL;
+    const struct lyd_node *first = libyang_any_tree(data_find(reply, "data"));
     while (top && first && first->schema != top)
         first = first->next;
     if (first && (top ? lyd_dup_single : lyd_dup_siblings)(

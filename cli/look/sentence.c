@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/wording.h"
@@ -190,9 +191,7 @@ static void write_change(struct changes *changes, const struct lyd_node *change)
     const struct ly_ctx *ctx = LYD_CTX(change);
     const char *path = data_text(change, "path");
     const struct lysc_node *leaf = lys_find_path(ctx, NULL, path, 0);
-    const struct lyd_value *usual =
-        leaf && leaf->nodetype == LYS_LEAF ? ((const struct lysc_node_leaf *)leaf)->dflt : NULL;
-    const char *unset = usual ? lyd_value_get_canonical(ctx, usual) : NULL;
+    const char *unset = leaf && libyang_has_default(leaf) ? libyang_default(leaf, 0) : NULL;
     const char *old = data_find(change, "old-value") ? data_text(change, "old-value") : unset;
     const char *now = data_find(change, "new-value") ? data_text(change, "new-value") : unset;
     leaf = leaf && leaf->nodetype == LYS_LEAF ? leaf : NULL;

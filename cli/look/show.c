@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "cli/configure/candidate.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/quantity.h"
@@ -16,10 +17,7 @@
 /* An anydata holds a tree of its own. */
 static const struct lyd_node *below(const struct lyd_node *node)
 {
-    const struct lyd_node_any *any = (const struct lyd_node_any *)node;
-    if (node->schema && node->schema->nodetype & LYD_NODE_ANY)
-        return any->value_type == LYD_ANYDATA_DATATREE ? any->value.tree : NULL;
-    return lyd_child(node);
+    return libyang_as_any(node) ? libyang_any_tree(node) : lyd_child(node);
 }
 
 /* A setting as 'noria config' has it; a figure in the unit that it is counted in. */

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "base/file.h"
 #include "cli/configure/configure.h"
 #include "cli/operate/operate.h"
@@ -136,8 +137,6 @@ static enum outcome send_restore(struct session *session, const char *data, size
 static enum outcome show_difference(struct session *session, const struct lyd_node *backup,
                                     struct error *err)
 {
-    const struct lyd_node_any *any =
-        (const struct lyd_node_any *)data_find(backup, "configuration");
     struct lyd_node *running = NULL;
     struct company company = {0};
     struct identity now;
@@ -148,9 +147,7 @@ static enum outcome show_difference(struct session *session, const struct lyd_no
         return outcome;
     terminal_print(STRONG, "Backup of %s, made at %s, at revision %s.\n", data_text(backup, "host"),
                    format_moment(data_text(backup, "made")).text, data_text(backup, "revision"));
-    if (!configure_print_difference(
-            running,
-            any && any->schema && any->value_type == LYD_ANYDATA_DATATREE ? any->value.tree : NULL))
+    if (!configure_print_difference(running, libyang_any_tree(data_find(backup, "configuration"))))
         terminal_print(PLAIN, "Its configuration is the running one.\n");
     terminal_print(
         PLAIN, "The host keys and the history become those of the backup%s.\n",

@@ -52,4 +52,5 @@ class Users:
     def connect(self, user, **options):
         return manager.connect(host="127.0.0.1", port=self.daemon.ssh_port, hostkey_verify=False,
                                timeout=120, username=user, key_filename=str(self.key),
-                               allow_agent=False, look_for_keys=False, **options)
+                               allow_agent=False, look_for_keys=False,
+                               password="", **options)  # ncclient 0.6.17 reads no key without one

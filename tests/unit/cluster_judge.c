@@ -215,7 +215,7 @@ static void judge_calls_only_a_voting_device_well(void **unused)
     for (size_t i = 0; i < COUNT(states); i++) {
         struct cluster_state *state = state_of((struct scene){0});
         state->device_state = states[i];
-        assert_string_equal(judge(state, "<quorum><device><host>q</host></device></quorum>"),
+        assert_string_equal(judge(state, "<quorum><device><host>qd</host></device></quorum>"),
                             i ? "quorum-device-down" : "");
     }
 }

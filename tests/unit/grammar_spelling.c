@@ -218,9 +218,9 @@ static void check_type(const struct lysc_node *leaf, const struct lysc_type *typ
         expect_same(leaf, "Yes", "true");
         expect_same(leaf, "off", "false");
     }
-    if (value_type_is(type, "ipv6-address"))
+    if (value_type_is(type, "ipv6-address") && !value_type_is(type, "-prefix"))
         expect_same(leaf, "[2001:db8::1]", "2001:db8::1");
-    if (value_type_is(type, "ipv4-prefix"))
+    if (value_type_is(type, "ipv4") && value_type_is(type, "-prefix"))
         expect_same(leaf, "192.0.2.9", "192.0.2.9/32");
 }
 

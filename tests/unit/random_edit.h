@@ -7,6 +7,8 @@
 
 #include <libyang/plugins_types.h>
 
+#include "agent/schema/libyang_fields.h"
+
 /** A number below another. */
 static inline unsigned pick(unsigned below)
 {
@@ -62,7 +64,7 @@ static inline void random_candidate(const struct lysc_type *type, char *value, s
 {
     const char *text = random_texts[pick(random_text_count)];
     /* libyang puts a space before the minus of an XPath, and a line is read without it. */
-    if (*text == '-' && strstr(type->plugin->id, "xpath"))
+    if (*text == '-' && strstr(libyang_plugin(type)->id, "xpath"))
         text = "a";
     switch (type->basetype) {
     case LY_TYPE_ENUM: {

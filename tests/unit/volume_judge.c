@@ -21,11 +21,11 @@
 #define CLIENT "<on-node><name>alpha</name><diskless>true</diskless></on-node>"
 #define FILES "<file-system><type>ext4</type><mount-point>/srv</mount-point></file-system>"
 #define SERVICE "<service><name>db</name><unit>db.service</unit></service>"
-#define CHARLIE "<node><name>charlie</name><address>10.0.0.3</address><port>7788</port></node>"
+#define AMBER "<node><name>amber</name><address>10.0.0.3</address><port>7788</port></node>"
 #define RESOURCES                                                                                  \
     RESOURCE("plain", "", "")                                                                      \
     RESOURCE("client", "", CLIENT)                                                                 \
-    RESOURCE("files", "", FILES) RESOURCE("service", SERVICE, "") RESOURCE("three", CHARLIE, "")
+    RESOURCE("files", "", FILES) RESOURCE("service", SERVICE, "") RESOURCE("three", AMBER, "")
 
 static const char *const roles[] = {"Unknown", "Primary", "Secondary", "?"};
 static const char *const disks[] = {"Diskless",    "Attaching",    "Detaching", "Failed",

@@ -107,7 +107,8 @@ static void add_line(struct arguments *arguments, const struct line *line, const
 static const char *run(struct arguments *arguments, struct text *image)
 {
     rrd_clear_error();
-    rrd_info_t *info = rrd_graph_v(arguments->count, arguments->words);
+    /* RRDtool has declared its arguments as char **, and later as const char **. */
+    rrd_info_t *info = rrd_graph_v(arguments->count, (void *)arguments->words);
     for (const rrd_info_t *fact = info; fact; fact = fact->next)
         if (!strcmp(fact->key, "image"))
             text_add(image, (const char *)fact->value.u_blo.ptr, fact->value.u_blo.size);

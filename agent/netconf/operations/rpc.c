@@ -11,6 +11,7 @@
 #include "agent/netconf/operations/rpc_namespace.h"
 #include "agent/rpc/selection/elements.h"
 #include "agent/schema/libyang.h"
+#include "agent/schema/libyang_fields.h"
 #include "base/log.h"
 #include "base/xml_scan.h"
 
@@ -471,11 +472,9 @@ static struct lyd_node *config_for_bulk(const struct lyd_node *request)
     const struct lyd_node *parent = !strcmp(name, "copy-config") ? child_node(request, "source")
                                     : edits                      ? request
                                                                  : NULL;
-    const struct lyd_node_any *config = (const struct lyd_node_any *)child_node(parent, "config");
-    if (!config || !config->schema || !(config->schema->nodetype & LYD_NODE_ANY) ||
-        config->value_type != LYD_ANYDATA_DATATREE || leaf_is(request, "default-operation", "none"))
+    if (leaf_is(request, "default-operation", "none"))
         return NULL;
-    return config->value.tree;
+    return libyang_any_tree(child_node(parent, "config"));
 }
 
 /* parse() of a large edit without its bulk. @return The bulk; NULL: nothing is parsed. */

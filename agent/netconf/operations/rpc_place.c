@@ -5,6 +5,7 @@
 
 #include "agent/datastore/edit.h"
 #include "agent/netconf/operations/rpc.h"
+#include "agent/schema/libyang_fields.h"
 #include "agent/transaction/url.h"
 
 static bool find_datastore(const char *name, enum datastore *datastore)
@@ -82,12 +83,11 @@ enum outcome rpc_datastore(struct rpc *rpc, const char *parameter, enum datastor
 
 enum outcome rpc_inline(struct rpc *rpc, const struct lyd_node *config, struct lyd_node **data)
 {
-    const struct lyd_node_any *any = (const struct lyd_node_any *)config;
     const char *attribute = link_look(rpc->session->link)->edits;
     if (attribute)
         return edit_refuse_bare(attribute, &rpc->error);
-    if (any->value_type == LYD_ANYDATA_DATATREE) {
-        *data = any->value.tree;
+    if (libyang_any_place(config)) {
+        *data = libyang_any_tree(config);
         return DONE;
     }
     return rpc_refuse(rpc, TAG_INVALID_VALUE, "config",

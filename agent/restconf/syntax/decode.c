@@ -4,9 +4,7 @@
 #include <string.h>
 
 #include "agent/datastore/edit.h"
-
-/* After libyang's headers, which it does not include itself. */
-#include <libyang/plugins_types.h>
+#include "agent/schema/libyang_fields.h"
 
 /* Values. */
 
@@ -54,15 +52,16 @@ static char *resolve_prefixes(const struct lysc_node *leaf, const struct element
     struct ly_err_item *fault = NULL;
     struct lyd_value value;
     ly_bool made = 0;
-    const LY_ERR result = type->plugin->store(ctx, type, element->text, strlen(element->text), 0,
-                                              LY_VALUE_XML, element->xml->val_prefix_data,
-                                              LYD_HINT_DATA, leaf, &value, NULL, &fault);
+    const LY_ERR result = libyang_plugin(type)->store(
+        ctx, type, element->text, strlen(element->text) * LIBYANG_BYTE, 0, LY_VALUE_XML,
+        element->xml->val_prefix_data, LYD_HINT_DATA, leaf, &value, NULL, &fault);
     ly_err_free(fault);
     if (result && result != LY_EINCOMPLETE)
         return NULL;
-    const char *text = value.realtype->plugin->print(ctx, &value, LY_VALUE_JSON, NULL, &made, NULL);
+    const char *text =
+        libyang_plugin(value.realtype)->print(ctx, &value, LY_VALUE_JSON, NULL, &made, NULL);
     char *resolved = !text || made ? (char *)text : strdup(text);
-    value.realtype->plugin->free(ctx, &value);
+    libyang_plugin(value.realtype)->free(ctx, &value);
     return resolved;
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/datastore/edit.h"
+#include "agent/schema/libyang_fields.h"
 
 #define NETCONF_NAMESPACE "urn:ietf:params:xml:ns:netconf:base:1.0"
 
@@ -87,8 +88,7 @@ static enum outcome place(struct lyd_node *node, const struct step_order *order,
 /* A GET finds these whether they were set or not. */
 static bool is_implicit(const struct lysc_node *schema)
 {
-    return lysc_is_np_cont(schema) ||
-           (schema->nodetype == LYS_LEAF && ((const struct lysc_node_leaf *)schema)->dflt);
+    return lysc_is_np_cont(schema) || libyang_has_default(schema);
 }
 
 enum outcome step_make(struct target *target, const struct step_order *order,

@@ -1,0 +1,162 @@
+/*
+ * libyang 6.
+ */
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/schema/libyang.h"
+#include "agent/schema/schema.h"
+#include "agent/schema/yang_log.h"
+
+/* The metadata of the first instance of a list or leaf-list that libyang orders. */
+#define ORDER "lyds_tree"
+
+static void log_message(LY_LOG_LEVEL level, const char *message, const char *data_path,
+                        const char *schema_path, uint64_t line)
+{
+    yang_log(level, message, data_path ? data_path : schema_path);
+}
+
+void libyang_begin_log(void)
+{
+    ly_set_log_clb(log_message);
+}
+
+/* @return The name of what an error says is missing, to be freed; NULL: nothing is. */
+static char *missing_name(const struct ly_err_item *item)
+{
+    char *name = NULL;
+    return sscanf(item->msg, "Mandatory %*s \"%m[^\"]", &name) == 1 ? name : NULL;
+}
+
+/*
+ * Of what is missing libyang tells the node that lacks it, and of metadata the node with their name
+ * behind it, "/m:a/@m:b".
+ */
+char *libyang_data_path(const struct ly_err_item *item)
+{
+    if (!item->data_path)
+        return NULL;
+    char *name = missing_name(item), *path;
+    const char *last = strrchr(item->data_path, '/');
+    bool metadata = last && last[1] == '@' && !strchr(last, '\''); /* which ends a key */
+    if (!name && metadata)
+        return strndup(item->data_path, (size_t)(last - item->data_path));
+    if (!name)
+        return strdup(item->data_path);
+    if (asprintf(&path, "%s/%s", item->data_path, name) < 0)
+        path = NULL;
+    free(name);
+    return path;
+}
+
+char *libyang_schema_path(const struct ly_err_item *item)
+{
+    return item->schema_path ? strdup(item->schema_path) : NULL;
+}
+
+/* A node of that name, also in choices. */
+static const struct lysc_node *find_mandatory(const struct lysc_node *parent, const char *name)
+{
+    const struct lysc_node *child, *found = NULL;
+    LY_LIST_FOR(lysc_node_child(parent), child)
+    {
+        if ((child->flags & LYS_MAND_TRUE) && !strcmp(child->name, name))
+            return child;
+        if (child->nodetype & (LYS_CHOICE | LYS_CASE))
+            found = find_mandatory(child, name);
+        if (found)
+            return found;
+    }
+    return NULL;
+}
+
+const struct lysc_node *libyang_missing(const struct ly_ctx *ctx, const struct ly_err_item *item)
+{
+    char *name = missing_name(item);
+    const struct lysc_node *node = NULL;
+    if (name && item->data_path)
+        node = lys_find_path(ctx, NULL, item->data_path, 0);
+    node = node ? find_mandatory(node, name) : NULL;
+    free(name);
+    return node;
+}
+
+LY_ERR libyang_parse_operation(const struct ly_ctx *ctx, const char *xml, enum lyd_type type,
+                               struct lyd_node **tree, struct lyd_node **operation)
+{
+    struct ly_in *in = NULL;
+    LY_ERR result = ly_in_new_memory(xml, &in);
+    if (!result)
+        result = lyd_parse_op(ctx, NULL, in, LYD_XML, type, tree, operation);
+    ly_in_free(in, 0);
+    return result;
+}
+
+LY_ERR libyang_add_any(struct lyd_node *output, const char *name, void *value,
+                       LYD_ANYDATA_VALUETYPE type)
+{
+    const bool tree = type == LYD_ANYDATA_DATATREE;
+    return lyd_new_any(output, NULL, name, tree ? value : NULL, tree ? NULL : value, 0,
+                       LYD_NEW_VAL_OUTPUT | LYD_NEW_ANY_USE_VALUE, NULL);
+}
+
+LY_ERR libyang_add_canonical(struct lyd_node *parent, const char *name, const char *value)
+{
+    return lyd_new_term(parent, NULL, name, value, LYD_NEW_VAL_CANON, NULL);
+}
+
+bool libyang_has_metadata(const struct lyd_node *node)
+{
+    const struct lyd_meta *meta = node->meta;
+    while (meta && !strcmp(meta->name, ORDER))
+        meta = meta->next;
+    return meta != NULL;
+}
+
+void libyang_drop_order(struct lyd_node *node)
+{
+    struct lyd_meta *meta = node->meta;
+    while (meta && strcmp(meta->name, ORDER) != 0)
+        meta = meta->next;
+    lyd_free_meta_single(meta);
+}
+
+bool libyang_prefixes_own_identities(void)
+{
+    return false;
+}
+
+/*
+ * lyd_validate_unique() of libyang 6.4 crashes at a leaf that has a default and is absent, as one
+ * in another case of a choice is. It passes over an instance that lacks the first leaf. So a leaf
+ * without a default comes first: in our modules, it is in the same case.
+ */
+static LY_ERR order_uniques(struct lysc_node *node, void *arg, ly_bool *skip)
+{
+    struct lysc_node_leaf ***uniques =
+        node->nodetype == LYS_LIST ? ((struct lysc_node_list *)node)->uniques : NULL;
+    for (size_t i = 0; i < LY_ARRAY_COUNT(uniques); i++) {
+        struct lysc_node_leaf **leaves = uniques[i];
+        for (size_t at = 1; at < LY_ARRAY_COUNT(leaves) && leaves[0]->dflt.str; at++) {
+            struct lysc_node_leaf *first = leaves[0];
+            if (leaves[at]->dflt.str)
+                continue;
+            leaves[0] = leaves[at];
+            leaves[at] = first;
+        }
+    }
+    return LY_SUCCESS;
+}
+
+/* In place of schema_values.c, which knows the binary format of libyang 2 and 3 alone. */
+void schema_quicken_values(struct ly_ctx *ctx, const struct sample *sample)
+{
+    const struct lys_module *module;
+    uint32_t index = 0;
+    while ((module = ly_ctx_get_module_iter(ctx, &index)))
+        if (module->implemented)
+            lysc_module_dfs_full(module, order_uniques, NULL);
+}

@@ -1,0 +1,73 @@
+/*
+ * libyang 6 under the names and parameters of versions 2 and 3, which the source is written for.
+ * With libyang 6, the build puts this folder first among those of headers.
+ */
+#ifndef NORIA_SCHEMA_LIBYANG_6_H
+#define NORIA_SCHEMA_LIBYANG_6_H
+
+#include_next <libyang/libyang.h>
+
+#include <stdlib.h>
+
+#define LY_ARRAY_COUNT LYA_COUNT
+#define LY_ARRAY_COUNT_TYPE LYA_COUNT_T
+#define LY_ARRAY_FOR LYA_FOR
+#define LYD_PRINT_KEEPEMPTYCONT LYD_PRINT_EMPTY_CONT
+#define LYD_PRINT_WITHSIBLINGS LYD_PRINT_SIBLINGS
+
+/** What libyang_add_any() is given. */
+typedef enum { LYD_ANYDATA_DATATREE, LYD_ANYDATA_XML } LYD_ANYDATA_VALUETYPE;
+
+#define lyd_dup_single(node, parent, options, copy)                                                \
+    lyd_dup_single(node, (struct lyd_node *)(parent), options, copy)
+
+#define lyd_parse_op(ctx, parent, in, format, type, tree, operation)                               \
+    lyd_parse_op(ctx, parent, in, format, type, LYD_PARSE_STRICT, tree, operation)
+
+#define lyd_value_validate(ctx, ...) ((void)(ctx), lyd_value_validate(__VA_ARGS__))
+
+/* libyang reads its own modules from files, also for a context that is to search no others. */
+static inline LY_ERR libyang_6_new_context(const char *folders, uint32_t options,
+                                           struct ly_ctx **ctx)
+{
+    const uint32_t later = options & LY_CTX_DISABLE_SEARCHDIRS;
+    LY_ERR result = ly_ctx_new(folders ? folders : ly_yang_module_dir(), options & ~later, ctx);
+    return result || !later ? result : ly_ctx_set_options(*ctx, later);
+}
+#define ly_ctx_new libyang_6_new_context
+
+static inline const struct lysc_node *libyang_6_find_child(const struct lysc_node *parent,
+                                                           const struct lys_module *module,
+                                                           const char *name, size_t length,
+                                                           uint16_t kinds, uint32_t options)
+{
+    const struct lysc_node *node =
+        lys_find_child(NULL, parent, module, NULL, 0, name, (uint32_t)length, options);
+    return node && (!kinds || node->nodetype & kinds) ? node : NULL;
+}
+#define lys_find_child libyang_6_find_child
+
+/* Only for the type binary, whose value libyang now takes in base64 alone. */
+static inline LY_ERR lyd_new_term_bin(struct lyd_node *parent, const struct lys_module *module,
+                                      const char *name, const void *value, size_t size,
+                                      uint32_t options, struct lyd_node **node)
+{
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    const unsigned char *bytes = value;
+    char *text = malloc((size + 2) / 3 * 4 + 1), *end = text;
+    if (!text)
+        return LY_EMEM;
+    for (size_t at = 0; at < size; at += 3) {
+        uint32_t bits = 0;
+        for (size_t i = 0; i < 3; i++)
+            bits = bits << 8 | (at + i < size ? bytes[at + i] : 0);
+        for (size_t i = 0; i < 4; i++)
+            *end++ = at + i <= size ? digits[bits >> (18 - 6 * i) & 63] : '=';
+    }
+    *end = '\0';
+    const LY_ERR result = lyd_new_term(parent, module, name, text, options, node);
+    free(text);
+    return result;
+}
+
+#endif

@@ -1,0 +1,195 @@
+/*
+ * The fields of libyang's structures that version 6 has changed. Read them by these functions.
+ * They are inline, so that the command has them without the agent's code.
+ */
+#ifndef NORIA_SCHEMA_LIBYANG_FIELDS_H
+#define NORIA_SCHEMA_LIBYANG_FIELDS_H
+
+#include <libyang/libyang.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+/* After libyang's headers, which it does not include itself. */
+#include <libyang/plugins_types.h>
+
+/** The functions that store, print and compare the values of a type. */
+static inline struct lyplg_type *libyang_plugin(const struct lysc_type *type);
+
+/** Give a type other functions. @param plugin Outlives the context. */
+static inline void libyang_set_plugin(struct lysc_type *type, struct lyplg_type *plugin);
+
+/** Whether the values of a type are checked against other nodes, as those of a leafref are. */
+static inline bool libyang_checks_in_tree(const struct lysc_type *type);
+
+/** Whether a node is a leaf with a default. */
+static inline bool libyang_has_default(const struct lysc_node *node);
+
+/**
+ * Where an anydata or anyxml node keeps the first node of its tree, which has no parent.
+ * @param node May be NULL. Used by one thread.
+ * @return NULL: it is another node, or holds text.
+ */
+static inline struct lyd_node **libyang_any_place(const struct lyd_node *node);
+
+/** The text that an anydata or anyxml node holds; NULL: it holds none. @param node May be NULL. */
+static inline const char *libyang_any_text(const struct lyd_node *node);
+
+/** Have an anydata or anyxml node hold a copy of a tree. */
+static inline LY_ERR libyang_any_copy(struct lyd_node *node, struct lyd_node *tree);
+
+/**
+ * The canonical text of a default of a leaf or leaf-list; NULL: the node has no such default.
+ * It lasts until the end of the caller's block.
+ */
+#define libyang_default(node, index) libyang_default_in(node, index, LIBYANG_DEFAULT_ROOM)
+
+/** The node as an anydata or anyxml node; NULL if it is none. */
+static inline struct lyd_node_any *libyang_as_any(const struct lyd_node *node)
+{
+    const bool any = node && node->schema && node->schema->nodetype & LYD_NODE_ANY;
+    return any ? (struct lyd_node_any *)node : NULL;
+}
+
+/** The tree of an anydata or anyxml node, or NULL. Borrowed. */
+static inline struct lyd_node *libyang_any_tree(const struct lyd_node *node)
+{
+    struct lyd_node **place = libyang_any_place(node);
+    return place ? *place : NULL;
+}
+
+/** Take that tree out of the node. @return To be freed with lyd_free_all(); NULL: it has none. */
+static inline struct lyd_node *libyang_any_take(struct lyd_node *node)
+{
+    struct lyd_node **place = libyang_any_place(node), *tree = place ? *place : NULL;
+    if (place)
+        *place = NULL;
+    return tree;
+}
+
+#ifndef NORIA_SCHEMA_LIBYANG_6_H
+
+/** What a plugin counts for each byte of a value. */
+#define LIBYANG_BYTE 1
+#define LIBYANG_DEFAULT_ROOM NULL
+
+static inline struct lyplg_type *libyang_plugin(const struct lysc_type *type)
+{
+    return type->plugin;
+}
+
+static inline void libyang_set_plugin(struct lysc_type *type, struct lyplg_type *plugin)
+{
+    type->plugin = plugin;
+}
+
+static inline bool libyang_checks_in_tree(const struct lysc_type *type)
+{
+    return type->plugin->validate;
+}
+
+static inline bool libyang_has_default(const struct lysc_node *node)
+{
+    return node->nodetype == LYS_LEAF && ((const struct lysc_node_leaf *)node)->dflt;
+}
+
+static inline const char *libyang_default_in(const struct lysc_node *node, size_t index,
+                                             const char *room)
+{
+    const struct lysc_node_leaflist *list = (const struct lysc_node_leaflist *)node;
+    const struct lyd_value *value = NULL;
+    if (node->nodetype == LYS_LEAF && !index)
+        value = ((const struct lysc_node_leaf *)node)->dflt;
+    else if (node->nodetype == LYS_LEAFLIST && index < LY_ARRAY_COUNT(list->dflts))
+        value = list->dflts[index];
+    return value ? lyd_value_get_canonical(node->module->ctx, value) : NULL;
+}
+
+static inline struct lyd_node **libyang_any_place(const struct lyd_node *node)
+{
+    struct lyd_node_any *any = libyang_as_any(node);
+    return any && any->value_type == LYD_ANYDATA_DATATREE ? &any->value.tree : NULL;
+}
+
+static inline const char *libyang_any_text(const struct lyd_node *node)
+{
+    const struct lyd_node_any *any = libyang_as_any(node);
+    if (!any || (any->value_type != LYD_ANYDATA_STRING && any->value_type != LYD_ANYDATA_XML))
+        return NULL;
+    return any->value.str ? any->value.str : "";
+}
+
+static inline LY_ERR libyang_any_copy(struct lyd_node *node, struct lyd_node *tree)
+{
+    return lyd_any_copy_value(node, &(union lyd_any_value){.tree = tree}, LYD_ANYDATA_DATATREE);
+}
+
+#else /* libyang 6 */
+
+#define LIBYANG_BYTE 8
+#define LIBYANG_DEFAULT_SIZE 256
+#define LIBYANG_DEFAULT_ROOM ((char[LIBYANG_DEFAULT_SIZE]){0})
+
+static inline struct lyplg_type *libyang_plugin(const struct lysc_type *type)
+{
+    return lysc_get_type_plugin(type->plugin_ref);
+}
+
+static inline void libyang_set_plugin(struct lysc_type *type, struct lyplg_type *plugin)
+{
+    type->plugin_ref = (uintptr_t)plugin;
+}
+
+static inline bool libyang_checks_in_tree(const struct lysc_type *type)
+{
+    return libyang_plugin(type)->validate_tree;
+}
+
+static inline bool libyang_has_default(const struct lysc_node *node)
+{
+    return node->nodetype == LYS_LEAF && ((const struct lysc_node_leaf *)node)->dflt.str;
+}
+
+/* The schema has a default only as its module writes it. */
+static inline const char *libyang_default_in(const struct lysc_node *node, size_t index, char *room)
+{
+    const struct lysc_node_leaflist *list = (const struct lysc_node_leaflist *)node;
+    const struct lysc_value *value = NULL;
+    const char *canonical = NULL;
+    if (libyang_has_default(node) && !index)
+        value = &((const struct lysc_node_leaf *)node)->dflt;
+    else if (node->nodetype == LYS_LEAFLIST && index < LY_ARRAY_COUNT(list->dflts))
+        value = &list->dflts[index];
+    else
+        return NULL;
+    lyd_value_validate_dflt(node, value->str, value->prefixes, NULL, NULL, &canonical);
+    const bool fits =
+        canonical && snprintf(room, LIBYANG_DEFAULT_SIZE, "%s", canonical) < LIBYANG_DEFAULT_SIZE;
+    lydict_remove(node->module->ctx, canonical);
+    return fits ? room : value->str;
+}
+
+/* libyang makes the node the parent of its tree, which would then be in each path. */
+static inline struct lyd_node **libyang_any_place(const struct lyd_node *node)
+{
+    struct lyd_node_any *any = libyang_as_any(node);
+    if (!any || any->value)
+        return NULL;
+    for (struct lyd_node *top = any->child; top; top = top->next)
+        top->parent = NULL;
+    return &any->child;
+}
+
+static inline const char *libyang_any_text(const struct lyd_node *node)
+{
+    const struct lyd_node_any *any = libyang_as_any(node);
+    return any ? any->value : NULL;
+}
+
+static inline LY_ERR libyang_any_copy(struct lyd_node *node, struct lyd_node *tree)
+{
+    return lyd_any_copy_value(node, tree, NULL, 0);
+}
+
+#endif
+#endif
