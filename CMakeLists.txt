@@ -27,6 +27,8 @@ endif()
 include(GNUInstallDirs)
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
+include(dist/distribution.cmake)
+include_directories(${CMAKE_BINARY_DIR}/distribution)
 
 add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wno-unused-parameter)
 if(NORIA_WERROR)
@@ -59,6 +61,10 @@ pkg_check_modules(ENGINES REQUIRED IMPORTED_TARGET
   libyang>=2.1 libnetconf2>=2.0 libssh libuv libnl-3.0 libnl-genl-3.0 netsnmp-agent netsnmp zlib
   libsystemd libssl libcrypto libcares libpcre2-8 jansson ${engine_libraries})
 pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
+if(NOT CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$" OR NOT CMAKE_SIZEOF_VOID_P EQUAL 8)
+  message(WARNING "base/sandbox.c lists the system calls of amd64 and arm64. On other processors, "
+                  "the child programs may fail, or be confined less.")
+endif()
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS base/*.c privilege/*.c agent/*.c backends/*.c)
 list(REMOVE_ITEM sources ${CMAKE_SOURCE_DIR}/agent/main.c)
@@ -70,14 +76,27 @@ endforeach()
 list(FILTER sources EXCLUDE REGEX "/status/view\\.c$")
 # A folder noria-NAME is a child program, beside the part that starts it.
 list(FILTER sources EXCLUDE REGEX "/noria-[a-z]+/[^/]+$")
-# What differs between versions of a library is in a file for each, LIBRARY_2.c and LIBRARY_3.c.
+# What differs between versions of a library is in a file for each, such as libyang_2.c.
+string(REGEX MATCH "^[0-9]+" libyang_version "${ENGINES_libyang_VERSION}")
+string(REGEX MATCH "^[0-9]+" libnetconf2_version "${ENGINES_libnetconf2_VERSION}")
+if(libnetconf2_version EQUAL 4) # what Noria calls of it is as in 3
+  set(libnetconf2_version 3)
+endif()
 foreach(library libyang libnetconf2)
-  string(REGEX MATCH "^[0-9]+" major "${ENGINES_${library}_VERSION}")
-  if(NOT sources MATCHES "/${library}_${major}\\.c")
-    message(FATAL_ERROR "Noria needs version 2 or 3 of ${library}; ${major} is installed")
+  if(NOT sources MATCHES "/${library}_${${library}_version}\\.c")
+    message(FATAL_ERROR "Noria needs libyang 2, 3 or 6, and libnetconf2 2, 3 or 4; "
+                        "${library} ${ENGINES_${library}_VERSION} is installed")
   endif()
-  list(FILTER sources EXCLUDE REGEX "/${library}_[^${major}]\\.c$")
+  list(FILTER sources EXCLUDE REGEX "/${library}_[^${${library}_version}]\\.c$")
 endforeach()
+if(libyang_version EQUAL 6)
+  include_directories(SYSTEM agent/schema/libyang_6)
+  list(FILTER sources EXCLUDE REGEX "/schema_values\\.c$")
+endif()
+if(ENGINES_libssh_VERSION VERSION_GREATER_EQUAL 0.12) # no earlier one has ssh_pki_generate_key()
+  set_source_files_properties(agent/netconf/wire/hostkey.c PROPERTIES
+    COMPILE_OPTIONS -Wno-deprecated-declarations)
+endif()
 include(agent/page/page.cmake)
 include(privilege/privilege.cmake)
 include(view/view.cmake)

@@ -12,10 +12,7 @@
 
 #include "agent/core/backends.h"
 #include "base/log.h"
-
-#define STANDARD_YANG_DIRS                                                                         \
-    "/usr/share/yang/modules/libyang:/usr/share/yuma/modules/ietf:/usr/share/yuma/modules/iana:"   \
-    "/usr/share/yuma/modules/ietf-derived:/usr/share/yuma/modules/netconfcentral"
+#include "distribution.h"
 
 enum long_only {
     OPTION_YANG_DIRS = 256,
@@ -159,7 +156,7 @@ enum options_next options_read(int argc, char **argv, struct agent_options *opti
     *options = (struct agent_options){.config = NORIA_CONFIG_FILE,
                                       .state_dir = NORIA_STATE_DIR,
                                       .run_dir = NORIA_RUN_DIR,
-                                      .yang_dirs = NORIA_YANG_DIR ":" STANDARD_YANG_DIRS};
+                                      .yang_dirs = NORIA_YANG_DIR ":" NORIA_STANDARD_YANG_DIRS};
     int option;
     while ((option = getopt_long(argc, argv, "c:s:r:l:d:hV", long_options, NULL)) != -1) {
         switch (option) {

@@ -2,12 +2,14 @@
 
 #include <pthread.h>
 
+#include "distribution.h"
+
 struct libcurl libcurl;
 
 static const struct library_function functions[] = {
     LIBCURL_FUNCTIONS(LIBRARY_FUNCTION){NULL, NULL}};
 static struct library library = {
-    .file = "libcurl.so.4", .package = "libcurl4", .functions = functions};
+    .file = "libcurl.so.4", .package = NORIA_PACKAGE_LIBCURL, .functions = functions};
 
 bool libcurl_open(char *error, size_t size)
 {

@@ -9,7 +9,7 @@
  *     static struct { GREETER_FUNCTIONS(LIBRARY_MEMBER) } greeter;
  *     static const struct library_function functions[] = {
  *         GREETER_FUNCTIONS(LIBRARY_FUNCTION){NULL}};
- *     static struct library library = {"libgreeter.so.1", "libgreeter1", functions};
+ *     static struct library library = {"libgreeter.so.1", NORIA_PACKAGE_GREETER, functions};
  *
  * Each library is opened by one thread.
  */
@@ -35,7 +35,7 @@ struct library_function {
 /** A library. */
 struct library {
     const char *file;                         /**< Its name with the version of its interface. */
-    const char *package;                      /**< The package of Debian that has it. */
+    const char *package;                      /**< Its package (dist/distribution.cmake). */
     const struct library_function *functions; /**< Ended by a name NULL. */
     bool open;                                /**< Its functions can be called, from now on. */
 };

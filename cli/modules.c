@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "distribution.h"
 #include "view/data.h"
 
 /* Octets of a module's file. */
@@ -121,7 +122,7 @@ bool module_find(struct module *module, const char *id)
 {
     char *cache = cache_folder(id), *dated = dated_name(module);
     bool found = dated && cache && find_in(cache, (int)strlen(cache), dated, module);
-    for (const char *dir = MODULES_STANDARD_DIRS; dated && *dir && !found;) {
+    for (const char *dir = NORIA_STANDARD_YANG_DIRS; dated && *dir && !found;) {
         int length = (int)strcspn(dir, ":");
         found = find_in(dir, length, dated, module) || find_in(dir, length, module->name, module);
         dir += length + (dir[length] == ':');

@@ -10,11 +10,6 @@
 
 #include "base/outcome.h"
 
-/** Folders in which standard modules are, with colons between them. */
-#define MODULES_STANDARD_DIRS                                                                      \
-    "/usr/share/yang/modules/libyang:/usr/share/yuma/modules/ietf:/usr/share/yuma/modules/iana:"   \
-    "/usr/share/yuma/modules/ietf-derived:/usr/share/yuma/modules/netconfcentral"
-
 /** One module of the agent. */
 struct module {
     char *name, *revision; /**< The revision is "" if the module has none. */

@@ -9,12 +9,14 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "agent/schema/sample.h"
 #include "agent/schema/schema.h"
 #include "base/file.h"
 #include "cli/libnetconf2.h"
 #include "cli/modules.h"
 #include "cli/reach.h"
+#include "distribution.h"
 #include "view/data.h"
 #include "view/format.h"
 
@@ -59,7 +61,8 @@ static enum outcome load_installed(struct session *session, const char *name, co
     struct module_list modules = {&module, 1, NULL};
     if (!module_find(&module, NULL))
         return fail(err, TAG_OPERATION_FAILED, NULL,
-                    "The YANG module %s is missing: install the package libyuma-base.", name);
+                    "The YANG module %s is missing: install the package %s.", name,
+                    NORIA_PACKAGE_STANDARD_MODULES);
     enum outcome outcome = module_list_load(&modules, session->ctx, MODULES_ALL, NULL, err);
     free(module.text);
     return outcome;
@@ -293,12 +296,7 @@ static enum outcome read_data(struct session *session, struct nc_rpc *rpc, struc
 {
     struct lyd_node *reply = NULL;
     enum outcome outcome = session_send(session, rpc, &reply, err);
-    struct lyd_node_any *any = (struct lyd_node_any *)lyd_child(reply);
-    *data = NULL;
-    if (any && any->schema && any->value_type == LYD_ANYDATA_DATATREE) {
-        *data = any->value.tree;
-        any->value.tree = NULL;
-    }
+    *data = libyang_any_take(lyd_child(reply));
     lyd_free_all(reply);
     return outcome;
 }
@@ -350,10 +348,9 @@ static enum outcome fetch(struct session *session, struct module *module, struct
         return FAILED;
     enum outcome outcome = session_send(
         session, nc_rpc_getschema(module->name, revision, "yang", NC_PARAMTYPE_CONST), &reply, err);
-    struct lyd_node_any *any = (struct lyd_node_any *)lyd_child(reply);
-    if (any && any->schema &&
-        (any->value_type == LYD_ANYDATA_STRING || any->value_type == LYD_ANYDATA_XML))
-        module_keep(module, session->modules.id, any->value.str);
+    const char *text = libyang_any_text(lyd_child(reply));
+    if (text)
+        module_keep(module, session->modules.id, text);
     lyd_free_all(reply);
     return outcome == DONE && !module->text
                ? fail(err, TAG_OPERATION_FAILED, NULL,

@@ -8,12 +8,9 @@
 #include <string.h>
 
 #include "agent/core/backends.h"
+#include "distribution.h"
 #include "importer/import.h"
 #include "importer/input.h"
-
-#define STANDARD_YANG_DIRS                                                                         \
-    "/usr/share/yang/modules/libyang:/usr/share/yuma/modules/ietf:/usr/share/yuma/modules/iana:"   \
-    "/usr/share/yuma/modules/ietf-derived:/usr/share/yuma/modules/netconfcentral"
 
 enum status { ALL = 0, SYNTAX = 1, USAGE = 2, SOME_LEFT = 3 };
 
@@ -214,7 +211,7 @@ static int run(const struct options *options, const struct schema *schema, FILE 
 
 int main(int argc, char **argv)
 {
-    struct options options = {.yang_dirs = NORIA_YANG_DIR ":" STANDARD_YANG_DIRS,
+    struct options options = {.yang_dirs = NORIA_YANG_DIR ":" NORIA_STANDARD_YANG_DIRS,
                               .output = LYD_XML};
     struct error err = {0};
     int status = read_options(argc, argv, &options);

@@ -16,6 +16,7 @@
 #include "agent/program/program.h"
 #include "base/log.h"
 #include "base/stall.h"
+#include "distribution.h"
 
 #define NAME "noria-history"
 #define HISTORY "/noria-metrics-history:metrics-history"
@@ -101,7 +102,7 @@ static void on_end(void *arg, const struct program_result *result)
     history->program = NULL;
     if (result->fault == PROGRAM_NO_FILE)
         backend_report_down(history->backend, "The program " NAME " is not installed: it is in "
-                                              "the package of that name.");
+                                              "the package " NORIA_PACKAGE_HISTORY ".");
     else
         backend_report_down(history->backend, NAME " %s: %.200s", program_ending(result, text),
                             result->errors.text);

@@ -11,6 +11,7 @@
 #include "agent/schema/modules.h"
 #include "agent/schema/sample.h"
 #include "base/log.h"
+#include "distribution.h"
 
 /* Those that the core itself needs. */
 static const struct yang_module core_modules[] = {
@@ -133,9 +134,10 @@ static enum outcome load_modules(struct schema *schema, const struct yang_module
         memcpy(features, module->features, sizeof(features));
         if (!ly_ctx_load_module(schema->ctx, module->name, NULL, features))
             return fail(err, TAG_OPERATION_FAILED, NULL,
-                        "Cannot load the YANG module %s (%s): install its package (noria, libyang2 "
-                        "or 3, libyuma-base) or name its folder by --yang-dirs.",
-                        module->name, ly_errmsg(schema->ctx));
+                        "Cannot load the YANG module %s (%s): install its package (%s or %s) or "
+                        "name its folder by --yang-dirs.",
+                        module->name, ly_errmsg(schema->ctx), NORIA_PACKAGE_AGENT,
+                        NORIA_PACKAGE_STANDARD_MODULES);
     }
     return DONE;
 }
@@ -149,9 +151,9 @@ static enum outcome load_all(struct schema *schema, const struct yang_module *co
         outcome = load_modules(schema, *others, err);
     if (outcome == DONE && ly_ctx_compile(schema->ctx))
         return fail(err, TAG_OPERATION_FAILED, NULL,
-                    "Cannot compile the YANG modules (%s): install the package noria again, or "
+                    "Cannot compile the YANG modules (%s): install the package %s again, or "
                     "check the folders of --yang-dirs.",
-                    ly_errmsg(schema->ctx));
+                    ly_errmsg(schema->ctx), NORIA_PACKAGE_AGENT);
     ly_ctx_unset_options(schema->ctx, LY_CTX_EXPLICIT_COMPILE);
     return outcome;
 }

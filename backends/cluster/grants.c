@@ -3,6 +3,8 @@
  */
 #include "privilege/grants.h"
 
+#include "distribution.h"
+
 static const struct granted_program programs[] = {
     /* Services */
     {.name = "install"},
@@ -22,10 +24,10 @@ static const struct granted_program programs[] = {
     {.name = "stonith_admin"},
     /* Heartbeat */
     {.name = "noria-heartbeat", .companion = true},
-    {.name = "/usr/libexec/heartbeat/heartbeat"},
-    {.name = "/usr/share/heartbeat/ResourceManager"},
-    {.name = "/usr/share/heartbeat/hb_standby"},
-    {.name = "/usr/share/heartbeat/hb_takeover"},
+    {.name = NORIA_HEARTBEAT_DAEMON},
+    {.name = NORIA_HEARTBEAT_SCRIPTS "/ResourceManager"},
+    {.name = NORIA_HEARTBEAT_SCRIPTS "/hb_standby"},
+    {.name = NORIA_HEARTBEAT_SCRIPTS "/hb_takeover"},
     {.name = NULL},
 };
 

@@ -17,6 +17,7 @@
 #include "backends/compute/model/validate.h"
 #include "base/file.h"
 #include "base/path_probe.h"
+#include "distribution.h"
 
 static void state_path(const struct conf_pool *pool, const char *file, char path[PATH_MAX])
 {
@@ -278,9 +279,9 @@ enum outcome compute_draft_judge(const struct compute_draft *draft,
 {
     char ending[PROGRAM_ENDING_SIZE];
     if (trial->fault == PROGRAM_NO_FILE)
-        return fail(
-            err, TAG_OPERATION_FAILED, COMPUTE_TOP,
-            "Slurm's scontrol is missing: install the packages slurmctld and slurm-client.");
+        return fail(err, TAG_OPERATION_FAILED, COMPUTE_TOP,
+                    "Slurm's scontrol is missing: install the packages %s and %s.",
+                    NORIA_PACKAGE_SLURMCTLD, NORIA_PACKAGE_SCONTROL);
     if (trial->fault || trial->late || trial->status < 0)
         return fail(err, TAG_OPERATION_FAILED, COMPUTE_TOP, "Cannot try slurm.conf: scontrol %s.",
                     program_ending(trial, ending));

@@ -24,6 +24,7 @@
 #include "backends/compute/compute.h"
 #include "base/file.h"
 #include "base/path_probe.h"
+#include "distribution.h"
 
 #define LIMIT_MS 30000
 #define PING_MS 100
@@ -302,7 +303,7 @@ static void on_started(void *arg, const struct program_result *result)
     char ending[PROGRAM_ENDING_SIZE];
     reloading->program = NULL;
     if (result->fault == PROGRAM_NO_FILE) {
-        end(reloading, "slurmctld is missing: install the package slurmctld");
+        end(reloading, "slurmctld is missing: install the package " NORIA_PACKAGE_SLURMCTLD);
     } else if (result->fault || result->status) {
         char what[PROGRAM_ENDING_SIZE + 32];
         snprintf(what, sizeof(what), "the start of slurmctld %s", program_ending(result, ending));

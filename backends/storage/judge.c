@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "distribution.h"
+
 #define LOCK_MANAGER STORAGE_TOP "/lock-manager"
 #define PATH_SIZE 400
 
@@ -325,7 +327,8 @@ void storage_judge_locks(const struct storage_locks_seen *seen, struct judgement
         judgement_add(judgement, NO_FENCING, LOCK_MANAGER,
                       "sanlock runs without a watchdog: a node that has lost its disks for a while "
                       "may write to volumes that another one has taken over. Have wdmd run, and "
-                      "remove '-w 0' from sanlock_opts in /etc/default/sanlock.");
+                      "remove '-w 0' from %s in %s.",
+                      NORIA_SANLOCK_OPTIONS, NORIA_SANLOCK_OPTIONS_FILE);
     else if (seen->unfenced)
         judgement_add(judgement, NO_FENCING, LOCK_MANAGER,
                       "Lost nodes are not fenced: both parts of a divided cluster may write to "

@@ -10,6 +10,7 @@
 #include "agent/schema/schema.h"
 #include "backends/volume/volume.h"
 #include "base/clock.h"
+#include "distribution.h"
 
 #define OUTPUT_MAX ((size_t)1 << 26)
 #define LIMIT_MS 30000
@@ -57,7 +58,7 @@ static void on_imported(void *arg, const struct program_result *result)
     if (result->fault == PROGRAM_NO_FILE) { /* which is no reason to leave out other engines */
         fprintf(stderr,
                 "volumes: %zu resources run and are left out, as noria-import is missing. Install "
-                "the package noria-tools.\n",
+                "the package " NORIA_PACKAGE_TOOLS ".\n",
                 adoption->table.count);
         return;
     }

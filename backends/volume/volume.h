@@ -28,6 +28,7 @@
 #include "backends/volume/turn.h"
 #include "backends/volume/use/use.h"
 #include "base/state_file.h"
+#include "distribution.h"
 
 #define VOLUME_FILE "drbd.conf"
 
@@ -394,7 +395,7 @@ const char *volume_missing_utility(void);
     "The kernel has no module drbd. Install it, and load it by 'modprobe drbd'."
 
 /** The advice for missing tools. */
-#define VOLUME_NO_TOOLS "drbdadm is missing. Install drbd-utils."
+#define VOLUME_NO_TOOLS "drbdadm is missing. Install " NORIA_PACKAGE_DRBD "."
 
 /* reconcile.c */
 

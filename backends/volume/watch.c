@@ -11,6 +11,7 @@
 #include "backends/volume/volume.h"
 #include "base/clock.h"
 #include "base/process.h"
+#include "distribution.h"
 
 /* Until events2 is started again after it has ended, in milliseconds. */
 #define AGAIN_MS 5000
@@ -57,7 +58,8 @@ static void report_tools(struct volume *volume)
 {
     const char *missing = volume_missing_utility();
     if (missing)
-        backend_report_down(volume->backend, "%s is missing. Install drbd-utils.", missing);
+        backend_report_down(volume->backend, "%s is missing. Install %s.", missing,
+                            NORIA_PACKAGE_DRBD);
     else if (volume->count_failed)
         backend_report_down(volume->backend, "'drbdsetup events2 --now' does not answer.");
     else

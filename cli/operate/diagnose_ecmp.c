@@ -13,6 +13,7 @@
 #include "cli/operate/drain_director.h"
 #include "cli/operate/node.h"
 #include "cli/operate/operate.h"
+#include "distribution.h"
 #include "view/data.h"
 #include "view/format.h"
 
@@ -128,7 +129,8 @@ static void check_daemon(struct diagnosis *diagnosis, const struct lyd_node *rou
     if (!*daemon && *error)
         say(diagnosis, STATUS_WARNING, "routing daemon",
             "neither bird nor frr runs, so the router may not learn the address",
-            "start the daemon; if the node has none, install bird2 as ecmp.md shows");
+            "start the daemon; if the node has none, install " NORIA_PACKAGE_BIRD
+            " as ecmp.md shows");
     if (!*daemon)
         return;
     diagnosis_begin_line(diagnosis, STATUS_WELL, "routing daemon");

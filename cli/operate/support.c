@@ -17,6 +17,7 @@
 #include "cli/operate/operate.h"
 #include "cli/operate/secrets.h"
 #include "cli/terminal.h"
+#include "distribution.h"
 
 /* What the other commands say; the log comes last, since the session then has its events. */
 static const struct {
@@ -41,8 +42,8 @@ static const struct {
     {"kernel", {"uname", "-a"}},
     {"system", {"cat", "/etc/os-release"}},
     {"packages",
-     {"dpkg-query", "-W", "noria*", "libyang*", "libnetconf2*", "keepalived", "drbd-utils",
-      "pacemaker"}},
+     {NORIA_QUERY_PROGRAM, NORIA_QUERY_OPTION, "noria*", "libyang*", "libnetconf2*",
+      NORIA_PACKAGE_KEEPALIVED, NORIA_PACKAGE_DRBD, NORIA_PACKAGE_PACEMAKER}},
     {"addresses", {"ip", "-d", "address"}},
     {"routes", {"ip", "route", "show", "table", "all"}},
     /* Not ipvsadm, which loads the module. */

@@ -12,7 +12,7 @@ foreach(source ${fuzzers})
   target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
   target_compile_options(fuzz_${name} PRIVATE -Wno-unused-function)
   target_compile_definitions(fuzz_${name} PRIVATE
-    NORIA_TEST_YANG_DIRS="${CMAKE_SOURCE_DIR}/yang:${CMAKE_SOURCE_DIR}/tests/yang:/usr/share/yang/modules/libyang:/usr/share/yuma/modules/ietf:/usr/share/yuma/modules/ietf-derived:/usr/share/yuma/modules/netconfcentral")
+    NORIA_TEST_YANG_DIRS="${CMAKE_SOURCE_DIR}/yang:${CMAKE_SOURCE_DIR}/tests/yang:${NORIA_STANDARD_YANG_DIRS}")
 endforeach()
 
 # This one plays the agent to noria-http.

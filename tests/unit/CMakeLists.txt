@@ -1,5 +1,8 @@
 # Unit tests: a program for each file, of pure logic alone, or in a namespace of its own.
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
+if(CMOCKA_VERSION VERSION_GREATER_EQUAL 2)
+  include_directories(SYSTEM cmocka_2)
+endif()
 file(GLOB tests CONFIGURE_DEPENDS *.c)
 noria_drop_left_out_tests(tests)
 # ThreadSanitizer has something to see only in tests whose code runs on several threads.
@@ -24,7 +27,7 @@ foreach(source ${tests})
   # Tables of cases leave out what does not apply.
   target_compile_options(unit_${name} PRIVATE -Wno-missing-field-initializers)
   target_compile_definitions(unit_${name} PRIVATE
-    NORIA_TEST_YANG_DIRS="${CMAKE_SOURCE_DIR}/yang:${CMAKE_SOURCE_DIR}/tests/yang:/usr/share/yang/modules/libyang:/usr/share/yuma/modules/ietf:/usr/share/yuma/modules/ietf-derived:/usr/share/yuma/modules/netconfcentral"
+    NORIA_TEST_YANG_DIRS="${CMAKE_SOURCE_DIR}/yang:${CMAKE_SOURCE_DIR}/tests/yang:${NORIA_STANDARD_YANG_DIRS}"
     NORIA_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
   add_test(NAME unit/${name} COMMAND unit_${name})
 endforeach()

@@ -16,6 +16,7 @@
 #include "agent/group/noria-group/child.h"
 #include "base/file.h"
 #include "base/milliseconds.h"
+#include "distribution.h"
 
 /* How long an earlier corosync may take to end, and to let go of its port. */
 #define END_MS 1500
@@ -39,8 +40,8 @@ void corosync_find(void)
             return;
         folder += length + (folder[length] == ':');
     }
-    child_fail(
-        "corosync is not installed: install the package corosync, as by 'apt install corosync'.");
+    child_fail("corosync is not installed: install the package " NORIA_PACKAGE_COROSYNC
+               ", as by '" NORIA_INSTALL_COMMAND " " NORIA_PACKAGE_COROSYNC "'.");
 }
 
 /* knet sets SO_REUSEADDR, and would share its port with another corosync without a word. */

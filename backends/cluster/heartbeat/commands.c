@@ -10,9 +10,10 @@
 
 #include "agent/program/command.h"
 #include "backends/cluster/heartbeat/haresources.h"
+#include "distribution.h"
 
-#define STANDBY "/usr/share/heartbeat/hb_standby"
-#define TAKEOVER "/usr/share/heartbeat/hb_takeover"
+#define STANDBY NORIA_HEARTBEAT_SCRIPTS "/hb_standby"
+#define TAKEOVER NORIA_HEARTBEAT_SCRIPTS "/hb_takeover"
 
 /* They hand a message to Heartbeat; one that takes longer hangs, with Heartbeat. */
 #define LIMIT_MS 10000

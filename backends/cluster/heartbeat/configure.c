@@ -24,6 +24,7 @@
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/model/service.h"
 #include "base/file.h"
+#include "distribution.h"
 
 /* The actions of ResourceManager on a group. */
 #define GIVE "givegroup"
@@ -42,7 +43,7 @@
 /* How often a change looks whether the clock has left the second of the last write. */
 #define SECOND_POLL_MS 20
 
-#define DAEMON "/usr/libexec/heartbeat/heartbeat"
+#define DAEMON NORIA_HEARTBEAT_DAEMON
 
 /* The queues of a change, in their order. The files are written after the first one. */
 enum stage { STOP_GROUPS, LOAD_FILES, START_GROUPS, STAGES };

@@ -5,13 +5,14 @@
 #define NORIA_CLUSTER_HEARTBEAT_GROUPS_H
 
 #include "backends/cluster/heartbeat/files.h"
+#include "distribution.h"
 
 /** Where Heartbeat's files are, and the scripts of resources. */
 #define HEARTBEAT_FOLDER "/etc/ha.d"
 #define HEARTBEAT_SCRIPTS HEARTBEAT_FOLDER "/resource.d"
 
 /** Heartbeat's program that starts and stops groups. */
-#define HEARTBEAT_MANAGER "/usr/share/heartbeat/ResourceManager"
+#define HEARTBEAT_MANAGER NORIA_HEARTBEAT_SCRIPTS "/ResourceManager"
 
 /** A group. All is owned. */
 struct heartbeat_group {

@@ -9,8 +9,9 @@
 
 #include "backends/cluster/heartbeat/files.h"
 #include "base/array.h"
+#include "distribution.h"
 
-#define OCF "/usr/lib/ocf/resource.d"
+#define OCF NORIA_OCF_ROOT "/resource.d"
 #define WORD "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 
 /* How an agent is called; %s is its type. What begins with a slash has to be there. */
@@ -82,8 +83,8 @@ static enum outcome put_script(const struct lyd_node *resource, FILE *stream, st
     snprintf(agent, sizeof(agent), classes[i].agent, name);
     if (*agent == '/' && access(agent, X_OK))
         return refuse_at(resource, err, "This node does not have the agent of the resource.");
-    fputs("#!/bin/sh\n" HEARTBEAT_MARK
-          "export OCF_ROOT=/usr/lib/ocf OCF_RA_VERSION_MAJOR=1 OCF_RA_VERSION_MINOR=0\n"
+    fputs("#!/bin/sh\n" HEARTBEAT_MARK "export OCF_ROOT=" NORIA_OCF_ROOT
+          " OCF_RA_VERSION_MAJOR=1 OCF_RA_VERSION_MINOR=0\n"
           "export OCF_RESOURCE_INSTANCE=",
           stream);
     put_quoted(stream, leaf_value(resource, "name"));

@@ -3,6 +3,8 @@
  */
 #include "backends/cluster/pacemaker/library.h"
 
+#include "distribution.h"
+
 #ifdef COROSYNC_KNOWN
 static struct corosync_library corosync;
 
@@ -13,9 +15,9 @@ static const struct library_function votequorum[] = {
 
 /* Of corosync 3, by their versions. */
 static struct library libraries[] = {
-    {.file = "libcmap.so.4", .package = "libcmap4", .functions = cmap},
-    {.file = "libquorum.so.5", .package = "libquorum5", .functions = quorum},
-    {.file = "libvotequorum.so.8", .package = "libvotequorum8", .functions = votequorum},
+    {.file = "libcmap.so.4", .package = NORIA_PACKAGE_LIBCMAP, .functions = cmap},
+    {.file = "libquorum.so.5", .package = NORIA_PACKAGE_LIBQUORUM, .functions = quorum},
+    {.file = "libvotequorum.so.8", .package = NORIA_PACKAGE_LIBVOTEQUORUM, .functions = votequorum},
 };
 
 const struct corosync_library *corosync_library(void)

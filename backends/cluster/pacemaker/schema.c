@@ -14,8 +14,9 @@
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/pacemaker/cib.h"
+#include "distribution.h"
 
-#define FILE_NAME "/usr/share/pacemaker/pacemaker-%u.%u.rng"
+#define FILE_NAME NORIA_PACEMAKER_SCHEMAS "/pacemaker-%u.%u.rng"
 #define MESSAGE_SIZE 256
 
 /* The schemas pacemaker-3.N allow most: pacemaker-4.0 has removed what older CIBs still have. */

@@ -10,17 +10,18 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/compute/model/leaves.h"
+#include "distribution.h"
 
 const char conf_new[] =
     "# Settings that /noria-compute:compute-pool has no nodes for; change them here.\n"
     "SlurmctldParameters=enable_configless\n"
     "SlurmUser=slurm\n"
-    "StateSaveLocation=/var/lib/slurm/slurmctld\n"
+    "StateSaveLocation=" NORIA_SLURMCTLD_STATE "\n"
     "SlurmctldPidFile=/run/slurmctld.pid\n"
     "SlurmdPidFile=/run/slurmd.pid\n"
-    "SlurmdSpoolDir=/var/lib/slurm/slurmd\n"
-    "SlurmctldLogFile=/var/log/slurm/slurmctld.log\n"
-    "SlurmdLogFile=/var/log/slurm/slurmd.log\n"
+    "SlurmdSpoolDir=" NORIA_SLURMD_SPOOL "\n"
+    "SlurmctldLogFile=" NORIA_SLURM_LOGS "/slurmctld.log\n"
+    "SlurmdLogFile=" NORIA_SLURM_LOGS "/slurmd.log\n"
     "ProctrackType=proctrack/linuxproc\n"
     "SelectType=select/cons_tres\n"
     "SelectTypeParameters=CR_CPU\n"

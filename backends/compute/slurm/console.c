@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "distribution.h"
 
 /* slurmctld has MessageTimeout, 10 seconds by default, and may be tried on several machines. */
 #define LIMIT_MS 25000
@@ -119,7 +120,7 @@ static void on_limit(uv_timer_t *timer)
 static char *explain(const char *name, const struct program_result *result)
 {
     if (result->fault == PROGRAM_NO_FILE)
-        return strdup("scontrol is missing: install the package slurm-client");
+        return strdup("scontrol is missing: install the package " NORIA_PACKAGE_SCONTROL);
     return strdup(result->late ? "slurmctld does not answer, or munged does not run here"
                                : result->errors.text);
 }

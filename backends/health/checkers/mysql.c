@@ -19,6 +19,7 @@
 #include "backends/health/checkers/sql_login.h"
 #include "backends/health/io/poller.h"
 #include "base/library.h"
+#include "distribution.h"
 
 /* What is called of libmariadb, which is opened when the first check needs it. */
 #define MARIADB_FUNCTIONS(X)                                                                       \
@@ -48,7 +49,7 @@ static const struct library_function functions[] = {
     MARIADB_FUNCTIONS(LIBRARY_FUNCTION){NULL, NULL}};
 
 static struct library library = {
-    .file = "libmariadb.so.3", .package = "libmariadb3", .functions = functions};
+    .file = "libmariadb.so.3", .package = NORIA_PACKAGE_LIBMARIADB, .functions = functions};
 
 /* Of a call's own stack: a TLS handshake fits. */
 #define STACK_SIZE (256 * 1024)

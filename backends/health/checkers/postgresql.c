@@ -13,6 +13,7 @@
 #include "backends/health/checkers/sql_login.h"
 #include "backends/health/io/poller.h"
 #include "base/library.h"
+#include "distribution.h"
 
 /* What is called of libpq, which is opened when the first check needs it. */
 #define LIBPQ_FUNCTIONS(X)                                                                         \
@@ -39,7 +40,8 @@ static struct {
 
 static const struct library_function functions[] = {LIBPQ_FUNCTIONS(LIBRARY_FUNCTION){NULL, NULL}};
 
-static struct library library = {.file = "libpq.so.5", .package = "libpq5", .functions = functions};
+static struct library library = {
+    .file = "libpq.so.5", .package = NORIA_PACKAGE_LIBPQ, .functions = functions};
 
 /* A file that libpq would look for in the home folder is looked for here, where none can be. */
 #define NO_FILE "/dev/null/none"

@@ -8,9 +8,10 @@
 #include <stdbool.h>
 
 #include "base/outcome.h"
+#include "distribution.h"
 
 /** Whom a server's certificate is to be from where no ca-file is named. */
-#define SQL_SYSTEM_AUTHORITIES "/etc/ssl/certs/ca-certificates.crt"
+#define SQL_SYSTEM_AUTHORITIES NORIA_AUTHORITIES
 
 /** A login, and a query; texts are owned, and NULL where nothing is said. */
 struct sql_login {

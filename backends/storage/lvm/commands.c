@@ -6,6 +6,7 @@
 
 #include "backends/storage/model/area.h"
 #include "base/text.h"
+#include "distribution.h"
 
 #define OUTPUT_MAX ((size_t)1 << 24)
 
@@ -41,9 +42,8 @@ static void explain(struct command *tool, const char *name, const struct program
     char ending[PROGRAM_ENDING_SIZE], *text = command_summary(result->errors.text, " ", keep_line);
     if (tool->missing)
         snprintf(tool->text, sizeof(tool->text),
-                 "%s is missing. Install lvm2, and for shared groups lvm2-lockd, dlm-controld "
-                 "and gfs2-utils.",
-                 name);
+                 "%s is missing. Install %s, and for shared groups %s, %s and %s.", name,
+                 NORIA_PACKAGE_LVM, NORIA_PACKAGE_LVMLOCKD, NORIA_PACKAGE_DLM, NORIA_PACKAGE_GFS2);
     else if (text && *text && !result->late)
         snprintf(tool->text, sizeof(tool->text), "%s: %.480s", name, text);
     else

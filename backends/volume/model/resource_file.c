@@ -5,12 +5,13 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "distribution.h"
 
 /* SHARED_SECRET_MAX of linux/drbd.h is 64 with the zero byte. A longer one can crash the kernel. */
 #define SECRET_MOST 63
 
 /* This program finds the volume in the CIB, and runs DRBD's handlers for pacemaker. */
-#define HANDLER "/usr/lib/ocf/lib/noria/drbd-handler"
+#define HANDLER NORIA_DRBD_HANDLER
 
 /* An option, or a value of an option, that only one version of DRBD has. */
 static const struct lack {

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "distribution.h"
+
 /* It answers in hundredths of a second. */
 #define TIMEOUT_MS 10000
 
@@ -42,8 +44,9 @@ char *vrrp_version_judge(const struct program_result *result)
     char *complaint = NULL;
     int length = 0;
     if (result->fault)
-        length = asprintf(&complaint, "keepalived cannot be started: %s%s", strerror(result->error),
-                          result->error == ENOENT ? ": install the package keepalived" : "");
+        length = asprintf(
+            &complaint, "keepalived cannot be started: %s%s", strerror(result->error),
+            result->error == ENOENT ? ": install the package " NORIA_PACKAGE_KEEPALIVED : "");
     else if (result->late)
         length =
             asprintf(&complaint, "keepalived did not say its version in %d s", TIMEOUT_MS / 1000);

@@ -1,0 +1,152 @@
+# What differs between distributions of Linux: paths, programs and names of packages. Each becomes a
+# macro of the generated header "distribution.h", and -DNAME=VALUE sets it. The C source has no such
+# text of its own (tests/portable).
+#
+# On Debian's family nothing is searched, so a package does not depend on what its builder had
+# installed. Elsewhere the first path that exists is taken.
+cmake_policy(VERSION 3.25)
+cmake_host_system_information(RESULT family QUERY DISTRIB_ID DISTRIB_ID_LIKE)
+string(REGEX MATCH "debian|ubuntu" family "${family}")
+string(COMPARE NOTEQUAL "${family}" "" family)
+option(NORIA_DEBIAN "Take the paths and the names of packages that Debian has" ${family})
+
+# Set NAME, unless the command line has, and add its macro to the header.
+function(noria_setting name debian elsewhere)
+  if(DEFINED ${name})
+    set(value "${${name}}")
+  elseif(NORIA_DEBIAN)
+    set(value "${debian}")
+  else()
+    set(value "${elsewhere}")
+  endif()
+  set(${name} "${value}" PARENT_SCOPE)
+  string(REGEX REPLACE "[\\\"]" "\\\\\\0" value "${value}")
+  set_property(GLOBAL APPEND_STRING PROPERTY distribution_macros "#define ${name} \"${value}\"\n")
+endfunction()
+
+# A path: Debian's, then those of other systems. If none exists elsewhere, the last one is taken.
+function(noria_path name debian)
+  foreach(path ${debian} ${ARGN})
+    set(found ${path})
+    if(EXISTS ${CMAKE_SYSROOT}${path})
+      break()
+    endif()
+  endforeach()
+  noria_setting(${name} ${debian} ${found})
+  set(${name} "${${name}}" PARENT_SCOPE)
+endfunction()
+
+# The file with the certificates of all authorities that the system trusts.
+noria_path(NORIA_AUTHORITIES /etc/ssl/certs/ca-certificates.crt
+  /etc/ssl/ca-bundle.pem /etc/pki/tls/certs/ca-bundle.crt)
+
+noria_path(NORIA_HEARTBEAT_DAEMON /usr/libexec/heartbeat/heartbeat
+  /usr/lib64/heartbeat/heartbeat /usr/lib/heartbeat/heartbeat /usr/libexec/heartbeat/heartbeat)
+noria_path(NORIA_HEARTBEAT_SCRIPTS /usr/share/heartbeat)
+noria_path(NORIA_OCF_ROOT /usr/lib/ocf)
+noria_path(NORIA_PACEMAKER_SCHEMAS /usr/share/pacemaker)
+noria_path(NORIA_DRBD_HANDLER ${CMAKE_INSTALL_PREFIX}/lib/ocf/lib/noria/drbd-handler)
+
+# The folders that a new slurm.conf names.
+noria_path(NORIA_SLURMCTLD_STATE /var/lib/slurm/slurmctld /var/spool/slurm/ctld /var/spool/slurmctld)
+noria_path(NORIA_SLURMD_SPOOL /var/lib/slurm/slurmd /var/spool/slurm/d /var/spool/slurmd)
+noria_path(NORIA_SLURM_LOGS /var/log/slurm)
+
+# For advice: where sanlock's options are set, and what installs a package.
+noria_path(NORIA_SANLOCK_OPTIONS_FILE /etc/default/sanlock /etc/sysconfig/sanlock)
+noria_setting(NORIA_SANLOCK_OPTIONS sanlock_opts SANLOCKOPTS)
+set(installer dnf)
+if(EXISTS ${CMAKE_SYSROOT}/usr/bin/zypper)
+  set(installer zypper)
+endif()
+noria_setting(NORIA_INSTALL_COMMAND "apt install" "${installer} install")
+
+# For 'noria support': the program that lists installed packages by patterns, and its option.
+noria_setting(NORIA_QUERY_PROGRAM dpkg-query rpm)
+noria_setting(NORIA_QUERY_OPTION -W -qa)
+
+# Packages that messages name. Elsewhere they have the names of their projects.
+noria_setting(NORIA_PACKAGE_BIRD bird2 bird)
+noria_setting(NORIA_PACKAGE_COROSYNC corosync corosync)
+noria_setting(NORIA_PACKAGE_DLM dlm-controld dlm)
+noria_setting(NORIA_PACKAGE_DRBD drbd-utils drbd-utils)
+noria_setting(NORIA_PACKAGE_GFS2 gfs2-utils gfs2-utils)
+noria_setting(NORIA_PACKAGE_KEEPALIVED keepalived keepalived)
+noria_setting(NORIA_PACKAGE_LIBCMAP libcmap4 corosync)
+noria_setting(NORIA_PACKAGE_LIBCURL libcurl4 libcurl)
+noria_setting(NORIA_PACKAGE_LIBMARIADB libmariadb3 mariadb-connector-c)
+noria_setting(NORIA_PACKAGE_LIBNFTNL libnftnl11 libnftnl)
+noria_setting(NORIA_PACKAGE_LIBPQ libpq5 libpq)
+noria_setting(NORIA_PACKAGE_LIBQUORUM libquorum5 corosync)
+noria_setting(NORIA_PACKAGE_LIBVOTEQUORUM libvotequorum8 corosync)
+noria_setting(NORIA_PACKAGE_LVM lvm2 lvm2)
+noria_setting(NORIA_PACKAGE_LVMLOCKD lvm2-lockd lvm2-lockd)
+noria_setting(NORIA_PACKAGE_PACEMAKER pacemaker pacemaker)
+noria_setting(NORIA_PACKAGE_SCONTROL slurm-client slurm)
+noria_setting(NORIA_PACKAGE_SLURMCTLD slurmctld slurm-slurmctld)
+noria_setting(NORIA_PACKAGE_STANDARD_MODULES libyuma-base yuma123)
+noria_setting(NORIA_PACKAGE_AGENT noria noria)
+noria_setting(NORIA_PACKAGE_HISTORY noria-history noria)
+noria_setting(NORIA_PACKAGE_TOOLS noria-tools noria)
+
+# The standard YANG modules that libyang does not bring itself.
+set(standard_modules
+  ietf-alarms@2019-09-11
+  ietf-netconf@2011-06-01
+  ietf-netconf-acm@2018-02-14
+  ietf-netconf-monitoring@2010-10-04
+  ietf-netconf-nmda@2019-01-07
+  ietf-netconf-notifications@2012-02-06
+  ietf-netconf-with-defaults@2011-06-01
+  ietf-origin@2018-02-14
+  nc-notifications@2008-07-14
+  notifications@2008-07-14)
+
+# Their folders and libyang's own, with colons between them.
+set(of_debian /usr/share/yang/modules/libyang)
+foreach(folder ietf iana ietf-derived netconfcentral)
+  list(APPEND of_debian /usr/share/yuma/modules/${folder})
+endforeach()
+string(REPLACE /usr/ /usr/local/ of_sources "${of_debian}")
+set(existing)
+foreach(folder ${of_debian} ${of_sources} /usr/share/yang/modules/ietf /usr/local/share/yang/modules/ietf)
+  if(IS_DIRECTORY ${CMAKE_SYSROOT}${folder})
+    list(APPEND existing ${folder})
+  endif()
+endforeach()
+list(JOIN of_debian : of_debian)
+list(JOIN existing : existing)
+noria_setting(NORIA_STANDARD_YANG_DIRS ${of_debian} "${existing}")
+
+# Whether a folder has a module. The first revision in a file is its newest.
+function(noria_has_module result folder module)
+  string(REGEX REPLACE "@.*" "" name ${module})
+  string(REGEX REPLACE ".*@" "" revision ${module})
+  if(EXISTS ${folder}/${name}.yang)
+    file(STRINGS ${folder}/${name}.yang newest REGEX "^[ \t]*revision[ \t]+[\"']?[0-9]" LIMIT_COUNT 1)
+  endif()
+  if(EXISTS ${folder}/${module}.yang OR "${newest}" MATCHES ${revision})
+    set(${result} TRUE PARENT_SCOPE)
+  endif()
+endfunction()
+
+string(REPLACE : ";" folders "${NORIA_STANDARD_YANG_DIRS}")
+set(missing)
+foreach(module ${standard_modules})
+  set(found FALSE)
+  foreach(folder ${folders})
+    noria_has_module(found ${CMAKE_SYSROOT}${folder} ${module})
+  endforeach()
+  if(NOT found)
+    string(APPEND missing "  ${module}.yang\n")
+  endif()
+endforeach()
+if(missing)
+  message(FATAL_ERROR "These standard YANG modules are missing:\n${missing}"
+    "Install the package ${NORIA_PACKAGE_STANDARD_MODULES}, or name their folders and libyang's by "
+    "-DNORIA_STANDARD_YANG_DIRS=FOLDER:FOLDER. The folders are now '${NORIA_STANDARD_YANG_DIRS}'.")
+endif()
+
+get_property(macros GLOBAL PROPERTY distribution_macros)
+file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/distribution/distribution.h @ONLY
+  CONTENT "/* Made by dist/distribution.cmake. */\n@macros@")
