@@ -140,9 +140,16 @@ static inline void libyang_set_plugin(struct lysc_type *type, struct lyplg_type 
     type->plugin_ref = (uintptr_t)plugin;
 }
 
+/* Each union has a function for that, which only asks its types. */
 static inline bool libyang_checks_in_tree(const struct lysc_type *type)
 {
-    return libyang_plugin(type)->validate_tree;
+    if (type->basetype != LY_TYPE_UNION)
+        return libyang_plugin(type)->validate_tree;
+    struct lysc_type **members = ((const struct lysc_type_union *)type)->types;
+    for (size_t i = 0; i < LY_ARRAY_COUNT(members); i++)
+        if (libyang_checks_in_tree(members[i]))
+            return true;
+    return false;
 }
 
 static inline bool libyang_has_default(const struct lysc_node *node)
