@@ -5,8 +5,7 @@ pkg_check_modules(NORIA_CLIENT REQUIRED IMPORTED_TARGET libyang>=2.1 libnetconf2
 file(GLOB client_sources CONFIGURE_DEPENDS cli/*.c cli/configure/*.c cli/firewall/*.c
      cli/group/*.c cli/look/*.c cli/operate/*.c)
 list(REMOVE_ITEM client_sources ${CMAKE_SOURCE_DIR}/cli/main.c)
-string(REGEX MATCH "^[0-9]+" client_major "${NORIA_CLIENT_libnetconf2_VERSION}")
-list(FILTER client_sources EXCLUDE REGEX "/libnetconf2_[^${client_major}]\\.c$")
+list(FILTER client_sources EXCLUDE REGEX "/libnetconf2_[^${libnetconf2_version}]\\.c$")
 add_library(noria_client STATIC ${client_sources}
   base/address_link.c base/file.c base/path_name.c agent/group/token.c
   agent/schema/modules.c agent/schema/sample.c agent/schema/schema_types.c)
@@ -29,10 +28,9 @@ install(FILES cli/completion.zsh RENAME _noria
 add_executable(noria-reference cli/reference/alarms.c cli/reference/main.c cli/reference/roff.c
   cli/reference/settings.c)
 target_link_libraries(noria-reference PRIVATE noria_grammar PkgConfig::NORIA_CLIENT)
-set(yuma /usr/share/yuma/modules)
 add_custom_command(OUTPUT noria.conf.5 noria-alarms.7 DEPENDS noria-reference ${modules} VERBATIM
   COMMAND noria-reference noria.conf.5 noria-alarms.7
-    ${CMAKE_SOURCE_DIR}/yang:${yuma}/ietf:${yuma}/ietf-derived:${yuma}/netconfcentral ${modules})
+    ${CMAKE_SOURCE_DIR}/yang:${NORIA_STANDARD_YANG_DIRS} ${modules})
 add_custom_target(reference ALL DEPENDS noria.conf.5 noria-alarms.7)
 # With the command, so that whoever builds that alone has its manual.
 add_dependencies(noria-cli reference)

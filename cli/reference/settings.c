@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "base/array.h"
 #include "cli/grammar/place.h"
 #include "cli/grammar/quantity.h"
@@ -90,9 +91,9 @@ static void write_default(FILE *out, const struct lysc_node *node)
 {
     const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node;
     char quantity[QUANTITY_SIZE];
-    if (node->nodetype != LYS_LEAF || !leaf->dflt)
+    if (!libyang_has_default(node))
         return;
-    const char *value = lyd_value_get_canonical(node->module->ctx, leaf->dflt);
+    const char *value = libyang_default(node, 0);
     if (quantity_write(value, leaf->units, quantity))
         value = quantity;
     else if (value_type(node)->basetype == LY_TYPE_IDENT)

@@ -230,7 +230,7 @@ static const char *update_file(const struct store *store, const struct series *s
     int count = print_samples(series, arguments + 4), failed = 0;
     rrd_clear_error();
     if (count && store->options.rrdcached)
-        failed = rrd_update(count + 4, arguments);
+        failed = rrd_update(count + 4, (void *)arguments);
     else if (count)
         failed = rrd_update_r(series->path, NULL, count, (const char **)arguments + 4);
     while (count)
@@ -486,7 +486,7 @@ const char *store_file(struct store *store, const char *kind_name, const char *r
         char *arguments[] = {"flushcached", "--daemon", (char *)(uintptr_t)store->options.rrdcached,
                              series->path};
         if (store->options.rrdcached)
-            rrd_flushcached(4, arguments);
+            rrd_flushcached(4, (void *)arguments);
     }
     snprintf(path, size, "%s/%s/%s.rrd", store->options.folder, kind_name, resource);
     return path;
