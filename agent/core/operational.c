@@ -9,8 +9,6 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/digest.h"
 #include "agent/datastore/journal.h"
-#include "agent/datastore/packed.h"
-#include "agent/schema/defaults.h"
 #include "base/memory.h"
 
 static enum outcome count_entry(const struct entry *entry, void *arg)
@@ -46,17 +44,6 @@ static enum outcome pick_entries(const struct agent *agent, const struct entry_c
         return fail_memory(err);
     each_entry(agent, choices, state->running, pick_entry, state);
     return DONE;
-}
-
-/* To copy a virtual server node by node, and to free it, takes longer than to print it. */
-static bool copy_quickly(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node)
-{
-    const size_t size = defaults_are_shared(entry->node->schema) ? packed_size(entry->tree) : 0;
-    if (!size)
-        return entry_copy_as_stored(entry, tree, node);
-    *tree = packed_copy(entry->tree, size, NULL, NULL, 0);
-    *node = lyd_child(*tree);
-    return *tree;
 }
 
 static enum outcome add_backend_status(struct lyd_node *container, struct backend *backend,
@@ -193,15 +180,12 @@ enum outcome operational_read(struct agent *agent, const struct entry_choice *ch
 enum outcome operational_read_bare(struct agent *agent, const struct entry_choice *choices,
                                    struct operational *state, struct error *err)
 {
-    return read_state(agent, choices, copy_quickly, state, err);
+    return read_state(agent, choices, entry_copy_as_stored, state, err);
 }
 
 void operational_drop(struct operational *state, size_t index)
 {
-    if (is_packed(state->trees[index]))
-        packed_free(state->trees[index]);
-    else
-        lyd_free_all(state->trees[index]);
+    lyd_free_all(state->trees[index]);
     state->trees[index] = NULL;
 }
 

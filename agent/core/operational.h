@@ -28,8 +28,8 @@ enum outcome operational_read(struct agent *agent, const struct entry_choice *ch
                               struct operational *state, struct error *err);
 
 /**
- * operational_read() for a reader that changes nothing in the trees, takes none of them, and needs
- * no nodes for the shared defaults (schema/defaults.h): it costs much less.
+ * operational_read() for a reader that needs no nodes for the shared defaults (schema/defaults.h):
+ * it costs less.
  */
 enum outcome operational_read_bare(struct agent *agent, const struct entry_choice *choices,
                                    struct operational *state, struct error *err);

@@ -3,19 +3,20 @@
  */
 #include "agent/datastore/bulk.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/form.h"
-#include "agent/datastore/pattern.h"
 #include "base/array.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/xml_scan.h"
 
-/* In a shorter text, to learn a pattern takes longer than it saves. */
+/* A shorter text is not worth a second pass. */
 #define LENGTH_MIN 16384
+
+/* So many more instances may be parsed in vain than are cut, as in an edit that names few leaves.
+ */
+#define MISSES_MAX 64
 
 /* The entries of one top-level container. */
 struct part {
@@ -36,6 +37,7 @@ struct cutter {
     struct bulk *bulk;
     const char *kept; /* what is before this has gone into the rest, or was cut */
     const char *end;
+    struct text alone; /* the instance at hand, in its container */
     bool failed;
 };
 
@@ -86,13 +88,13 @@ static bool declares(const char *at, const char *behind, const char *namespace)
     return false;
 }
 
-/* The unit of the list that a start tag in a container names, if patterns can serve it. */
+/* The unit of the list that a start tag in a container names, if its entries can be valid alone. */
 static const struct unit *list_of(const struct schema *schema, const struct lysc_node *top,
                                   const char *tag)
 {
     for (size_t i = 0; i < schema->unit_count; i++) {
         const struct unit *unit = &schema->units[i];
-        if (unit->top == top && unit->config && forms_serve(schema, unit) &&
+        if (unit->top == top && unit->config && unit->list && !schema->rules[unit->rank].whole &&
             has_name(tag, unit->list->name))
             return unit;
     }
@@ -100,42 +102,51 @@ static const struct unit *list_of(const struct schema *schema, const struct lysc
 }
 
 /*
- * The valid entry of an instance, or NULL. It is parsed without what is around it, so one that
- * needs a prefix from there is none.
+ * Whether a leaf in a node needs the tree of the whole edit: access control looks for secrets
+ * there, and a value may mean something else with its prefixes. An identity is refused without
+ * them.
  */
-static struct entry *read_alone(const struct schema *schema, const struct unit *unit,
-                                struct span xml)
+static bool needs_edit(const struct lyd_node *node)
 {
+    if (node->schema->nodetype & LYD_NODE_TERM) {
+        const struct lysc_type *type = ((const struct lysc_node_leaf *)node->schema)->type;
+        return schema_is_marked(node->schema, "default-deny-all") ||
+               (type->basetype != LY_TYPE_IDENT && !schema_is_plain_type(type));
+    }
+    for (node = lyd_child(node); node; node = node->next)
+        if (!(node->flags & LYD_DEFAULT) && needs_edit(node))
+            return true;
+    return false;
+}
+
+/* The valid entry of an element, or NULL: the edit tells what is wrong with it. */
+static struct entry *read_alone(struct cutter *cutter, const struct unit *unit, const char *xml,
+                                const char *behind)
+{
+    struct text *alone = &cutter->alone;
     struct lyd_node *tree = NULL;
-    struct entry *entry = NULL, *valid = NULL;
-    struct error ignored = {0}; /* the edit tells it */
-    char *text;
-    if (asprintf(&text, "<%s xmlns=\"%s\">%.*s</%s>", unit->top->name, unit->top->module->ns,
-                 (int)xml.length, xml.text, unit->top->name) < 0)
-        return NULL;
-    if (!lyd_parse_data_mem(schema->ctx, text, LYD_XML, LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0,
-                            &tree) &&
-        tree && entry_new(unit, tree, NULL, &entry, &ignored) == DONE)
-        entry_validate_taken(schema, entry, &valid, &ignored);
-    ly_err_clean(schema->ctx, NULL);
-    error_clear(&ignored);
-    free(text);
-    return valid;
+    struct entry *entry = NULL;
+    alone->length = 0;
+    const char *const start[] = {"<", unit->top->name, " xmlns='", unit->top->module->ns, "'>"};
+    for (size_t i = 0; i < sizeof(start) / sizeof(*start); i++)
+        text_add_string(alone, start[i]);
+    text_add(alone, xml, (size_t)(behind - xml));
+    text_add_string(alone, "</");
+    text_add_string(alone, unit->top->name);
+    text_add_string(alone, ">");
+    if (!alone->failed &&
+        !lyd_parse_data_mem(cutter->schema->ctx, alone->data, LYD_XML,
+                            LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0, &tree) &&
+        tree && entry_new_checked(cutter->schema, unit, tree, NULL, &entry, NULL) == DONE &&
+        entry->valid && !needs_edit(entry->node))
+        return entry;
+    ly_err_clean(cutter->schema->ctx, NULL);
+    entry_unref(entry);
+    return NULL;
 }
 
-static void learn(const struct cutter *cutter, const struct part *part, struct patterns *patterns,
-                  struct span xml)
-{
-    const struct unit *unit = list_of(cutter->schema, part->top, xml.text);
-    if (!unit || !patterns_try(patterns, xml.length))
-        return;
-    struct entry *model = read_alone(cutter->schema, unit, xml);
-    if (model)
-        patterns_add(patterns, model, model->node, xml, LIKENESS_VALID);
-    entry_unref(model);
-}
-
-static void take(struct cutter *cutter, struct part *part, struct entry *entry, struct span xml)
+static void take(struct cutter *cutter, struct part *part, struct entry *entry, const char *xml,
+                 const char *behind)
 {
     if (!array_grow(&part->entries, part->count, &part->room, sizeof(*part->entries))) {
         entry_unref(entry);
@@ -143,26 +154,24 @@ static void take(struct cutter *cutter, struct part *part, struct entry *entry, 
         return;
     }
     part->entries[part->count++] = entry;
-    text_add(&cutter->bulk->rest, cutter->kept, (size_t)(xml.text - cutter->kept));
-    cutter->kept = xml.text + xml.length;
+    text_add(&cutter->bulk->rest, cutter->kept, (size_t)(xml - cutter->kept));
+    cutter->kept = behind;
 }
 
 /* @param at Behind the start tag of a top-level container. @return Behind its end tag. */
 static const char *cut_container(struct cutter *cutter, struct part *part, const char *at)
 {
-    struct patterns patterns = {0};
+    size_t misses = 0;
     while (!cutter->failed && (at = next_tag(at, cutter->end)) && at[1] != '/') {
-        struct span xml = {at, (size_t)(cutter->end - at)};
-        struct entry *entry = patterns_match(&patterns, &xml, NULL);
-        if (entry) {
-            take(cutter, part, entry, xml);
-        } else {
-            xml.length = (size_t)(behind_element(at, cutter->end) - at);
-            learn(cutter, part, &patterns, xml);
-        }
-        at += xml.length;
+        const char *behind = behind_element(at, cutter->end);
+        const struct unit *unit =
+            misses < MISSES_MAX + part->count ? list_of(cutter->schema, part->top, at) : NULL;
+        struct entry *entry = unit ? read_alone(cutter, unit, at, behind) : NULL;
+        if (entry)
+            take(cutter, part, entry, at, behind);
+        misses += unit && !entry;
+        at = behind;
     }
-    patterns_clear(&patterns);
     return at && !cutter->failed ? xml_behind_other(at, cutter->end) : cutter->end;
 }
 
@@ -213,6 +222,7 @@ struct bulk *bulk_cut(const struct schema *schema, const char *xml, size_t lengt
     if (!bulk)
         return NULL;
     cut_all(&cutter, find_content(xml, cutter.end));
+    text_free(&cutter.alone);
     if (cutter.kept != xml)
         text_add(&bulk->rest, cutter.kept, (size_t)(cutter.end - cutter.kept));
     if (cutter.kept != xml && !cutter.failed && !bulk->rest.failed)

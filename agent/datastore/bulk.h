@@ -1,10 +1,11 @@
 /*
- * The bulk of a large configuration in XML: the list instances that are like an earlier one.
+ * The bulk of a large configuration in XML: the list instances that are valid on their own.
  *
- * bulk_cut() makes valid entries of them by patterns (pattern.h), and libyang parses the rest. An
- * instance that has a mistake, or anything unusual, stays in the rest. bulk_attach() then hands the
- * entries to their containers in the parsed tree, where edit_snapshot() takes them as if they were
- * children without attributes.
+ * libyang reads each value of a request twice, and an edit copies each node. So bulk_cut() has it
+ * parse these instances one by one, right into their entries. An instance that has a mistake, or
+ * anything unusual, stays in the rest of the text. bulk_attach() then hands the entries to their
+ * containers in the tree of that rest, where edit_snapshot() takes them as if they were children
+ * without attributes.
  *
  * One thread.
  */

@@ -8,7 +8,7 @@
 
 /*
  * The pointer 'priv' of the child at this position leads to the index. Other trees use 'priv' for
- * other things, but a parent with so many children has a hash table there, or is packed.
+ * other things, but a parent with so many children has a hash table there.
  */
 #define BEARER 4
 
@@ -109,7 +109,7 @@ const struct child_index *child_index_of(const struct lyd_node *parent)
     const struct lyd_node *bearer = bearer_of(parent);
     if (!bearer || !parent->schema || ((const struct lyd_node_inner *)parent)->children_ht)
         return NULL;
-    return bearer->prev->priv ? NULL : bearer->priv; /* each node of a packed tree has one */
+    return bearer->priv;
 }
 
 const struct lyd_node *child_index_first(const struct child_index *index, const char *name,

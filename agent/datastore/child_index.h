@@ -17,7 +17,7 @@
 struct child_index;
 
 /**
- * Index a plain tree that is not packed. The tree must not change afterwards.
+ * Index a plain tree. The tree must not change afterwards.
  * @return false for want of memory.
  */
 bool child_indexes_make(struct lyd_node *tree);

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/pattern.h"
 #include "agent/datastore/references.h"
 #include "base/array.h"
 
@@ -219,7 +218,6 @@ struct replay {
     size_t del_count, del_room;
     bool skip;    /* the base has it already */
     bool trusted; /* it was valid under the modules of today */
-    struct patterns patterns;
 };
 
 static void free_stand_in(struct entry *stand_in)
@@ -262,21 +260,6 @@ static bool is_alone(const struct schema *schema, const struct entry *entry)
            references_of(schema, entry, stop_at_first, NULL);
 }
 
-/* An entry of what was valid when it was stored, under the modules of today. */
-static enum outcome restore_entry(struct replay *replay, const struct unit *unit,
-                                  struct lyd_node *tree, const char *xml,
-                                  const struct entry *stand_in, struct entry **entry,
-                                  struct error *err)
-{
-    enum outcome outcome = entry_restore(unit, tree, stand_in, entry, err);
-    const struct span text = {xml, strlen(xml)};
-    /* Most commits have one entry. */
-    if (outcome == DONE && unit->list && replay->put_count &&
-        patterns_try(&replay->patterns, text.length))
-        patterns_add(&replay->patterns, *entry, (*entry)->tree, text, LIKENESS_DEFAULTS);
-    return outcome;
-}
-
 static enum outcome make_entry(struct replay *replay, const struct unit *unit, const char *xml,
                                const struct entry *stand_in, struct entry **entry,
                                struct error *err)
@@ -286,19 +269,16 @@ static enum outcome make_entry(struct replay *replay, const struct unit *unit, c
     bool restores = replay->trusted && !schema->rules[unit->rank].whole;
     struct lyd_node *tree = NULL;
     struct entry *bare;
-    *entry = patterns_match(&replay->patterns, &(struct span){xml, strlen(xml)}, stand_in);
-    if (*entry)
-        return DONE;
     if (lyd_parse_data_mem(schema->ctx, xml, LYD_XML, LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0,
                            &tree) ||
         !tree)
         return schema_refuse(schema, NULL, err, "The data cannot be read.");
     if (restores)
-        return restore_entry(replay, unit, tree, xml, stand_in, entry, err);
-    enum outcome outcome = entry_new(unit, tree, stand_in, &bare, err);
+        return entry_restore(unit, tree, stand_in, entry, err);
+    enum outcome outcome = entry_new_checked(schema, unit, tree, stand_in, &bare, err);
     if (outcome != DONE)
         return outcome;
-    if (!is_alone(schema, bare)) {
+    if (bare->valid || !is_alone(schema, bare)) {
         *entry = bare;
         return DONE;
     }
@@ -496,7 +476,6 @@ static enum outcome replay_commit(struct cursor *cursor, const struct schema *sc
         entry_unref(replay.puts[i]);
     free(replay.puts);
     free(replay.dels);
-    patterns_clear(&replay.patterns);
     return outcome;
 }
 

@@ -7,12 +7,8 @@
 #include <string.h>
 
 #include "agent/datastore/bulk.h"
-#include "agent/datastore/form.h"
 #include "base/array.h"
 #include "base/memory.h"
-
-/* From so many new entries in one edit on it is worth to look for what they have in common. */
-#define FORMS_FROM 8
 
 /* An instance that the edit deletes or removes by its name, whether it is there or not. */
 struct removal {
@@ -32,9 +28,6 @@ struct edit {
     size_t del_count, del_room;
     struct removal *removals;
     size_t removal_count, removal_room;
-    bool takes;          /* instances may be taken out of the edit */
-    size_t new_count;    /* entries that were not there */
-    struct forms *forms; /* of those; NULL while there are few */
 };
 
 static enum outcome put_entry(struct edit *edit, struct entry *entry, struct error *err)
@@ -89,46 +82,8 @@ static enum outcome put_tree(struct edit *edit, const struct unit *unit, struct 
                              const struct entry *known, struct error *err)
 {
     struct entry *entry;
-    enum outcome outcome = entry_new(unit, tree, known, &entry, err);
+    enum outcome outcome = entry_new_checked(edit->schema, unit, tree, known, &entry, err);
     return outcome == DONE ? put_or_keep(edit, entry, known, err) : outcome;
-}
-
-/* The form of a new entry, if it has one that is known. */
-static const struct form *form_of(struct edit *edit, const struct unit *unit,
-                                  const struct lyd_node *node)
-{
-    if (!forms_serve(edit->schema, unit) || edit->new_count++ < FORMS_FROM)
-        return NULL;
-    if (!edit->forms)
-        edit->forms = forms_new(edit->schema);
-    return edit->forms ? form_find(edit->forms, node) : NULL;
-}
-
-static enum outcome put_by_form(struct edit *edit, const struct unit *unit, const struct form *form,
-                                const struct lyd_node *node, const struct entry *known,
-                                struct error *err)
-{
-    struct entry *entry;
-    struct lyd_node *tree = form_make(form, (struct lyd_node *)node, edit->takes);
-    if (!tree)
-        return fail_memory(err);
-    enum outcome outcome = entry_new_valid(unit, tree, known, &entry, err);
-    return outcome == DONE ? put_or_keep(edit, entry, known, err) : outcome;
-}
-
-/* What the entry that was put last, a new one, has in common with those that may follow. */
-static void learn_form(struct edit *edit, const struct lyd_node *node)
-{
-    struct entry **put = &edit->puts[edit->put_count - 1], *valid;
-    struct error error = {0};
-    if (!edit->forms || (*put)->valid || !form_try(edit->forms))
-        return;
-    if (entry_validate(edit->schema, *put, &valid, &error) == DONE) {
-        form_learn(edit->forms, node, valid);
-        entry_unref(*put);
-        *put = valid;
-    }
-    error_clear(&error); /* it is told when all is validated */
 }
 
 static enum outcome refuse_presence(const struct lyd_node *node, enum edit_operation operation,
@@ -190,11 +145,6 @@ static enum outcome edit_instance(struct edit *edit, const struct lyd_node *node
     if (removes)
         return present ? del_entry(edit, present, err) : DONE;
 
-    bool is_new = (!present || operation == EDIT_REPLACE) && operation != EDIT_NONE;
-    const struct form *form = is_new ? form_of(edit, unit, node) : NULL;
-    if (form)
-        return put_by_form(edit, unit, form, node, known, err);
-
     struct lyd_node *tree;
     outcome =
         instance_tree(operation == EDIT_REPLACE ? NULL : present, node, operation, &tree, err);
@@ -207,10 +157,7 @@ static enum outcome edit_instance(struct edit *edit, const struct lyd_node *node
         lyd_free_all(tree);
         return outcome;
     }
-    outcome = put_tree(edit, unit, tree, known, err);
-    if (outcome == DONE && is_new)
-        learn_form(edit, node);
-    return outcome;
+    return put_tree(edit, unit, tree, known, err);
 }
 
 /* An instance that came as a valid entry. Into one that is there it is merged as any other. */
@@ -296,14 +243,14 @@ static enum outcome edit_instances(struct edit *edit, const struct lyd_node *nod
     struct snapshot *nothing = NULL;
     enum edit_operation inherited = operation == EDIT_NONE ? EDIT_NONE : EDIT_MERGE;
     enum outcome outcome = DONE;
-    const struct lyd_node *child, *next;
+    const struct lyd_node *child;
     if (clear) {
         outcome = delete_instances(edit, node->schema, err);
         if (outcome == DONE)
             outcome = snapshot_new_empty(edit->schema, &nothing, err);
         edit->base = nothing;
     }
-    LY_LIST_FOR_SAFE(lyd_child(node), next, child)
+    LY_LIST_FOR(lyd_child(node), child)
     {
         if (outcome == DONE && is_unit_instance(child, (void *)edit->schema))
             outcome = edit_instance(edit, child, inherited, err);
@@ -389,14 +336,13 @@ static void edit_free(struct edit *edit)
     for (size_t i = 0; i < edit->removal_count; i++)
         free(edit->removals[i].key);
     free(edit->removals);
-    forms_free(edit->forms);
 }
 
-static enum outcome make_edit(const struct schema *schema, const struct snapshot *base,
-                              const struct lyd_node *node, enum edit_operation operation,
-                              bool takes, struct snapshot **result, struct error *err)
+enum outcome edit_snapshot(const struct schema *schema, const struct snapshot *base,
+                           const struct lyd_node *node, enum edit_operation operation,
+                           struct snapshot **result, struct error *err)
 {
-    struct edit edit = {.schema = schema, .original = base, .base = base, .takes = takes};
+    struct edit edit = {.schema = schema, .original = base, .base = base};
     struct snapshot *nothing = NULL;
     enum outcome outcome = DONE;
     if (operation == EDIT_REPLACE) {
@@ -420,18 +366,4 @@ static enum outcome make_edit(const struct schema *schema, const struct snapshot
     edit_free(&edit);
     snapshot_unref(nothing);
     return outcome;
-}
-
-enum outcome edit_snapshot(const struct schema *schema, const struct snapshot *base,
-                           const struct lyd_node *node, enum edit_operation operation,
-                           struct snapshot **result, struct error *err)
-{
-    return make_edit(schema, base, node, operation, false, result, err);
-}
-
-enum outcome edit_snapshot_taking(const struct schema *schema, const struct snapshot *base,
-                                  struct lyd_node *node, enum edit_operation operation,
-                                  struct snapshot **result, struct error *err)
-{
-    return make_edit(schema, base, node, operation, true, result, err);
 }

@@ -319,6 +319,8 @@ static enum outcome set_leaf(struct lyd_node *target, struct lyd_node *held,
     struct lyd_node *added;
     if (!held)
         return add_node(target, edit, &added, err);
+    if (!(held->flags & LYD_DEFAULT) && !strcmp(lyd_get_value(held), lyd_get_value(edit)))
+        return DONE;
     LY_ERR rc = lyd_change_term(held, lyd_get_value(edit));
     return rc && rc != LY_EEXIST && rc != LY_ENOT ? fail_memory(err) : DONE;
 }

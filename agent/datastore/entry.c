@@ -10,8 +10,9 @@
 #include "agent/datastore/child_index.h"
 #include "agent/datastore/edit.h"
 #include "agent/datastore/long_lists.h"
-#include "agent/datastore/packed.h"
+#include "agent/datastore/musts.h"
 #include "agent/datastore/plain.h"
+#include "agent/datastore/structure.h"
 #include "agent/datastore/xml.h"
 #include "agent/schema/defaults.h"
 
@@ -25,22 +26,12 @@ struct entry *entry_ref(const struct entry *entry)
     return shared;
 }
 
-static void free_tree(struct lyd_node *tree, const struct entry *model)
-{
-    if (!model) {
-        child_indexes_free(tree);
-        lyd_free_all(tree);
-    } else if (tree != model->tree) {
-        packed_free(tree);
-    }
-}
-
 void entry_unref(struct entry *entry)
 {
     if (!entry || atomic_fetch_sub_explicit(&entry->refs, 1, memory_order_acq_rel) != 1)
         return;
-    free_tree(entry->tree, entry->model);
-    entry_unref(entry->model);
+    child_indexes_free(entry->tree);
+    lyd_free_all(entry->tree);
     free(entry->rows);
     free(entry->key);
     free(entry->text);
@@ -131,31 +122,40 @@ static enum outcome copy_rows(struct entry *entry, const struct entry *previous,
 
 /* An entry without rows. @param tree Taken, also on failure. */
 static enum outcome make_entry(const struct unit *unit, struct lyd_node *tree,
-                               const struct entry *model, struct entry **result, struct error *err)
+                               struct entry **result, struct error *err)
 {
     struct entry *entry = calloc(1, sizeof(*entry));
     if (!entry) {
-        free_tree(tree, model);
+        lyd_free_all(tree);
         return fail_memory(err);
     }
     atomic_init(&entry->refs, 1);
     entry->unit = unit;
     entry->tree = tree;
-    entry->model = model ? entry_ref(model) : NULL;
     entry->node = entry_instance_in(unit, tree);
     if (!entry->node) {
         entry_unref(entry);
         return fail(err, TAG_OPERATION_FAILED, unit->path, "There is no instance of %s.",
                     unit->path);
     }
-    if (!model) {
-        defaults_leave_out(entry->node);
-        settle_values(entry->tree);
-    }
+    defaults_leave_out(entry->node);
+    settle_values(entry->tree);
     entry->key = entry_key_of(entry->node);
-    if (!entry->key || (!model && !(plain_tree(tree) && child_indexes_make(tree)))) {
+    if (!entry->key || !plain_tree(tree) || !child_indexes_make(tree)) {
         entry_unref(entry);
         return fail_memory(err);
+    }
+    *result = entry;
+    return DONE;
+}
+
+/* @param entry Without rows; taken, also on failure. */
+static enum outcome make_unchecked(struct entry *entry, const struct entry *previous,
+                                   struct entry **result, struct error *err)
+{
+    if (previous && copy_rows(entry, previous, err) != DONE) {
+        entry_unref(entry);
+        return FAILED;
     }
     *result = entry;
     return DONE;
@@ -165,15 +165,8 @@ enum outcome entry_new(const struct unit *unit, struct lyd_node *tree, const str
                        struct entry **result, struct error *err)
 {
     struct entry *entry;
-    const enum outcome outcome = make_entry(unit, tree, NULL, &entry, err);
-    if (outcome != DONE)
-        return outcome;
-    if (previous && copy_rows(entry, previous, err) != DONE) {
-        entry_unref(entry);
-        return FAILED;
-    }
-    *result = entry;
-    return DONE;
+    const enum outcome outcome = make_entry(unit, tree, &entry, err);
+    return outcome == DONE ? make_unchecked(entry, previous, result, err) : outcome;
 }
 
 bool entry_copy_as_stored(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node)
@@ -290,14 +283,10 @@ static bool number_rows(struct entry *entry, const struct entry *previous)
     return true;
 }
 
-static enum outcome make_valid(const struct unit *unit, struct lyd_node *tree,
-                               const struct entry *model, const struct entry *previous,
+/* @param entry Without rows; taken, also on failure. */
+static enum outcome make_valid(struct entry *entry, const struct entry *previous,
                                struct entry **valid, struct error *err)
 {
-    struct entry *entry;
-    const enum outcome outcome = make_entry(unit, tree, model, &entry, err);
-    if (outcome != DONE)
-        return outcome;
     if (!number_rows(entry, previous)) {
         entry_unref(entry);
         return fail_memory(err);
@@ -310,19 +299,48 @@ static enum outcome make_valid(const struct unit *unit, struct lyd_node *tree,
 enum outcome entry_new_valid(const struct unit *unit, struct lyd_node *tree,
                              const struct entry *previous, struct entry **valid, struct error *err)
 {
-    return make_valid(unit, tree, NULL, previous, valid, err);
+    struct entry *entry;
+    const enum outcome outcome = make_entry(unit, tree, &entry, err);
+    return outcome == DONE ? make_valid(entry, previous, valid, err) : outcome;
 }
 
-struct entry *entry_new_packed(const struct entry *model, struct lyd_node *tree,
-                               const struct entry *previous)
+static bool is_checked_alone(const struct schema *schema, const struct unit *unit)
+{
+    return unit->list && !schema->rules[unit->rank].whole;
+}
+
+/* entry_new(), valid if the quick validation says so. The rules use the indexes of the entry. */
+static enum outcome make_checked(const struct schema *schema, const struct unit *unit,
+                                 struct lyd_node *tree, const struct entry *previous,
+                                 struct entry **result, struct error *err)
 {
     struct entry *entry;
-    return make_valid(model->unit, tree, model, previous, &entry, NULL) == DONE ? entry : NULL;
+    const bool complete = is_checked_alone(schema, unit) && structure_complete(tree);
+    const enum outcome outcome = make_entry(unit, tree, &entry, err);
+    if (outcome != DONE)
+        return outcome;
+    return complete && musts_hold(entry->node) ? make_valid(entry, previous, result, err)
+                                               : make_unchecked(entry, previous, result, err);
 }
 
-enum outcome entry_accept(const struct entry *entry, struct entry **valid, struct error *err)
+enum outcome entry_new_checked(const struct schema *schema, const struct unit *unit,
+                               struct lyd_node *tree, const struct entry *previous,
+                               struct entry **result, struct error *err)
 {
-    return make_valid(entry->unit, entry->tree, entry, entry, valid, err);
+    struct entry *entry;
+    const enum outcome outcome = make_checked(schema, unit, tree, previous, &entry, err);
+    if (outcome != DONE)
+        return outcome;
+    if (!previous ||
+        entry->row_count - (entry->last_row - previous->last_row) == previous->row_count) {
+        *result = entry;
+        return DONE;
+    }
+    free(entry->rows);
+    entry->rows = NULL;
+    entry->row_count = 0;
+    entry->valid = false;
+    return make_unchecked(entry, previous, result, err);
 }
 
 /*
@@ -373,6 +391,8 @@ static void mark_valid(struct lyd_node *node)
 enum outcome entry_restore(const struct unit *unit, struct lyd_node *tree,
                            const struct entry *previous, struct entry **entry, struct error *err)
 {
+    if (unit->list && structure_complete(tree))
+        return entry_new_valid(unit, tree, previous, entry, err);
     /* Empty containers that are new would be taken for what is filled already. */
     mark_valid(tree);
     if (lyd_new_implicit_tree(tree, LYD_IMPLICIT_NO_STATE, NULL)) {
@@ -395,13 +415,26 @@ static LY_ERR validate_copy(const struct entry *entry, struct lyd_node **tree)
     return long_lists_validate(tree, edit_twin(entry->node, top));
 }
 
+/* The valid twin by the quick validation; NULL: libyang has to decide. */
+static struct entry *check_copy(const struct schema *schema, const struct entry *entry)
+{
+    struct lyd_node *tree;
+    struct entry *twin = NULL;
+    if (!is_checked_alone(schema, entry->unit) || !entry_copy_as_stored(entry, &tree, NULL) ||
+        make_checked(schema, entry->unit, tree, entry, &twin, NULL) != DONE || twin->valid)
+        return twin;
+    entry_unref(twin);
+    return NULL;
+}
+
 enum outcome entry_validate_with(const struct schema *schema, struct entry *entry,
                                  struct lyd_node *company, struct entry **valid, struct error *err)
 {
     struct lyd_node *tree = company;
-    if (entry->valid) {
+    struct entry *twin = entry->valid ? entry_ref(entry) : check_copy(schema, entry);
+    if (twin) {
         lyd_free_all(company);
-        *valid = entry_ref(entry);
+        *valid = twin;
         return DONE;
     }
     if (!tree && lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &tree))
@@ -452,7 +485,7 @@ enum outcome entry_validate(const struct schema *schema, struct entry *entry, st
 
 enum outcome entry_continue(struct entry **entry, const struct entry *previous, struct error *err)
 {
-    struct entry *old = *entry, *twin;
+    struct entry *old = *entry, *twin = NULL;
     struct lyd_node *tree;
     bool unnumbered = previous && previous->number && !old->number;
     bool behind = previous && previous->number == old->number && previous->last_row > old->last_row;

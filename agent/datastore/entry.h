@@ -29,7 +29,6 @@ struct entry {
     char *key;             /**< Key predicates, "[name='web']"; "" for a container. Owned. */
     struct lyd_node *tree; /**< The top-level container, with this entry alone in it. Owned. */
     struct lyd_node *node; /**< The list instance in it; tree itself for a container. */
-    struct entry *model;   /**< What a packed tree borrows from, with one reference; or NULL. */
     /** Unique among the entries of the unit, never re-used; 0: none until it is committed. */
     _Atomic uint32_t number;
     uint32_t last_row;       /**< Highest row number that was ever given here. */
@@ -39,15 +38,6 @@ struct entry {
     _Atomic(unsigned char *) digest; /**< Of the text, made when first asked for. Owned. */
     bool valid; /**< Validated, with its defaults; else a candidate's work in progress. */
 };
-
-/**
- * A node with the same children as the entry's, whose values may differ. Thousands of entries have
- * the same one, so to ask it whether a node is there costs no cache miss. Borrowed.
- */
-static inline const struct lyd_node *entry_shape(const struct entry *entry)
-{
-    return entry->model ? entry->model->node : entry->node;
-}
 
 /** A unit's instance in the tree of an entry, or in a copy of that; NULL if it has none. */
 struct lyd_node *entry_instance_in(const struct unit *unit, struct lyd_node *tree);
@@ -67,11 +57,13 @@ enum outcome entry_new_valid(const struct unit *unit, struct lyd_node *tree,
                              const struct entry *previous, struct entry **entry, struct error *err);
 
 /**
- * entry_new_valid() of a packed copy (packed.h) of another entry's tree.
- * @return NULL for want of memory.
+ * entry_new() of an entry that is valid at once if the quick validation (structure.h, musts.h)
+ * finds it right. An entry that lacks a row of the previous one stays work in progress: the row
+ * keeps its number if a later edit of the candidate brings it back.
  */
-struct entry *entry_new_packed(const struct entry *model, struct lyd_node *tree,
-                               const struct entry *previous);
+enum outcome entry_new_checked(const struct schema *schema, const struct unit *unit,
+                               struct lyd_node *tree, const struct entry *previous,
+                               struct entry **entry, struct error *err);
 
 /**
  * entry_new_valid() of a tree that was valid when it was stored without its defaults: they are put
@@ -89,7 +81,7 @@ enum outcome entry_validate(const struct schema *schema, struct entry *entry, st
                             struct error *err);
 
 /**
- * entry_validate() of an entry that nobody else knows, without a copy of its tree.
+ * entry_validate() of an entry that nobody else knows: by libyang, without a copy of its tree.
  * @param entry Not valid, with its only reference; taken, also on failure.
  */
 enum outcome entry_validate_taken(const struct schema *schema, struct entry *entry,

@@ -1,11 +1,9 @@
 #include "agent/datastore/long_lists.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/child_index.h"
 #include "agent/datastore/edit.h"
-#include "agent/datastore/plain.h"
 
 /* Whether an expression may look at instances of a list other than its own. */
 static bool may_name(const struct lyxp_expr *expression, const char *list)
@@ -50,66 +48,6 @@ static bool is_independent(const struct lysc_node *schema)
     return unbound && schema->parent->nodetype == LYS_LIST && !lysc_has_when(schema) &&
            !has_rule_on(schema->parent, schema->name);
 }
-
-/* Excerpts. */
-
-/* Copy the children of one name that the excerpt needs. @return false if there can be no excerpt.
- */
-static bool copy_children(const struct lysc_node *schema, const struct lyd_node *before,
-                          const struct lyd_node *edited, struct lyd_node *excerpt)
-{
-    const size_t length = strlen(schema->name);
-    const struct lyd_node *old = child_index_first(child_index_of(before), schema->name, length),
-                          *node = child_index_first(child_index_of(edited), schema->name, length);
-    if ((old && old->schema != schema) || (node && node->schema != schema))
-        return false; /* two modules use one name */
-    const bool independent = (old || node) && is_independent(schema);
-    for (; node; node = next_of_name(node)) {
-        if (independent && (!old || old->hash != node->hash))
-            old = edit_twin(node, before);
-        const bool same = old && plain_same(old, node);
-        old = old ? next_of_name(old) : NULL;
-        if (independent && same)
-            continue;
-        if ((!independent && !same) || lyd_dup_single(node, (struct lyd_node_inner *)excerpt,
-                                                      LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, NULL))
-            return false;
-    }
-    return independent || !old;
-}
-
-struct entry *long_lists_excerpt(const struct entry *before, const struct entry *edited)
-{
-    const struct lysc_node *schema = NULL;
-    struct lyd_node *node = NULL;
-    struct entry *excerpt = NULL;
-    if (!before || !before->valid || edited->valid || !edited->unit->list ||
-        !child_index_of(before->node) || !child_index_of(edited->node) ||
-        lyd_dup_single(edited->node, NULL, LYD_DUP_WITH_PARENTS | LYD_DUP_WITH_FLAGS, &node))
-        return NULL;
-    while ((schema = lys_getnext(schema, node->schema, NULL, 0))) {
-        if (!lysc_is_key(schema) && !copy_children(schema, before->node, edited->node, node)) {
-            lyd_free_all(node);
-            return NULL;
-        }
-    }
-    entry_new(edited->unit, lyd_parent(node), NULL, &excerpt, NULL);
-    return excerpt;
-}
-
-bool long_lists_untouched(const struct lyd_node *excerpt, const struct lyd_node *validated)
-{
-    const struct lyd_node *one = lyd_child(excerpt), *other = lyd_child(validated);
-    /* A node that keeps LYD_NEW only has the next validation look for duplicates again. */
-    if (excerpt->schema != validated->schema || (excerpt->flags ^ validated->flags) & ~LYD_NEW)
-        return false;
-    for (; one && other; one = one->next, other = other->next)
-        if (!long_lists_untouched(one, other))
-            return false;
-    return !one && !other;
-}
-
-/* Batches. */
 
 /*
  * Find the instances that have rules and are independent. If one is there twice, none is found:

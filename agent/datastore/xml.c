@@ -10,9 +10,6 @@
 #include "agent/schema/libyang.h"
 #include "agent/schema/schema.h"
 
-/* After libyang's headers, which it does not include itself. */
-#include <libyang/plugins_types.h>
-
 /* Most entries have a shorter text, and are gone through once. */
 #define USUAL_SIZE 8192
 
@@ -54,25 +51,24 @@ static void put_end(struct writer *writer, const char *name)
     put_string(writer, ">");
 }
 
-/* A value that is one text whatever prefixes mean; NULL if it is not, or is not there. */
-static const char *plain_value(const struct lyd_node *node)
+/* The text of a leaf that is one whatever prefixes mean, or an identity's of the leaf's module. */
+static const char *plain_value(const struct lyd_node *node, bool *prefixed)
 {
     const struct lysc_type *type = ((const struct lysc_node_leaf *)node->schema)->type;
     const struct lyd_value *value = &((const struct lyd_node_term *)node)->value;
-    struct ly_set namespaces = {0};
-    ly_bool made = 0;
-    if (schema_is_plain_type(type))
-        return lyd_get_value(node);
-    /* libyang 3 looks there for the module that needs no prefix. */
-    if (ly_set_add(&namespaces, node->schema->module, 1, NULL))
-        return NULL;
-    const char *text =
-        type->plugin->print(LYD_CTX(node), value, LY_VALUE_XML, &namespaces, &made, NULL);
-    bool plain = namespaces.count == 1 && !made;
-    if (made)
-        free((char *)text);
-    ly_set_erase(&namespaces, NULL);
-    return plain ? text : NULL;
+    if (type->basetype != LY_TYPE_IDENT)
+        return schema_is_plain_type(type) ? lyd_get_value(node) : NULL;
+    *prefixed = libyang_prefixes_own_identities();
+    return value->ident->module == node->schema->module ? value->ident->name : NULL;
+}
+
+static void put_namespace(struct writer *writer, const struct lys_module *module, bool prefixed)
+{
+    put_string(writer, prefixed ? " xmlns:" : " xmlns");
+    put_string(writer, prefixed ? module->prefix : "");
+    put_string(writer, "=\"");
+    put_string(writer, module->ns);
+    put_string(writer, "\"");
 }
 
 /* Returns false if there is anything that is better left to libyang. */
@@ -81,21 +77,24 @@ static bool put_node(struct writer *writer, const struct lyd_node *node,
 {
     const struct lysc_node *schema = node->schema;
     const struct lyd_node *child;
-    bool leaf = schema->nodetype & LYD_NODE_TERM, filled = false;
-    const char *value = leaf ? plain_value(node) : NULL;
+    bool leaf = schema->nodetype & LYD_NODE_TERM, filled = false, prefixed = false;
+    const char *value = leaf ? plain_value(node, &prefixed) : NULL;
     if (libyang_has_metadata(node) ||
         (leaf ? !value : !(schema->nodetype & (LYS_CONTAINER | LYS_LIST))))
         return false;
     put_string(writer, "<");
     put_string(writer, schema->name);
-    if (schema->module != around) {
-        put_string(writer, " xmlns=\"");
-        put_string(writer, schema->module->ns);
-        put_string(writer, "\"");
-    }
+    if (schema->module != around)
+        put_namespace(writer, schema->module, false);
+    if (prefixed)
+        put_namespace(writer, schema->module, true);
     if (leaf && *value) {
         filled = true;
         put_string(writer, ">");
+        if (prefixed) {
+            put_string(writer, schema->module->prefix);
+            put_string(writer, ":");
+        }
         put_escaped(writer, value);
     }
     LY_LIST_FOR(leaf ? NULL : lyd_child(node), child)

@@ -148,7 +148,7 @@ struct edits {
     struct entry **puts; /* one reference each */
     const struct entry **dels;
     size_t put_count, put_room, del_count, del_room;
-    /* New entries of lists are made by one edit for each list, which is quick for many alike. */
+    /* New entries of lists are made by one edit for each list, which is quick for many. */
     struct text *texts;         /* by the rank of the unit */
     struct entry_place *places; /* where they have to turn up */
     size_t place_count, place_room;
@@ -218,8 +218,7 @@ static enum outcome create(const struct schema *schema, const struct unit *unit,
         xml ? document_read_bare(schema, xml, strlen(xml), &document, &cause) : FAILED;
     free(xml);
     if (outcome == DONE)
-        outcome =
-            edit_snapshot_taking(schema, *snapshot, document.config, EDIT_MERGE, &edited, &cause);
+        outcome = edit_snapshot(schema, *snapshot, document.config, EDIT_MERGE, &edited, &cause);
     document_clear(&document);
     if (outcome == DONE) {
         snapshot_unref(*snapshot);

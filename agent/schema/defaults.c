@@ -3,12 +3,15 @@
  */
 #include "agent/schema/defaults.h"
 
-#include <stdlib.h>
-
-#include "agent/schema/node_hash.h"
-
 /* The only list that has tens of thousands of instances. */
 #define LONG_LIST "/noria-virtual-server:virtual-servers/virtual-server"
+
+/* An instance of it, with one of each list in it that shares defaults. libyang adds these. */
+#define SAMPLE                                                                                     \
+    "<virtual-servers xmlns='urn:noria:yang:noria-virtual-server'><virtual-server><name>x</name>"  \
+    "<real-server><address>192.0.2.1</address><port>0</port></real-server>"                        \
+    "<sorry-server><address>192.0.2.1</address><port>0</port></sorry-server>"                      \
+    "</virtual-server></virtual-servers>"
 
 static struct lysc_node *long_list(const struct ly_ctx *ctx)
 {
@@ -40,87 +43,51 @@ static bool is_constant(const struct lysc_node *schema)
     return true;
 }
 
-static void free_nodes(struct lyd_node *node)
+/* Take the constant defaults out of an instance of the sample, and out of the instances in it. */
+static bool share_from(struct lyd_node *instance)
 {
-    while (node) {
-        struct lyd_node *next = node->next;
-        free_nodes(lyd_child(node));
-        free(node);
-        node = next;
-    }
-}
-
-/* libyang makes no node without its parent. A leaf borrows the value of its schema. */
-static struct lyd_node *make_node(const struct lysc_node *schema)
-{
-    const bool leaf = schema->nodetype == LYS_LEAF;
-    struct lyd_node *node =
-        calloc(1, leaf ? sizeof(struct lyd_node_term) : sizeof(struct lyd_node_inner));
-    if (!node)
-        return NULL;
-    node->schema = schema;
-    node->flags = LYD_DEFAULT;
-    node->hash = node_hash(node);
-    if (leaf) {
-        const struct lyd_value *value = ((const struct lysc_node_leaf *)schema)->dflt;
-        (void)lyd_value_get_canonical(schema->module->ctx, value);
-        ((struct lyd_node_term *)node)->value = *value;
-    }
-    return node;
-}
-
-/* @param[out] first To be freed with free_nodes(), also on failure. */
-static bool make_children(const struct lysc_node *schema, struct lyd_node_inner *parent,
-                          struct lyd_node **first)
-{
-    *first = NULL;
-    for (const struct lysc_node *child = lysc_node_child(schema); child; child = child->next) {
-        if (!is_implicit(child) || !is_constant(child))
+    struct lyd_node **shared = (struct lyd_node **)&((struct lysc_node *)instance->schema)->priv;
+    struct lyd_node *child, *next;
+    LY_LIST_FOR_SAFE(lyd_child(instance), next, child)
+    {
+        if (child->schema->nodetype == LYS_LIST && !share_from(child))
+            return false;
+        if (child->schema->parent != instance->schema || !is_implicit(child->schema) ||
+            !is_constant(child->schema))
             continue;
-        struct lyd_node *node = make_node(child);
-        struct lyd_node_inner *inner = (struct lyd_node_inner *)node;
-        if (!node)
+        lyd_unlink_tree(child);
+        if (lyd_insert_sibling(*shared, child, shared)) {
+            lyd_free_tree(child);
             return false;
-        node->parent = parent;
-        if (*first) {
-            node->prev = (*first)->prev;
-            node->prev->next = node;
-        } else {
-            *first = node;
         }
-        (*first)->prev = node;
-        if (child->nodetype == LYS_CONTAINER && !make_children(child, inner, &inner->child))
-            return false;
     }
     return true;
 }
 
-static bool share_in(struct lysc_node *list)
+/* libyang makes the text of some values when it is first asked for it, which no two threads may. */
+static LY_ERR settle_default(struct lysc_node *schema, void *arg, ly_bool *skip)
 {
-    struct lyd_node *first;
-    const bool made = make_children(list, NULL, &first);
-    list->priv = first;
-    return made;
-}
-
-static bool hashes_agree(const struct lysc_node *top)
-{
-    struct lyd_node *node = NULL;
-    const bool agree =
-        !lyd_new_inner(NULL, top->module, top->name, 0, &node) && node->hash == node_hash(node);
-    lyd_free_tree(node);
-    return agree;
+    const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)schema;
+    if (schema->nodetype == LYS_LEAF && leaf->dflt)
+        (void)lyd_value_get_canonical(schema->module->ctx, leaf->dflt);
+    return LY_SUCCESS;
 }
 
 bool defaults_share(const struct ly_ctx *ctx)
 {
-    struct lysc_node *list = long_list(ctx);
-    if (!list || !hashes_agree(list->parent))
+    const struct lys_module *module;
+    struct lyd_node *tree = NULL;
+    uint32_t index = 0;
+    while ((module = ly_ctx_get_module_iter(ctx, &index)))
+        if (module->implemented)
+            lysc_module_dfs_full(module, settle_default, NULL);
+    if (!long_list(ctx))
         return true;
-    for (const struct lysc_node *child = lysc_node_child(list); child; child = child->next)
-        if (child->nodetype == LYS_LIST && !share_in((struct lysc_node *)child))
-            return false;
-    return share_in(list);
+    const bool shared = !lyd_parse_data_mem(ctx, SAMPLE, LYD_XML, LYD_PARSE_ONLY, 0, &tree) &&
+                        !lyd_new_implicit_tree(lyd_child(tree), LYD_IMPLICIT_NO_STATE, NULL) &&
+                        share_from(lyd_child(tree));
+    lyd_free_all(tree);
+    return shared;
 }
 
 void defaults_free(const struct ly_ctx *ctx)
@@ -129,8 +96,8 @@ void defaults_free(const struct ly_ctx *ctx)
     if (!list)
         return;
     for (const struct lysc_node *child = lysc_node_child(list); child; child = child->next)
-        free_nodes(child->priv);
-    free_nodes(list->priv);
+        lyd_free_siblings(child->priv);
+    lyd_free_siblings(list->priv);
 }
 
 /* The first of some siblings that has a schema, or NULL. */

@@ -15,7 +15,10 @@
 #include <libyang/libyang.h>
 #include <stdbool.h>
 
-/** Make the shared defaults of the very long lists. @return false for want of memory. */
+/**
+ * Make the shared defaults of the very long lists, and the canonical text of every default.
+ * @return false for want of memory.
+ */
 bool defaults_share(const struct ly_ctx *ctx);
 
 /** Free them, before the context. */

@@ -54,10 +54,7 @@ bool libyang_has_metadata(const struct lyd_node *node);
  */
 void libyang_drop_order(struct lyd_node *node);
 
-/** Add bytes to a hash as libyang does. A call without bytes ends the hash. */
-uint32_t libyang_hash(uint32_t hash, const char *bytes, size_t length);
-
-/** Whether libyang leaves two neighbouring instances of a list in this order. */
-bool libyang_in_order(const struct lyd_node *first, const struct lyd_node *second);
+/** Whether libyang prints a prefix in XML also for an identity of the leaf's own module. */
+bool libyang_prefixes_own_identities(void);
 
 #endif

@@ -75,23 +75,7 @@ void libyang_drop_order(struct lyd_node *node)
 {
 }
 
-/* It sorts nothing. */
-bool libyang_in_order(const struct lyd_node *first, const struct lyd_node *second)
+bool libyang_prefixes_own_identities(void)
 {
     return true;
-}
-
-/* Jenkins's "one at a time", which this version does not export. */
-uint32_t libyang_hash(uint32_t hash, const char *bytes, size_t length)
-{
-    for (size_t i = 0; i < length; i++) {
-        hash += (uint32_t)bytes[i];
-        hash += hash << 10;
-        hash ^= hash >> 6;
-    }
-    if (bytes)
-        return hash;
-    hash += hash << 3;
-    hash ^= hash >> 11;
-    return hash + (hash << 15);
 }

@@ -225,22 +225,7 @@ void libyang_drop_order(struct lyd_node *node)
     lyd_free_meta_single(meta);
 }
 
-bool libyang_in_order(const struct lyd_node *first, const struct lyd_node *second)
+bool libyang_prefixes_own_identities(void)
 {
-    const struct lyd_node *one = lyd_child(first), *other = lyd_child(second);
-    int order = 0;
-    if (lysc_is_userordered(first->schema))
-        return true;
-    for (; !order && one && lysc_is_key(one->schema); one = one->next, other = other->next) {
-        const struct lyd_value *value = &((const struct lyd_node_term *)one)->value;
-        order = value->realtype->plugin->sort(LYD_CTX(one), value,
-                                              &((const struct lyd_node_term *)other)->value);
-    }
-    return order < 0;
-}
-
-/* It is xxHash where libyang was built with that. */
-uint32_t libyang_hash(uint32_t hash, const char *bytes, size_t length)
-{
-    return lyht_hash_multi(hash, bytes, length);
+    return false;
 }

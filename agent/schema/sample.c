@@ -9,6 +9,7 @@ static const char model[] = "module x {"
                             "  import ietf-inet-types { prefix inet; }"
                             "  leaf xpath { type yang:xpath1.0; }"
                             "  leaf ipv4 { type inet:ipv4-address-no-zone; }"
+                            "  leaf ipv6 { type inet:ipv6-address-no-zone; }"
                             "  leaf any { type union { type string; type int8; } }"
                             "}";
 
@@ -34,7 +35,8 @@ enum outcome sample_make(const char *const *search, struct modules *files, struc
     const struct lysc_node *first = module->compiled->data;
     sample->xpath = type_of(first);
     sample->ipv4 = type_of(first->next);
-    sample->any = type_of(first->next->next);
+    sample->ipv6 = type_of(first->next->next);
+    sample->any = type_of(first->next->next->next);
     return DONE;
 }
 

@@ -18,6 +18,7 @@ struct sample {
     struct lysc_type
         *xpath; /**< yang:xpath1.0. This one and those that follow are of the context. */
     struct lysc_type *ipv4; /**< inet:ipv4-address-no-zone. */
+    struct lysc_type *ipv6; /**< inet:ipv6-address-no-zone. */
     struct lysc_type *any;  /**< A union. */
 };
 

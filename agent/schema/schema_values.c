@@ -3,10 +3,11 @@
  *
  * libyang 2.1 tries the patterns of a union's types anew each time that it makes, hashes or
  * validates a value: a list whose key is an address costs most of its time there. What it does is
- * kept, but for two things that need no trial: which type a value has is seen in it, and what is
- * written like 192.0.2.1 is an IPv4 address. Only unions whose types look at nothing but the value
- * are dealt with, so there is nothing to validate in them later.
+ * kept, but for two things that need no trial: which type a value has is seen in it, and an
+ * address in its canonical form fits the patterns. Only unions whose types look at nothing but the
+ * value are dealt with, so there is nothing to validate in them later.
  */
+#include <arpa/inet.h>
 #include <endian.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,31 +24,26 @@
 /* libyang's way with unions. */
 static const struct lyplg_type *union_type;
 static struct lyplg_type plain_union;   /* ours, of any types that look at the value alone */
-static struct lyplg_type address_union; /* of which the first is an IPv4 address */
+static struct lyplg_type address_union; /* of an IPv4 and an IPv6 address */
 
-/* One number of a dotted quad: no sign, no needless zero, at most 255. */
-static const char *read_octet(const char *at, const char *end, unsigned char *octet)
+/*
+ * An address that is written canonically, as libyang writes a value of such a union in binary.
+ * @return Its size; 0 of any other text.
+ */
+static size_t read_address(const char *value, size_t length, unsigned char *binary)
 {
-    const char *begin = at;
-    unsigned number = 0;
-    while (at < end && at - begin < 3 && *at >= '0' && *at <= '9')
-        number = number * 10 + (unsigned)(*at++ - '0');
-    if (at == begin || number > 255 || (*begin == '0' && at - begin > 1))
-        return NULL;
-    *octet = (unsigned char)number;
-    return at;
-}
-
-/* Whether a text is an IPv4 address, as it is written canonically. */
-static bool read_quad(const char *text, size_t length, unsigned char quad[4])
-{
-    const char *at = text, *end = text + length;
-    for (int i = 0; i < 4 && at; i++) {
-        at = read_octet(at, end, &quad[i]);
-        if (at && i < 3)
-            at = at < end && *at == '.' ? at + 1 : NULL;
-    }
-    return at == end;
+    char text[INET6_ADDRSTRLEN], canonical[INET6_ADDRSTRLEN];
+    if (length >= sizeof(text) || memchr(value, 0, length))
+        return 0;
+    *(char *)mempcpy(text, value, length) = '\0';
+    if (inet_pton(AF_INET, text, binary + INDEX_SIZE) == 1) /* which refuses needless zeros */
+        return INDEX_SIZE + sizeof(struct in_addr);
+    binary[0] = 1;
+    return inet_pton(AF_INET6, text, binary + INDEX_SIZE) == 1 && !strchr(text, '.') &&
+                   inet_ntop(AF_INET6, binary + INDEX_SIZE, canonical, sizeof(canonical)) &&
+                   !strcmp(text, canonical)
+               ? INDEX_SIZE + sizeof(struct in6_addr)
+               : 0;
 }
 
 static LY_ERR note_canonical(const struct ly_ctx *ctx, struct lyd_value *value, const char *text,
@@ -62,20 +58,22 @@ static LY_ERR note_canonical(const struct ly_ctx *ctx, struct lyd_value *value, 
     return result;
 }
 
-/* An IPv4 address is stored as if it had been read from libyang's binary format. */
+/* An address is stored as if it had been read from libyang's binary format. */
 static LY_ERR store_address(const struct ly_ctx *ctx, const struct lysc_type *type,
                             const void *value, size_t length, uint32_t options,
                             LY_VALUE_FORMAT format, void *prefixes, uint32_t hints,
                             const struct lysc_node *node, struct lyd_value *storage,
                             struct lys_glob_unres *unresolved, struct ly_err_item **err)
 {
-    unsigned char binary[INDEX_SIZE + 4] = {0};
-    if (format == LY_VALUE_LYB || !(hints & LYD_VALHINT_STRING) ||
-        !read_quad(value, length, binary + INDEX_SIZE))
+    unsigned char binary[INDEX_SIZE + sizeof(struct in6_addr)] = {0};
+    const size_t size = format == LY_VALUE_LYB || !(hints & LYD_VALHINT_STRING)
+                            ? 0
+                            : read_address(value, length, binary);
+    if (!size)
         return union_type->store(ctx, type, value, length, options, format, prefixes, hints, node,
                                  storage, unresolved, err);
-    LY_ERR result = union_type->store(ctx, type, binary, sizeof(binary), 0, LY_VALUE_LYB, NULL,
-                                      hints, node, storage, unresolved, err);
+    LY_ERR result = union_type->store(ctx, type, binary, size, 0, LY_VALUE_LYB, NULL, hints, node,
+                                      storage, unresolved, err);
     if (!result)
         result = note_canonical(ctx, storage, value, length);
     if (options & LYPLG_TYPE_STORE_DYNAMIC)
@@ -155,13 +153,19 @@ static bool is_known(const struct lysc_type *type, const struct lysc_type *known
     return true;
 }
 
-static LY_ERR relieve(struct lysc_node *node, void *known, ly_bool *skip)
+static bool is_address(const struct lysc_type_union *type, const struct sample *sample)
+{
+    return LY_ARRAY_COUNT(type->types) >= 2 && is_known(type->types[0], sample->ipv4) &&
+           is_known(type->types[1], sample->ipv6);
+}
+
+static LY_ERR relieve(struct lysc_node *node, void *sample, ly_bool *skip)
 {
     struct lysc_type *type =
         node->nodetype & (LYS_LEAF | LYS_LEAFLIST) ? ((struct lysc_node_leaf *)node)->type : NULL;
     struct lysc_type_union *members = (struct lysc_type_union *)type;
     if (type && type->basetype == LY_TYPE_UNION && type->plugin == union_type && is_plain(members))
-        type->plugin = is_known(members->types[0], known) ? &address_union : &plain_union;
+        type->plugin = is_address(members, sample) ? &address_union : &plain_union;
     return LY_SUCCESS;
 }
 
@@ -177,5 +181,5 @@ void schema_quicken_values(struct ly_ctx *ctx, const struct sample *sample)
     address_union.store = store_address;
     while ((module = ly_ctx_get_module_iter(ctx, &index)))
         if (module->implemented)
-            lysc_module_dfs_full(module, relieve, sample->ipv4);
+            lysc_module_dfs_full(module, relieve, (void *)sample);
 }

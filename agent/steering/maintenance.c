@@ -61,7 +61,7 @@ static bool is_real(const struct lyd_node *node)
 
 static bool configures_order(const struct entry *server)
 {
-    const struct lyd_node *child = lyd_child(entry_shape(server));
+    const struct lyd_node *child = lyd_child(server->node);
     while (child && !(is_real(child) && leaf_value(child, "maintenance/order")))
         child = child->next;
     return child;

@@ -16,17 +16,13 @@
 struct edit_arguments {
     struct lyd_node *edit;
     enum edit_operation operation;
-    bool once; /* it is made once and not again */
 };
 
 static enum outcome make_edited(const struct schema *schema, const struct snapshot *base,
                                 const void *arg, struct snapshot **target, struct error *err)
 {
     const struct edit_arguments *arguments = arg;
-    return arguments->once
-               ? edit_snapshot_taking(schema, base, arguments->edit, arguments->operation, target,
-                                      err)
-               : edit_snapshot(schema, base, arguments->edit, arguments->operation, target, err);
+    return edit_snapshot(schema, base, arguments->edit, arguments->operation, target, err);
 }
 
 static enum outcome change_datastore(struct agent *agent, enum datastore datastore,
@@ -89,8 +85,7 @@ enum outcome datastore_edit(struct agent *agent, enum datastore datastore,
                             const struct origin *origin, struct lyd_node *edit,
                             enum default_operation operation, bool test_only, struct error *err)
 {
-    struct edit_arguments arguments = {edit, edit_operation_by_default(operation),
-                                       datastore == DATASTORE_CANDIDATE && !test_only};
+    struct edit_arguments arguments = {edit, edit_operation_by_default(operation)};
     return change_datastore(agent, datastore, origin, &arguments, test_only, err);
 }
 

@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/long_lists.h"
 #include "agent/datastore/plain.h"
 #include "agent/datastore/references.h"
 #include "agent/transaction/transaction.h"
@@ -286,21 +285,13 @@ static enum outcome validate_in_company(const struct schema *schema, const struc
     return outcome;
 }
 
-/* Of a long entry an excerpt is enough, unless validation has to add or remove nodes. */
 static enum outcome validate_entry(const struct schema *schema, const struct snapshot *target,
                                    const struct change *change, struct verdict *verdict,
                                    bool *whole, struct error *err)
 {
-    struct entry *entry = (struct entry *)change->after, *valid = NULL, *checked = NULL;
-    struct entry *excerpt = long_lists_excerpt(change->before, entry);
+    struct entry *valid = NULL;
     enum outcome outcome =
-        excerpt ? validate_in_company(schema, target, excerpt, &checked, whole, err) : DONE;
-    if (checked && long_lists_untouched(excerpt->node, checked->node))
-        outcome = entry_accept(entry, &valid, err);
-    else if (outcome == DONE && !*whole)
-        outcome = validate_in_company(schema, target, entry, &valid, whole, err);
-    entry_unref(excerpt);
-    entry_unref(checked);
+        validate_in_company(schema, target, (struct entry *)change->after, &valid, whole, err);
     if (outcome == DONE && !*whole)
         outcome = keep(verdict, change->before, valid, err);
     return outcome;

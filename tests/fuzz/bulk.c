@@ -1,13 +1,27 @@
 /*
- * The bulk of a large configuration: a text comes to the same whether its like instances are made
- * by patterns, or libyang parses and validates each.
+ * The bulk of a large configuration: a text comes to the same whether its instances are cut out or
+ * not, and libyang makes the same of each virtual server that the quick validation finds valid.
  */
 #include "tests/fuzz/fuzz.h"
 
 #include "agent/datastore/document.h"
+#include "agent/schema/defaults.h"
 
 /* White space that makes a text long enough to have a bulk. */
 #define PADDING 16384
+
+static void compare_with_libyang(const struct entry *entry)
+{
+    struct lyd_node *tree, *node;
+    struct entry *bare, *valid;
+    if (!entry_copy_as_stored(entry, &tree, &node))
+        abort();
+    edit_drop_defaults(node);
+    if (entry_new(entry->unit, tree, NULL, &bare, NULL) != DONE ||
+        entry_validate_taken(schema, bare, &valid, NULL) != DONE || !entry_same(entry, valid))
+        abort();
+    entry_unref(valid);
+}
 
 /* @return The valid configuration, or NULL if the text is refused. */
 static struct snapshot *load(const char *xml)
@@ -18,6 +32,9 @@ static struct snapshot *load(const char *xml)
     enum outcome outcome = document_read_bare(schema, xml, strlen(xml), &document, &error);
     if (outcome == DONE)
         outcome = edit_snapshot(schema, base, document.config, EDIT_MERGE, &edited, &error);
+    for (size_t i = 0; outcome == DONE && i < edited->count; i++)
+        if (edited->entries[i]->valid && defaults_are_shared(edited->entries[i]->node->schema))
+            compare_with_libyang(edited->entries[i]);
     if (outcome == DONE)
         outcome = transaction_validate(schema, base, edited, &valid, &error);
     if (outcome == FAILED)

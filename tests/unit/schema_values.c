@@ -40,6 +40,15 @@ static const char *const addresses[] = {"192.0.2.1",
                                         "2001:DB8::1",
                                         "2001:db8:0:0:0:0:0:1",
                                         "::ffff:192.0.2.1",
+                                        "2001:db8::1",
+                                        "::",
+                                        "1::",
+                                        "1:2:3:4:5:6:7:8",
+                                        "::3:4:5:6:7:8",
+                                        "1:2:3:4:5:6::",
+                                        "::2:3:4:5:6:7:8",
+                                        "fe80::1%eth0",
+                                        "1::2::3",
                                         "10.1.2.3",
                                         "17",
                                         "0x11",
@@ -101,7 +110,7 @@ static void a_value_is_what_libyang_alone_makes_of_it(void **state)
             free(wanted);
         }
     /* More where libyang 3 does not look at a pattern that a type adds to that of an address. */
-    assert_in_range(accepted, 7 + 4, 7 + 7);
+    assert_in_range(accepted, 14 + 4, 14 + 7);
     ly_ctx_destroy(quick);
     ly_ctx_destroy(alone);
 }

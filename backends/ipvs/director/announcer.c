@@ -393,9 +393,8 @@ static void prepare(struct ipvs_engine *engine, struct side going, struct side c
         enter(announcer, leaf_value(going.entries[i]->node, "name"), NULL);
     for (size_t i = 0; i < coming.count; i++) {
         const struct lyd_node *server = coming.entries[i]->node;
-        struct ipvs_offer *offer = ipvs_announce_of(entry_shape(coming.entries[i]))
-                                       ? enter(announcer, leaf_value(server, "name"), server)
-                                       : NULL;
+        struct ipvs_offer *offer =
+            ipvs_announce_of(server) ? enter(announcer, leaf_value(server, "name"), server) : NULL;
         if (offer)
             judge_early(announcer, offer, server);
     }
@@ -421,7 +420,7 @@ static bool follow_running(struct ipvs_announcer *announcer, const struct entry 
 {
     bool any = false;
     for (size_t i = 0; i < count; i++) {
-        if (!ipvs_announce_of(entry_shape(entries[i])))
+        if (!ipvs_announce_of(entries[i]->node))
             continue;
         const char *name = leaf_value(entries[i]->node, "name");
         const struct lyd_node *server = find_server(announcer, name);

@@ -62,9 +62,7 @@ static void read_dscp(struct filter_settings *settings, enum filter_feature feat
 
 bool filter_settings_may_be_in(const struct entry *entry)
 {
-    const struct lyd_node *shape = entry_shape(entry), *nat = child_node(shape, "source-nat");
-    /* Entries of one shape differ in their values, so an explicit source-nat may be true. */
-    return (nat && !(nat->flags & LYD_DEFAULT)) || filter_settings_of(shape).features;
+    return filter_settings_of(entry->node).features;
 }
 
 /* Each changed virtual server comes here, so its children are looked at once. */

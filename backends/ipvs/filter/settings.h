@@ -46,7 +46,7 @@ extern const char *const filter_server_lists[FILTER_SERVER_LISTS];
 /** Read the settings of a virtual server. @param node NULL has none. */
 struct filter_settings filter_settings_of(const struct lyd_node *node);
 
-/** Whether a virtual server may have settings, told from entry_shape() alone. false is certain. */
+/** Whether a virtual server has settings. */
 bool filter_settings_may_be_in(const struct entry *entry);
 
 /** Whether two virtual servers have the same settings. */

@@ -156,8 +156,7 @@ enum outcome ipvs_ids_of(const struct lyd_node *node, struct ipvs_ids *ids, stru
 
 bool ipvs_is_group(const struct entry *entry)
 {
-    const struct lyd_node *shape = entry_shape(entry);
-    return ipvs_group_member(lyd_child(shape)) || child_node(shape, IPVS_EXTRA_PORT);
+    return ipvs_group_member(lyd_child(entry->node)) || child_node(entry->node, IPVS_EXTRA_PORT);
 }
 
 size_t ipvs_groups_in(const struct entry *const *entries, size_t count)

@@ -1,6 +1,6 @@
 /*
- * Many new entries in one edit: those that are valid because of their form or a pattern alone are
- * what validation makes of each that is given alone.
+ * The quick validation: an entry that it finds valid is what libyang makes of the same, whether it
+ * comes in an edit, in the bulk of a file, or from the journal.
  *
  * NORIA_SEED and NORIA_EDITS choose another sequence of random edits and its length.
  */
@@ -12,20 +12,27 @@
 
 #include <cmocka.h>
 
-#define ENTRIES 40
+#define ENTRIES 12
 #define EDITS 300
 
 static struct snapshot *empty;
 
-/* What the entries of one edit came to. */
-static unsigned by_form, by_pattern, valid_alone, refused_alone;
+/* What the entries came to. */
+static unsigned quick, valid_alone, refused_alone;
 
 /* A virtual server: the elements are chosen by a number, the values at random near the rules. */
 static void write_server(FILE *out, unsigned number, unsigned chosen)
 {
     fprintf(out, "<virtual-server%s><name>s%u</name>", pick(30) ? "" : " nc:operation=\"create\"",
             number);
-    if (chosen & 1)
+    if ((chosen & 0x1c01) == 0x1c01)
+        fprintf(out,
+                "<member><name>m</name><address>%s</address><prefix-length>%u</prefix-length>"
+                "<port>%u</port></member>",
+                pick(2) ? "192.0.2.0" : "2001:db8::", pick(2) ? 28 : 120, pick(4) * 40);
+    else if (chosen & 1 && !pick(3))
+        fprintf(out, "<address>2001:db8::%x</address><port>%u</port>", number, pick(4) * 40);
+    else if (chosen & 1)
         fprintf(out, "<address>192.0.2.%u</address><port>%u</port>", number, pick(4) * 40);
     else
         fprintf(out, "<firewall-mark>%u</firewall-mark>", 1 + number);
@@ -39,6 +46,17 @@ static void write_server(FILE *out, unsigned number, unsigned chosen)
         fprintf(out, "<forwarding-method>%s</forwarding-method>", pick(2) ? "dr" : "nat");
     if (chosen & 32)
         fprintf(out, "<description>a&lt;b&gt; &amp; \"%u\"</description>", number);
+    if (chosen & 0x2000)
+        fprintf(out, "<scheduler>%s</scheduler>", pick(2) ? "rr" : "sh");
+    if (chosen & 0x4000 && !pick(3))
+        fprintf(out, "<tunnel>%s%s%s</tunnel>",
+                pick(2)   ? ""
+                : pick(2) ? "<type>gue</type>"
+                          : "<type>gre</type>",
+                pick(3) ? "" : "<port>1</port>",
+                pick(2)   ? ""
+                : pick(2) ? "<checksum>full</checksum>"
+                          : "<checksum>remote</checksum>");
     for (unsigned i = 0; i < (chosen >> 6) % 4; i++) {
         fprintf(out, "<real-server><address>10.0.%u.%u</address><port>%u</port>", pick(300) ? i : 0,
                 number, pick(4) * 40);
@@ -111,16 +129,21 @@ static char *edit_of(const struct instances *instances, size_t first, size_t cou
     return text;
 }
 
-static void make_instances(struct instances *instances)
+static const struct unit *pick_unit(void)
 {
     const struct unit *unit;
-    unsigned chosen[3];
-    size_t size;
     do
         unit = pick(2) ? &schema->units[pick((unsigned)schema->unit_count)]
                        : schema_unit_find(schema,
                                           "/noria-virtual-server:virtual-servers/virtual-server");
     while (!unit->config || !unit->list || unit->list->parent != unit->top);
+    return unit;
+}
+
+static void make_instances(const struct unit *unit, struct instances *instances)
+{
+    unsigned chosen[3];
+    size_t size;
     bool servers = !strcmp(unit->list->name, "virtual-server") && pick(4);
     instances->top = unit->top;
     for (unsigned i = 0; i < 3; i++)
@@ -168,41 +191,47 @@ static void assert_same_entry(const struct entry *entry, const struct entry *wan
     free(printed);
 }
 
-/* All that is in a snapshot is what validation makes of the same in another, whose is not valid. */
-static void assert_as_validated(const struct snapshot *snapshot, const struct snapshot *bare)
+/* What libyang alone makes of an entry's text; NULL if it refuses it. */
+static struct entry *by_libyang(const struct entry *entry, struct entry **restored)
 {
-    assert_int_equal(snapshot->count, bare->count);
-    for (size_t i = 0; i < snapshot->count; i++) {
-        struct entry *given = bare->entries[i], *valid = NULL;
-        const struct entry *entry = snapshot->entries[i];
-        struct error error = {0};
-        if (!entry->unit->list || schema->rules[entry->unit->rank].whole)
-            continue;
-        enum outcome outcome = entry_validate(schema, given, &valid, &error);
-        valid_alone += outcome == DONE;
-        refused_alone += outcome != DONE;
-        by_form += entry->valid;
-        by_pattern += entry->model != NULL;
-        if (entry->valid && outcome != DONE)
-            fail_msg("%s\nis valid, but: %s %s", entry_text(entry), error.path, error.message);
-        assert_false(given->valid);
-        if (entry->valid)
-            assert_same_entry(entry, valid);
-        else
-            assert_same_entry(entry, given);
-        entry_unref(valid);
-        error_clear(&error);
-    }
+    const struct unit *unit = entry->unit;
+    struct entry *bare = NULL, *valid = NULL;
+    struct lyd_node *tree = NULL, *copy = NULL;
+    char *xml;
+    assert_true(asprintf(&xml, "<%s xmlns=\"%s\">%s</%s>", unit->top->name, unit->top->module->ns,
+                         entry_text(entry), unit->top->name) > 0);
+    assert_int_equal(lyd_parse_data_mem(schema->ctx, xml, LYD_XML, LYD_PARSE_ONLY, 0, &tree), 0);
+    free(xml);
+    assert_int_equal(lyd_dup_single(tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &copy), 0);
+    assert_int_equal(entry_new(unit, tree, entry, &bare, NULL), DONE);
+    if (entry_validate_taken(schema, bare, &valid, NULL) == DONE)
+        assert_int_equal(entry_restore(unit, copy, entry, restored, NULL), DONE);
+    else
+        lyd_free_all(copy);
+    ly_err_clean(schema->ctx, NULL);
+    return valid;
 }
 
-static enum outcome edit_taking(const char *xml, struct snapshot **edited, struct lyd_node **left)
+static void assert_as_validated(const struct snapshot *snapshot)
 {
-    struct error error = {0};
-    assert_int_equal(
-        lyd_parse_data_mem(schema->ctx, xml, LYD_XML, LYD_PARSE_ONLY | LYD_PARSE_OPAQ, 0, left), 0);
-    enum outcome outcome = edit_snapshot_taking(schema, empty, *left, EDIT_MERGE, edited, &error);
-    error_clear(&error);
-    return outcome;
+    for (size_t i = 0; i < snapshot->count; i++) {
+        const struct entry *entry = snapshot->entries[i];
+        struct entry *restored = NULL;
+        if (!entry->unit->list || schema->rules[entry->unit->rank].whole)
+            continue;
+        struct entry *valid = by_libyang(entry, &restored);
+        valid_alone += valid != NULL;
+        refused_alone += valid == NULL;
+        quick += entry->valid;
+        if (entry->valid && !valid)
+            fail_msg("libyang refuses %s", entry_text(entry));
+        if (entry->valid)
+            assert_same_entry(entry, valid);
+        if (valid)
+            assert_same_entry(restored, valid);
+        entry_unref(restored);
+        entry_unref(valid);
+    }
 }
 
 /* As a configuration file, which white space makes long enough to have a bulk. */
@@ -221,87 +250,51 @@ static enum outcome edit_in_bulk(const struct snapshot *base, const char *xml,
     return outcome;
 }
 
-static void check_edit(const struct instances *instances)
+/* All instances in one edit, and then the others merged into them: defaults come and go. */
+static void check_edit(const struct instances *instances, const struct instances *others)
 {
-    struct error error = {0};
-    struct snapshot *bare = snapshot_ref(empty), *together = NULL, *taken = NULL, *bulk = NULL;
-    struct lyd_node *left = NULL;
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < ENTRIES && outcome == DONE; i++) {
-        char *one = edit_of(instances, i, 1);
-        struct snapshot *next = NULL;
-        outcome = edit_by_xml(bare, one, EDIT_MERGE, &next, &error);
+    struct snapshot *base = snapshot_ref(empty);
+    for (int round = 0; round < 2 && base; round++) {
+        struct snapshot *edited = NULL, *bulk = NULL;
+        char *all = edit_of(round ? others : instances, 0, ENTRIES);
+        const enum outcome outcome = edit_by_xml(base, all, EDIT_MERGE, &edited, NULL);
+        assert_int_equal(edit_in_bulk(base, all, &bulk), outcome);
         if (outcome == DONE) {
-            snapshot_unref(bare);
-            bare = next;
+            assert_as_validated(edited);
+            assert_as_validated(bulk);
+            assert_int_equal(bulk->count, edited->count);
+            for (size_t i = 0; i < bulk->count; i++)
+                assert_string_equal(entry_text(bulk->entries[i]), entry_text(edited->entries[i]));
         }
-        error_clear(&error);
-        free(one);
+        snapshot_unref(bulk);
+        snapshot_unref(base);
+        base = edited;
+        free(all);
     }
-    char *all = edit_of(instances, 0, ENTRIES);
-    assert_int_equal(edit_by_xml(empty, all, EDIT_MERGE, &together, &error), outcome);
-    assert_int_equal(edit_taking(all, &taken, &left), outcome);
-    assert_int_equal(edit_in_bulk(empty, all, &bulk), outcome);
-    if (outcome == DONE) {
-        lyd_free_all(left);
-        left = NULL;
-        assert_as_validated(together, bare);
-        assert_as_validated(taken, bare);
-        assert_as_validated(bulk, bare);
-    }
-    lyd_free_all(left);
-    error_clear(&error);
-    snapshot_unref(bulk);
-    snapshot_unref(taken);
-    snapshot_unref(together);
-    snapshot_unref(bare);
-    free(all);
+    snapshot_unref(base);
 }
 
-static void what_is_valid_by_its_form_is_as_validated(void **state)
+static void what_is_found_valid_is_as_libyang_makes_it(void **state)
 {
     const char *seed = getenv("NORIA_SEED"), *count = getenv("NORIA_EDITS");
     unsigned edits = count ? (unsigned)atoi(count) : EDITS;
     srandom(seed ? (unsigned)atoi(seed) : 1);
     for (unsigned i = 0; i < edits; i++) {
-        struct instances instances;
-        make_instances(&instances);
-        check_edit(&instances);
-        for (size_t t = 0; t < ENTRIES; t++)
+        const struct unit *unit = pick_unit();
+        struct instances instances, others;
+        make_instances(unit, &instances);
+        make_instances(unit, &others);
+        check_edit(&instances, &others);
+        for (size_t t = 0; t < ENTRIES; t++) {
             free(instances.texts[t]);
+            free(others.texts[t]);
+        }
     }
-    printf("%u valid, of these %u by form, and of those %u by a pattern; %u refused\n", valid_alone,
-           by_form, by_pattern, refused_alone);
+    printf("%u valid, of these %u by the quick way; %u refused\n", valid_alone, quick,
+           refused_alone);
     /* A sequence in which nothing was decided would show nothing. */
-    assert_true(by_form > valid_alone / 2 && by_form < valid_alone && by_pattern > by_form / 10);
+    assert_true(quick > valid_alone / 2 && quick < valid_alone);
     assert_true(refused_alone > edits * ENTRIES / 20);
-}
-
-/* What is taken is gone from the edit, and what is refused is still in it. */
-static void a_refused_element_stays_in_the_edit(void **state)
-{
-    struct snapshot *edited = NULL;
-    struct lyd_node *left, *child;
-    char *text;
-    size_t size, count = 0;
-    FILE *out = open_memstream(&text, &size);
-    fputs(SERVERS, out);
-    for (unsigned i = 0; i < 20; i++)
-        fprintf(out,
-                "<virtual-server><name>s%u</name><address>192.0.2.%u</address><port>80</port>"
-                "</virtual-server>",
-                i, i);
-    fputs("<virtual-server><name>t</name><enabled nc:operation=\"delete\"/></virtual-server>" END,
-          out);
-    fclose(out);
-    assert_int_equal(edit_taking(text, &edited, &left), REFUSED);
-    LY_LIST_FOR(lyd_child(left), child)
-    count++;
-
-    assert_true(count < 20);
-    assert_string_equal(lyd_get_value(lyd_child(lyd_child(left)->prev)), "t");
-    lyd_free_all(left);
-    free(text);
 }
 
 /* Twenty virtual servers; the last one ends with a text. To be freed. */
@@ -335,7 +328,7 @@ static void the_bulk_is_merged_into_what_is_there(void **state)
     struct snapshot *first = NULL, *same = NULL, *more = NULL;
     char *xml = twenty("10.0.0.2", "10.0.0.2"), *other = twenty("10.0.0.3", "10.0.0.3");
     assert_int_equal(edit_in_bulk(empty, xml, &first), DONE);
-    assert_non_null(last_server(first)->model); /* though its ports are not the model's */
+    assert_true(last_server(first)->valid);
     assert_int_equal(edit_in_bulk(first, xml, &same), DONE);
     assert_ptr_equal(last_server(same), last_server(first));
     assert_int_equal(edit_in_bulk(first, other, &more), DONE);
@@ -359,6 +352,48 @@ static void a_mistake_in_the_bulk_is_refused(void **state)
     }
 }
 
+/* Edit the last of twenty virtual servers. @param[in,out] snapshot One reference. */
+static void edit_last(struct snapshot **snapshot, const char *content)
+{
+    struct snapshot *edited = NULL;
+    char *xml;
+    assert_true(asprintf(&xml, SERVERS "<virtual-server><name>s19</name>%s</virtual-server>" END,
+                         content) > 0);
+    assert_int_equal(edit_by_xml(*snapshot, xml, EDIT_MERGE, &edited, NULL), DONE);
+    snapshot_unref(*snapshot);
+    *snapshot = edited;
+    free(xml);
+}
+
+static void a_row_that_comes_back_keeps_its_number(void **state)
+{
+    struct snapshot *edited = NULL;
+    char *xml = twenty("10.0.0.2", "10.0.0.2");
+    assert_int_equal(edit_in_bulk(empty, xml, &edited), DONE);
+    edit_last(&edited, "<real-server nc:operation=\"delete\"><address>10.0.0.1</address>"
+                       "<port>8019</port></real-server>");
+    edit_last(&edited, "<real-server><address>10.0.0.1</address><port>8019</port></real-server>");
+    assert_true(last_server(edited)->valid);
+    assert_int_equal(last_server(edited)->row_count, 2);
+    assert_int_equal(last_server(edited)->last_row, 2);
+    snapshot_unref(edited);
+    free(xml);
+}
+
+/* The default of the protocol is still there. */
+static void a_case_without_its_nodes_is_refused(void **state)
+{
+    struct snapshot *edited = NULL;
+    struct entry *valid = NULL;
+    char *xml = twenty("10.0.0.2", "10.0.0.2");
+    assert_int_equal(edit_in_bulk(empty, xml, &edited), DONE);
+    edit_last(&edited, "<address nc:operation=\"delete\"/><port nc:operation=\"delete\"/>");
+    assert_int_equal(entry_validate(schema, (struct entry *)last_server(edited), &valid, NULL),
+                     REFUSED);
+    snapshot_unref(edited);
+    free(xml);
+}
+
 static int given_empty(void **state)
 {
     struct error error = {0};
@@ -373,8 +408,9 @@ static int forget_empty(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(what_is_valid_by_its_form_is_as_validated),
-                                       cmocka_unit_test(a_refused_element_stays_in_the_edit),
+    const struct CMUnitTest tests[] = {cmocka_unit_test(what_is_found_valid_is_as_libyang_makes_it),
+                                       cmocka_unit_test(a_row_that_comes_back_keeps_its_number),
+                                       cmocka_unit_test(a_case_without_its_nodes_is_refused),
                                        cmocka_unit_test(the_bulk_is_merged_into_what_is_there),
                                        cmocka_unit_test(a_mistake_in_the_bulk_is_refused)};
     return cmocka_run_group_tests(tests, given_empty, forget_empty);
