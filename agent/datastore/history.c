@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,11 +25,15 @@
 /* How often to look again where a fold has moved a file meanwhile. */
 #define ATTEMPTS 10
 
+/* To read and check a file of this size takes a millisecond. */
+#define LARGE_FILE (1 << 20)
+
 /* A file of the journal, or one that was put aside. */
 struct part {
     char name[64];
     uint64_t revision; /* what it holds, or begins after */
     off_t size;
+    struct timespec changed;
     bool whole; /* it holds a whole configuration */
     bool kept;  /* it was put aside */
 };
@@ -81,6 +86,7 @@ static bool add_part(struct parts *parts, const char *name)
     }
     snprintf(part.name, sizeof(part.name), "%s", name);
     part.size = st.st_size;
+    part.changed = st.st_ctim;
     if (!array_grow(&parts->parts, parts->count, &parts->room, sizeof(*parts->parts)))
         return false;
     parts->parts[parts->count++] = part;
@@ -267,10 +273,47 @@ static void put_before(struct listing *listing)
     list_clear(part);
 }
 
+/* The large file that was listed last: each 'noria commit' asks for the list. */
+static struct {
+    pthread_mutex_t lock;
+    struct part part; /* size 0: none */
+    struct revision_list list;
+} last_large = {.lock = PTHREAD_MUTEX_INITIALIZER};
+
+/* @return false if the file has to be read: it is damaged, or has commits that are on their way. */
+static bool list_large(const struct parts *parts, const struct part *part, struct listing *listing)
+{
+    struct revision_list *list = &last_large.list;
+    struct listing all = {.newest = UINT64_MAX, .part = list};
+    pthread_mutex_lock(&last_large.lock);
+    bool known = part->size == last_large.part.size && !strcmp(part->name, last_large.part.name) &&
+                 !memcmp(&part->changed, &last_large.part.changed, sizeof(part->changed));
+    if (!known) {
+        list_clear(list);
+        known = each_record(parts, part, list_record, &all, NULL) == DONE;
+        last_large.part = known ? *part : (struct part){0};
+    }
+    known = known && list->count && list->revisions[list->count - 1].number <= listing->newest;
+    for (size_t i = 0; known && i < list->count; i++) {
+        const struct revision *one = &list->revisions[i];
+        struct commit_summary summary = {.revision = one->number, .committed = one->committed};
+        known = asprintf(&summary.note, "%s\t%s\t%s\t%s", one->user, one->protocol, one->host,
+                         one->comment) >= 0;
+        if (known)
+            on_summary(listing, &summary);
+    }
+    pthread_mutex_unlock(&last_large.lock);
+    if (!known)
+        list_clear(listing->part);
+    return known;
+}
+
 /* A damaged file does not hide the other revisions. */
 static enum outcome list_part(const struct parts *parts, const struct part *part,
                               struct listing *listing, struct error *err)
 {
+    if (part->size >= LARGE_FILE && list_large(parts, part, listing))
+        return DONE;
     const enum outcome outcome = each_record(parts, part, list_record, listing, err);
     if (outcome == DONE || err->tag != TAG_DATA_MISSING)
         return outcome;
