@@ -28,6 +28,9 @@
 /* To read and check a file of this size takes a millisecond. */
 #define LARGE_FILE (1 << 20)
 
+/* Of so many large files the revisions are remembered. */
+#define MEMOS 4
+
 /* A file of the journal, or one that was put aside. */
 struct part {
     char name[64];
@@ -273,26 +276,77 @@ static void put_before(struct listing *listing)
     list_clear(part);
 }
 
-/* The large file that was listed last: each 'noria commit' asks for the list. */
-static struct {
-    pthread_mutex_t lock;
-    struct part part; /* size 0: none */
+/* What was read of a large file: each 'noria commit' asks for the list, and a journal only grows.
+ */
+struct memo {
+    struct part part;
+    off_t last, end; /* where the last whole record begins and ends; end 0: there is none */
+    unsigned char header[RECORD_HEADER_SIZE]; /* of that record */
     struct revision_list list;
-} last_large = {.lock = PTHREAD_MUTEX_INITIALIZER};
+};
+
+static pthread_mutex_t memos_lock = PTHREAD_MUTEX_INITIALIZER;
+static struct memo memos[MEMOS];
+
+/* The memo of a file; else that of the oldest file, which is needed least. */
+static struct memo *memo_for(const struct part *part)
+{
+    struct memo *oldest = memos;
+    for (struct memo *memo = memos; memo < memos + MEMOS; memo++) {
+        if (memo->end && memo->part.revision == part->revision)
+            return memo;
+        if (!memo->end || (oldest->end && memo->part.revision < oldest->part.revision))
+            oldest = memo;
+    }
+    return oldest;
+}
+
+/* Whether a file still has what was read of it. A record of a commit that failed is overwritten. */
+static bool memo_holds(const struct memo *memo, const struct part *part, int fd)
+{
+    unsigned char header[RECORD_HEADER_SIZE];
+    return memo->end && memo->end <= part->size && memo->part.revision == part->revision &&
+           (!part->kept || !memcmp(&part->changed, &memo->part.changed, sizeof(part->changed))) &&
+           pread(fd, header, sizeof(header), memo->last) == sizeof(header) &&
+           !memcmp(header, memo->header, sizeof(header));
+}
+
+/* Read the records that a memo lacks. @return false if the file is gone or damaged. */
+static bool memo_update(struct memo *memo, const struct part *part, int folder)
+{
+    struct listing all = {.newest = UINT64_MAX, .part = &memo->list};
+    const int fd = openat(folder, part->name, O_RDONLY | O_CLOEXEC);
+    char *data = NULL;
+    size_t size = 0, length;
+    if (fd < 0)
+        return false;
+    if (!memo_holds(memo, part, fd)) {
+        list_clear(&memo->list);
+        memo->end = 0;
+    }
+    memo->part = *part;
+    bool well = lseek(fd, memo->end, SEEK_SET) >= 0 && file_read(fd, SIZE_MAX - 1, &data, &size);
+    for (size_t at = 0; well && record_check((unsigned char *)data + at, size - at, &length);
+         at += RECORD_HEADER_SIZE + length) {
+        memcpy(memo->header, data + at, RECORD_HEADER_SIZE);
+        memo->last = memo->end;
+        memo->end += (off_t)(RECORD_HEADER_SIZE + length);
+        well = list_record(&all, data + at + RECORD_HEADER_SIZE, length);
+    }
+    if (!well)
+        memo->end = 0;
+    free(data);
+    close(fd);
+    return well && (!part->kept || memo->end == part->size);
+}
 
 /* @return false if the file has to be read: it is damaged, or has commits that are on their way. */
 static bool list_large(const struct parts *parts, const struct part *part, struct listing *listing)
 {
-    struct revision_list *list = &last_large.list;
-    struct listing all = {.newest = UINT64_MAX, .part = list};
-    pthread_mutex_lock(&last_large.lock);
-    bool known = part->size == last_large.part.size && !strcmp(part->name, last_large.part.name) &&
-                 !memcmp(&part->changed, &last_large.part.changed, sizeof(part->changed));
-    if (!known) {
-        list_clear(list);
-        known = each_record(parts, part, list_record, &all, NULL) == DONE;
-        last_large.part = known ? *part : (struct part){0};
-    }
+    pthread_mutex_lock(&memos_lock);
+    struct memo *memo = memo_for(part);
+    const struct revision_list *list = &memo->list;
+    bool known = memo_update(memo, part, parts->folder);
     known = known && list->count && list->revisions[list->count - 1].number <= listing->newest;
     for (size_t i = 0; known && i < list->count; i++) {
         const struct revision *one = &list->revisions[i];
@@ -302,7 +356,7 @@ static bool list_large(const struct parts *parts, const struct part *part, struc
         if (known)
             on_summary(listing, &summary);
     }
-    pthread_mutex_unlock(&last_large.lock);
+    pthread_mutex_unlock(&memos_lock);
     if (!known)
         list_clear(listing->part);
     return known;

@@ -149,6 +149,16 @@ def test_history_outlives_folds_and_is_bounded(daemon):
             call(session, "get-revision", entry["number"])
 
 
+def test_large_files_are_listed_as_they_grow_and_move(daemon):
+    comments = []
+    with daemon.session() as session:
+        for number, size in enumerate((3 * FOLDS, 0, FOLDS, 0, 0, FOLDS, 0)):
+            comments.append(f"commit {number}")
+            commit(session, "x" * size, comments[-1], name=f"n{number}")
+            assert [entry["comment"] for entry in history(session)
+                    if "comment" in entry][-len(comments):] == comments
+
+
 def test_history_without_some_of_its_files_gives_no_wrong_revision(daemon):
     with daemon.session() as session:
         for value in itertools.takewhile(
