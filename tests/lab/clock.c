@@ -28,7 +28,7 @@ struct view {
 };
 
 /* By the numbers of the clocks that are read. */
-static __thread struct view views[CLOCK_MONOTONIC_RAW + 1];
+static __thread struct view views[CLOCK_BOOTTIME + 1];
 
 static int64_t nanoseconds(const struct timespec *time)
 {
@@ -76,6 +76,7 @@ static clockid_t read_for(clockid_t clock)
     case CLOCK_MONOTONIC:
     case CLOCK_REALTIME:
     case CLOCK_MONOTONIC_RAW:
+    case CLOCK_BOOTTIME:
         return clock;
     case CLOCK_MONOTONIC_COARSE:
         return CLOCK_MONOTONIC;
