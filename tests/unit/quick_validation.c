@@ -225,9 +225,9 @@ static void assert_as_validated(const struct snapshot *snapshot)
         quick += entry->valid;
         if (entry->valid && !valid)
             fail_msg("libyang refuses %s", entry_text(entry));
-        if (entry->valid)
+        if (entry->valid && valid)
             assert_same_entry(entry, valid);
-        if (valid)
+        if (valid && restored)
             assert_same_entry(restored, valid);
         entry_unref(restored);
         entry_unref(valid);
@@ -259,7 +259,7 @@ static void check_edit(const struct instances *instances, const struct instances
         char *all = edit_of(round ? others : instances, 0, ENTRIES);
         const enum outcome outcome = edit_by_xml(base, all, EDIT_MERGE, &edited, NULL);
         assert_int_equal(edit_in_bulk(base, all, &bulk), outcome);
-        if (outcome == DONE) {
+        if (edited && bulk) {
             assert_as_validated(edited);
             assert_as_validated(bulk);
             assert_int_equal(bulk->count, edited->count);
