@@ -1,4 +1,4 @@
-"""What a task of Ansible costs that names one virtual server, beside 10,000 x 4 and beside 100 x 4.
+"""What a task of Ansible costs that names one virtual server, beside 10,000 and beside 100.
 
 The agents have the null backend. The times are those that Ansible measures for each task, without
 its own start. The last line is 'ratio R': the worst of the ratios of all kinds of tasks.
@@ -13,10 +13,11 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from commit_scale import LARGE, SMALL, configuration, name  # noqa: E402
+from commit_scale import LARGE, SMALL  # noqa: E402
 from daemon import PERMIT_ADMIN, Daemon, make_user  # noqa: E402
 from pairs import Ratio, conclude, show, spread  # noqa: E402
 from playbooks import fleet_player, host, play_of  # noqa: E402
+from varied import HEAVIEST, configuration, endpoint, virtual  # noqa: E402
 
 ROUNDS = 7
 
@@ -24,8 +25,10 @@ ROUNDS = 7
 def tasks(weight):
     """Each kind of task once. The first two change the weight."""
     def config(state, weight, **keywords):
-        server = {"name": name(7), "address": "192.0.0.7:80",
-                  "real-server": [{"address": "10.0.7.1:80", "weight": weight}]}
+        one = virtual(7)
+        server = {"name": one.name, "address": endpoint(one.address, one.port),
+                  "real-server": [{"address": endpoint(*one.reals[0][:2]),
+                                   "weight": HEAVIEST + weight}]}
         return {"noria.noria.config": {"state": state, "config": {"virtual-server": [server]}},
                 "diff": True, **keywords}
     return {"merged": config("merged", weight), "replaced": config("replaced", weight + 1),

@@ -1,14 +1,14 @@
 """How long the command noria takes.
 
-    cli        beside 10,000 virtual servers with four real servers each, on any machine: virtual
-               servers are the null backend's (--with-null-backend=all)
+    cli        beside 10,000 varied virtual servers, on any machine: they are
+               the null backend's (--with-null-backend=all)
     cli-status 'status' beside as many in the kernel, whose addresses the agent's verdict looks for
     cli-start  with one virtual server in the kernel, beside 'ipvsadm -ln'
 
 Each figure is the median of whole processes, which take turns, from their start to their end, or to
-their first output where that is said. The ratio of 'cli' is 'set' with 'commit' of one leaf over a
-'commit' of nothing. That of 'cli-start' is the first output of 'noria' over that of 'ipvsadm -ln',
-and that of 'cli-status' is 'status' over one small get.
+their first output where that is said. The ratio of 'cli' is 'set' with 'commit' of one leaf over
+one small get, and that of 'cli-status' is 'status' over the same. That of 'cli-start' is the first
+output of 'noria' over that of 'ipvsadm -ln'.
 """
 
 import functools
@@ -23,12 +23,14 @@ import time
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(SOURCE / "tests" / "system"))
 
+import varied  # noqa: E402
 from cli import NORIA, environment, noria  # noqa: E402
 from daemon import Daemon  # noqa: E402
-from netconf import real, server, servers, wait_for  # noqa: E402
+from netconf import server, servers, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
 
-SERVERS, REALS, ROUNDS = 10000, 4, 30
+SERVERS, ROUNDS = 10000, 30
+CHANGED = varied.virtual(7)
 # Without --show-secrets, the time would be that of loading the schema.
 SMALL = ["--show-secrets", "show", '<agent xmlns="urn:noria:yang:noria-agent"><version/></agent>']
 
@@ -58,8 +60,8 @@ def seconds(daemon: Daemon, *commands: list[str]) -> float:
 
 
 def wait_until_well(daemon: Daemon) -> None:
-    """NETCONF answers before SNMP has started; until then 'noria status' ends with status 1."""
-    wait_for(lambda: "It is starting" not in noria(daemon).out, "all parts of the agent to start")
+    """Until all parts have started and all checks have a result, the exit status is not 0."""
+    wait_for(lambda: not noria(daemon).status, "all to be well", 300)
 
 
 def print_times(found: dict[str, list[float]]) -> None:
@@ -70,7 +72,8 @@ def print_times(found: dict[str, list[float]]) -> None:
 def starts(daemon: Daemon, others: dict[str, list[str]]) -> dict[str, list[float]]:
     """Times until the first output of noria, with one virtual server, and of other programs."""
     with daemon.session() as session:
-        session.set(servers(server("one", real("10.255.0.1", 80), "192.0.255.80", 80)))
+        session.set(varied.configuration(1))
+        session.set(varied.passing(1))
     wait_until_well(daemon)
     commands = {"noria": [NORIA, "--socket", daemon.socket], **others}
     found = in_turn({name: functools.partial(first_output, command)
@@ -80,17 +83,19 @@ def starts(daemon: Daemon, others: dict[str, list[str]]) -> dict[str, list[float
 
 
 def fill(daemon: Daemon) -> None:
-    with daemon.session() as session:
-        session.set(servers("".join(
-            server(f"web{i}", "".join(real(f"10.{k}.{i // 250}.{i % 250 + 1}", 80)
-                                      for k in range(REALS)), f"192.0.{i // 250}.{i % 250 + 1}", 80)
-            for i in range(SERVERS))))
+    with daemon.session(timeout=600) as session:
+        session.set(servers(server(varied.virtual(0).name, operation="remove")))
+        session.set(varied.configuration(SERVERS))
+        varied.check_stored(session.data("running"), SERVERS)
+        session.set(varied.passing(SERVERS))
+    wait_until_well(daemon)
 
 
 def measure(daemon: Daemon) -> dict[str, list[float]]:
     """Times, by what was done."""
-    weights = itertools.count(2)
-    weight = "set virtual-servers virtual-server web7 real-server 10.0.0.8 80 weight".split()
+    weights = itertools.count(varied.HEAVIEST + 1)
+    weight = ["set", "virtual-servers", "virtual-server", CHANGED.name, "real-server",
+              *map(str, CHANGED.reals[0][:2]), "weight"]
     return in_turn({
         "--version": lambda: seconds(daemon, ["--version"]),
         "one small get": lambda: seconds(daemon, SMALL),
@@ -105,9 +110,9 @@ def check_effect(daemon: Daemon) -> None:
     with daemon.session() as session:
         reply = session.rpc('<get-config><source><running/></source><filter type="subtree">'
                             '<virtual-servers xmlns="urn:noria:yang:noria-virtual-server">'
-                            "<virtual-server><name>web7</name></virtual-server></virtual-servers>"
-                            "</filter></get-config>")
-    if f"<weight>{ROUNDS + 1}</weight>" not in reply:
+                            f"<virtual-server><name>{CHANGED.name}</name></virtual-server>"
+                            "</virtual-servers></filter></get-config>")
+    if f"<weight>{varied.HEAVIEST + ROUNDS}</weight>" not in reply:
         raise SystemExit("noria set and noria commit have not changed the weight")
 
 
@@ -122,9 +127,10 @@ def cli(folder: str) -> None:
     finally:
         daemon.stop()
     print_times(found)
-    show("status over one small get", Ratio(found["status"], found["one small get"]))
-    conclude("set and commit over a commit of nothing",
-             Ratio(found["set and commit"], found["commit of nothing"]), 2.5)
+    for name in ("status", "commit of nothing"):
+        show(f"{name} over one small get", Ratio(found[name], found["one small get"]))
+    conclude("set and commit over one small get",
+             Ratio(found["set and commit"], found["one small get"]))
 
 
 def cli_start(folder: str) -> None:
@@ -139,9 +145,11 @@ def cli_start(folder: str) -> None:
 
 def serve_all() -> None:
     """Give fill() and starts() their addresses and routes, or the verdict would be critical."""
-    subprocess.run(["ip", "route", "add", "local", "192.0.0.0/16", "dev", "lo"], check=True)
-    subprocess.run(["ip", "route", "add", "10.0.0.0/8", "dev", "lo"], check=True)
-    subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=1"], check=True)
+    for route in ("local 192.0.0.0/16", "10.0.0.0/8", "local 2001:db8:c0::/48",
+                  "local 2001:db8:a::/48"):
+        subprocess.run(["ip", "route", "add", *route.split(), "dev", "lo"], check=True)
+    subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1"],
+                   check=True)
 
 
 def cli_status(folder: str) -> None:
@@ -149,7 +157,6 @@ def cli_status(folder: str) -> None:
     daemon.start()
     try:
         fill(daemon)
-        wait_until_well(daemon)
         found = in_turn({"one small get": lambda: seconds(daemon, SMALL),
                          "status": lambda: seconds(daemon, ["status"])}, ROUNDS)
     finally:

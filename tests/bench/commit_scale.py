@@ -1,4 +1,4 @@
-"""What one small commit costs beside little and beside much configuration, and what much costs.
+"""What one small commit costs beside little and much varied configuration, and what much costs.
 
 All in one run, on any machine: virtual servers are the null backend's (--with-null-backend=all), so
 what is measured is the agent and no kernel. The last line is 'ratio R': the median edit-config and
@@ -20,12 +20,13 @@ import time
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(SOURCE / "tests" / "system"))
 
+import varied  # noqa: E402
 from daemon import BUILD, PERMIT_ADMIN, USER, YANG_DIRS, Daemon, make_user  # noqa: E402
-from netconf import BASE, END, SERVERS, real, server, servers  # noqa: E402
+from netconf import BASE, END, SERVERS, servers  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
 from programs import compiled  # noqa: E402
 
-SMALL, LARGE, REALS = 100, 10000, 4
+SMALL, LARGE = 100, 10000
 WARM_UP, ROUNDS, BLOCK = 20, 400, 20
 CLIENTS, CLIENT_ROUNDS = 100, 10
 MEMORY = "/dev/shm"
@@ -98,15 +99,12 @@ def edit(config):
 
 
 def name(number):
-    return f"s{number:05}"
+    return varied.virtual(number).name
 
 
-def configuration(count):
-    """The XML of so many virtual servers."""
-    return servers("".join(
-        server(name(i), "".join(real(f"10.{i >> 8}.{i & 255}.{r}", 80)
-                                for r in range(1, REALS + 1)),
-               f"192.{i >> 16}.{i >> 8 & 255}.{i & 255}", 80) for i in range(count)))
+def check_size(client, size):
+    """Fail unless running has the varied configuration of a size."""
+    varied.check_stored(client.ask(client.message(get_config(subtree("")))).decode(), size)
 
 
 def start(folder, size):
@@ -117,16 +115,14 @@ def start(folder, size):
     daemon.config.write_text(daemon.default_configuration(make_user(folder)) + PERMIT_ADMIN)
     daemon.start()
     client = local(daemon)
-    load = client.message(edit(configuration(size)))
+    load = client.message(edit(varied.configuration(size)))
     commit = client.message("<commit/>")
     before = time.perf_counter()
     client.ask(load)
     edited = time.perf_counter()
     client.ask(commit)
     committed = time.perf_counter()
-    stored = client.ask(client.message(get_config(subtree(""))))
-    held = stored.count(b"<virtual-server>"), stored.count(b"<real-server>")
-    assert held == (size, size * REALS), f"{size} x {REALS} are configured, not {held}"
+    check_size(client, size)
     client.socket.close()
     return daemon, edited - before, committed - edited
 
@@ -136,7 +132,7 @@ def check_weight(client, number, weight):
     one = subtree(f"<virtual-server><name>{name(number)}</name></virtual-server>")
     held = client.ask(client.message(get_config(one)))
     assert (held.count(f"<weight>{weight}</weight>".encode()),
-            held.count(b"<real-server>")) == (1, REALS), f"weight {weight} is set in {held}"
+            held.count(b"<real-server>")) == (1, len(varied.virtual(number).reals)), held
 
 
 class Changer:
@@ -145,7 +141,7 @@ class Changer:
     Each weight is given once: a commit of what is there already would take no time.
     """
 
-    weights = itertools.count(2)
+    weights = itertools.count(varied.HEAVIEST + 1)
 
     def __init__(self, client, size):
         self.client = client
@@ -159,9 +155,7 @@ class Changer:
         self.round += 1
         number = self.round * 37 % self.size
         self.weight = next(self.weights)
-        where = real(f"10.{number >> 8}.{number & 255}.{REALS}", 80,
-                     f"<weight>{self.weight}</weight>")
-        message = self.client.message(edit(servers(server(name(number), where))))
+        message = self.client.message(edit(servers(varied.weighted(number, self.weight))))
         before = time.perf_counter()
         self.client.ask(message)
         self.client.ask(self.commit)
@@ -184,9 +178,8 @@ class Merger(Changer):
         self.round += 1
         number = self.round * 37 % self.size
         own, other = next(self.weights), next(self.weights)
-        edits = [edit(servers(server(name(number), real(
-            f"10.{number >> 8}.{number & 255}.{at}", 80, f"<weight>{weight}</weight>"))))
-            for at, weight in ((REALS, own), (1, other))]
+        edits = [edit(servers(varied.weighted(number, weight, at)))
+                 for at, weight in ((-1, own), (0, other))]
         self.client.ask(self.client.message(edits[0]))
         self.client.ask(self.client.message(edits[1].replace("<candidate/>", "<running/>")))
         before = time.perf_counter()
@@ -212,7 +205,7 @@ def compare(what, changers, rounds=ROUNDS):
     for changer in changers:
         changer.check()
         took = sorted(changer.took)
-        print(f"{what}: {changer.size:6} x {REALS}: median {changer.median() * 1000:7.3f} ms, "
+        print(f"{what}: {changer.size:6} servers: median {changer.median() * 1000:7.3f} ms, "
               f"90 % within {took[len(took) * 9 // 10] * 1000:.3f} ms (of {len(took)})", flush=True)
     small, large = ([statistics.median(changer.took[at:at + BLOCK])
                      for at in range(0, len(changer.took), BLOCK)]
@@ -223,9 +216,10 @@ def compare(what, changers, rounds=ROUNDS):
 def bare(folder):
     """Seconds that libyang alone takes to parse, and to validate, the large configuration."""
     program, text = compiled("bare", "libyang"), pathlib.Path(folder) / "servers.xml"
-    text.write_text(configuration(LARGE))
-    runs = [subprocess.run([program, text, YANG_DIRS, "noria-virtual-server"], check=True,
-                           capture_output=True, text=True).stdout.split() for _ in range(3)]
+    text.write_text(varied.configuration(LARGE))
+    runs = [subprocess.run([program, text, YANG_DIRS, "noria-virtual-server", "noria-health"],
+                           check=True, capture_output=True, text=True).stdout.split()
+            for _ in range(3)]
     return min(float(run[0]) for run in runs), min(float(run[1]) for run in runs)
 
 
@@ -260,22 +254,22 @@ def reads(daemon, size):
                           ("get-config of one by its key, XPath filter  ", get_config(xpath)),
                           ("get of one by its key, subtree filter       ", get(one))):
         seconds, _ = median_of(client, client.message(message), 100)
-        print(f"{what}: {size:6} x {REALS}: {seconds * 1000:.3f} ms")
+        print(f"{what}: {size:6} servers: {seconds * 1000:.3f} ms")
     whole = {"get-config of all": client.message(get_config()),
              "get of all": client.message(get(subtree("")))}
     for message in whole.values():
-        assert client.ask(message).count(b"<real-server>") == size * REALS, "all is in the reply"
+        assert client.ask(message).count(b"<real-server>") == varied.real_count(size), "all is read"
     took = in_turn({what: lambda message=message: timed(client.ask, message)
                     for what, message in whole.items()}, 2 * PAIRS)
     for what, seconds in took.items():
-        print(f"{what:17}: {size:6} x {REALS}: {spread(seconds)}")
-    show(f"get over get-config: {size:6} x {REALS}",
+        print(f"{what:17}: {size:6} servers: {spread(seconds)}")
+    show(f"get over get-config: {size:6} servers",
          Ratio(took["get of all"], took["get-config of all"]), 3)
     client.socket.close()
 
 
 def memory(daemon):
-    """Resident MB of an agent at rest, which has sampled its metrics since the last commit."""
+    """Resident MiB of an agent at rest, which has sampled its metrics since the last commit."""
     time.sleep(SAMPLING + 1)
     status = pathlib.Path(f"/proc/{daemon.process.pid}/status").read_text()
     return int(status.split("VmRSS:")[1].split()[0]) / 1024
@@ -289,8 +283,7 @@ def together(what, daemon, size):
         client = clients[at]
         number = at * size // CLIENTS
         for round_ in range(CLIENT_ROUNDS):
-            config = servers(server(name(number), real(
-                f"10.{number >> 8}.{number & 255}.1", 80, f"<weight>{10 + round_}</weight>")))
+            config = servers(varied.weighted(number, next(Changer.weights)))
             client.ask(client.message(f"<edit-config><target><running/></target><config>{config}"
                                       "</config></edit-config>"))
 
@@ -301,7 +294,7 @@ def together(what, daemon, size):
     for thread in threads:
         thread.join()
     seconds = time.perf_counter() - before
-    print(f"{what}: {CLIENTS} clients at once, {size} x {REALS}: "
+    print(f"{what}: {CLIENTS} clients at once, {size} servers: "
           f"{CLIENTS * CLIENT_ROUNDS / seconds:.0f} commits/s", flush=True)
     for client in clients:
         client.socket.close()
@@ -315,12 +308,12 @@ def measure(what, folder, in_memory):
             daemons[size], edited, committed = start(folder, size)
             if in_memory and size == LARGE:
                 parse, validate = bare(folder)
-                print(f"loading {size} x {REALS}: edit-config {edited:.2f} s, commit "
+                print(f"loading {size} servers: edit-config {edited:.2f} s, commit "
                       f"{committed:.2f} s, together {edited + committed:.2f} s; libyang alone: "
                       f"{parse:.2f} s to parse, {validate:.2f} s to validate, so "
                       f"{(edited + committed) / (parse + validate):.1f} times")
-                print(f"resident memory with {size} x {REALS}: "
-                      f"{memory(daemons[size]):.0f} MB", flush=True)
+                print(f"resident memory with {size} servers: "
+                      f"{memory(daemons[size]):.0f} MiB", flush=True)
         ratio = compare(f"{what}, local socket",
                         [Changer(local(daemons[size]), size) for size in daemons])
         compare(f"{what}, merge       ",
@@ -335,7 +328,7 @@ def measure(what, folder, in_memory):
             with daemons[LARGE].session() as session:
                 session.set(OPENMETRICS)
             print("resident memory after all that, and with metrics for Prometheus: "
-                  f"{memory(daemons[LARGE]):.0f} MB")
+                  f"{memory(daemons[LARGE]):.0f} MiB")
         return ratio
     finally:
         for daemon in daemons.values():

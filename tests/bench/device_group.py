@@ -14,13 +14,14 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from commit_scale import (LARGE, REALS, SMALL, WARM_UP, Changer, check_weight,  # noqa: E402
-                          configuration, edit, get, get_config, local, name, subtree)
+from commit_scale import (LARGE, SMALL, WARM_UP, Changer, check_size, check_weight,  # noqa: E402
+                          edit, get, local, name, subtree)
 from daemon import BUILD  # noqa: E402
 from group import Network  # noqa: E402
 from group_sync import in_sync, sync_status  # noqa: E402
-from netconf import real, server, servers  # noqa: E402
+from netconf import server, servers  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, show, spread, timed  # noqa: E402
+from varied import configuration, in_real  # noqa: E402
 
 # Work that goes on after an answer delays the next commit: within a block, that of the same side.
 TURNS, BLOCK = 20, 10
@@ -32,19 +33,12 @@ def start(network):
     return network(1, failure_timeout=None)[0]
 
 
-def check_size(member, size):
-    client = local(member)
-    stored = client.ask(client.message(get_config(subtree(""))))
-    held = stored.count(b"<virtual-server>"), stored.count(b"<real-server>")
-    assert held == (size, size * REALS), f"{member.name} has {held}, not {size} x {REALS}"
-
-
 def load(member, size):
     """Seconds for edit-config and commit of so many virtual servers."""
     client = local(member)
     messages = client.message(edit(configuration(size))), client.message("<commit/>")
     took = sum(timed(client.ask, message) for message in messages)
-    check_size(member, size)
+    check_size(client, size)
     return took
 
 
@@ -53,7 +47,8 @@ def grow(network, members, size):
     new, token = start(network), members[0].invite()
     members.append(new)
     took = timed(new.do, "group", "join", token, "--yes") + timed(in_sync, *members)
-    check_size(new, size)
+    if size:
+        check_size(local(new), size)
     return took
 
 
@@ -79,7 +74,7 @@ def compare(what, members, size, alone):
     for member in members:
         check_weight(local(member), *changers[0].changed)
     shared, own = zip(*blocks)
-    print(f"commit, {what}, {size} x {REALS}: {spread(shared)}; local: {spread(own)}")
+    print(f"commit, {what}, {size} servers: {spread(shared)}; local: {spread(own)}")
     return Ratio(shared, own)
 
 
@@ -103,7 +98,7 @@ def order(pair):
     client, other = local(pair[0]), local(pair[1])
     took = []
     for number in range(ORDERS):
-        drain = servers(server(name(number), real(f"10.0.{number}.1", 80, DRAIN)))
+        drain = servers(in_real(number, DRAIN))
         took.append(timed(client.ask, client.message(
             f'<action xmlns="urn:ietf:params:xml:ns:yang:1">{drain}</action>')))
         held = other.ask(other.message(get(subtree(server(name(number))))))
@@ -121,7 +116,7 @@ def join(folder, size):
 def compare_joins(folder, large):
     """A join with nothing is the floor: corosync's start, and knet's timers of 200 ms."""
     loads, joins, floors = zip(*((*join(folder, large), join(folder, 0)[1]) for _ in range(PAIRS)))
-    print(f"join with {large} x {REALS}: {spread(joins, 's')}; with nothing: "
+    print(f"join with {large} servers: {spread(joins, 's')}; with nothing: "
           f"{spread(floors, 's')}; their local load: {spread(loads, 's')}")
     show("join over the load", Ratio(joins, loads), 3)
     show("join with nothing over the load", Ratio(floors, loads))

@@ -1,4 +1,4 @@
-"""The configuration that several benchmarks load, and the time of a start."""
+"""The uniform table of the benchmarks of single changes and walks, and the time of a start."""
 
 import os
 import socket

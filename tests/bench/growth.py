@@ -15,7 +15,8 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from figures import first_reply  # noqa: E402
+import varied  # noqa: E402
+from figures import first_reply, load  # noqa: E402
 from namespaces import agent, kernel_in, table_in  # noqa: E402
 from netconf import real, server, servers  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, spread, timed  # noqa: E402
@@ -36,16 +37,23 @@ def start(_inside, daemon, _session):
     return first_reply(daemon)
 
 
+def load_varied(session, size):
+    session.set(varied.configuration(size))
+
+
 def main(name):
-    measure, sizes, rounds = {"weight": (weight, (100, 1000, 10000), 30),
-                              "start": (start, (1, 1000), PAIRS)}[name]
+    measure, fill, sizes, rounds = {"weight": (weight, load, (100, 1000, 10000), 30),
+                                    "start": (start, load_varied, (1, 1000), PAIRS)}[name]
     with contextlib.ExitStack() as stack:
-        agents = {size: stack.enter_context(agent(size)) for size in sizes}
+        agents = {size: stack.enter_context(agent(size, fill=fill)) for size in sizes}
         took = in_turn({size: functools.partial(measure, *one) for size, one in agents.items()},
                        rounds)
         for size, (inside, _, _) in agents.items():
-            assert len(table_in(inside)) == 5 * size, "the kernel has all servers"
-            print(f"{name}: {size:6} x 4: {spread(took[size])}")
+            if fill is load:
+                assert len(table_in(inside)) == 5 * size, "the kernel has all servers"
+            else:
+                varied.check_kernel(size, inside=inside)
+            print(f"{name}: {size:6} virtual servers: {spread(took[size])}")
     conclude(f"{name}: {sizes[-1]} over {sizes[0]}", Ratio(took[sizes[-1]], took[sizes[0]]))
 
 

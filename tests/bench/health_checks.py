@@ -4,8 +4,7 @@
                   then CPU time and memory beside keepalived for the same checks of the same
                   servers, which are started in turn. Both figures are of all processes of each,
                   memory by proportional set size. The last line is 'ratio R': the agent's CPU
-                  time for a check, over keepalived's. Both are also held against the connections
-                  alone (connector.c).
+                  time for a check, over keepalived's.
     health-alone  on this machine: 10,000 TCP and 2,000 HTTP checks a second on one core, and how
                   late they begin. Half as many, or fewer, where the kernel is too slow for them.
 
@@ -243,10 +242,10 @@ def most_checks():
                          f"{tcp + http}: there is nothing to compare with")
 
 
-def compare(meter, checks, **more):
-    """The agent's figures, keepalived's, and those of more functions."""
+def compare(meter, checks):
+    """The agent's figures, and keepalived's."""
     return in_turn({"noriad": lambda: with_agent(meter, *checks),
-                    "keepalived": lambda: with_keepalived(meter, *checks), **more}).values()
+                    "keepalived": lambda: with_keepalived(meter, *checks)}).values()
 
 
 def bench_cost():
@@ -257,14 +256,11 @@ def bench_cost():
             with_agent(weigh, 1, 1)
             print(f"health: with {sum(checks)} checks:")
             sizes = compare(weigh, checks)
-        ours, theirs, bare = (Figures(*zip(*rounds)) for rounds in compare(
-            measure, checks, connector=lambda: with_connector(*checks)))
+        ours, theirs = (Figures(*zip(*rounds)) for rounds in compare(measure, checks))
     show("health: memory over keepalived's", Ratio(*sizes), 2)
     print(f"health: a check of noriad: {spread(ours.cpu, 'us')}; of keepalived: "
           f"{spread(theirs.cpu, 'us')}")
     assert statistics.median(ours.rate) > 0.97 * sum(checks), "every check is run each second"
-    show("health: the connections alone, over keepalived's", Ratio(bare.cpu, theirs.cpu))
-    show("health: noriad over the connections alone", Ratio(ours.cpu, bare.cpu))
     conclude("health: processor time over keepalived's", Ratio(ours.cpu, theirs.cpu), 0.35)
 
 

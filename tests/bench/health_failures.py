@@ -6,6 +6,7 @@
 """
 
 import calendar
+import datetime
 import pathlib
 import random
 import re
@@ -153,6 +154,7 @@ def bench_mass(daemon):
         session.set(mass_configuration())
         wait_for(lambda: in_table() == count, "all in the kernel", 120)
         wait_for(lambda: has_run(session), "a check", 60)
+        wait_for(lambda: daemon.log().count(" is up: check port") >= count, "all to be told", 300)
         quiet = Asker(daemon, "m7")
         with quiet:
             time.sleep(3)
@@ -162,8 +164,9 @@ def bench_mass(daemon):
             before = done(daemon)
             greeter.end()
             # To read the table again and again would keep a guest's only processor busy.
-            wait_for(lambda: done(daemon) - before >= count, "a pass over all of them", 300, 0.02)
-            gone = time.time()
+            wait_for(lambda: done(daemon) - before >= count, "a pass over all of them", 300)
+        gone = datetime.datetime.fromisoformat(
+            re.findall(r"(\S+) info ipvs: steering: \d+ operations", daemon.log())[-1]).timestamp()
         assert in_table() == 0, "the kernel's table is empty"
         first, last = verdicts(session)
         session.set(servers("".join(server(f"m{i}", operation="delete") for i in range(SERVICES))))

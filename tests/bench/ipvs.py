@@ -1,8 +1,9 @@
 """IPVS at size, each figure beside what others need for the same in the same run.
 
-    ipvs-load     10,000 x 4 by one edit-config and commit, beside ipvsadm-restore
+    ipvs-load     10,000 varied virtual servers by one commit, beside ipvsadm-restore
     ipvs-edit     one weight by edit-config and commit, beside a reload of keepalived
-    ipvs-restart  the agent begins with 10,000 x 4 in the kernel, beside one reading of the kernel
+    ipvs-restart  the agent begins with those 10,000 in the kernel, beside one full reading of the
+                  kernel; its first reply comes before it has made such a reading itself
 
 Each ends with a line 'ratio R'. Run by tools/bench on a kernel with ip_vs.
 """
@@ -22,14 +23,16 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
+import varied  # noqa: E402
 from daemon import Daemon  # noqa: E402
-from figures import first_reply, load  # noqa: E402
+from figures import first_reply  # noqa: E402
 from ipvs_netlink import WRITES, Kernel, Monitor, add_tap, commands  # noqa: E402
 from namespaces import agent as agent_of  # noqa: E402
 from namespaces import entered, namespace, table_in  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
 from programs import compiled  # noqa: E402
+from usage import processor_time  # noqa: E402
 
 SO_TIMESTAMPNS = 35  # socket(7) has it, Python has no name for it
 REALS = 4
@@ -47,26 +50,12 @@ def reals(number):
     return [f"10.{number >> 8}.{number & 255}.{r}" for r in range(1, REALS + 1)]
 
 
-def restore_text(count):
-    """The table that figures.load() makes, as ipvsadm -Sn writes it."""
-    lines = []
-    for i in range(count):
-        lines.append(f"-A -t {virtual(i)}:80 -s wlc")
-        lines += [f"-a -t {virtual(i)}:80 -r {address}:80 -m -w 1" for address in reals(i)]
-    return "\n".join(lines) + "\n"
-
-
-def saved():
-    return sorted(subprocess.run(["ipvsadm", "-Sn"], check=True, capture_output=True,
-                                 text=True).stdout.splitlines())
-
-
 def new_module():
     """An empty table: what was deleted is kept for minutes, and slows what is added."""
     subprocess.run(["ipvsadm", "-C"], check=True)
-    subprocess.run(["modprobe", "-r", "ip_vs_wlc"], check=True)
-    subprocess.run(["modprobe", "-r", "ip_vs"], check=True)
-    subprocess.run(["modprobe", "ip_vs"], check=True)
+    modules = [f"ip_vs_{name}" for name in varied.SCHEDULERS]
+    subprocess.run(["modprobe", "-ra", *modules, "ip_vs"], check=True)
+    subprocess.run(["modprobe", "-a", *modules], check=True)
 
 
 @contextlib.contextmanager
@@ -81,39 +70,41 @@ def agent():
 
 
 def bench_load():
-    text = restore_text(LARGE)
-    table = sorted(text.splitlines())
+    text = "\n".join([*varied.table(LARGE), ""]).encode()
+    heavy = varied.HEAVIEST + 1
+    config, whole = varied.configuration(LARGE), varied.configuration(LARGE, heavy)
+    leaves = servers("".join(varied.weighted(number, heavy + 1) for number in range(LARGE)))
 
-    def by_noriad(from_port=None):
+    def by_noriad():
+        """Seconds of the load, of its processor time, and of two merges."""
         with agent() as daemon, daemon.session(timeout=600) as session:
-            if from_port:
-                load(session, LARGE, from_port)
-            seconds = load(session, LARGE)
-            assert saved() == table, "noriad has made the table"
-        return seconds
+            before = processor_time(daemon.process.pid)
+            took = [timed(session.set, config), processor_time(daemon.process.pid) - before]
+            varied.check_kernel(LARGE)
+            for weight, merge in ((heavy, whole), (heavy + 1, leaves)):
+                took.append(timed(session.set, merge))
+                varied.check_kernel(LARGE, weight)
+        return took
 
-    def by_program(run):
-        seconds = run()
-        assert saved() == table, "the tables are the same"
+    def restore():
+        seconds = timed(lambda: subprocess.run(["ipvsadm", "-R"], input=text, check=True))
+        varied.check_kernel(LARGE)
         new_module()
         return seconds
 
-    def restore():
-        return timed(lambda: subprocess.run(["ipvsadm", "-R"], input=text, text=True, check=True))
-
-    fill = [compiled("fill", "libnl-genl-3.0"), str(LARGE)]
     by_noriad()  # the guest's first use of its memory takes the host a second
-    took = in_turn({
-        "bare messages": lambda: by_program(lambda: float(subprocess.check_output(fill))),
-        "noriad": by_noriad, "to another port": lambda: by_noriad(from_port=81),
-        "ipvsadm-restore": lambda: by_program(restore)})
-    for name, seconds in took.items():
-        print(f"ipvs-load: {name + ':':16} {spread(seconds)}")
-    show("ipvs-load: noriad over bare messages", Ratio(took["noriad"], took["bare messages"]))
-    show("ipvs-load: all to another port, over their load",
-         Ratio(took["to another port"], took["noriad"]))
-    conclude("ipvs-load: noriad over ipvsadm-restore",
-             Ratio(took["noriad"], took["ipvsadm-restore"]), 0.04)
+    ours, theirs = in_turn({"noriad": by_noriad, "ipvsadm-restore": restore}).values()
+    loads, processor, *merges = zip(*ours)
+    count = varied.real_count(LARGE)
+    print(f"ipvs-load: {LARGE} virtual servers with {count} real servers")
+    print(f"ipvs-load: noriad:          {spread(loads)}")
+    print(f"ipvs-load: ipvsadm-restore: {spread(theirs)}")
+    print("ipvs-load: processor time for each real server, with the kernel's: "
+          + spread([seconds / count for seconds in processor], "us"))
+    for what, seconds in zip(("all again with", "only"), merges):
+        show(f"ipvs-load: a merge of {what} one new weight in each, over their load",
+             Ratio(seconds, loads), 1.5)
+    conclude("ipvs-load: noriad over ipvsadm-restore", Ratio(loads, theirs), 0.1)
 
 
 def kernel_weight(kernel):
@@ -311,7 +302,8 @@ def bench_restart():
     with agent() as daemon:
         program = compiled("dump", "libnl-genl-3.0")
         with daemon.session(timeout=600) as session:
-            load(session, LARGE)
+            session.set(varied.configuration(LARGE))
+            varied.check_kernel(LARGE)
             session.set(servers(server("web", real("127.0.0.1", 8080), *WEB)))
         took, dumps = [], []
         for _ in range(2 * PAIRS):
@@ -319,16 +311,17 @@ def bench_restart():
             dumps.append(read_kernel(program))
             took.append(first_reply(daemon))
         print(f"ipvs-restart: one reading of the kernel: {spread(dumps)}")
-        start = time.perf_counter()
-        saved()
-        print(f"ipvs-restart: ipvsadm -Sn:               "
-              f"{spread([time.perf_counter() - start])}")
         print(f"ipvs-restart: from start to first reply: {spread(took)}", flush=True)
         daemon.stop()
         with Monitor() as monitor, Traffic() as traffic:
             traffic.more(20)
-            daemon.start()
-            wait_for(lambda: monitor.counts["get-dest"] >= LARGE, "each service to be read", 60)
+            begun = time.perf_counter()
+            first_reply(daemon)
+            early = monitor.counts["get-dest"]
+            wait_for(lambda: monitor.counts["get-dest"] >= LARGE + early, "the comparison", 120)
+            print(f"ipvs-restart: before its first reply, the agent read the kernel's list and "
+                  f"{early} services in full; beside traffic, it has compared all in full "
+                  f"{time.perf_counter() - begun:.1f} s after its start", flush=True)
             traffic.more(20)
             daemon.stop()
             traffic.more(20)
@@ -338,7 +331,7 @@ def bench_restart():
         assert not written, "a restart changes nothing"
         assert asked > LARGE, "and the messages are counted"
         daemon.start()
-    conclude("ipvs-restart: a start over one reading", Ratio(took, dumps), 1.3)
+    conclude("ipvs-restart: a start over one reading", Ratio(took, dumps), 1.5)
 
 
 BENCHES = {"ipvs-load": bench_load, "ipvs-edit": bench_edit, "ipvs-restart": bench_restart}

@@ -1,11 +1,10 @@
-"""The history of metrics: what keeping it costs beside sampling alone.
+"""The history of metrics: what sampling and keeping cost, in percent of a core.
 
 Two agents sample the health of 5,000 virtual servers every second, one of them with a history of
-15,000 series, and are watched in the same periods. The last line is 'ratio R': the processor time
-of that agent and of noria-history together, over that of the agent that only samples. It keeps 30
-samples and then writes them to the files, as it does in 5 minutes with the usual interval of 10
-seconds; each period gets its share of that work. Fails if keeping takes more than a quarter of a
-core.
+15,000 series, and are watched in the same periods. The last line is 'ratio R': the part of a core
+that this agent and noria-history take together. It keeps 30 samples and then writes them to the
+files, as it does in 5 minutes with the usual interval of 10 seconds; each period gets its share of
+that work. Fails if keeping takes more than a quarter of a core.
 """
 
 import contextlib
@@ -92,7 +91,8 @@ def main():
     sampled = tell(f"{SERVERS * SERIES} series sampled each second", sum(alone))
     keeping = tell("the same, and kept", sum(kept)) - sampled
     assert keeping < MOST, f"keeping takes {100 * keeping:.0f} % of a core"
-    conclude("metrics-history: kept over sampled", Ratio(kept, alone))
+    conclude("metrics-history: sampled and kept, of one core",
+             Ratio(kept, [WATCHED / PAIRS] * PAIRS))
 
 
 if __name__ == "__main__":

@@ -25,13 +25,13 @@ def namespace():
 
 
 @contextlib.contextmanager
-def agent(size, kind=Daemon):
+def agent(size, kind=Daemon, fill=load):
     """A noriad with so many virtual servers; where it runs, itself and a session."""
     with namespace() as inside, tempfile.TemporaryDirectory() as folder:
         daemon = kind(folder, prefix=inside).start()
         try:
             with daemon.session(timeout=600) as session:
-                load(session, size)
+                fill(session, size)
                 yield inside, daemon, session
         finally:
             daemon.stop()

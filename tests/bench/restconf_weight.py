@@ -1,4 +1,4 @@
-"""What one weight costs by RESTCONF, beside 10,000 x 4 and without the disk.
+"""What one weight costs by RESTCONF, beside 10,000 virtual servers and without the disk.
 
 The last line is 'ratio R': the median PATCH on an open connection, over the median edit-config of
 running on an open session of NETCONF over SSH.
@@ -9,28 +9,32 @@ import ssl
 import statistics
 import tempfile
 import time
+import urllib.parse
 
-from commit_scale import (BLOCK, LARGE, MEMORY, REALS, ROUNDS, Changer, check_weight, local, name,
+from commit_scale import (BLOCK, LARGE, MEMORY, ROUNDS, Changer, check_weight, local, name,
                           over_ssh, start)
 from daemon import AGENT, USER, free_port
-from netconf import real, server, servers
+from netconf import servers
 from pairs import Ratio, conclude, in_turn, spread
 from restconf import ALL, DATA, HASH, JSON, VS, basic, settings
+from varied import virtual, weighted
 
 GOAL = 1.5
 
 
-def by_netconf(client, number, address, weight):
+def by_netconf(client, number, weight):
     """A function that makes the change."""
-    config = servers(server(name(number), real(address, 80, f"<weight>{weight}</weight>")))
+    config = servers(weighted(number, weight))
     message = client.message(f"<edit-config><target><running/></target><config>{config}</config>"
                              "</edit-config>")
     return lambda: client.ask(message)
 
 
-def by_restconf(connection, number, address, weight):
-    body = f'{{"{VS}:real-server":[{{"address":"{address}","port":80,"weight":{weight}}}]}}'
-    request = (f"PATCH {DATA}{ALL}/virtual-server={name(number)}/real-server={address},80 HTTP/1.1"
+def by_restconf(connection, number, weight):
+    address, port = virtual(number).reals[-1][:2]
+    body = f'{{"{VS}:real-server":[{{"address":"{address}","port":{port},"weight":{weight}}}]}}'
+    key = f"{urllib.parse.quote(address)},{port}"
+    request = (f"PATCH {DATA}{ALL}/virtual-server={name(number)}/real-server={key} HTTP/1.1"
                f"\r\nHost: localhost\r\nAuthorization: {basic(USER)}\r\nContent-Type: {JSON}\r\n"
                f"Content-Length: {len(body)}\r\n\r\n{body}").encode()
 
@@ -47,7 +51,7 @@ def block(prepare, client, reader):
     for _ in range(BLOCK):
         weight = next(Changer.weights)
         number = weight * 37 % LARGE
-        change = prepare(client, number, f"10.{number >> 8}.{number & 255}.{REALS}", weight)
+        change = prepare(client, number, weight)
         before = time.perf_counter()
         change()
         took.append(time.perf_counter() - before)

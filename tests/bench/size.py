@@ -1,4 +1,4 @@
-"""Ten times the usual size: what a start takes, and how soon SNMP answers, at 100,000 x 4.
+"""What a start takes, and how soon SNMP answers, at 100,000 varied virtual servers.
 
 Virtual servers are the null backend's (--with-null-backend=all), so what is measured is the agent
 and no kernel. The agent begins with a configuration file and from its journal, in turn. After each
@@ -17,27 +17,16 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
+import varied  # noqa: E402
 from daemon import Daemon  # noqa: E402
-from netconf import real, server, servers, wait_for  # noqa: E402
+from netconf import wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, spread  # noqa: E402
 
-SIZE, REALS = 100000, 4
-PEAK_MOST, ANSWER_MOST, STAYS_MOST = 1.5, 1.0, 500
+SIZE = 100000
+PEAK_MOST, ANSWER_MOST = 1.5, 1.0
 STARTS = ("from a file", "from its journal")
 TABLES = {"virtualServerTable": ".1.3.6.1.4.1.9586.100.5.3.3.1.7.{}",
-          "realServerTable": ".1.3.6.1.4.1.9586.100.5.3.4.1.5.{}.4"}
-
-
-def port(number):
-    """Of a virtual server and of its real servers: what a manager reads back."""
-    return 1 + number % 60000
-
-
-def configuration(count):
-    return servers("".join(
-        server(f"s{i:06}", "".join(real(f"10.{i >> 16}.{i >> 8 & 255}.{r}", port(i))
-                                   for r in range(1, REALS + 1)),
-               f"192.{i >> 16}.{i >> 8 & 255}.{i & 255}", port(i)) for i in range(count)))
+          "realServerTable": ".1.3.6.1.4.1.9586.100.5.3.4.1.5.{}.1"}
 
 
 def spent(daemon):
@@ -70,14 +59,15 @@ def memory(daemon):
 def first_answers(daemon, size):
     """Seconds of CPU time that the first request for a row of each table takes."""
     took = []
-    for table, column in TABLES.items():
-        number = size // 2
+    number = size // 2
+    ports = varied.virtual(number).port, varied.virtual(number).reals[0].port
+    for (table, column), port in zip(TABLES.items(), ports):
         cpu = spent(daemon)
         done = subprocess.run(["snmpget", "-v", "2c", "-c", "public", "-Ovq", "-r", "0", "-t", "60",
                                f"127.0.0.1:{daemon.snmp_port}", column.format(number + 1)],
                               capture_output=True, text=True, check=True)
         took.append(spent(daemon) - cpu)
-        assert done.stdout.strip() == str(port(number)), f"{table}: {done.stdout}"
+        assert done.stdout.strip() == str(port), f"{table}: {done.stdout}"
     return took
 
 
@@ -101,15 +91,15 @@ def measure(folder, text):
 def main():
     # Net-SNMP's tools write into a folder when they are first run; that is not to be measured.
     subprocess.run(["snmpget", "-V"], capture_output=True, check=False)
-    text = configuration(SIZE)
+    text = varied.configuration(SIZE)
     with tempfile.TemporaryDirectory(dir="/dev/shm") as folder:
         rounds = [measure(pathlib.Path(folder) / "agent", text) for _ in range(PAIRS)]
     took = {}
     for what in STARTS:
         took[what], peaks, stays, answers = zip(*(found[what] for found in rounds))
-        print(f"size: {SIZE} x {REALS}: start {what}: {spread(took[what], 's')}; "
-              f"{max(peaks):.0f} MiB at the peak, {max(stays):.0f} MiB stay ({STAYS_MOST} at "
-              f"most); first answer by SNMP {spread(answers)}", flush=True)
+        print(f"size: {SIZE} virtual servers: start {what}: {spread(took[what], 's')}; "
+              f"{max(peaks):.0f} MiB at the peak, {max(stays):.0f} MiB stay; "
+              f"first answer by SNMP {spread(answers)}", flush=True)
         assert all(peak <= PEAK_MOST * stay for peak, stay in zip(peaks, stays)), "the peak is high"
         assert max(answers) <= ANSWER_MOST, f"a first answer took {max(answers):.2f} s"
     conclude("size: a start from a file over one from the journal", Ratio(*took.values()), 2)

@@ -171,11 +171,15 @@ def requests(inside, port):
 @contextlib.contextmanager
 def walking(inside, port):
     """Somebody walks all the time."""
+    def walks():
+        first = requests(inside, port)
+        return requests(inside, port) > first + 1
+
     with subprocess.Popen(
             [*inside, "sh", "-c", "while :; do snmpbulkwalk -v 2c -c public -Onq "
              f"127.0.0.1:{port} {TABLE} >/dev/null; done"], start_new_session=True) as process:
         try:
-            time.sleep(0.5)  # until it walks
+            wait_for(walks, "the walk")
             before = requests(inside, port)
             yield
             assert requests(inside, port) > before + 10, "somebody walks meanwhile"

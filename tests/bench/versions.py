@@ -3,7 +3,8 @@
     versions.py FOLDER [PART...]   where the earlier one is, with its build in build/release;
                                    of edits, walks and checks only these; or 'alone', checks as
                                    many as health-alone has, on this machine; or 'idle', the
-                                   processor time at rest
+                                   processor time at rest; or 'load', the processor time and the
+                                   memory of the varied configuration, on this machine
 
 The last line is 'ratio R', the largest of the ratios. Run by tools/bench on a kernel with ip_vs.
 One part alone, when tools/bench has built the earlier version once:
@@ -22,6 +23,8 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
+import varied  # noqa: E402
+from commit_scale import check_size, local, memory  # noqa: E402
 from daemon import SOURCE, YANG_DIRS, Daemon  # noqa: E402
 from health_checks import agent_configuration, measure, web_server  # noqa: E402
 from ipvs import LARGE, SMALL, Writes, edit, seconds_until  # noqa: E402
@@ -109,6 +112,31 @@ def bench_idle(daemons):
     return compare(f"a second at rest beside {LARGE} x 4", took, "ms")
 
 
+def bench_load():
+    """Processor time of a load for each real server, and resident memory at rest."""
+    def load(kind):
+        with tempfile.TemporaryDirectory() as folder:
+            daemon = kind(folder, null="all").start()
+            try:
+                with daemon.session(timeout=600) as session:
+                    before = processor_time(daemon.process.pid)
+                    session.set(config)
+                    seconds = processor_time(daemon.process.pid) - before
+                size = memory(daemon)
+                check_size(local(daemon), LARGE)
+            finally:
+                daemon.stop()
+        return seconds / varied.real_count(LARGE), size
+
+    config = varied.configuration(LARGE)
+    found = in_turn({name: functools.partial(load, kind) for name, kind in KINDS.items()})
+    took, sizes = ({name: [one[at] for one in found[name]] for name in KINDS} for at in (0, 1))
+    print(f"versions: resident memory at rest: {statistics.median(sizes['this']):.0f} MiB, earlier "
+          f"{statistics.median(sizes['earlier']):.0f} MiB")
+    show("versions: resident memory at rest", Ratio(sizes["this"], sizes["earlier"]), 1)
+    return compare("processor time of a load for each real server", took, "us")
+
+
 def main(parts):
     ratios = []
     for size in (SMALL, LARGE):
@@ -121,6 +149,8 @@ def main(parts):
     if "idle" in parts:
         with agent(LARGE, Earlier) as (_, earlier, _), agent(LARGE) as (_, this, _):
             ratios.append(bench_idle({"earlier": earlier, "this": this}))
+    if "load" in parts:
+        ratios.append(bench_load())
     if "checks" in parts:
         ratios.append(bench_checks(CHECKS))
     if "alone" in parts:
