@@ -9,6 +9,7 @@ Each ends with a line 'ratio R'. Run by tools/bench on a kernel with ip_vs.
 """
 
 import contextlib
+import ctypes
 import os
 import pathlib
 import signal
@@ -35,6 +36,7 @@ from programs import compiled  # noqa: E402
 from usage import processor_time  # noqa: E402
 
 SO_TIMESTAMPNS = 35  # socket(7) has it, Python has no name for it
+SO_ATTACH_FILTER = 26
 REALS = 4
 SMALL, LARGE = 1000, 10000
 ROUNDS, EDITS = 15, 10  # edits are that many in each round, and one reload
@@ -298,6 +300,14 @@ def read_kernel(program):
     return float(took)
 
 
+def keep_requests_only(tap):
+    """The kernel's answers would overflow the socket. A request has NLM_F_REQUEST in octet 6."""
+    steps = ((0x30, 0, 0, 6), (0x45, 0, 1, 1), (0x06, 0, 0, 1 << 18), (0x06, 0, 0, 0))  # BPF
+    code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
+    tap.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER,
+                   struct.pack("HP", len(steps), ctypes.addressof(code)))
+
+
 def bench_restart():
     with agent() as daemon:
         program = compiled("dump", "libnl-genl-3.0")
@@ -314,6 +324,7 @@ def bench_restart():
         print(f"ipvs-restart: from start to first reply: {spread(took)}", flush=True)
         daemon.stop()
         with Monitor() as monitor, Traffic() as traffic:
+            keep_requests_only(monitor.socket)
             traffic.more(20)
             begun = time.perf_counter()
             first_reply(daemon)
