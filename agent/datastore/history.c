@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,11 +25,18 @@
 /* How often to look again where a fold has moved a file meanwhile. */
 #define ATTEMPTS 10
 
+/* To read and check a file of this size takes a millisecond. */
+#define LARGE_FILE (1 << 20)
+
+/* Of so many large files the revisions are remembered. */
+#define MEMOS 4
+
 /* A file of the journal, or one that was put aside. */
 struct part {
     char name[64];
     uint64_t revision; /* what it holds, or begins after */
     off_t size;
+    struct timespec changed;
     bool whole; /* it holds a whole configuration */
     bool kept;  /* it was put aside */
 };
@@ -81,6 +89,7 @@ static bool add_part(struct parts *parts, const char *name)
     }
     snprintf(part.name, sizeof(part.name), "%s", name);
     part.size = st.st_size;
+    part.changed = st.st_ctim;
     if (!array_grow(&parts->parts, parts->count, &parts->room, sizeof(*parts->parts)))
         return false;
     parts->parts[parts->count++] = part;
@@ -267,10 +276,98 @@ static void put_before(struct listing *listing)
     list_clear(part);
 }
 
+/* What was read of a large file: each 'noria commit' asks for the list, and a journal only grows.
+ */
+struct memo {
+    struct part part;
+    off_t last, end; /* where the last whole record begins and ends; end 0: there is none */
+    unsigned char header[RECORD_HEADER_SIZE]; /* of that record */
+    struct revision_list list;
+};
+
+static pthread_mutex_t memos_lock = PTHREAD_MUTEX_INITIALIZER;
+static struct memo memos[MEMOS];
+
+/* The memo of a file; else that of the oldest file, which is needed least. */
+static struct memo *memo_for(const struct part *part)
+{
+    struct memo *oldest = memos;
+    for (struct memo *memo = memos; memo < memos + MEMOS; memo++) {
+        if (memo->end && memo->part.revision == part->revision)
+            return memo;
+        if (!memo->end || (oldest->end && memo->part.revision < oldest->part.revision))
+            oldest = memo;
+    }
+    return oldest;
+}
+
+/* Whether a file still has what was read of it. A record of a commit that failed is overwritten. */
+static bool memo_holds(const struct memo *memo, const struct part *part, int fd)
+{
+    unsigned char header[RECORD_HEADER_SIZE];
+    return memo->end && memo->end <= part->size && memo->part.revision == part->revision &&
+           (!part->kept || !memcmp(&part->changed, &memo->part.changed, sizeof(part->changed))) &&
+           pread(fd, header, sizeof(header), memo->last) == sizeof(header) &&
+           !memcmp(header, memo->header, sizeof(header));
+}
+
+/* Read the records that a memo lacks. @return false if the file is gone or damaged. */
+static bool memo_update(struct memo *memo, const struct part *part, int folder)
+{
+    struct listing all = {.newest = UINT64_MAX, .part = &memo->list};
+    const int fd = openat(folder, part->name, O_RDONLY | O_CLOEXEC);
+    char *data = NULL;
+    size_t size = 0, length;
+    if (fd < 0)
+        return false;
+    if (!memo_holds(memo, part, fd)) {
+        list_clear(&memo->list);
+        memo->end = 0;
+    }
+    memo->part = *part;
+    bool well = lseek(fd, memo->end, SEEK_SET) >= 0 && file_read(fd, SIZE_MAX - 1, &data, &size);
+    for (size_t at = 0; well && record_check((unsigned char *)data + at, size - at, &length);
+         at += RECORD_HEADER_SIZE + length) {
+        memcpy(memo->header, data + at, RECORD_HEADER_SIZE);
+        memo->last = memo->end;
+        memo->end += (off_t)(RECORD_HEADER_SIZE + length);
+        well = list_record(&all, data + at + RECORD_HEADER_SIZE, length);
+    }
+    if (!well)
+        memo->end = 0;
+    free(data);
+    close(fd);
+    return well && (!part->kept || memo->end == part->size);
+}
+
+/* @return false if the file has to be read: it is damaged, or has commits that are on their way. */
+static bool list_large(const struct parts *parts, const struct part *part, struct listing *listing)
+{
+    pthread_mutex_lock(&memos_lock);
+    struct memo *memo = memo_for(part);
+    const struct revision_list *list = &memo->list;
+    bool known = memo_update(memo, part, parts->folder);
+    known = known && list->count && list->revisions[list->count - 1].number <= listing->newest;
+    for (size_t i = 0; known && i < list->count; i++) {
+        const struct revision *one = &list->revisions[i];
+        struct commit_summary summary = {.revision = one->number, .committed = one->committed};
+        known = asprintf(&summary.note, "%s\t%s\t%s\t%s", one->user, one->protocol, one->host,
+                         one->comment) >= 0;
+        if (known)
+            on_summary(listing, &summary);
+    }
+    pthread_mutex_unlock(&memos_lock);
+    if (!known)
+        list_clear(listing->part);
+    return known;
+}
+
 /* A damaged file does not hide the other revisions. */
 static enum outcome list_part(const struct parts *parts, const struct part *part,
                               struct listing *listing, struct error *err)
 {
+    if (part->size >= LARGE_FILE && list_large(parts, part, listing))
+        return DONE;
     const enum outcome outcome = each_record(parts, part, list_record, listing, err);
     if (outcome == DONE || err->tag != TAG_DATA_MISSING)
         return outcome;
