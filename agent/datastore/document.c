@@ -10,6 +10,7 @@
 #include "agent/datastore/bulk.h"
 #include "agent/datastore/edit.h"
 #include "agent/schema/libyang.h"
+#include "agent/schema/libyang_fields.h"
 #include "base/xml_file.h"
 #include "base/xml_scan.h"
 
@@ -60,11 +61,10 @@ static enum outcome find_config(const struct lyd_node *owner, struct lyd_node **
     if (!node || node->next || !node->schema || strcmp(LYD_NAME(node), "config") != 0)
         return refuse(err, TAG_INVALID_VALUE, NULL,
                       "The file must have one element, <config xmlns=\"" BASE "\">.");
-    const struct lyd_node_any *any = (const struct lyd_node_any *)node;
-    if (any->value_type != LYD_ANYDATA_DATATREE)
+    if (!libyang_any_place(node))
         return refuse(err, TAG_INVALID_VALUE, NULL,
                       "The element config of the file must hold elements, not text.");
-    *config = any->value.tree;
+    *config = libyang_any_tree(node);
     return DONE;
 }
 

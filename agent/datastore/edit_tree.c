@@ -8,6 +8,7 @@
 
 #include "agent/datastore/child_index.h"
 #include "agent/datastore/edit.h"
+#include "agent/schema/libyang_fields.h"
 
 #define NETCONF_NAMESPACE "urn:ietf:params:xml:ns:netconf:base:1.0"
 
@@ -51,7 +52,7 @@ static char *path_of(const struct lyd_node *node)
 {
     if (node->schema)
         return lyd_path(node, LYD_PATH_STD, NULL, 0);
-    char *path = NULL, *parent = node->parent ? path_of(&node->parent->node) : NULL;
+    char *path = NULL, *parent = node->parent ? path_of(lyd_parent(node)) : NULL;
     if (parent && asprintf(&path, "%s/%s", parent, LYD_NAME(node)) < 0)
         path = NULL;
     free(parent);
@@ -388,19 +389,12 @@ static bool is_tagged_default(const struct lyd_node *edit)
 static bool has_default_value(const struct lyd_node *edit)
 {
     const struct lysc_node *schema = edit->schema;
-    const struct ly_ctx *ctx = schema->module->ctx;
     const char *value = lyd_get_value(edit);
-    if (schema->nodetype == LYS_LEAF) {
-        const struct lyd_value *fallback = ((const struct lysc_node_leaf *)schema)->dflt;
-        return fallback && !strcmp(lyd_value_get_canonical(ctx, fallback), value);
+    for (size_t i = 0;; i++) {
+        const char *fallback = libyang_default(schema, i);
+        if (!fallback || !strcmp(fallback, value))
+            return fallback;
     }
-    if (schema->nodetype == LYS_LEAFLIST) {
-        struct lyd_value **all = ((const struct lysc_node_leaflist *)schema)->dflts;
-        for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(all); i++)
-            if (!strcmp(lyd_value_get_canonical(ctx, all[i]), value))
-                return true;
-    }
-    return false;
 }
 
 static enum outcome edit_tagged(struct lyd_node *held, const struct lyd_node *edit,

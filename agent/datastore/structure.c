@@ -8,9 +8,7 @@
 #include "agent/datastore/edit.h"
 #include "agent/schema/defaults.h"
 #include "agent/schema/libyang.h"
-
-/* After libyang's headers, which it does not include itself. */
-#include <libyang/plugins_types.h>
+#include "agent/schema/libyang_fields.h"
 
 /* A pass over the children of one node. */
 struct pass {
@@ -36,7 +34,7 @@ static bool pass_children(struct lyd_node *node, const struct lysc_node *schema,
 /* Whether a value is valid whatever else the configuration holds. */
 static bool stands_alone(const struct lysc_node *leaf)
 {
-    return !((const struct lysc_node_leaf *)leaf)->type->plugin->validate;
+    return !libyang_checks_in_tree(((const struct lysc_node_leaf *)leaf)->type);
 }
 
 static bool pass_node(struct lyd_node *node, bool completes)
@@ -72,8 +70,7 @@ static bool is_twice(const struct lyd_node *node)
 
 static bool add_default(const struct pass *pass, const struct lysc_node *schema)
 {
-    const struct lyd_value *value =
-        schema->nodetype == LYS_LEAF ? ((const struct lysc_node_leaf *)schema)->dflt : NULL;
+    const char *value = schema->nodetype == LYS_LEAF ? libyang_default(schema, 0) : NULL;
     struct lyd_node *node = NULL;
     if (lysc_is_np_cont(schema))
         return !(pass->completes &&
@@ -81,8 +78,7 @@ static bool add_default(const struct pass *pass, const struct lysc_node *schema)
                pass_children(node, schema, pass->completes);
     if (!value || !pass->completes)
         return !value || stands_alone(schema);
-    if (lyd_new_term(pass->parent, schema->module, schema->name,
-                     lyd_value_get_canonical(schema->module->ctx, value), 0, &node))
+    if (lyd_new_term(pass->parent, schema->module, schema->name, value, 0, &node))
         return false;
     node->flags = LYD_DEFAULT;
     return true;

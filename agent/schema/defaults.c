@@ -3,6 +3,8 @@
  */
 #include "agent/schema/defaults.h"
 
+#include "agent/schema/libyang_fields.h"
+
 /* The only list that has tens of thousands of instances. */
 #define LONG_LIST "/noria-virtual-server:virtual-servers/virtual-server"
 
@@ -26,7 +28,7 @@ static bool is_implicit(const struct lysc_node *schema)
     if (!(schema->flags & LYS_CONFIG_W) || lysc_is_key(schema))
         return false;
     if (schema->nodetype == LYS_LEAF)
-        return ((const struct lysc_node_leaf *)schema)->dflt;
+        return libyang_has_default(schema);
     if (schema->nodetype == LYS_LEAFLIST)
         return ((const struct lysc_node_leaflist *)schema)->dflts;
     return schema->nodetype == LYS_CHOICE || lysc_is_np_cont(schema);
@@ -67,9 +69,7 @@ static bool share_from(struct lyd_node *instance)
 /* libyang makes the text of some values when it is first asked for it, which no two threads may. */
 static LY_ERR settle_default(struct lysc_node *schema, void *arg, ly_bool *skip)
 {
-    const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)schema;
-    if (schema->nodetype == LYS_LEAF && leaf->dflt)
-        (void)lyd_value_get_canonical(schema->module->ctx, leaf->dflt);
+    (void)libyang_default(schema, 0);
     return LY_SUCCESS;
 }
 

@@ -167,7 +167,7 @@ static void assert_same_marks(const struct lyd_node *node, const struct lyd_node
         assert_int_equal(node->hash, twin->hash);
         assert_false(shared && node->schema->nodetype & (LYS_CONTAINER | LYS_LIST) &&
                      ((const struct lyd_node_inner *)node)->children_ht);
-        assert_true(!node->parent || node->parent->child == lyd_first_sibling(node));
+        assert_true(!node->parent || lyd_child(lyd_parent(node)) == lyd_first_sibling(node));
         assert_ptr_equal(node->next ? node->next->prev : lyd_first_sibling(node)->prev, node);
         assert_same_marks(lyd_child(node), lyd_child(twin), shared);
     }
