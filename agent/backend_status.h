@@ -1,13 +1,16 @@
 /*
- * Telling that an engine is up or down: by an alarm, an event, the standing that other backends
- * follow, and the status that systemd shows.
+ * Reports that an engine is up or down. The report goes out as an alarm, as an event, as a fact
+ * that other backends can follow (a "standing"), and in the status that systemd shows.
  */
 #ifndef NORIA_BACKEND_STATUS_H
 #define NORIA_BACKEND_STATUS_H
 
 #include "agent/core/backend.h"
 
-/** For struct agent, backend_changed. Core thread. */
+/**
+ * Report that a backend's engine is up or down. This is the callback for agent->backend_changed.
+ * Core thread.
+ */
 void backend_status_tell(struct backend *backend, bool up, const char *reason);
 
 #endif

@@ -5,7 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Paths ("/noria-NAME:top") and namespaces ("urn:noria:yang:noria-NAME") both have the module. */
+/*
+ * Whether a message names an engine's YANG module, in a path ("/noria-NAME:top") or a namespace
+ * ("urn:noria:yang:noria-NAME").
+ */
 static bool names_module_of(const char *message, const char *engine)
 {
     char path[64], namespace[64];

@@ -1,5 +1,5 @@
 /*
- * The life of the agent: its start, its run and its end.
+ * The life cycle of the agent: start, main loop and shutdown.
  */
 #ifndef NORIA_LIFE_H
 #define NORIA_LIFE_H
@@ -7,24 +7,27 @@
 #include "agent/core/agent.h"
 
 /**
- * Start noria-root, which gets a copy of this process's limits and rights, and then give up those
- * of this process. Before any thread, and before any event loop: libuv would go on with the
- * io_uring that it has made while it could, and abort.
- * @param[out] end A descriptor that can be read when noria-root has ended; -1 if it cannot start.
+ * Start noria-root, which inherits this process's limits and privileges, and then drop the
+ * privileges of this process. Call it before creating any thread or event loop. Otherwise libuv
+ * would keep using an io_uring that it created while it had privileges, and would abort.
+ * @param[out] end A descriptor that becomes readable when noria-root has exited; -1 if noria-root
+ *     cannot start.
  */
 enum outcome life_give_up_rights(int *end, struct error *err);
 
 /**
- * Bring the agent up: modules, stored configuration, backends, then NETCONF and SNMP.
- * @param root From life_give_up_rights(); -1: this process has its rights itself, as fuzzers do.
+ * Start the agent: load the modules and the stored configuration, then start the backends, then
+ * NETCONF and SNMP.
+ * @param root The descriptor from life_give_up_rights(), or -1 if this process keeps its
+ *     privileges, as fuzzers do.
  */
 enum outcome life_start(struct agent *agent, const struct agent_options *options, int root,
                         struct error *err);
 
-/** Run until SIGTERM or SIGINT comes. Core thread. */
+/** Run the event loop until SIGTERM or SIGINT arrives. Core thread. */
 void life_run(struct agent *agent);
 
-/** Free everything, also after a start that failed; the kernel's services go on. */
+/** Free everything, even after a failed start. The services in the kernel keep running. */
 void life_end(struct agent *agent);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * What noriad does without an agent at work: look, and end.
+ * The modes in which noriad only inspects something and exits, without starting the agent.
  */
 #ifndef NORIA_OFFLINE_H
 #define NORIA_OFFLINE_H
@@ -7,15 +7,15 @@
 #include "agent/core/agent.h"
 
 /**
- * Validate the configuration that an agent would begin with.
- * @param[out] what Names what was validated, for a message; to be freed.
+ * Validate the configuration that the agent would start with.
+ * @param[out] what The name of what was validated, for a message. The caller frees it.
  */
 enum outcome offline_check(const struct agent_options *options, char **what, struct error *err);
 
 /**
- * Print what the engines hold as configuration to standard output; nothing is changed.
- * @param tell Called for each backend that cannot adopt; the others are printed all the same.
- * @return DONE if it was never called.
+ * Print the engines' current contents to standard output, as configuration. Nothing is changed.
+ * @param tell Called for each backend that fails to adopt. The other backends are still printed.
+ * @return DONE if no backend has failed.
  */
 enum outcome offline_adopt(const struct agent_options *options,
                            void (*tell)(const char *what, const struct error *err));

@@ -1,5 +1,5 @@
 /*
- * The command line.
+ * Parses noriad's command line.
  */
 #ifndef NORIA_OPTIONS_H
 #define NORIA_OPTIONS_H
@@ -9,12 +9,14 @@
 /** What main() is to do after the command line was read. */
 enum options_next {
     OPTIONS_RUN,   /**< Start the agent. */
-    OPTIONS_DONE,  /**< --help or --version was answered: end with status 0. */
-    OPTIONS_WRONG, /**< It was said what is wrong: end with status 2. */
+    OPTIONS_DONE,  /**< --help or --version was handled: exit with status 0. */
+    OPTIONS_WRONG, /**< A usage error was printed: exit with status 2. */
 };
 
-/** Read the command line; sets the log's level, too. Strings in options live as long as
- * the process. */
+/**
+ * Parse the command line, and set the log level. The strings in options live as long as the
+ * process.
+ */
 enum options_next options_read(int argc, char **argv, struct agent_options *options);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * Parts of the agent that follow the configuration as engines do: a line each. They start and apply
- * in this order, before the engines.
+ * The agent's own parts, one per line. They follow the configuration as the engines do. They start
+ * and apply changes in this order, before the engines.
  */
 #include "agent/access/backend.h"
 #include "agent/core/backend.h"

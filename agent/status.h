@@ -1,6 +1,6 @@
 /*
- * What the agent says of its state to whoever runs it: systemd (sd_notify(3), which
- * 'systemctl status' shows), and the log, when SIGUSR1 asks for it. Core thread.
+ * Reports the agent's state to systemd (sd_notify(3), shown by 'systemctl status'), and to the log
+ * on SIGUSR1. Core thread.
  */
 #ifndef NORIA_STATUS_H
 #define NORIA_STATUS_H
@@ -9,16 +9,18 @@
 
 struct agent;
 
-/** Tell systemd how the agent fares: whether it is ready, and what of it is down and why. */
+/** Report the agent's state to systemd: whether it is ready, and which parts are down and why. */
 void status_tell(const struct agent *agent);
 
-/** Tell systemd why the agent does not start. */
+/** Report to systemd why the agent cannot start. */
 void status_tell_failure(const char *reason);
 
-/** Write how the agent fares into the log: the configuration, and each backend. */
+/** Log the agent's state: that of the configuration, and of each backend. */
 void status_log(struct agent *agent);
 
-/** As sd_notify(3), but gives up if systemd does not read. Any thread. @return Whether it is sent.
+/**
+ * Send a message like sd_notify(3), but give up if systemd does not read it. Any thread.
+ * @return Whether the message was sent.
  */
 bool status_notify(const char *message);
 

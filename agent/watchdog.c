@@ -17,14 +17,17 @@
 #include "base/stall.h"
 #include "privilege/root.h"
 
-/* Between two looks: while all moves, and while something may stand still. */
+/* The interval between two checks: normally, and while something may be stalled. */
 #define CALM_MS 4000
 #define ALERT_MS 1000
 
-/* In a stop, the core thread may stand still for longer than any part's own limit. */
+/*
+ * How long the core thread may stall during shutdown. It exceeds the timeout of every part of the
+ * agent.
+ */
 #define STOP_STALL_MS 15000
 
-/* For the commit that is under way at a stop. systemd waits for 90 s. */
+/* How long shutdown waits for a commit in progress. systemd's own timeout is 90 s. */
 #define STOP_COMMIT_MS 75000
 
 #define STALLS_MAX 24
@@ -34,20 +37,24 @@ static const int stop_signals[] = {SIGTERM, SIGINT};
 static struct watchdog {
     bool started;
     uv_thread_t thread;
-    uv_prepare_t turn; /* on the core's loop */
+    uv_prepare_t turn; /* Runs on the core thread's event loop. */
     atomic_bool ending;
-    uv_mutex_t lock;     /* held while the thread uses the agent */
-    struct agent *agent; /* NULL: its parts stop */
-    /* The thread's own: */
+    uv_mutex_t lock;     /* Held while the watchdog's thread uses `agent`. */
+    struct agent *agent; /* NULL once the agent's parts are stopping. */
+    /* Only the watchdog's thread uses the following members. */
     uv_loop_t loop;
     uv_timer_t timer;
     uv_async_t wake;
     uv_signal_t signals[2];
     unsigned pause_ms;
-    unsigned feed_ms, unfed_ms; /* of systemd's watchdog; feed_ms 0: there is none */
+    /*
+     * The interval for feeding systemd's watchdog (0 if there is none), and the time since it was
+     * last fed.
+     */
+    unsigned feed_ms, unfed_ms;
     bool stopping;
     unsigned stopping_ms;
-    uint64_t published; /* a hash of the texts; 0: there are none */
+    uint64_t published; /* A hash of the stalls that are published, or 0 if there are none. */
 } own;
 
 static void judge(const struct stall *stall, struct judgement *judgement)
@@ -86,7 +93,10 @@ static void publish(struct agent *agent, const struct stall *stalls, size_t coun
     sampler_hurry(agent->sampler);
 }
 
-/* What was acknowledged is stored, so this end loses no more than a crash does. */
+/*
+ * Exit immediately. Everything that was acknowledged is already stored, so this loses no more than
+ * a crash would.
+ */
 static _Noreturn void give_up(const char *cause)
 {
     log_error(AREA_AGENT, "the stop hangs, so the agent ends at once: its core thread %s", cause);
@@ -101,7 +111,7 @@ static void feed_systemd(unsigned elapsed)
         own.unfed_ms = 0;
 }
 
-/* @return Whether something may stand still. */
+/* Check for stalls once. Return whether something may be stalled. */
 static bool look(unsigned elapsed)
 {
     struct stall stalls[STALLS_MAX];
@@ -118,7 +128,8 @@ static bool look(unsigned elapsed)
         give_up(core->cause);
     if (own.agent && own.stopping && (own.stopping_ms += elapsed) >= STOP_COMMIT_MS)
         give_up("waits for the end of a commit");
-    if (own.agent && core) /* an idle loop has to show that it can turn */
+    /* Wake the core's loop, so that an idle loop can show that it is not stalled. */
+    if (own.agent && core)
         uv_async_send(&own.agent->calls.wake);
     if (own.agent)
         publish(own.agent, stalls, count);
@@ -148,7 +159,10 @@ static void on_wake(uv_async_t *wake)
         look(0);
 }
 
-/* The core thread gets the signal, too, but may not be able to take it. */
+/*
+ * Note that shutdown was requested. The core thread gets the signal too, but cannot handle it if it
+ * has stalled.
+ */
 static void on_signal(uv_signal_t *handle, int number)
 {
     own.stopping = true;
@@ -159,7 +173,7 @@ static void run(void *arg)
     uv_run(&own.loop, UV_RUN_DEFAULT);
 }
 
-/* The core thread. */
+/* The following functions run on the core thread, except wake_up(). */
 
 static void on_turn(uv_prepare_t *turn)
 {
@@ -179,7 +193,7 @@ static void close_loop(void)
     uv_mutex_destroy(&own.lock);
 }
 
-/* @return 0, or an error of libuv. */
+/* Start the watchdog's thread. Return 0, or a libuv error code. */
 static int start_thread(void)
 {
     int error = uv_loop_init(&own.loop);

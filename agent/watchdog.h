@@ -1,9 +1,9 @@
 /*
- * The agent's watch over itself, on a thread of its own.
+ * The agent's internal watchdog, which runs on a thread of its own.
  *
- * It raises the alarm agent-stalled for each thread and child program that stands still
- * (base/stall.h). It feeds systemd's watchdog while the core thread moves. It ends the process if a
- * stop hangs. All functions belong to the core thread.
+ * It raises the alarm agent-stalled for each thread or child program that has stalled
+ * (base/stall.h). It feeds systemd's watchdog as long as the core thread makes progress. It exits
+ * the process if the shutdown hangs. Call all functions on the core thread.
  */
 #ifndef NORIA_WATCHDOG_H
 #define NORIA_WATCHDOG_H
@@ -12,13 +12,21 @@
 
 struct agent;
 
-/** Begin to watch, when all parts have started. A process has one watchdog. */
+/**
+ * Start the watchdog, after all parts of the agent have started. A process has only one watchdog.
+ */
 enum outcome watchdog_start(struct agent *agent, struct error *err);
 
-/** The parts are about to stop: leave the agent alone, and only bound the stop. */
+/**
+ * Call this before the agent's parts are stopped. The watchdog then stops using the agent, and only
+ * enforces the shutdown's time limit.
+ */
 void watchdog_leave_agent(void);
 
-/** End the thread, after all parts. Legal without a start. */
+/**
+ * Stop the watchdog's thread, after all other parts have stopped. It is safe to call without
+ * watchdog_start().
+ */
 void watchdog_stop(void);
 
 #endif

@@ -22,7 +22,11 @@ static bool is_about(const struct nlmsghdr *message, const struct ifaddrs *entry
     return same_address && same_label;
 }
 
-/* The kernel has each part of its answer ready at once. @return 0: it does not list the entry. */
+/*
+ * Find the entry's interface index in the kernel's address dump. The reads need not block, because
+ * the kernel has each part ready at once.
+ * @return 0 if the dump does not list the entry.
+ */
 static unsigned read_index(int fd, const struct ifaddrs *entry)
 {
     _Alignas(struct nlmsghdr) char answer[8192];

@@ -1,6 +1,6 @@
 /*
- * The interface of one of the node's addresses. For IPv4, getifaddrs(3) gives only a label, which
- * may be any word. Any thread.
+ * Find the interface of one of the node's addresses. For IPv4, getifaddrs(3) gives only a label,
+ * which may be any word. Any thread.
  */
 #ifndef NORIA_BASE_ADDRESS_LINK_H
 #define NORIA_BASE_ADDRESS_LINK_H
@@ -9,9 +9,9 @@
 #include <net/if.h>
 
 /**
- * Name the interface of an entry of getifaddrs(3). For IPv4, this reads all of the node's
- * addresses. If the kernel does not tell, the label up to its colon is taken.
- * @param fd A new socket of NETLINK_ROUTE, or -1. It is closed.
+ * Get the interface name for an entry of getifaddrs(3). For IPv4, this reads all of the node's
+ * addresses by netlink. If that fails, the label up to its colon is used.
+ * @param fd A new NETLINK_ROUTE socket, or -1. The function closes it.
  */
 void address_link_name(int fd, const struct ifaddrs *entry, char name[IF_NAMESIZE]);
 

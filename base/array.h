@@ -1,5 +1,5 @@
 /*
- * Arrays that grow. Pure functions; any thread.
+ * Growable arrays. Pure functions. Any thread.
  */
 #ifndef NORIA_ARRAY_H
 #define NORIA_ARRAY_H
@@ -8,13 +8,13 @@
 #include <stddef.h>
 
 /**
- * Make room for one more element; the room doubles, so that many cost little each.
- * @param array Address of the pointer to the first element, which may be NULL without room; owned
- *        by the caller, to be freed with free().
- * @param count How many elements there are.
- * @param[in,out] room How many there is room for.
- * @param size Of an element, in bytes.
- * @return false for want of memory; the array is as it was.
+ * Make room for one more element. The capacity doubles, so the amortised cost is low.
+ * @param array The address of the pointer to the first element. The pointer may be NULL if the
+ *     capacity is 0. The caller frees it with free().
+ * @param count The number of elements in use.
+ * @param[in,out] room The capacity, in elements.
+ * @param size The size of an element, in bytes.
+ * @return false if out of memory. The array is then unchanged.
  */
 bool array_grow(void *array, size_t count, size_t *room, size_t size);
 

@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 /*
- * How long it runs in one piece, in nanoseconds. From Linux 6.12 on, a thread that wakes up takes
- * the place of one with longer pieces than its own at once, and waits for the end of a piece
- * otherwise: 3 ms, more than a commit takes. Older versions leave this out.
+ * The time slice of a background thread, in nanoseconds. From Linux 6.12 on, a waking thread
+ * immediately preempts a thread with a longer slice than its own. Otherwise it waits for the end of
+ * the slice, which at 3 ms is more than a commit takes. Older kernels ignore this setting.
  */
 #define PIECE 20000000
 
@@ -18,5 +18,5 @@ void background_enter(enum background share)
                               .sched_policy = SCHED_BATCH,
                               .sched_nice = share,
                               .sched_runtime = PIECE};
-    syscall(SYS_sched_setattr, 0, &wish, 0); /* the calling thread alone */
+    syscall(SYS_sched_setattr, 0, &wish, 0); /* This affects only the calling thread. */
 }

@@ -1,19 +1,19 @@
 /*
- * Threads that work in the background: while others want the processors they get less of them, and
- * others need not wait for them.
+ * Lower the scheduling priority of background threads. They get less CPU time under contention, and
+ * other threads need not wait for them.
  */
 #ifndef NORIA_BACKGROUND_H
 #define NORIA_BACKGROUND_H
 
-/** How much less of the processors a thread gets than one that commits, as nice(2) has it. */
+/** The nice(2) values of background threads. The shares are relative to a thread that commits. */
 enum background {
-    BACKGROUND_ANSWERS = 5, /**< A third: somebody waits for what it does. */
-    BACKGROUND_WORK = 10,   /**< A tenth. */
+    BACKGROUND_ANSWERS = 5, /**< A third of the CPU share, for work that somebody waits for. */
+    BACKGROUND_WORK = 10,   /**< A tenth of the CPU share. */
 };
 
 /**
- * Have the calling thread work in the background from now on. Nothing is lost where that may not
- * be: it then works as the others do.
+ * Make the calling thread a background thread. If the kernel refuses, the thread simply keeps its
+ * normal priority.
  */
 void background_enter(enum background share);
 

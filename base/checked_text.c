@@ -31,7 +31,8 @@ bool checked_text_is_damaged(const char *text)
     if (!line)
         return false;
     checked_text_line(text, (size_t)(line - text), right);
-    return strncmp(line, right, strlen(right) - 1) != 0; /* a copy may have lost the newline */
+    /* Ignore the newline, which a copy may have lost. */
+    return strncmp(line, right, strlen(right) - 1) != 0;
 }
 
 size_t checked_number_print(uint64_t number, char text[CHECKED_NUMBER_SIZE])

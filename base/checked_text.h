@@ -1,6 +1,6 @@
 /*
- * Text files that end with a line "crc32 XXXXXXXX". Unlike records (record.h), they stay readable
- * for programs that ignore the line: earlier releases, and OpenSSH. Any thread.
+ * Text files that end with a checksum line, "crc32 XXXXXXXX". Unlike records (record.h), they stay
+ * readable for programs that ignore that line, such as earlier releases and OpenSSH. Any thread.
  */
 #ifndef NORIA_CHECKED_TEXT_H
 #define NORIA_CHECKED_TEXT_H
@@ -9,35 +9,45 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** Room for the last line, and for the text of a number, each with a zero byte. */
+/**
+ * The buffer sizes for the checksum line, and for a number with its checksum line. Both include the
+ * terminating zero.
+ */
 #define CHECKED_LINE_SIZE sizeof("crc32 01234567\n")
 #define CHECKED_NUMBER_SIZE (21 + CHECKED_LINE_SIZE)
 
-/** Make the line that follows a text. */
+/** Build the checksum line for a text. */
 void checked_text_line(const char *text, size_t length, char line[CHECKED_LINE_SIZE]);
 
-/** Whether a string has such a line. */
+/** Return whether a string contains a checksum line. */
 bool checked_text_has_line(const char *text);
 
-/** Whether a string has such a line, and the line does not fit the text before it. */
+/** Return whether a string has a checksum line that does not match the text before it. */
 bool checked_text_is_damaged(const char *text);
 
-/** Print a number with its check. @return The length, which is the same for all numbers. */
+/** Print a number and its checksum line. Return the length, which is the same for all numbers. */
 size_t checked_number_print(uint64_t number, char text[CHECKED_NUMBER_SIZE]);
 
 /**
- * Parse that text, or the line of digits alone that earlier releases wrote.
- * @param text Followed by a zero byte.
+ * Parse the output of checked_number_print(), or the plain line of digits that earlier releases
+ * wrote.
+ * @param text Must be followed by a zero byte.
  * @param[out] number 0 if the text is damaged.
  * @return false if the text is damaged.
  */
 bool checked_number_parse(const char *text, size_t size, uint64_t *number);
 
-/** checked_number_parse() of a file. A missing file has the number 0, and is not damaged. */
+/**
+ * Read a file with checked_number_parse(). A missing file gives the number 0, and does not count as
+ * damaged.
+ */
 bool checked_number_read(int folder, const char *name, uint64_t *number);
 
-/** Overwrite a file in place, which needs no free space; durable on return. @return false with
- * errno. */
+/**
+ * Write a number by overwriting its file in place, which needs no free space. The file is durable
+ * on return.
+ * @return false on failure, with errno set.
+ */
 bool checked_number_write(int folder, const char *name, uint64_t number);
 
 #endif

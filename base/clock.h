@@ -1,9 +1,9 @@
 /*
- * Times as the agent keeps them: nanoseconds since 1970 UTC. Any thread.
+ * Wall-clock times, which the agent keeps as nanoseconds since 1970 UTC. Any thread.
  *
- * Somebody may set the clock at any moment, so the difference of two times is no span. A wait is
- * measured by milliseconds_now() or the event loop. Where a time is also shown or stored,
- * clock_since() gives its age.
+ * The clock may be set at any moment, so the difference of two such times is not a reliable
+ * duration. Measure waits with milliseconds_now() or the event loop. For a time that is also shown
+ * or stored, use clock_since() to get its age.
  */
 #ifndef NORIA_CLOCK_H
 #define NORIA_CLOCK_H
@@ -12,31 +12,37 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** Room for a time as text, with its ending zero. */
+/** The buffer size for a time as text, including the terminating zero. */
 #define CLOCK_TEXT_SIZE 40
 
-/** What time it is. */
+/** Return the current time. */
 int64_t clock_now(void);
 
-/** The time after a span of nanoseconds from now; before now if the span is negative. */
+/** Return the time `span` nanoseconds from now. A negative span gives a time in the past. */
 int64_t clock_in(int64_t span);
 
 /**
- * A result of clock_now() as the clock would have shown it with its present setting. Other times,
- * such as those from before the start of the process, stay as they are.
+ * Correct an earlier result of clock_now() for any setting of the clock since then. Other times,
+ * such as those from before the process started, are returned unchanged.
  */
 int64_t clock_restated(int64_t time);
 
-/** Nanoseconds since clock_restated() of a time; negative if that is still to come. */
+/**
+ * Return the nanoseconds since a time, corrected by clock_restated(). The result is negative for a
+ * future time.
+ */
 int64_t clock_since(int64_t time);
 
-/** A time as YANG's date-and-time in UTC (RFC 6991), "2026-11-23T13:15:00.250Z". @return text. */
+/**
+ * Format a time as YANG's date-and-time in UTC (RFC 6991), such as "2026-11-23T13:15:00.250Z".
+ * Return `text`.
+ */
 const char *clock_text(int64_t nanoseconds, char text[CLOCK_TEXT_SIZE]);
 
 /**
- * A time from YANG's date-and-time. One that is too early or too late for 64 bits, as clients write
- * that mean "never", is the earliest or the latest that there is.
- * @return false if the text is none.
+ * Parse YANG's date-and-time. A time that does not fit into 64 bits, which clients write to mean
+ * "never", is clamped to the earliest or latest possible time.
+ * @return false if the text is not a valid time.
  */
 bool clock_of_text(const char *text, int64_t *nanoseconds);
 

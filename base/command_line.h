@@ -1,5 +1,6 @@
 /*
- * Command lines: a program and its arguments in one text. Functions of values; any thread.
+ * Split a command line, which is a program and its arguments in one string. Pure functions. Any
+ * thread.
  */
 #ifndef NORIA_COMMAND_LINE_H
 #define NORIA_COMMAND_LINE_H
@@ -7,9 +8,9 @@
 #include <stddef.h>
 
 /**
- * The words of a command line: blanks are between them, and in quotes (' or ") they are not.
- * @param[out] count How many, or NULL.
- * @return Ended by NULL; to be freed by one free(). NULL for want of memory.
+ * Split a command line into words at blanks. Blanks inside quotes (' or ") do not split.
+ * @param[out] count Receives the number of words. May be NULL.
+ * @return A NULL-terminated array, which a single free() releases. NULL if out of memory.
  */
 char **command_line_split(const char *text, size_t *count);
 

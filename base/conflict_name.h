@@ -1,8 +1,8 @@
 /*
- * How the rpc resolve-conflicts names a conflict. The command noria shows what the agent decides,
- * so both follow this rule.
+ * The rule by which the RPC resolve-conflicts matches a name to a conflict. The agent and the
+ * command noria share it, because the command shows what the agent will decide.
  *
- * A pure function; any thread.
+ * Pure function. Any thread.
  */
 #ifndef NORIA_BASE_CONFLICT_NAME_H
 #define NORIA_BASE_CONFLICT_NAME_H
@@ -11,8 +11,9 @@
 #include <string.h>
 
 /**
- * Whether a name is the path of a conflict, or names the conflict's entry: by its path, by the
- * value of its first key, or as a container by its name.
+ * Return whether `name` identifies a conflict. It may be the conflict's `path`, the path of the
+ * conflict's `entry`, the value of that entry's first key, or the entry's name if it is a
+ * container.
  */
 static inline bool conflict_is_named(const char *name, const char *path, const char *entry)
 {

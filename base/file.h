@@ -1,7 +1,8 @@
 /*
- * Files that are whole or not there: written beside their place, made durable, and renamed.
+ * Atomic file updates: the data are written to a temporary file in the same folder, synced, and
+ * renamed.
  *
- * Any thread; errno says why something did not work.
+ * Any thread. On failure, errno gives the reason.
  */
 #ifndef NORIA_DATASTORE_FILE_H
 #define NORIA_DATASTORE_FILE_H
@@ -9,56 +10,70 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** What to do about an errno of a folder, to follow its text; "" where that is plain. */
+/**
+ * Return advice on an errno from accessing a folder, to be appended to the error's text. The advice
+ * is "" if the remedy is obvious.
+ */
 const char *file_advice(int error);
 
-/** write(2) until all is written. @return false with errno. */
+/** Call write(2) until everything is written. On failure, return false with errno set. */
 bool file_write(int fd, const char *data, size_t size);
 
 /**
- * Put a file in place, mode 0600, durable on return.
- * @param folder Descriptor of the folder.
- * @param temporary Name of a file in the same folder that no other thread uses meanwhile.
- * @return false with errno: what was there before still is.
+ * Replace a file atomically. The new file has mode 0600, and is durable on return.
+ * @param folder The descriptor of the folder.
+ * @param temporary The name of a temporary file in the same folder. No other thread may use it
+ *     meanwhile.
+ * @return false on failure, with errno set. The previous file is then unchanged, unless only the
+ *     final sync of the folder has failed.
  */
 bool file_replace(int folder, const char *name, const char *temporary, const char *data,
                   size_t size);
 
-/** Begin a file that is to be written piece by piece. @return A descriptor, or -1 with errno. */
+/**
+ * Create a temporary file that is to be written in pieces and finished by file_end(). Return a
+ * descriptor, or -1 with errno set.
+ */
 int file_begin(int folder, const char *temporary);
 
 /**
- * End it: put it in place of another, durable on return.
- * @param fd Closed.
- * @param whole Whether all of it was written; else errno says why not, and it is removed.
- * @return false with errno: what was there before still is.
+ * Finish a file from file_begin() by renaming it to `name`. The file is durable on return.
+ * @param fd The function closes it.
+ * @param whole Whether all writes have succeeded. If not, errno must say why, and the temporary
+ *     file is removed.
+ * @return false on failure, with errno set. The previous file is then unchanged, unless only the
+ *     final sync of the folder has failed.
  */
 bool file_end(int folder, const char *name, const char *temporary, int fd, bool whole);
 
-/** Make the name of a file durable, by a sync of the folder that has it. @return false with errno.
- */
+/** Make a file's name durable by syncing its folder. On failure, return false with errno set. */
 bool file_sync_name(const char *path);
 
-/** Make a folder with mode 0700, durable on return. If it exists, nothing is written. @return false
- * with errno. */
+/**
+ * Create a folder with mode 0700, durable on return. If it exists, nothing is written.
+ * @return false on failure, with errno set.
+ */
 bool file_make_folder(const char *path);
 
-/** Remove a file, durable on return; one that is not there is no error. @return false with errno.
+/**
+ * Remove a file, durably on return. A missing file is not an error.
+ * @return false on failure, with errno set.
  */
 bool file_remove(int folder, const char *name);
 
 /**
- * Read a whole file, or a pipe to its end, and put a zero byte after it.
- * @param[out] data To be freed.
- * @return false with errno; EFBIG if it is larger than the limit.
+ * Read a whole file, or a pipe to its end, and append a zero byte.
+ * @param[out] data The caller frees it.
+ * @return false on failure, with errno set. EFBIG means that the data exceed the limit.
  */
 bool file_read(int fd, size_t limit, char **data, size_t *size);
 
 /**
  * Open a file and read it as file_read() does.
- * @param folder Descriptor that a relative path begins at; AT_FDCWD: the working folder.
- * @param size How many octets it has; may be NULL.
- * @return To be freed; NULL with errno.
+ * @param folder The descriptor that a relative path starts from, or AT_FDCWD for the working
+ *     directory.
+ * @param size Receives the file's size in bytes. May be NULL.
+ * @return The data, which the caller frees. NULL on failure, with errno set.
  */
 char *file_read_at(int folder, const char *path, size_t limit, size_t *size);
 

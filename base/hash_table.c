@@ -8,7 +8,9 @@
 /* An odd number without a pattern: 2^64 divided by the golden ratio. */
 #define FACTOR UINT64_C(0x9e3779b97f4a7c15)
 
-/* The upper bits depend on all others after a multiplication, and buckets are found by the lower.
+/*
+ * Multiply, and fold the upper half into the lower. After a multiplication only the upper bits
+ * depend on all input bits, but the lower bits select the bucket.
  */
 static uint64_t mix(uint64_t hash)
 {
@@ -48,7 +50,7 @@ static void put(struct hash_table *table, struct hash_link *link)
     *bucket = link;
 }
 
-/* Without memory the buckets that there are will do. */
+/* Double the number of buckets. If out of memory, keep the existing buckets. */
 static void grow(struct hash_table *table)
 {
     struct hash_table larger = {.size = table->size ? table->size * 2 : FIRST_SIZE};

@@ -1,12 +1,12 @@
 /*
- * A hash table of things, into which each thing is linked itself.
+ * An intrusive hash table.
  *
- * Adding allocates nothing for the thing and cannot fail: where memory is wanting, the table gets
- * slower and no more. So a commit can still add when it must not fail. Things stay where they are.
- * No lock; whoever has a table guards it.
+ * Adding allocates nothing for the element, and cannot fail: if memory runs out, the table only
+ * gets slower. So a commit can add elements at a point where it must not fail. Elements are never
+ * moved. The table has no lock, so its owner must guard it.
  *
- * A thing is a structure whose first member is a struct hash_link. Its key is a text, or whatever
- * else the caller hashes and compares:
+ * An element is a structure whose first member is a struct hash_link. Its key is a string, or
+ * anything else that the caller hashes and compares:
  *
  *     hash_table_add_text(&volumes, &volume->link, volume->name);
  *     struct volume *volume = hash_table_find_text(&volumes, "data");
@@ -22,56 +22,64 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** The first member of a thing that is in a table. The table's. */
+/** The first member of each element. Only the table uses it. */
 struct hash_link {
-    struct hash_link *next; /**< In the same bucket. */
+    struct hash_link *next; /**< The next element in the bucket. */
     uint64_t hash;
-    const char *text; /**< Borrowed from the thing; only of hash_table_add_text(). */
+    /** The key, borrowed from the element. Only hash_table_add_text() sets it. */
+    const char *text;
 };
 
-/** A table; {0} is empty. It may be moved. */
+/** A hash table. {0} is an empty table. The struct may be moved in memory. */
 struct hash_table {
-    struct hash_link **buckets; /**< NULL: there is only the one that follows. */
+    struct hash_link **buckets; /**< If NULL, `single` is the only bucket. */
     struct hash_link *single;
-    size_t size;  /**< How many buckets: a power of two, or 0. */
-    size_t count; /**< How many things. */
+    size_t size;  /**< The number of buckets, which is a power of two, or 0. */
+    size_t count; /**< The number of elements. */
 };
 
-/** Add bytes to a hash; the first one begins with 0. What is cut otherwise has another hash. */
+/**
+ * Add bytes to a hash. Pass 0 as `hash` in the first call. Splitting the same bytes differently
+ * over calls gives a different hash.
+ */
 uint64_t hash_bytes(uint64_t hash, const void *bytes, size_t size);
 
 /** Add a text to a hash. */
 uint64_t hash_text(uint64_t hash, const char *text);
 
-/** Add a thing whose text nothing in the table has. The text stays the thing's, and as it is. */
+/**
+ * Add an element with a string key that is not in the table yet. The string is borrowed, and must
+ * not change.
+ */
 void hash_table_add_text(struct hash_table *table, struct hash_link *link, const char *text);
 
-/** The thing with a text, or NULL. */
+/** Return the element with a string key, or NULL. */
 void *hash_table_find_text(const struct hash_table *table, const char *text);
 
-/** Add a thing by the hash of its key, which nothing in the table has. */
+/** Add an element by the hash of its key. The key must not be in the table yet. */
 void hash_table_add(struct hash_table *table, struct hash_link *link, uint64_t hash);
 
 /**
- * The thing with a key, or NULL.
- * @param hash Of the key.
- * @param same Whether a thing has the key; called for those with this hash alone.
+ * Return the element with a key, or NULL.
+ * @param hash The hash of the key.
+ * @param same Returns whether an element has the key. It is called only for elements with this
+ *     hash.
  */
 void *hash_table_find(const struct hash_table *table, uint64_t hash,
                       bool (*same)(const void *thing, const void *key), const void *key);
 
-/** Take a thing out of the table that it is in. */
+/** Remove an element, which must be in the table. */
 void hash_table_remove(struct hash_table *table, struct hash_link *link);
 
 /**
- * One thing after the other, in no order. Nothing may be added meanwhile; who removes a thing asks
- * for the next one before.
- * @param thing The one before; NULL: none.
- * @return NULL: there are no more.
+ * Iterate over the elements in no particular order. Do not add elements meanwhile. To remove an
+ * element, get the next one first.
+ * @param thing The previous element, or NULL to start.
+ * @return The next element, or NULL at the end.
  */
 void *hash_table_next(const struct hash_table *table, const void *thing);
 
-/** Free the table, which is empty then, but not its things. */
+/** Free the buckets and leave the table empty. The elements are not freed. */
 void hash_table_clear(struct hash_table *table);
 
 #endif

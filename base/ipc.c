@@ -7,10 +7,10 @@
 
 #include "base/message.h"
 
-/* What goes before the texts. */
+/* The header that precedes a message's strings on the socket. */
 struct head {
     uint32_t kind;
-    uint32_t unused; /* Where there would be padding, with what the memory had before. */
+    uint32_t unused; /* Explicit padding, so that no uninitialised memory is sent. */
     int64_t number;
 };
 

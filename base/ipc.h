@@ -1,10 +1,10 @@
 /*
- * Messages between two processes of Noria, over a socket of AF_UNIX that keeps messages whole
- * (SOCK_SEQPACKET): a kind, a number, some texts, and descriptors of files.
+ * Messages between two Noria processes over an AF_UNIX socket of type SOCK_SEQPACKET. A message has
+ * a kind, a number, some strings, and file descriptors.
  *
- * Whoever receives a message need not trust the sender: what is too long or cut off is an error, a
- * text that is missing is NULL, and descriptors beyond IPC_FILES are closed by the kernel. A
- * message is used by one thread at a time.
+ * The receiver need not trust the sender. A message that is too long or truncated is an error, a
+ * missing string is NULL, and the kernel closes descriptors beyond IPC_FILES. Only one thread may
+ * use a message at a time.
  */
 #ifndef NORIA_IPC_H
 #define NORIA_IPC_H
@@ -13,50 +13,56 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** All texts of a message together, with their ending zeros. */
+/** The maximum total size of a message's strings, including their terminating zeros. */
 #define IPC_TEXT_MAX ((size_t)64 << 10)
 
-/** Descriptors that one message takes along. */
+/** The maximum number of descriptors in a message. */
 #define IPC_FILES 2
 
 /** A message. */
 struct ipc_message {
-    uint32_t kind; /**< What it is about, as the two processes agree. */
+    uint32_t kind; /**< The message type. The two processes define the values. */
     int64_t number;
-    size_t length;        /**< Of texts. */
-    int files[IPC_FILES]; /**< -1: none. Received ones are the caller's to close. */
+    size_t length;        /**< The number of bytes used in `texts`. */
+    int files[IPC_FILES]; /**< Unused slots are -1. The receiver must close the descriptors. */
     char texts[IPC_TEXT_MAX];
 };
 
-/** Begin a message without texts and files. */
+/** Initialise a message without strings and descriptors. */
 void ipc_begin(struct ipc_message *message, uint32_t kind, int64_t number);
 
 /** Add a text. @return false if there is no room for it. */
 bool ipc_add(struct ipc_message *message, const char *text);
 
-/** Send a message; files stay the caller's. @return false with errno. */
+/** Send a message. The caller keeps its descriptors. On failure, return false with errno set. */
 bool ipc_send(int socket, const struct ipc_message *message);
 
 /**
  * Wait for a message.
- * @return 1: there is one; 0: the other process has closed its end; -1 with errno: EBADMSG for what
- *         is no whole message.
+ * @return 1 if a message was received, 0 if the other process has closed its end, and -1 with errno
+ *     set on failure. EBADMSG means an incomplete message.
  */
 int ipc_receive(int socket, struct ipc_message *message);
 
-/** A text of a message by its position, from 0 on. @return Borrowed; NULL if there is none. */
+/**
+ * Return the string at a position in a message, counted from 0, or NULL if there is none. The
+ * string is borrowed.
+ */
 const char *ipc_text(const struct ipc_message *message, size_t position);
 
 /** Close the files of a received message. */
 void ipc_close(struct ipc_message *message);
 
-/** The kind of a probe: its receiver takes it from the socket, and ignores it. */
+/** The message kind of a probe. The receiver reads a probe from the socket and ignores it. */
 #define IPC_PROBE UINT32_MAX
 
 /** Send a probe, if the socket has room. */
 void ipc_send_probe(int socket);
 
-/** Whether a message in a socket is a probe. @param octets Its first 16 at least. */
+/**
+ * Return whether raw message data from a socket are a probe.
+ * @param octets At least the first 16 bytes of the message.
+ */
 bool ipc_is_probe(const void *octets);
 
 #endif

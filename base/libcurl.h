@@ -1,8 +1,9 @@
 /*
- * libcurl, opened when a check or an e-mail needs it (library.h).
+ * libcurl, which is loaded only when a health check or an e-mail needs it (library.h).
  *
- * It brings twenty more libraries, which take 2 MiB of each process and slow its start. Calls
- * through the table are not checked by the compiler: an option that is a number needs a long.
+ * libcurl pulls in twenty more libraries, which cost each process 2 MiB and slow its start. The
+ * compiler does not check the option types in calls through the table, so pass a numeric option as
+ * a long.
  */
 #ifndef NORIA_LIBCURL_H
 #define NORIA_LIBCURL_H
@@ -11,7 +12,7 @@
 
 #include "base/library.h"
 
-/* These macros would replace the members of the table. */
+/* libcurl defines these names as macros, which would clash with the members of the table. */
 #undef curl_easy_getinfo
 #undef curl_easy_setopt
 #undef curl_multi_setopt
@@ -42,12 +43,15 @@
     X(libcurl, curl_url_get)                                                                       \
     X(libcurl, curl_url_set)
 
-/** The functions; they can be called once libcurl_open() has succeeded. */
+/** The table of libcurl's functions. They can be called once libcurl_open() has succeeded. */
 extern struct libcurl {
     LIBCURL_FUNCTIONS(LIBRARY_MEMBER)
 } libcurl;
 
-/** Open and initialise it, unless that is done. Any thread. Else as library_open(). */
+/**
+ * Load and initialise libcurl, unless that is already done. `error` and the result are as for
+ * library_open(). Any thread.
+ */
 bool libcurl_open(char *error, size_t size);
 
 #endif

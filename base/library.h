@@ -19,31 +19,33 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** A function, and where its address is put. */
+/** The name of a library function, and the pointer that receives its address. */
 struct library_function {
     const char *name;
     void *place;
 };
 
-/** Member of a table: a pointer to the function. */
+/** Declare a table member that points to the function. */
 #define LIBRARY_MEMBER(table, function)                                                            \
     __typeof__(&function) function; // NOLINT(bugprone-macro-parentheses)
 
-/** The struct library_function that fills this member. */
+/** Expand to the struct library_function that fills the table's member for a function. */
 #define LIBRARY_FUNCTION(table, function) {#function, &(table).function},
 
-/** A library. */
+/** A library that is loaded on demand. */
 struct library {
-    const char *file;                         /**< Its name with the version of its interface. */
+    const char *file;                         /**< The soname, such as "libcurl.so.4". */
     const char *package;                      /**< Its package (dist/distribution.cmake). */
-    const struct library_function *functions; /**< Ended by a name NULL. */
-    bool open;                                /**< Its functions can be called, from now on. */
+    const struct library_function *functions; /**< An entry with a NULL name ends the array. */
+    bool open;                                /**< The library is loaded, and stays loaded. */
 };
 
 /**
- * Open a library if it is not open yet. It stays open.
- * @param error What to do and what has happened, as a clause without a full stop; may be NULL.
- * @return Whether it is open. If not, it may be tried again: somebody may have installed it.
+ * Load a library unless it is already loaded. It is never unloaded.
+ * @param error Receives the remedy and the cause of a failure, as a clause without a full stop. May
+ *     be NULL.
+ * @return Whether the library is loaded. A failed call may be retried, as the library may be
+ *     installed later.
  */
 bool library_open(struct library *library, char *error, size_t size);
 

@@ -1,14 +1,14 @@
 /*
- * Words that are like others.
+ * Spelling suggestions by edit distance.
  */
 #include "base/like.h"
 
 #include <string.h>
 
-/* Words this long, or longer, are never looked for by their likeness. */
+/* Candidates longer than this are never suggested. */
 #define LIKENESS_MAX 64
 
-/* How many letters have to change to make one name of another (Levenshtein). */
+/* Return the Levenshtein distance between two names. */
 static size_t distance(const char *name, const char *other)
 {
     size_t length = strlen(other), row[LIKENESS_MAX + 1];
@@ -29,7 +29,10 @@ static size_t distance(const char *name, const char *other)
     return row[length];
 }
 
-/* Whether two letters beside each other have changed places, which is one error and not two. */
+/*
+ * Return whether two words differ only by a swap of adjacent letters, which counts as one error
+ * instead of two.
+ */
 static bool is_swapped(const char *word, const char *other)
 {
     while (*word && *word == *other) {

@@ -1,6 +1,5 @@
 /*
- * Words that are like others: what somebody meant who made a typing error. Pure functions; any
- * thread.
+ * Find the word that a user meant after a typing error. Pure functions. Any thread.
  */
 #ifndef NORIA_LIKE_H
 #define NORIA_LIKE_H
@@ -8,12 +7,13 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** How many letters of a word have to be wrong for it to mean no other word. */
+/** Return the edit distance from which other words are too different to be suggested for `word`. */
 size_t like_limit(const char *word);
 
 /**
- * Whether a word is more like another one than like all others before.
- * @param least The fewest wrong letters up to now, at first like_limit(); set if these are fewer.
+ * Return whether `other` is closer to `word` than all earlier candidates.
+ * @param least The smallest edit distance so far, initially like_limit(). Updated if `other` is
+ *     closer.
  */
 bool like_better(const char *word, const char *other, size_t *least);
 

@@ -1,8 +1,8 @@
 /*
- * The log: one line an event, with a level and an area, to standard error.
+ * The log. Each event is one line on standard error, with a level and an area.
  *
- * Under systemd the lines carry the journal's level prefix; elsewhere a time stamp. Any thread may
- * log; a line is written by one write(2), so lines of different threads do not mix.
+ * Under systemd a line starts with the journal's level prefix, and elsewhere with a timestamp. Any
+ * thread may log. Each line is written by one write(2), so lines of different threads do not mix.
  */
 #ifndef NORIA_LOG_H
 #define NORIA_LOG_H
@@ -20,13 +20,13 @@ enum log_level {
 };
 
 /**
- * An area: the part of the agent that speaks. The core's are those below; an engine defines its own
- * and names it in its struct backend_ops.
+ * A log area names the part of the agent that a line comes from. The core's areas are declared
+ * below. An engine defines its own area, and names it in its struct backend_ops.
  */
 struct log_area {
     const char *name;
-    atomic_bool debug;     /**< Whether its debug lines are written. The log's. */
-    struct log_area *next; /**< In the list of known areas. The log's. */
+    atomic_bool debug;     /**< Whether the area's debug lines are written. Private to the log. */
+    struct log_area *next; /**< The next known area. Private to the log. */
 };
 
 extern struct log_area log_area_agent, log_area_commit, log_area_datastore, log_area_netconf,
@@ -46,31 +46,32 @@ extern struct log_area log_area_agent, log_area_commit, log_area_datastore, log_
 #define AREA_MAIL (&log_area_mail)
 
 /**
- * Make an engine's area known, so that --help names it and log_set_debug() finds it. Again is no
- * harm. Before the first thread is started.
+ * Register an engine's area, so that --help lists it and log_set_debug() finds it. Registering it
+ * twice is harmless. Call it before the first thread is started.
  */
 void log_add_area(struct log_area *area);
 
-/** Lines of this level and the graver ones are written (default: notice). */
+/** Set the least severe level that is logged. The default is notice. */
 void log_set_level(enum log_level level);
 
 /**
- * Turn debug lines of single areas on.
- * @param names Names of areas with commas between them, or "all".
- * @return Whether every name is known; if not, nothing is changed.
+ * Turn on the debug lines of individual areas.
+ * @param names Comma-separated area names, or "all".
+ * @return Whether every name is known. If not, nothing is changed.
  */
 bool log_set_debug(const char *names);
 
 /**
- * Turn debug lines of all areas on; if they are on, as they were before. Core thread.
- * @return Whether they are on.
+ * Toggle debug logging: turn it on for all areas, or, if it is on, restore the previous settings.
+ * Core thread.
+ * @return Whether it is now on.
  */
 bool log_switch_debug(void);
 
-/** Names of all areas with commas between them, for --help. A static string. */
+/** Return the comma-separated names of all areas, for --help. The string is static. */
 const char *log_area_names(void);
 
-/** Whether a line would be written; for work that is done for the log alone. */
+/** Return whether a line would be logged. Use it to skip work that is only needed for the log. */
 bool log_wanted(enum log_level level, struct log_area *area);
 
 /** Write a line. Secrets must not be in it. */
@@ -78,19 +79,19 @@ void log_line(enum log_level level, struct log_area *area, const char *format, .
     __attribute__((format(printf, 3, 4)));
 
 /**
- * Have lines of this thread wait to be written together, until log_release(): where there are
- * thousands of them. Not nested.
+ * Buffer this thread's lines until log_release(), so that thousands of lines can be written
+ * together. Calls must not be nested.
  */
 void log_hold(void);
 
-/** Write what waits, and each line at once again. */
+/** Write the buffered lines, and stop buffering. */
 void log_release(void);
 
 #define log_error(area, ...) log_line(LOG_LEVEL_ERROR, area, __VA_ARGS__)
 #define log_warning(area, ...) log_line(LOG_LEVEL_WARNING, area, __VA_ARGS__)
 #define log_notice(area, ...) log_line(LOG_LEVEL_NOTICE, area, __VA_ARGS__)
 #define log_info(area, ...) log_line(LOG_LEVEL_INFO, area, __VA_ARGS__)
-/** Debug lines cost nothing but a test where they are off. */
+/** Log a debug line. If debugging is off for the area, this costs only one test. */
 #define log_debug(area, ...)                                                                       \
     do {                                                                                           \
         if (log_wanted(LOG_LEVEL_DEBUG, area))                                                     \

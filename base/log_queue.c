@@ -14,10 +14,16 @@
 #include "base/stall.h"
 #include "base/thread.h"
 
-/* Enough for the failure of 10,000 real servers. Only the pages that are used take memory. */
+/*
+ * Large enough for the messages about 10,000 failing real servers. Only the pages in use take
+ * memory.
+ */
 #define QUEUE_SIZE ((size_t)4 << 20)
 
-/* A caller waits so long for a file, so that a crash loses no line. */
+/*
+ * If the log is a file, a caller waits up to this time for its line to be written, so that a crash
+ * loses no line.
+ */
 #define FILE_MS 500
 #define FLUSH_MS 2000
 
@@ -25,12 +31,12 @@ static char ring[QUEUE_SIZE];
 
 static struct {
     atomic_bool started;
-    mode_t type;          /* of standard error */
-    pthread_mutex_t lock; /* guards the ring, and what follows */
+    mode_t type;          /* The file type of standard error. */
+    pthread_mutex_t lock; /* Guards `ring` and the members below. */
     pthread_cond_t filled, emptied;
     size_t first, size;
-    size_t dropped; /* lines */
-    bool behind;    /* no caller waits until the queue is empty again */
+    size_t dropped; /* The number of dropped lines. */
+    bool behind;    /* The writer lags, so no caller waits for it until the queue is empty again. */
 } queue = {.lock = PTHREAD_MUTEX_INITIALIZER,
            .filled = PTHREAD_COND_INITIALIZER,
            .emptied = PTHREAD_COND_INITIALIZER};
@@ -40,7 +46,10 @@ static size_t least(size_t a, size_t b)
     return a < b ? a : b;
 }
 
-/* An error loses the text: there is no place to report it. */
+/*
+ * Write a text to standard error. On an error the text is lost, since there is nowhere to report
+ * it.
+ */
 static void write_all(const char *text, size_t size)
 {
     while (size) {
@@ -56,7 +65,10 @@ static void write_all(const char *text, size_t size)
     }
 }
 
-/* With the lock. A pipe takes the piece whole, so lines of other processes do not split a line. */
+/*
+ * Write up to PIPE_BUF bytes from the queue. A pipe takes that much atomically, so the output of
+ * other processes cannot split a line. The caller holds queue.lock.
+ */
 static void write_piece(void)
 {
     const char *text = ring + queue.first;
@@ -73,7 +85,10 @@ static void write_piece(void)
     queue.first = queue.size ? (queue.first + size) % QUEUE_SIZE : 0;
 }
 
-/* With the lock. The queue is behind, so this thread does not wait for itself. */
+/*
+ * Log how many lines were dropped. The writer thread does not wait for itself here, because
+ * queue.behind is set. The caller holds queue.lock.
+ */
 static void report_dropped(void)
 {
     const size_t dropped = queue.dropped;
@@ -107,7 +122,10 @@ void log_queue_start(void)
     queue.started = !thread_start_detached(run, NULL);
 }
 
-/* With the lock, as the next one. */
+/*
+ * Append a text to the queue, or drop it if there is no room. The caller holds queue.lock, as it
+ * does for await_empty().
+ */
 static void add(const char *text, size_t size)
 {
     if (size > QUEUE_SIZE - queue.size) {
@@ -136,7 +154,8 @@ static void hand_over(const char *text, size_t size)
 {
     ssize_t sent = 0;
     pthread_mutex_lock(&queue.lock);
-    if (S_ISSOCK(queue.type) && !queue.size) /* the journal, as long as it keeps up */
+    /* Write directly to the journal's socket as long as it keeps up. */
+    if (S_ISSOCK(queue.type) && !queue.size)
         sent = send(STDERR_FILENO, text, size, MSG_DONTWAIT | MSG_NOSIGNAL);
     const size_t done = sent > 0 ? (size_t)sent : 0;
     if (done < size)

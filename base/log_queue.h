@@ -1,5 +1,5 @@
 /*
- * The way of the log's lines to standard error, whose reader or disk may hang.
+ * Queue log lines for standard error, because its reader or its disk may hang.
  *
  * Lines wait in a bounded queue for a thread that writes them. When the queue is full, lines are
  * dropped, and the log later says how many. Any thread.
@@ -9,13 +9,15 @@
 
 #include <stddef.h>
 
-/** Start the thread, once. Without it, each caller writes its lines itself. */
+/**
+ * Start the writer thread. Call it once. Without that thread, each caller writes its lines itself.
+ */
 void log_queue_start(void);
 
-/** Write whole lines, or queue them. Keeps errno. */
+/** Write or queue whole lines. errno is preserved. */
 void log_queue_write(const char *text, size_t size);
 
-/** Wait until the queue is empty, for two seconds at most: before the process ends. */
+/** Wait up to two seconds for the queue to drain. Call it before the process exits. */
 void log_queue_flush(void);
 
 #endif

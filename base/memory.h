@@ -1,8 +1,8 @@
 /*
- * What malloc(3) keeps for itself.
+ * Control how much freed memory malloc(3) keeps.
  *
- * libyang's trees are many small pieces. What large work leaves behind when they are freed stays
- * with the process, unless malloc is told to give it back.
+ * libyang's trees consist of many small allocations. After a large operation has freed them, the
+ * memory stays with the process unless malloc is told to release it.
  */
 #ifndef NORIA_MEMORY_H
 #define NORIA_MEMORY_H
@@ -12,12 +12,15 @@
 /** Set malloc's parameters (mallopt(3)). Once, before the first thread is started. */
 void memory_set_up(void);
 
-/** Say that copies of so many entries are, or soon will be, freed at once. Any thread. */
+/**
+ * Record that copies of `entries` configuration entries have been freed together, or soon will be.
+ * Any thread.
+ */
 void memory_freed(size_t entries);
 
 /**
- * Give freed memory back to the system if much was freed since the last time. For threads that
- * have answered a request: it takes some milliseconds. malloc_trim(3).
+ * Return freed memory to the system with malloc_trim(3), if much was freed since the last time.
+ * This takes some milliseconds, so call it after a request has been answered.
  */
 void memory_give_back(void);
 

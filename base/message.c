@@ -5,7 +5,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Room for the descriptors, aligned as the kernel wants it. */
+/* The control buffer for the descriptors, aligned as the kernel requires. */
 union control {
     struct cmsghdr head;
     char room[CMSG_SPACE(MESSAGE_FILES * sizeof(int))];
@@ -36,7 +36,7 @@ bool message_send(int socket, const struct iovec *parts, size_t part_count, cons
     return sent >= 0;
 }
 
-/* @return How many there are. */
+/* Copy the received descriptors into `files`, and return their number. */
 static size_t take_files(struct msghdr *message, int *files)
 {
     struct cmsghdr *head = CMSG_FIRSTHDR(message);

@@ -1,6 +1,6 @@
 /*
- * Messages with descriptors, over sockets of AF_UNIX that keep messages whole (SOCK_SEQPACKET).
- * Any thread; each message is sent and received in one piece.
+ * Send and receive messages with file descriptors over AF_UNIX sockets of type SOCK_SEQPACKET. Each
+ * message is sent and received in one piece. Any thread.
  */
 #ifndef NORIA_MESSAGE_H
 #define NORIA_MESSAGE_H
@@ -10,25 +10,27 @@
 #include <sys/types.h>
 #include <sys/uio.h>
 
-/** Descriptors that one message takes along. */
+/** The maximum number of descriptors in a message. */
 #define MESSAGE_FILES 64
 
 /**
  * Send a message.
- * @param parts Its pieces, which follow each other.
- * @param files Descriptors, which stay the caller's.
- * @return false with errno.
+ * @param parts The buffers that are concatenated to form the message.
+ * @param files The descriptors to pass. The caller keeps its own.
+ * @return false on failure, with errno set.
  */
 bool message_send(int socket, const struct iovec *parts, size_t part_count, const int *files,
                   size_t file_count);
 
 /**
  * Wait for a message.
- * @param parts Room for it; one that has more is an error.
- * @param[out] files What it took along, with close-on-exec; the caller's to close.
- * @param[in,out] file_count Room for them, up to MESSAGE_FILES, then how many came.
- * @return Its size; 0: the other end is closed, or the message empty; -1 with errno: EBADMSG if
- *         something of it is missing, and nothing is to be closed then.
+ * @param parts The buffers that receive the message. A larger message is an error.
+ * @param[out] files The received descriptors, with close-on-exec set. The caller closes them.
+ * @param[in,out] file_count On entry the capacity of `files`, at most MESSAGE_FILES. On return the
+ *     number received.
+ * @return The message's size. 0 if the other end is closed or the message is empty. -1 on failure,
+ *     with errno set. EBADMSG means that the message was truncated, and leaves no descriptors to
+ *     close.
  */
 ssize_t message_receive(int socket, const struct iovec *parts, size_t part_count, int *files,
                         size_t *file_count);

@@ -1,6 +1,6 @@
 /*
- * The clock by which the processes without rights measure waits: milliseconds, which no change of
- * the node's time touches.
+ * The monotonic clock, in milliseconds, by which the unprivileged processes measure waits. Setting
+ * the node's time does not affect it.
  */
 #ifndef NORIA_MILLISECONDS_H
 #define NORIA_MILLISECONDS_H

@@ -4,10 +4,10 @@
 #include <string.h>
 #include <unistd.h>
 
-/* As many symbolic links as the kernel follows in a path. */
+/* The number of symbolic links that the kernel follows in one path. */
 #define LINKS_MAX 40
 
-/* The kernel writes blanks and backslashes as \ooo. */
+/* Decode the \ooo escapes that the kernel writes for blanks and backslashes. */
 static void decode(char *text)
 {
     char *to = text;
@@ -23,9 +23,11 @@ static void decode(char *text)
 }
 
 /*
- * A line has: identifier, parent, major:minor, root, mount point, options, perhaps more fields, a
- * hyphen, type, source, options of the file system. Who mounts it read-only has "ro" in both
- * options; after an error, the file system alone has it, or since Linux 6.15 "emergency_ro".
+ * The fields of a line are: identifier, parent, major:minor, root, mount point, mount options,
+ * optional fields, a hyphen, type, source, file system options.
+ *
+ * A read-only mount has "ro" in both sets of options. After an error, only the file system options
+ * have "ro", or since Linux 6.15 "emergency_ro".
  */
 bool mount_line_read(const char *line, struct mount_line *mount)
 {

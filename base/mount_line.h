@@ -1,5 +1,5 @@
 /*
- * Lines of /proc/PID/mountinfo, a mount each: see proc(5).
+ * Parse the lines of /proc/PID/mountinfo. Each line describes one mount, see proc(5).
  *
  * Any thread.
  */
@@ -9,24 +9,24 @@
 #include <limits.h>
 #include <stdbool.h>
 
-/** What a line says. */
+/** One parsed line of mountinfo. */
 struct mount_line {
-    unsigned major, minor; /**< Of the device. */
-    char point[PATH_MAX];  /**< The folder; its octal escapes are decoded. */
-    char
-        root[256]; /**< The folder of the file system that is mounted: "/", but for a bind mount. */
-    char type[16]; /**< Of the file system. */
-    bool read_only; /**< It was mounted so. */
-    bool stopped;   /**< It takes no writes any more after an error, as ext4 does. */
+    unsigned major, minor; /**< The device number. */
+    char point[PATH_MAX];  /**< The mount point, with octal escapes decoded. */
+    char root[256]; /**< The mounted folder within the file system. It is "/" except for a bind
+                       mount. */
+    char type[16];  /**< The file system type. */
+    bool read_only; /**< The mount was made read-only on purpose. */
+    bool stopped; /**< The file system has stopped accepting writes after an error, as ext4 does. */
 };
 
-/** Read one. @return false: it is not understood. */
+/** Parse one line of mountinfo. Return false if it is malformed. */
 bool mount_line_read(const char *line, struct mount_line *mount);
 
 /**
- * Write a path as the kernel would write it in such a line: without double or trailing slashes,
- * dots and symbolic links. What does not exist yet is kept as it is written. It reads symbolic
- * links alone, and so does not enter a file system that is mounted at the path.
+ * Convert a path to the form that mountinfo uses: without double or trailing slashes, dots and
+ * symbolic links. Components that do not exist yet are kept as written. The function only reads
+ * symbolic links, and so does not enter a file system that is mounted at the path.
  */
 void mount_point_resolve(const char *path, char resolved[PATH_MAX]);
 

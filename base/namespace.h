@@ -1,8 +1,8 @@
 /*
- * Network namespaces: to find them, and to tell them apart.
+ * Find and compare network namespaces.
  *
- * A namespace is named by the path of a file that stands for it (nsfs), or by NULL: the process's
- * own. Any thread. To open sockets in them takes rights: privilege/privilege.h.
+ * A namespace is named by the path of its nsfs file. NULL means the process's own namespace. Any
+ * thread. Opening a socket in a namespace needs privileges, see privilege/privilege.h.
  */
 #ifndef NORIA_NAMESPACE_H
 #define NORIA_NAMESPACE_H
@@ -12,30 +12,31 @@
 
 /**
  * Open the file of a namespace.
- * @return -1 with errno; ENOENT: there is no such file, or it stands for no namespace (yet).
+ * @return The descriptor, or -1 with errno set. ENOENT means that the file is missing, or is not a
+ *     namespace (yet).
  */
 int namespace_open(const char *path);
 
-/** What tells a namespace from the others while it exists. */
+/** Identifies a namespace uniquely while it exists. */
 struct namespace_id {
     dev_t device;
     ino_t inode;
 };
 
 /**
- * The path of a namespace by its name as the configuration has it: a name of ip-netns(8) or a path.
- * @return To be freed; NULL for want of memory.
+ * Return the path for a configured namespace name, which is either a name of ip-netns(8) or a path.
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *namespace_path(const char *name);
 
 /**
- * Find a namespace.
+ * Get the identity of a namespace.
  * @param[out] id Undefined after an error.
- * @return 0 or an errno, as of namespace_open().
+ * @return 0, or an errno value as for namespace_open().
  */
 int namespace_find(const char *path, struct namespace_id *id);
 
-/** Whether two are the same namespace. */
+/** Return whether two identities denote the same namespace. */
 bool namespace_same(const struct namespace_id *a, const struct namespace_id *b);
 
 #endif

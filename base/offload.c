@@ -14,25 +14,28 @@
 #define LANE_THREADS 4
 #define LANES_MAX 1024
 
-/* A limit is counted in looks, so that a pause of the whole process does not count. */
+/*
+ * A timeout is counted in polls of this length, so that a pause of the whole process does not
+ * count.
+ */
 #define LOOK_MS 250
 
 struct offload {
     TAILQ_ENTRY(offload) link;
-    struct lane *lane; /* NULL: the call has returned */
-    unsigned refs;     /* the caller's, and the lane's */
+    struct lane *lane; /* NULL once the call has returned. */
+    unsigned refs;     /* The caller and the lane each hold a reference. */
     bool queued, abandoned;
-    _Atomic pid_t task; /* its thread, while that is in the function; else 0 */
+    _Atomic pid_t task; /* The helper's thread ID while it runs `function`, else 0. */
     const char *subject;
     void (*function)(const char *subject, void *data);
-    void (*done)(void *arg, const void *data); /* NULL: the caller waits */
+    void (*done)(void *arg, const void *data); /* NULL if the caller blocks for the result. */
     void *arg;
     uv_async_t wake;
     size_t size;
-    max_align_t data[]; /* the subject follows */
+    max_align_t data[]; /* The call's data, followed by the subject. */
 };
 
-/* The calls of one folder. A lane exists while one of them runs. */
+/* A lane holds the calls whose subjects are in one folder. It exists while one of them runs. */
 struct lane {
     LIST_ENTRY(lane) link;
     TAILQ_HEAD(, offload) queued, running;
@@ -40,13 +43,13 @@ struct lane {
 };
 
 static struct {
-    pthread_mutex_t lock; /* guards lanes and jobs, but for the data of a job that runs */
+    pthread_mutex_t lock; /* Guards all lanes and jobs, except the data of a running job. */
     pthread_cond_t returned;
     LIST_HEAD(, lane) lanes;
     unsigned lane_count;
 } all = {.lock = PTHREAD_MUTEX_INITIALIZER, .returned = PTHREAD_COND_INITIALIZER};
 
-/* Lanes. All with the lock. */
+/* Lanes. These functions need all.lock to be held. */
 
 static size_t folder_length(const char *subject)
 {
@@ -104,7 +107,10 @@ static struct offload *take_next(struct lane *lane)
 
 /* Jobs. */
 
-/* With the lock. The data may hold a password. */
+/*
+ * Drop a reference to a job. The data are wiped, as they may hold a password. The caller holds
+ * all.lock.
+ */
 static void unref(struct offload *job)
 {
     if (--job->refs)
@@ -156,7 +162,7 @@ static struct offload *new_job(const struct offload_call *call)
     return job;
 }
 
-/* With the lock. @return false for want of a thread. */
+/* Start or queue a job. Return false if no thread is available. The caller holds all.lock. */
 static bool submit(struct offload *job)
 {
     struct lane *lane = open_lane(job->subject);
@@ -178,7 +184,7 @@ static bool submit(struct offload *job)
     return true;
 }
 
-/* With the lock. */
+/* Mark a job as abandoned, and unqueue it if it has not started. The caller holds all.lock. */
 static void abandon(struct offload *job)
 {
     job->abandoned = true;
@@ -188,9 +194,12 @@ static void abandon(struct offload *job)
     }
 }
 
-/* Callers that wait. */
+/* Blocking calls. */
 
-/* The job that has to return first: this job itself, or the latest one that keeps it queued. */
+/*
+ * Return the running job that `job` depends on: `job` itself, or the latest job that keeps it
+ * queued.
+ */
 static const struct offload *find_awaited(const struct offload *job)
 {
     const struct offload *awaited = find_running(job->lane, job->subject);
@@ -206,7 +215,7 @@ static bool sleeps(const struct offload *job)
     return task && task_state(task) != TASK_RUNS && job->task;
 }
 
-/* With the lock. @return Whether the call has returned. */
+/* Wait for a job, and return whether it has finished. The caller holds all.lock. */
 static bool await(const struct offload *job, unsigned limit_ms, const atomic_bool *hurry)
 {
     const struct offload *first = find_awaited(job);
@@ -222,7 +231,10 @@ static bool await(const struct offload *job, unsigned limit_ms, const atomic_boo
     return !job->lane;
 }
 
-/* With the lock. Leave a job queued without its caller, in place of an earlier such job. */
+/*
+ * Abandon a job but leave it queued. It replaces an earlier abandoned job with the same subject.
+ * The caller holds all.lock.
+ */
 static void leave_queued(struct offload *job)
 {
     struct offload *earlier = TAILQ_FIRST(&job->lane->queued);
@@ -266,7 +278,7 @@ bool offload_wait_latest(const struct offload_call *call, unsigned limit_ms)
     return call_and_wait(call, limit_ms, NULL, true);
 }
 
-/* Callers with a loop. */
+/* Asynchronous calls from an event loop. */
 
 static void on_closed(uv_handle_t *wake)
 {
@@ -288,7 +300,7 @@ void offload_cancel(struct offload *job)
 static void on_returned(uv_async_t *wake)
 {
     struct offload *job = wake->data;
-    offload_cancel(job); /* the job stays until the end of this turn */
+    offload_cancel(job); /* The job is freed only at the end of this loop iteration. */
     job->done(job->arg, job->data);
 }
 
@@ -298,7 +310,8 @@ struct offload *offload_start(uv_loop_t *loop, const struct offload_call *call,
     struct offload *job = new_job(call);
     if (!job)
         return NULL;
-    uv_async_init(loop, &job->wake, on_returned); /* cannot fail: a loop has its eventfd */
+    /* This cannot fail, because a loop already has its eventfd. */
+    uv_async_init(loop, &job->wake, on_returned);
     job->wake.data = job;
     job->done = done;
     job->arg = arg;

@@ -1,22 +1,23 @@
 /*
- * Outcomes: what became of something that was asked for.
+ * Outcomes and errors of requests.
  *
- * There are three: done; refused, which is the asker's fault and says what to change; failed,
- * which is ours or an engine's fault and says what was tried. NETCONF and SNMP each map them
- * once (agent/netconf/operations/reply.c, agent/snmp).
+ * A request has one of three outcomes. DONE is success. REFUSED is the client's fault, and the
+ * error says what to change. FAILED is the fault of the agent or an engine, and the error says what
+ * was tried. NETCONF and SNMP each map outcomes in one place (agent/netconf/operations/reply.c,
+ * agent/snmp).
  *
- * A struct error is a plain value that its caller owns; no function here keeps a pointer to it.
+ * A struct error belongs to the caller. No function here keeps a pointer to it.
  */
 #ifndef NORIA_OUTCOME_H
 #define NORIA_OUTCOME_H
 
 #include <stdint.h>
 
-/** What became of a request. */
+/** The result of a request. */
 enum outcome {
-    DONE = 0, /**< It was done. */
+    DONE = 0, /**< The request has succeeded. */
     REFUSED,  /**< The request is wrong; nothing was changed. */
-    FAILED,   /**< The request is right, and the agent or an engine could not do it. */
+    FAILED,   /**< The request is valid, but the agent or an engine could not carry it out. */
 };
 
 /** The error-tags of RFC 6241, appendix A, that the agent itself gives. */
@@ -42,7 +43,7 @@ enum error_tag {
     TAG_MALFORMED_MESSAGE,
 };
 
-/** One error; zero-initialise it ({0}) before use and end it with error_clear(). */
+/** The details of an error. Initialise it with {0}, and free it with error_clear(). */
 struct error {
     enum outcome outcome;
     enum error_tag tag;
@@ -50,54 +51,64 @@ struct error {
     char *app_tag; /**< error-app-tag or NULL. Owned. */
     char *message; /**< What is wrong and what to do. Owned. */
     char *element; /**< bad-element (or the element of a bad-attribute) or NULL. Owned. */
-    char *detail;  /**< bad-attribute or bad-namespace, by the tag, or NULL. Owned. */
+    char *detail;  /**< The bad-attribute or bad-namespace, depending on the tag, or NULL. Owned. */
     char *missing_choice; /**< Name of a choice without a case (missing-choice) or NULL. Owned. */
-    char *non_unique;     /**< Paths of leaves (data-not-unique), each ended, or NULL. Owned. */
-    uint32_t session_id;  /**< Who holds the lock (lock-denied, in-use); 0 is nobody's session. */
+    /**
+     * The paths of the leaves for data-not-unique, each followed by ERROR_PATH_END, or NULL. Owned.
+     */
+    char *non_unique;
+    /** The session that holds the lock (lock-denied, in-use). 0 if the holder is not a session. */
+    uint32_t session_id;
 };
 
 /**
- * Say that a request is wrong. The first error stays: a later one on the same struct is ignored.
- * @param err Where to put it; may be NULL.
+ * Record that a request is wrong. If `err` already holds an error, that first error is kept.
+ * @param err Receives the error. May be NULL.
  * @param tag The error-tag.
- * @param path The error-path or NULL; copied.
- * @param format What is wrong and what to do, for printf. Of long texts in quotes, which an asker
- * may have given, the beginning is told.
- * @return REFUSED, always, so that a function can end with it.
+ * @param path The error-path, which is copied, or NULL.
+ * @param format A printf format that says what is wrong and what to do. Long quoted texts, which
+ *     may come from the client, are cut to their beginning.
+ * @return Always REFUSED, so that a function can end with "return refuse(...)".
  */
 enum outcome refuse(struct error *err, enum error_tag tag, const char *path, const char *format,
                     ...) __attribute__((format(printf, 4, 5)));
 
 /**
- * Say that something could not be done. The first error stays, as in refuse().
- * @param err Where to put it; may be NULL.
- * @param tag The error-tag, mostly TAG_OPERATION_FAILED.
- * @param path The error-path or NULL; copied.
- * @param format What was tried and why it did not work, for printf.
- * @return FAILED, always.
+ * Record that a valid request could not be carried out. The first error is kept, as in refuse().
+ * @param err Receives the error. May be NULL.
+ * @param tag The error-tag, usually TAG_OPERATION_FAILED.
+ * @param path The error-path, which is copied, or NULL.
+ * @param format A printf format that says what was tried and why it did not work.
+ * @return Always FAILED.
  */
 enum outcome fail(struct error *err, enum error_tag tag, const char *path, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
-/** fail() for want of memory. @return FAILED. */
+/** Record an out-of-memory error with fail(), and return FAILED. */
 enum outcome fail_memory(struct error *err);
 
 /** Set the error-app-tag of an error that has none; err may be NULL. */
 void error_set_app_tag(struct error *err, const char *app_tag);
 
-/** What ends each path in non_unique: no path has it. */
+/** The terminator of each path in error.non_unique. It cannot occur in a path. */
 #define ERROR_PATH_END "\x1f"
 
-/** Add a leaf that breaks a rule "unique" (RFC 7950, 15.1); err and path may be NULL. */
+/**
+ * Add the path of a leaf that violates a "unique" statement (RFC 7950, 15.1). `err` and `path` may
+ * be NULL.
+ */
 void error_add_non_unique(struct error *err, const char *path);
 
 /** Move an error: *to is cleared first, *from is left empty. */
 void error_move(struct error *to, struct error *from);
 
-/** Free what the error owns and make it empty; NULL is legal. */
+/** Free what an error owns, and empty it. `err` may be NULL. */
 void error_clear(struct error *err);
 
-/** The message, or a general one if there is none. Never NULL; belongs to err. */
+/**
+ * Return the error's message, or a generic message if it has none. The result is never NULL, and
+ * belongs to `err`.
+ */
 const char *error_message(const struct error *err);
 
 /** The error-tag as RFC 6241 spells it. A static string. */

@@ -16,7 +16,7 @@ static char *add_key(char *first, char *to, int length, const char *value)
     return to + sprintf(to, ":%.*s", length, value);
 }
 
-/* Skip "/prefix:". @return The name behind it. */
+/* Skip the leading "/" and an optional "prefix:", and return the name that follows. */
 static const char *name_at(const char *path)
 {
     const char *name = path + 1, *colon = memchr(name, ':', strcspn(name, "/["));

@@ -1,5 +1,5 @@
 /*
- * Short names for people, made from instance paths. A pure function; any thread.
+ * Make short human-readable names from YANG instance paths. Pure function. Any thread.
  */
 #ifndef NORIA_PATH_NAME_H
 #define NORIA_PATH_NAME_H
@@ -7,9 +7,10 @@
 #include <stdbool.h>
 
 /**
- * What an alarm or an event is about, from an XPath.
- * @param named "virtual-server web, real-server 10.0.0.1:80"; else "web 10.0.0.1:80".
- * @return To be freed; NULL: no memory.
+ * Make a short name for the object of an alarm or event from its XPath.
+ * @param named If true, the list names are included: "virtual-server web, real-server 10.0.0.1:80".
+ *     If false, only the keys are: "web 10.0.0.1:80".
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *path_name(const char *path, bool named);
 

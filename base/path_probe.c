@@ -7,7 +7,10 @@
 
 #include "base/offload.h"
 
-/* NFS and FUSE may answer stat(2) from a cache, but ask their server for open(2). */
+/*
+ * stat(2) alone is not enough: NFS and FUSE may answer it from a cache, but ask their server for
+ * open(2).
+ */
 void path_probe(const char *path, void *unused)
 {
     struct stat status;

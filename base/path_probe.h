@@ -1,18 +1,22 @@
 /*
- * Whether the file system of a path answers. A helper thread tries the path before a thread that
- * must not hang uses it, or hands it to a library. Any thread.
+ * Check whether the file system of a path responds. A helper thread tries the path before a thread
+ * that must not hang uses it or passes it to a library. Any thread.
  */
 #ifndef NORIA_PATH_PROBE_H
 #define NORIA_PATH_PROBE_H
 
 #include <stdbool.h>
 
-/** Look a path up, and read from it if it is a regular file. May hang: for offload_call. */
+/**
+ * Look a path up, and read from it if it is a regular file. This may hang, so use it as the
+ * function of a struct offload_call.
+ */
 void path_probe(const char *path, void *unused);
 
 /**
- * Probe a path, and wait for OFFLOAD_MS at most. An error, such as a missing file, is an answer.
- * @return false with errno ETIMEDOUT.
+ * Probe a path on a helper thread, and wait for OFFLOAD_MS at most. An error, such as a missing
+ * file, counts as a response.
+ * @return false on a timeout, with errno set to ETIMEDOUT.
  */
 bool path_answers(const char *path);
 

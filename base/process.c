@@ -7,7 +7,9 @@
 
 #include "base/file.h"
 
-/* The file begins with "17 (bird) S 1 17". The name may hold any character. */
+/*
+ * /proc/PID/stat begins like "17 (bird) S 1 17". The name in parentheses may contain any character.
+ */
 struct process_stat process_read(pid_t pid)
 {
     char path[32];

@@ -1,5 +1,5 @@
 /*
- * What /proc says of a process. Any thread.
+ * Read the status of a process from /proc. Any thread.
  */
 #ifndef NORIA_BASE_PROCESS_H
 #define NORIA_BASE_PROCESS_H
@@ -9,14 +9,17 @@
 /** The first fields of proc_pid_stat(5). All are 0 if there is no such process. */
 struct process_stat {
     char name[16];
-    char state; /**< 'S' sleeps, 'T' is stopped, 'Z' has ended, and so on. */
+    char state; /**< 'S' for sleeping, 'T' for stopped, 'Z' for a zombie, and so on. */
     pid_t parent, group;
 };
 
-/** Read a process. @param pid May be 0. */
+/** Read the status of a process. `pid` may be 0, which gives an all-zero result. */
 struct process_stat process_read(pid_t pid);
 
-/** The state of the process in a pid file; 0 if there is none, or if it has another name. */
+/**
+ * Return the state letter of the process that a PID file names. Return 0 if there is no such
+ * process, or if its name is not `name`.
+ */
 char process_state_by_file(const char *pid_file, const char *name);
 
 #endif

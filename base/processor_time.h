@@ -1,5 +1,6 @@
 /*
- * The clock by which periodic work measures its cost. The load of the machine does not change it.
+ * The CPU-time clock, by which periodic work measures its own cost. The machine's load does not
+ * affect it.
  */
 #ifndef NORIA_PROCESSOR_TIME_H
 #define NORIA_PROCESSOR_TIME_H

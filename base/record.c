@@ -1,5 +1,5 @@
 /*
- * Records.
+ * Build, write and check records: checksummed pieces of a file.
  */
 #include "base/record.h"
 
@@ -14,7 +14,9 @@
 
 static const char magic[8] = {'N', 'O', 'R', 'I', 'A', '1', '\r', '\n'};
 
-/* Of a record that is written to a file piece by piece: well below a millisecond of work. */
+/*
+ * The size of the pieces that record_write_file() writes. One piece takes well below a millisecond.
+ */
 #define PIECE_SIZE 65536
 
 static void make_header(unsigned char header[RECORD_HEADER_SIZE], size_t length, uint32_t checksum)
@@ -53,7 +55,7 @@ enum outcome record_frame(char **data, size_t *size, bool (*write_payload)(FILE 
     return DONE;
 }
 
-/* Where a payload goes that is written to a file piece by piece. */
+/* The state of the stream through which record_write_file() writes a payload. */
 struct sink {
     int fd;
     size_t length;
@@ -65,7 +67,7 @@ static ssize_t take_piece(void *cookie, const char *data, size_t size)
 {
     struct sink *sink = cookie;
     if (!file_write(sink->fd, data, size))
-        return 0; /* what stdio calls an error */
+        return 0; /* fopencookie(3) takes 0 as an error. */
     sink->length += size;
     sink->sum = (uint32_t)crc32_z(sink->sum, (const unsigned char *)data, size);
     if (sink->rest)
@@ -80,7 +82,7 @@ bool record_write_file(int fd, bool (*write_payload)(FILE *, const void *), cons
     unsigned char header[RECORD_HEADER_SIZE] = {0};
     char piece[PIECE_SIZE];
     struct sink sink = {.fd = fd, .rest = rest};
-    /* Its place is kept until length and checksum are known. */
+    /* Reserve the space for the header, which is written once the length and checksum are known. */
     if (!file_write(fd, (char *)header, sizeof(header)))
         return false;
     FILE *stream = fopencookie(&sink, "w", functions);
@@ -112,7 +114,7 @@ bool record_check(const unsigned char *data, size_t size, size_t *length)
            crc32_z(0, data + RECORD_HEADER_SIZE, *length) == le32toh(sum);
 }
 
-/* "NORIA" and the number of the format. */
+/* The magic starts with "NORIA" and one digit, which is the format's version. */
 bool record_is_newer(const unsigned char *data, size_t size)
 {
     return size >= 8 && !memcmp(data, magic, 5) && data[5] > magic[5] && data[5] <= '9' &&

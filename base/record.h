@@ -1,10 +1,10 @@
 /*
- * Records: pieces of a file that are whole or told to be damaged.
+ * Records are checksummed pieces of a file, so that a reader can detect damage.
  *
- * A record is a header (magic, length, CRC-32 of the payload; little-endian) and a payload. The
- * journal, the replay log and small state files (state_file.h) are made of them.
+ * A record is a header (magic, length, and CRC-32 of the payload, in little-endian order) and a
+ * payload. The journal, the replay log and small state files (state_file.h) consist of records.
  *
- * Pure functions; any thread.
+ * Pure functions. Any thread.
  */
 #ifndef NORIA_RECORD_H
 #define NORIA_RECORD_H
@@ -21,31 +21,31 @@
 void record_header(unsigned char header[RECORD_HEADER_SIZE], const char *payload, size_t length);
 
 /**
- * A whole record, header and payload in one piece of memory, for one write(2).
- * @param write_payload Writes the payload to a stream; false for want of memory.
- * @param[out] data To be freed.
+ * Build a record with its header and payload in one buffer, so that one write(2) can store it.
+ * @param write_payload Writes the payload to a stream, and returns false if out of memory.
+ * @param[out] data The caller frees it.
  */
 enum outcome record_frame(char **data, size_t *size, bool (*write_payload)(FILE *, const void *),
                           const void *arg, struct error *err);
 
 /**
- * Write a record to a file piece by piece, without having all of it in memory.
- * @param fd At its start.
- * @param rest Called after each piece; the caller may let others go first. May be NULL.
- * @param[out] size Of the record.
- * @return false with errno.
+ * Write a record to a file piece by piece, without holding all of it in memory.
+ * @param fd Must be positioned at the start of the file.
+ * @param rest Called after each piece, so that the caller can yield to other work. May be NULL.
+ * @param[out] size The size of the record.
+ * @return false on failure, with errno set.
  */
 bool record_write_file(int fd, bool (*write_payload)(FILE *, const void *), const void *arg,
                        void (*rest)(void), size_t *size);
 
 /**
- * Look at what is at the start of a buffer.
- * @param[out] length Of the payload, if the header is whole.
- * @return Whether a whole record with a right checksum is there.
+ * Check the record at the start of a buffer.
+ * @param[out] length The payload's length, if the header is intact.
+ * @return Whether the record is complete and its checksum is correct.
  */
 bool record_check(const unsigned char *data, size_t size, size_t *length);
 
-/** Whether what is at the start of a buffer is a record in a later format than this version's. */
+/** Return whether a buffer starts with a record in a newer format than this version writes. */
 bool record_is_newer(const unsigned char *data, size_t size);
 
 #endif

@@ -14,7 +14,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-/* A sanitizer reads /proc and starts threads of its own: its builds keep all system calls. */
+/*
+ * Sanitizer builds keep all system calls, because a sanitizer reads /proc and starts its own
+ * threads.
+ */
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define SANITIZED true
 #else
@@ -28,7 +31,10 @@
  * such as open(2) on arm64, so the one that glibc takes in its place is listed, too.
  */
 
-/* Calls on what the process has: none names a file, another process or an address. */
+/*
+ * The system calls that are always allowed. They work on what the process already has, and none
+ * names a file, another process or an address.
+ */
 static const int allowed[] = {
     SCMP_SYS(read),
     SCMP_SYS(write),
@@ -57,7 +63,7 @@ static const int allowed[] = {
     SCMP_SYS(getrandom),
     SCMP_SYS(clock_gettime),
     SCMP_SYS(gettimeofday),
-    SCMP_SYS(time), /* a system call only where the kernel has no vDSO for it */
+    SCMP_SYS(time), /* This is a real system call only where the vDSO lacks it. */
     SCMP_SYS(nanosleep),
     SCMP_SYS(rt_sigaction),
     SCMP_SYS(rt_sigprocmask),
@@ -74,7 +80,7 @@ static const int allowed[] = {
 
 static const int copies[] = {SCMP_SYS(fork), SCMP_SYS(vfork), SCMP_SYS(clone), SCMP_SYS(clone3)};
 
-/* What connections, libuv and the loading of libraries take. */
+/* The system calls for SANDBOX_CONNECTIONS: for connections, libuv, and loading libraries. */
 static const int connecting[] = {
     SCMP_SYS(socket),      SCMP_SYS(connect),         SCMP_SYS(bind),
     SCMP_SYS(socketpair),  SCMP_SYS(epoll_create1),   SCMP_SYS(epoll_ctl),
@@ -92,14 +98,17 @@ static const int connecting[] = {
     SCMP_SYS(pselect6),    SCMP_SYS(timerfd_create),  SCMP_SYS(timerfd_settime),
 };
 
-/* What a server of given sockets takes. */
+/* The system calls for SANDBOX_CLIENTS: for a server on sockets that it is given. */
 static const int serving[] = {
     SCMP_SYS(accept),    SCMP_SYS(accept4),    SCMP_SYS(epoll_create), SCMP_SYS(epoll_create1),
     SCMP_SYS(epoll_ctl), SCMP_SYS(epoll_wait), SCMP_SYS(epoll_pwait),  SCMP_SYS(eventfd2),
     SCMP_SYS(lseek),     SCMP_SYS(pread64),
 };
 
-/* What gives power over programs, other processes and the kernel. */
+/*
+ * The system calls that sandbox_leave_power() forbids. They give control over programs, other
+ * processes and the kernel.
+ */
 static const int powers[] = {
     SCMP_SYS(execve),
     SCMP_SYS(execveat),
@@ -176,7 +185,7 @@ static int allow_all(scmp_filter_ctx filter, const int *calls, size_t count)
     return rule_all(filter, SCMP_ACT_ALLOW, calls, count);
 }
 
-/* No memory that can be written is ever to be run. */
+/* Allow mmap(2) and mprotect(2), except for memory that is both writable and executable. */
 static int allow_memory(scmp_filter_ctx filter)
 {
     static const int calls[] = {SCMP_SYS(mmap), SCMP_SYS(mprotect)};
@@ -189,8 +198,10 @@ static int allow_memory(scmp_filter_ctx filter)
     return error;
 }
 
-/* Threads, but no other processes. The flags of clone3(2) cannot be seen: the C library goes on
- * with clone(2) when there is none. */
+/*
+ * Allow new threads, but not new processes. seccomp cannot inspect the flags of clone3(2), so that
+ * call fails with ENOSYS, which makes the C library fall back to clone(2).
+ */
 static int allow_threads(scmp_filter_ctx filter)
 {
     int error = seccomp_rule_add(filter, SCMP_ACT_ALLOW, SCMP_SYS(clone), 1,
@@ -218,8 +229,11 @@ static bool lacks_seccomp(void)
 static bool load_filter(scmp_filter_ctx filter, int error)
 {
     if (!error)
-        error = seccomp_attr_set(filter, SCMP_FLTATR_CTL_NNP, 0); /* NO_NEW_PRIVS is set before */
-    if (!error) /* a tree: the kernel goes through it at each call of those that it looks at */
+        error = seccomp_attr_set(filter, SCMP_FLTATR_CTL_NNP, 0); /* NO_NEW_PRIVS is already set. */
+    /*
+     * Build the filter as a binary tree, because the kernel runs through it for each filtered call.
+     */
+    if (!error)
         error = seccomp_attr_set(filter, SCMP_FLTATR_CTL_OPTIMIZE, 2);
     if (!error)
         error = seccomp_load(filter);
@@ -231,8 +245,8 @@ static bool load_filter(scmp_filter_ctx filter, int error)
 }
 
 /*
- * Landlock: no file can be written, run or made, and none be read where reading is not needed.
- * Kernels before 5.13 have none.
+ * Use Landlock to forbid writing, running and creating files, and also reading them unless
+ * `reading` is set. Kernels before 5.13 have no Landlock.
  */
 static void close_files(bool reading)
 {
@@ -253,7 +267,7 @@ bool sandbox_enter(unsigned needs)
     bool connections = needs & SANDBOX_CONNECTIONS;
     prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     prctl(PR_SET_DUMPABLE, 0);
-    setrlimit(RLIMIT_CORE, &nothing); /* it may hold host keys and passwords */
+    setrlimit(RLIMIT_CORE, &nothing); /* A core dump might contain host keys and passwords. */
     if (SANITIZED)
         return true;
     close_files(connections);
@@ -278,7 +292,7 @@ bool sandbox_enter(unsigned needs)
     return load_filter(filter, error);
 }
 
-/* Allow all but what some rules deny. */
+/* Load a filter that allows every system call except those that `add_rules` denies. */
 static bool deny(int (*add_rules)(scmp_filter_ctx filter))
 {
     if (SANITIZED)
@@ -316,8 +330,9 @@ static bool keep_capabilities(uint64_t kept)
 }
 
 /*
- * A library may ask by signal 0 whether a process is there, and abort(3) signals its own process.
- * A thread is a clone(2) with CLONE_THREAD.
+ * Deny the calls in `powers`, signals and new processes. Three uses stay allowed: signal 0, by
+ * which a library may test whether a process exists; signals to the process itself, for abort(3);
+ * and clone(2) with CLONE_THREAD, for threads.
  */
 static int deny_powers(scmp_filter_ctx filter)
 {

@@ -1,9 +1,10 @@
 /*
- * What a process gives up before it hears a word from outside, and before it has threads: new
- * privileges, files, other processes, and system calls that it does not need.
+ * Sandboxing. A process gives up new privileges, files, access to other processes, and the system
+ * calls that it does not need. It does so before it reads any outside input, and before it starts
+ * threads.
  *
- * sandbox_enter() is for child programs (folders noria-NAME), which the agent starts as a user
- * without rights, sandbox_leave_power() for the agent itself.
+ * sandbox_enter() is for the child programs (folders noria-NAME), which the agent starts as an
+ * unprivileged user. sandbox_leave_power() is for the agent itself.
  */
 #ifndef NORIA_SANDBOX_H
 #define NORIA_SANDBOX_H
@@ -11,32 +12,38 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** What a process needs beside reading, writing, waiting and memory on descriptors that it has. */
+/**
+ * Extra rights that a sandboxed process may keep. It can always read, write and poll its open
+ * descriptors, and allocate memory.
+ */
 enum sandbox_need {
-    SANDBOX_COPIES = 1, /**< Copies of itself, until sandbox_alone(). */
-    /** Connections of its own; for them, threads, and files that all users may read. */
+    SANDBOX_COPIES = 1, /**< It may fork, until sandbox_alone(). */
+    /**
+     * It may open connections. For that, it may also start threads and read world-readable files.
+     */
     SANDBOX_CONNECTIONS = 2,
-    SANDBOX_DATAGRAMS = 4, /**< Sockets of UDP. */
-    SANDBOX_CLIENTS = 8,   /**< Clients of sockets that it is given, and files to send them. */
+    SANDBOX_DATAGRAMS = 4, /**< It may open UDP sockets. */
+    /** It may accept clients on sockets that it is given, and read open files to send to them. */
+    SANDBOX_CLIENTS = 8,
 };
 
 /**
- * Give up all but that. What is refused fails with EPERM. Kernels without Landlock or seccomp are
- * no error: the user's rights hold.
- * @param needs Of enum sandbox_need.
- * @return false with errno if the kernel has seccomp(2) and refuses the filter.
+ * Give up everything except what `needs` names. A forbidden system call fails with EPERM. A kernel
+ * without Landlock or seccomp is not an error: only the user's normal permissions apply then.
+ * @param needs A bit mask of enum sandbox_need.
+ * @return false, with errno set, if the kernel has seccomp(2) and rejects the filter.
  */
 bool sandbox_enter(unsigned needs);
 
-/** No more copies of this process. @return As sandbox_enter(). */
+/** Forbid further forks of this process. The result is as for sandbox_enter(). */
 bool sandbox_alone(void);
 
 /**
- * Give up all capabilities but some, and for ever the system calls that start programs, signal
- * processes or look into them, mount, enter namespaces and change the kernel.
- * @param kept A bit for each capability, 1 << CAP_*; those that the process does not have stay
- * away.
- * @return false with errno.
+ * Drop all capabilities except `kept`. Also forbid, for good, the system calls that start programs,
+ * signal or inspect other processes, mount, enter namespaces and change the kernel.
+ * @param kept A mask with the bit 1 << CAP_* for each capability to keep. Capabilities that the
+ *     process lacks are not gained.
+ * @return false on failure, with errno set.
  */
 bool sandbox_leave_power(uint64_t kept);
 

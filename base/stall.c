@@ -11,21 +11,24 @@
 
 #include "base/task.h"
 
-/* Work may be a large commit or an endless loop. It gets so many times as long as a sleep. */
+/*
+ * A thread that computes gets this many times longer than a sleeping thread before it counts as
+ * stalled, because it may be a large commit rather than an endless loop.
+ */
 #define WORK_FACTOR 24
 
 #define CHILDREN_MAX 16
 
 struct worker {
     LIST_ENTRY(worker) link;
-    const char *name; /* NULL: the thread has no job */
+    const char *name; /* NULL if the thread has no job. */
     const char *awaited;
     pid_t task;
     clockid_t clock;
     atomic_uint progress;
-    /* As of the last look: */
+    /* The members below are as of the last stall_look(). */
     unsigned seen;
-    int64_t spent; /* nanoseconds of processor time */
+    int64_t spent; /* The processor time used, in nanoseconds. */
     unsigned still_ms;
     bool sleeps;
 };
@@ -33,7 +36,7 @@ struct worker {
 static _Thread_local struct worker self;
 
 static struct {
-    pthread_mutex_t lock; /* also guards the workers in the list, but for their progress */
+    pthread_mutex_t lock; /* Also guards the workers in the list, except their `progress`. */
     LIST_HEAD(, worker) workers;
     const char *children[CHILDREN_MAX];
     void (*changed)(void *arg);
@@ -115,7 +118,10 @@ void stall_observe(void (*changed)(void *arg), void *arg)
     pthread_mutex_unlock(&all.lock);
 }
 
-/* Whether a thread may wait for a lock or a result of another one, which runs. */
+/*
+ * Return whether a thread may be waiting for a lock or a result from another thread that is
+ * running.
+ */
 static bool awaits_work(const struct worker *worker)
 {
     char channel[64];
@@ -124,7 +130,10 @@ static bool awaits_work(const struct worker *worker)
            task_any_runs(getpid());
 }
 
-/* @return Whether the thread has made no progress since the last look. */
+/*
+ * Update a worker's time without progress. Return whether it has made no progress since the last
+ * check.
+ */
 static bool measure(struct worker *worker, unsigned elapsed)
 {
     struct timespec time = {0};

@@ -1,8 +1,9 @@
 /*
- * Stalls: threads and child programs that have work and stand still.
+ * Detect stalls: threads and child programs that have work but make no progress.
  *
- * A thread marks each job. One observer (agent/watchdog.h) looks at the marked threads. The time
- * in which a thread sleeps counts; the time in which it waits for a processor does not. Any thread.
+ * A thread marks the start and end of each job. One observer (agent/watchdog.h) polls the threads
+ * that have a job. Time in which a thread sleeps counts towards a stall, but time in which it waits
+ * for a processor does not. Any thread.
  */
 #ifndef NORIA_STALL_H
 #define NORIA_STALL_H
@@ -10,56 +11,65 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** So long a thread or a child program has to stand still to count as stalled. */
+/** A thread or child program counts as stalled after this time without progress. */
 #define STALL_MS 5000
 
 /** The name of the core thread's job. */
 #define STALL_CORE "core"
 
-/** Room for what a thread waits for. */
+/** The buffer size for the description of what a thread waits for. */
 #define STALL_CAUSE_SIZE 200
 
-/** One thread or child program that stands still. */
+/** A thread or child program that makes no progress. */
 struct stall {
-    const char *name; /**< Static. */
+    const char *name; /**< A static string. */
     bool child;
-    unsigned milliseconds;        /**< For how long; of a child, STALL_MS. */
-    char cause[STALL_CAUSE_SIZE]; /**< Of a thread: "waits for /srv/flag". */
+    unsigned milliseconds; /**< The time without progress. For a child it is always STALL_MS. */
+    char cause[STALL_CAUSE_SIZE]; /**< Only for a thread, such as "waits for /srv/flag". */
 };
 
 /**
- * The calling thread begins a job in which it should never sleep for seconds. Not nested.
- * @param name Static. It fits into "the agent's NAME thread".
+ * Mark the start of a job in which the calling thread should never sleep for seconds. Jobs must not
+ * be nested.
+ * @param name A static string that fits into the phrase "the agent's NAME thread".
  */
 void stall_work_begin(const char *name);
 
-/** The job is over. A thread has to call this before it ends. */
+/** Mark the end of the calling thread's job. A thread must call this before it exits. */
 void stall_work_end(void);
 
-/** The job has made progress. */
+/** Record that the calling thread's job has made progress. */
 void stall_progress(void);
 
-/** Say what the calling thread waits for. @param what Borrowed until stall_wait_end(). */
+/**
+ * Record what the calling thread is about to wait for. `what` is borrowed until stall_wait_end().
+ */
 void stall_wait_begin(const char *what);
 
-/** The wait is over, which is progress. */
+/** Record that the wait is over. This counts as progress. */
 void stall_wait_end(void);
 
-/** A child program has become silent, or is not silent any more. @param name Static. */
+/**
+ * Record that a child program has stopped responding, or responds again. `name` must be a static
+ * string.
+ */
 void stall_set_child(const char *name, bool silent);
 
-/** Whether a thread with this job was stalled at the last look, and has not moved since. */
+/**
+ * Return whether a thread with this job name was stalled at the last stall_look(), and has made no
+ * progress since.
+ */
 bool stall_stands(const char *name);
 
-/** Have a function called for each change by stall_set_child(). It must not block. NULL: none. */
+/** Set the callback that stall_set_child() calls. It must not block. NULL removes the callback. */
 void stall_observe(void (*changed)(void *arg), void *arg);
 
 /**
- * Look at all threads that have a job. The observer's thread.
- * @param elapsed Milliseconds that the observer has meant to wait since its last look. So a pause
- *        of the whole process does not count.
- * @param[out] stalls For each name, the longest stall, also if it is shorter than STALL_MS.
- * @return Their number.
+ * Check all threads that have a job. Call it on the observer's thread.
+ * @param elapsed The milliseconds that the observer intended to wait since its last call. A pause
+ *     of the whole process thus does not count.
+ * @param[out] stalls Receives the longest stall for each name, even if it is shorter than STALL_MS.
+ * @return The number of stalls.
  */
 size_t stall_look(unsigned elapsed, struct stall *stalls, size_t room);
 

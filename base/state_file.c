@@ -1,5 +1,5 @@
 /*
- * State files.
+ * Reading and writing state files.
  */
 #include "base/state_file.h"
 
@@ -16,18 +16,18 @@
 #include "base/record.h"
 #include "base/state_folder.h"
 
-/* Room for the name of a file beside the place, and for the first line of a text. */
+/* The buffer size for NAME.kept, and for the first line of a file in text format. */
 #define NAME_SIZE 80
 
-/* Between a write that failed and the next attempt, at least. */
+/* The minimum delay before a failed write is retried. */
 #define RETRY_MS 3000
 
-/* How often a write that has not ended is looked at. */
+/* How often a write in progress is checked for being overdue. */
 #define SLOW_MS 500
 
 #define DAMAGED "It is damaged: its checksum is wrong."
 
-/* Waiters in the order in which they came. */
+/* A list of waiters in the order of their arrival. */
 struct waiters {
     struct state_file_waiter *first, **last;
 };
@@ -36,15 +36,16 @@ struct state_file {
     const struct state_file_type *type;
     const char *folder;
     void *arg;
-    uv_timer_t due; /* until the next write, or until the present one is overdue */
-    bool changed;   /* since the last write began */
-    bool failing;   /* the last write did; that was told */
+    uv_timer_t due; /* Starts the next write, or checks whether the current one is overdue. */
+    bool changed;   /* The state has changed since the last write began. */
+    bool failing;   /* The last write has failed, and that was logged. */
     struct waiters waiters;
     char damaged[NAME_SIZE]; /* see state_file_damaged() */
 
-    /* The write under way. */
+    /* The members below describe the write in progress. */
     bool writing, overdue;
-    uv_thread_t writer; /* not of libuv's pool, which a hanging disk would use up */
+    /* Not a thread of libuv's pool, because a hanging disk would exhaust the pool. */
+    uv_thread_t writer;
     uv_async_t written;
     struct waiters served;
     char *data;
@@ -52,10 +53,10 @@ struct state_file {
     enum outcome outcome;
     struct error error;
 
-    unsigned handles; /* that are not closed yet, once the end has begun */
+    unsigned handles; /* After state_file_close(), the number of handles still to be closed. */
 };
 
-/* Put the checksum of a text into a copy of its type's first line. */
+/* Replace STATE_FILE_SUM in `line` by the checksum of `content`. */
 static void put_sum(char *line, const char *content, size_t size)
 {
     char sum[sizeof(STATE_FILE_SUM)];
@@ -71,7 +72,7 @@ static int open_folder(const struct state_file *file)
     return open(file->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-/* Under another name, so that it outlives the next write. */
+/* Link the file as NAME.kept, so that its content survives the next write. */
 static bool keep(const struct state_file *file, int folder)
 {
     char name[NAME_SIZE];
@@ -82,7 +83,10 @@ static bool keep(const struct state_file *file, int folder)
     return !linkat(folder, file->type->name, folder, name, 0);
 }
 
-/* The file of an earlier release. It gets its checksum with the next write. */
+/*
+ * Parse a file without a checksum, as an earlier release wrote it. The next write adds the
+ * checksum.
+ */
 static enum outcome take_unchecked(struct state_file *file, char *data, size_t size,
                                    struct error *err)
 {
@@ -199,7 +203,7 @@ static void put(struct state_file *file)
                              file->type->name, state_folder_strerror(errno));
 }
 
-/* The writer's thread, or the core's at the end. */
+/* Write the file. This runs on the writer thread, or on the core thread in state_file_close(). */
 static void write_file(struct state_file *file)
 {
     if (file->type->apart)
@@ -218,7 +222,7 @@ static void begin(struct state_file *file)
         print(file);
 }
 
-/* Say it once, until it works again. */
+/* Log a write failure once, and log again when writes have recovered. */
 static void report(struct state_file *file, const struct error *result)
 {
     const struct state_file_type *type = file->type;
@@ -241,7 +245,7 @@ static void answer(struct state_file *file, struct waiters *waiters, const struc
     report(file, result);
     for (; waiter; waiter = next) {
         struct error error = {0};
-        next = waiter->next; /* the waiter may go */
+        next = waiter->next; /* The callback may free the waiter. */
         if (result->outcome != DONE)
             fail(&error, result->tag, NULL, "%s", error_message(result));
         waiter->stored(waiter, result->outcome, &error);
@@ -250,7 +254,10 @@ static void answer(struct state_file *file, struct waiters *waiters, const struc
     file->changed = file->changed || result->outcome != DONE;
 }
 
-/* A write has ended. An overdue one has counted as failed, and is repeated. */
+/*
+ * Clean up after a write, and call its waiters. An overdue write was already reported as failed,
+ * and is repeated.
+ */
 static void finish(struct state_file *file)
 {
     if (!file->overdue)
@@ -285,7 +292,7 @@ static void on_written(uv_async_t *written)
     schedule(written->data);
 }
 
-/* Let the waiters go while the folder hangs. */
+/* If the state folder hangs, fail all waiters instead of keeping them waiting. */
 static void on_slow(uv_timer_t *timer)
 {
     struct state_file *file = timer->data;
@@ -318,7 +325,10 @@ static void on_due(uv_timer_t *timer)
     uv_timer_start(&file->due, on_slow, SLOW_MS, SLOW_MS);
 }
 
-/* A write begins from the loop, so that it has all that one turn of it changes. */
+/*
+ * Schedule the next write. Even an urgent write starts from a timer, so that it includes all
+ * changes of one loop iteration.
+ */
 static void schedule(struct state_file *file)
 {
     unsigned delay = file->type->delay_ms;
@@ -348,7 +358,7 @@ void state_file_store(struct state_file *file, struct state_file_waiter *waiter)
     schedule(file);
 }
 
-/* Start and end. */
+/* Opening and closing. */
 
 struct state_file *state_file_open(const struct state_file_type *type, uv_loop_t *loop,
                                    const char *folder, void *arg)
@@ -385,7 +395,8 @@ void state_file_close(struct state_file *file)
     if (file->writing)
         join_writer(file);
     bool left = file->changed;
-    for (; left || file->waiters.first; left = false) { /* who is told may ask for another write */
+    /* A waiter's callback may request another write. */
+    for (; left || file->waiters.first; left = false) {
         begin(file);
         write_file(file);
         finish(file);

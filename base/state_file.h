@@ -1,18 +1,19 @@
 /*
- * State files: a little state that outlives the agent, in a file of its own.
+ * State files. Each holds a small piece of state that must survive a restart of the agent.
  *
- * The file is read whole when it is opened, and replaced whole after changes: written beside its
- * place, made durable, and renamed. So it is there as it was or as it is to be, whenever the agent
- * is killed. Changes are stored late (state_file_changed()): together, some seconds afterwards. Or
- * somebody waits for them (state_file_store()) and answers when they are on stable storage. One
- * write is under way at a time, on a thread of its own; all that comes meanwhile goes into the next
- * one.
+ * A file is read whole when it is opened. After changes it is replaced whole, by writing a
+ * temporary file, syncing it and renaming it. So it has either the old or the new content, whenever
+ * the agent is killed.
  *
- * A file that is damaged, or that a newer version wrote, is told in the log, and its content is
- * kept as NAME.kept before another one takes its place. A write that fails is told once, and tried
- * again. Nobody waits for a write that is overdue (state_folder.h).
+ * state_file_changed() stores changes in a batch some seconds later. state_file_store() stores them
+ * at once, and calls back when they are on stable storage. Only one write runs at a time, on its
+ * own thread. Changes that arrive meanwhile go into the next write.
  *
- * Core thread, where nothing else is said.
+ * A file that is damaged, or that a newer version wrote, is logged and kept as NAME.kept before it
+ * is replaced. A failed write is logged once, and retried. Nobody waits for a write that is overdue
+ * (state_folder.h).
+ *
+ * Core thread, unless stated otherwise.
  */
 #ifndef NORIA_STATE_FILE_H
 #define NORIA_STATE_FILE_H
@@ -24,70 +25,86 @@
 #include "base/log.h"
 #include "base/outcome.h"
 
-/** The place of the checksum in the first line of a text. */
+/** The placeholder for the checksum in the first line of a state file in text format. */
 #define STATE_FILE_SUM "XXXXXXXX"
 
-/** What a file holds, and how. Constant. */
+/** The constant description of a state file: its name, its format and its callbacks. */
 struct state_file_type {
-    const char *name;   /**< Of the file; NAME.new and NAME.kept are used, too. */
-    const char *what;   /**< What it holds, for messages: "verdicts". */
-    const char *advice; /**< What to do when it cannot be read, a sentence; may be NULL. */
+    const char *name; /**< The file's name. NAME.new and NAME.kept are used, too. */
+    /** What the file holds, as a plural noun for messages, such as "results of verifications". */
+    const char *what;
+    /** A sentence that says what to do if the file cannot be read. May be NULL. */
+    const char *advice;
     struct log_area *area;
-    size_t limit;      /**< Octets. A longer file is neither written nor read. */
-    unsigned delay_ms; /**< How long changes wait to be stored with others. */
+    size_t limit;      /**< The maximum size in bytes. A larger file is neither written nor read. */
+    unsigned delay_ms; /**< How long a change waits to be stored together with others. */
     /**
-     * NULL: the file is a record (record.h). Files of the first release are text, and stay so for a
-     * downgrade. This is their first line, which that release skips; it holds STATE_FILE_SUM.
+     * The first line of a file in text format, or NULL if the file is a record (record.h). The line
+     * must contain STATE_FILE_SUM. Files that the first release had stay text to allow a downgrade,
+     * and that release skips this line.
      */
     const char *text;
-    /** write() runs on the helper thread, and has a lock for what it reads. */
+    /** If true, write() runs on the writer thread, and must lock the data that it reads. */
     bool apart;
-    /** Print all that is to be stored. @return false for want of memory. */
+    /** Print everything that is to be stored. Return false if out of memory. */
     bool (*write)(FILE *stream, const void *arg);
     /**
-     * Take what was stored. Its checksum is right, so what is not understood is of a newer version.
-     * @param data Ended by a zero byte; may be changed.
-     * @return FAILED if it cannot be taken whole; what was taken until then stays.
+     * Parse the stored content. Its checksum is correct, so anything unknown in it comes from a
+     * newer version.
+     * @param data Terminated by a zero byte. The callback may modify it.
+     * @return FAILED if not all of it can be parsed. What was parsed up to that point stays in
+     *     effect.
      */
     enum outcome (*read)(void *arg, char *data, size_t size, struct error *err);
-    /** A write has worked after one that failed. May be NULL. */
+    /** Called when a write succeeds after a failed one. May be NULL. */
     void (*recovered)(void *arg);
 };
 
-/** A file at work. */
+/** An open state file. */
 struct state_file;
 
-/** Who waits until a change is stored. Part of a structure of the one who waits. */
+/**
+ * A request to be called back when a change is stored. The caller embeds it in its own structure.
+ */
 struct state_file_waiter {
-    /** Called from the event loop. The error is the waiter's to take or leave. */
+    /**
+     * Called from the event loop when the write has ended. The callback may move the error out, or
+     * ignore it.
+     */
     void (*stored)(struct state_file_waiter *waiter, enum outcome outcome, struct error *err);
-    struct state_file_waiter *next; /**< The file's. */
+    struct state_file_waiter *next; /**< Private to state_file.c. */
 };
 
 /**
- * Read what is stored, and be ready to store. What cannot be read is no reason not to start.
- * @param folder The state folder; borrowed.
- * @param arg For the functions of the type.
- * @return To be ended with state_file_close(); NULL for want of memory.
+ * Open a state file, and read its content. An unreadable file is not an error, so it does not
+ * prevent a start.
+ * @param folder The state folder. Borrowed.
+ * @param arg The argument for the callbacks in `type`.
+ * @return A handle for state_file_close(), or NULL if out of memory.
  */
 struct state_file *state_file_open(const struct state_file_type *type, uv_loop_t *loop,
                                    const char *folder, void *arg);
 
 /**
- * Look for the file that this start or an earlier one could not read.
- * @return NAME.kept, or NAME if it could not be kept; borrowed. NULL: there is none any more.
+ * Check whether a file that could not be read, at this start or an earlier one, is still in the
+ * folder.
+ * @return Its name, which is NAME.kept, or NAME if it could not be kept. The string is borrowed.
+ *     NULL if there is no such file.
  */
 const char *state_file_damaged(const struct state_file *file);
 
-/** Something has changed: store it with other changes, in some seconds. */
+/** Note that the state has changed. It is stored in some seconds, together with other changes. */
 void state_file_changed(struct state_file *file);
 
-/** Something has changed: store it at once, with all changes of this turn of the loop. */
+/**
+ * Store the state at once, with all changes of this loop iteration. `waiter` is called back with
+ * the result.
+ */
 void state_file_store(struct state_file *file, struct state_file_waiter *waiter);
 
 /**
- * Store what is left, tell those who wait, and end; NULL is legal. The loop must run out
- * afterwards. After the return none of the type's functions is called any more.
+ * Store any pending changes, call the waiters, and close the file, which may be NULL. The event
+ * loop must run afterwards to free it. None of the type's callbacks is called after the return.
  */
 void state_file_close(struct state_file *file);
 

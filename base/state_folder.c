@@ -19,34 +19,37 @@
 #define THAW_MS 1500
 #define THAW_POLL_MS 50
 
-/* Writes that follow a good probe this closely need no other one. */
+/* A write within this time after a successful probe needs no new probe. */
 #define FRESH_MS 10
 
 /* The longest wait of state_folder_check(). */
 #define CHECK_MS 1000
 
-/* How long a failed write counts if nobody repeats it. */
+/* How long a failed write counts as a fault if nobody retries it. */
 #define FAILURE_MS 30000
 
-/* Times are by milliseconds_now(). The prober may hang, so it and this state are never ended. */
+/*
+ * The state of this module. It is never freed, and the probing thread never joined, because that
+ * thread may hang. Times come from milliseconds_now().
+ */
 static struct {
-    pthread_mutex_t lock; /* guards all that follows */
+    pthread_mutex_t lock; /* Guards all members below. */
     uv_cond_t wake, probed;
     bool has_prober;
-    char file[PATH_MAX]; /* that is probed; "": no folder is watched */
+    char file[PATH_MAX]; /* The file to probe, or "" if no folder is watched. */
     uint64_t asked, answered;
-    bool wants_room; /* the next probe also looks for free space */
-    int error;       /* of the last probe */
+    bool wants_room; /* The next probe also checks for free space. */
+    int error;       /* The result of the last probe. */
     int64_t error_since, probed_at;
-    struct state_write *writes; /* under way, with the probe */
+    struct state_write *writes; /* The writes in progress, including the probe. */
     struct {
-        const char *name; /* NULL: there is none */
+        const char *name; /* NULL if there is no failure. */
         int error;
         int64_t time;
-    } failure; /* the last write that failed although the probe passed */
+    } failure; /* The last write that failed although the probe succeeded. */
 } folder = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
-/* The probes. These functions need the lock, except run_prober(). */
+/* Probing. The caller of these functions holds folder.lock, except for run_prober(). */
 
 static void add_write(struct state_write *write, const char *name)
 {
@@ -120,7 +123,7 @@ static void *run_prober(void *arg)
     return NULL;
 }
 
-/* @return An errno, or 0. */
+/* Start the probing thread. Return 0 or an errno value. */
 static int start_prober(void)
 {
     if (uv_cond_init(&folder.wake) || uv_cond_init(&folder.probed))
@@ -147,7 +150,7 @@ static void ask(bool room, int64_t deadline)
         rest();
 }
 
-/* The gate. */
+/* The gate: the check before each write. */
 
 bool state_folder_open(const char *path)
 {
@@ -216,7 +219,7 @@ bool state_write_end(struct state_write *write, bool written)
     return written;
 }
 
-/* @param data NULL: remove the file. */
+/* Replace a file in the state folder, or remove it if `data` is NULL. */
 static bool change_file(const char *path, const char *name, const char *data, size_t size)
 {
     struct state_write write;
@@ -244,7 +247,7 @@ bool state_folder_remove(const char *path, const char *name)
     return change_file(path, name, NULL, 0);
 }
 
-/* Writes of the core thread. */
+/* Writes on behalf of the core thread. */
 
 struct change {
     char path[PATH_MAX];
@@ -267,7 +270,11 @@ static void make_change(const char *subject, void *data)
 {
     struct change *change = data;
     struct state_write write;
-    while (has_overdue_write()) /* the gate would drop this write, which may correct that one */
+    /*
+     * Wait for an overdue write, or state_write_begin() would reject this write, which may correct
+     * the overdue one.
+     */
+    while (has_overdue_write())
         uv_sleep(THAW_POLL_MS);
     const int fd = open(change->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     const char *content = change->size ? change->data : NULL;
@@ -299,7 +306,7 @@ bool state_folder_change(const char *path, const char *name, const char *data, s
     return !error;
 }
 
-/* The health. */
+/* Queries on the folder's health. */
 
 void state_folder_probe(void)
 {

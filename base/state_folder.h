@@ -1,11 +1,13 @@
 /*
- * The health of the state folder, and the gate that each write to it passes.
+ * Track the health of the state folder. Each write to the folder first passes a check, called the
+ * gate.
  *
- * A thread that writes to a frozen file system sleeps until the thaw, and no signal ends it. So a
+ * A thread that writes to a frozen file system sleeps until the thaw, and no signal wakes it. So a
  * thread of this module probes the folder before each write, and the write fails instead of
- * hanging. The gate also notes writes that fail or are overdue.
+ * hanging. The gate also records writes that fail or are overdue.
  *
- * A process has one state folder. Without state_folder_open(), all writes pass. Any thread.
+ * A process has one state folder. Without state_folder_open(), the gate lets all writes pass. Any
+ * thread.
  */
 #ifndef NORIA_STATE_FOLDER_H
 #define NORIA_STATE_FOLDER_H
@@ -15,74 +17,94 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** The errno of a folder that is frozen, or has an overdue write. */
+/** The errno that means that the folder is frozen, or has an overdue write. */
 #define STATE_FOLDER_HANGS ETIME
 
-/** A write that takes longer is overdue. */
+/** A write that takes longer than this is overdue. */
 #define STATE_FOLDER_OVERDUE_MS 6000
 
 /** The file that the agent locks and probes. Its content has no meaning. */
 #define STATE_FOLDER_LOCK "lock"
 
-/** A write under way, on its writer's stack. The members are private. */
+/** A write in progress. It lives on the writer's stack, and its members are private. */
 struct state_write {
     struct state_write *next;
     const char *name;
     int64_t begun;
 };
 
-/** Begin to watch a folder. @return false with errno. */
+/** Start watching the state folder. On failure, return false with errno set. */
 bool state_folder_open(const char *path);
 
 /** Stop watching. */
 void state_folder_close(void);
 
 /**
- * Pass the gate. This waits out a short freeze, and never longer than STATE_FOLDER_OVERDUE_MS.
- * @param name The file or files that are written. Static.
- * @return false with errno STATE_FOLDER_HANGS: do not write, and do not call state_write_end().
+ * Check that the folder does not hang, and register a write. This waits for the end of a short
+ * freeze, but never longer than STATE_FOLDER_OVERDUE_MS.
+ * @param name A static string that names the file or files to be written.
+ * @return false, with errno STATE_FOLDER_HANGS, if the folder hangs. Then do not write, and do not
+ *     call state_write_end().
  */
 bool state_write_begin(struct state_write *write, const char *name);
 
-/** End a write. @param written false: errno has the cause, and is kept. @return written. */
+/**
+ * Record the end of a write.
+ * @param written Whether the write has succeeded. If not, errno must hold the cause, and is
+ *     preserved.
+ * @return `written`.
+ */
 bool state_write_end(struct state_write *write, bool written);
 
-/** file_replace() through the gate, by way of NAME.new. @param name Static. @return false with
- * errno. */
+/**
+ * Call file_replace() between state_write_begin() and state_write_end(). The temporary file is
+ * NAME.new.
+ * @param name A static string.
+ * @return false on failure, with errno set.
+ */
 bool state_folder_replace(const char *path, const char *name, const char *data, size_t size);
 
-/** file_remove() through the gate. @param name Static. @return false with errno. */
+/**
+ * Call file_remove() between state_write_begin() and state_write_end().
+ * @param name A static string.
+ * @return false on failure, with errno set.
+ */
 bool state_folder_remove(const char *path, const char *name);
 
 /**
- * Replace or remove a file for the core thread, which waits until the write is overdue at most.
- * An overdue write may still take effect. The last one that was asked for is the last one made.
- * @param name Static.
- * @param change Does the work on a helper thread; false with errno. It gets a copy of the data, or
- *        NULL if their size is 0.
- * @return false with errno.
+ * Replace or remove a file on behalf of the core thread, which waits no longer than until the write
+ * is overdue. An overdue write may still take effect later. The write that was requested last is
+ * always made last.
+ * @param name A static string.
+ * @param change Does the work on a helper thread, and returns false with errno set on failure. It
+ *     gets a copy of the data, or NULL if their size is 0.
+ * @return false on failure, with errno set.
  */
 bool state_folder_change(const char *path, const char *name, const char *data, size_t size,
                          bool (*change)(int folder, const char *data, size_t size));
 
-/** Pass the gate for work whose time and result do not count. @return As state_write_begin(). */
+/**
+ * Check that the folder does not hang, for work whose duration and result need not be tracked. The
+ * result is as for state_write_begin().
+ */
 bool state_folder_answers(void);
 
 /** Start a probe, and do not wait for it. */
 void state_folder_probe(void);
 
 /**
- * Why no write can work now: an errno, or 0. A fault is probed again first, for at most a second.
+ * Return the errno that currently prevents all writes, or 0. If there is a fault, the folder is
+ * first probed again, for at most a second.
  */
 int state_folder_check(void);
 
 /**
- * The last known fault: an errno, or 0. It never waits.
- * @param[out] name The file, if only that one has failed; else NULL.
+ * Return the errno of the last known fault, or 0. This never waits.
+ * @param[out] name The file's name if only one file has failed, and NULL otherwise.
  */
 int state_folder_fault(const char **name);
 
-/** strerror() that knows STATE_FOLDER_HANGS. */
+/** Like strerror(), but also describe STATE_FOLDER_HANGS. */
 const char *state_folder_strerror(int error);
 
 #endif

@@ -20,7 +20,10 @@ static bool read_start(pid_t task, const char *file, char *text, size_t size)
     return length > 0;
 }
 
-/* Not by the file "stat": its reader may wait while the process hangs in execve(2). */
+/*
+ * This reads "status" rather than "stat", because reading "stat" may block while the process hangs
+ * in execve(2).
+ */
 enum task_state task_state(pid_t task)
 {
     static const char label[] = "\nState:\t";

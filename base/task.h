@@ -1,6 +1,6 @@
 /*
- * What the kernel says of a process or a thread, by /proc. It tells a task that waits from a task
- * that is only slow on a busy node. Any thread.
+ * Read the scheduling state of a process or thread from /proc. This distinguishes a task that is
+ * blocked from one that is only slow on a busy node. Any thread.
  */
 #ifndef NORIA_TASK_H
 #define NORIA_TASK_H
@@ -9,30 +9,30 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/** A child program that is watched by task_sleeps() wakes up at least this often. */
+/** A child program that is monitored with task_sleeps() must wake up at least this often. */
 #define TASK_WAKE_MS 2000
 
-/** What a task does. */
+/** The scheduling state of a task. */
 enum task_state {
-    TASK_UNKNOWN, /**< It is gone, or /proc cannot be read. */
-    TASK_RUNS,    /**< It has a processor, or waits for one. */
+    TASK_UNKNOWN, /**< The task is gone, or /proc cannot be read. */
+    TASK_RUNS,    /**< The task is running, or waits for a processor. */
     TASK_SLEEPS,
-    TASK_STOPPED, /**< By a signal. A task that a debugger holds counts as sleeping. */
+    TASK_STOPPED, /**< Stopped by a signal. A task that a debugger holds counts as sleeping. */
 };
 
-/** The state of a thread. The number of a process means its first thread. */
+/** Return the state of a thread. A process ID stands for the process's main thread. */
 enum task_state task_state(pid_t task);
 
 /** How often a thread has gone to sleep; 0 if that is unknown. */
 unsigned long task_sleeps(pid_t task);
 
-/** Whether a thread of a process runs, other than the caller. */
+/** Return whether any thread of a process is running, apart from the calling thread. */
 bool task_any_runs(pid_t process);
 
 /** The oldest child of a thread; 0 if it has none, or the kernel does not list children. */
 pid_t task_first_child(pid_t task);
 
-/** Name the kernel's function in which a thread sleeps. @return Whether it is known. */
+/** Get the name of the kernel function in which a thread sleeps. Return whether it is known. */
 bool task_wait_channel(pid_t task, char *name, size_t size);
 
 #endif

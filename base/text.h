@@ -1,8 +1,8 @@
 /*
- * Text that grows.
+ * A growable text buffer.
  *
- * A plain value of its owner; zero-initialise it ({0}) and end it with text_free(). Once memory has
- * run out it stays failed, so that only the end of a long row of additions needs a look.
+ * Initialise it with {0}, and free it with text_free(). Once an allocation has failed, `failed`
+ * stays set, so one check after a long series of additions is enough.
  */
 #ifndef NORIA_TEXT_H
 #define NORIA_TEXT_H
@@ -10,9 +10,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** A growing text. */
+/** A growable text buffer. */
 struct text {
-    char *data; /**< Ends with a NUL where length is not 0. Owned. */
+    char *data; /**< NUL-terminated unless `length` is 0. Owned. */
     size_t length;
     size_t capacity;
     bool failed; /**< Memory has run out; the text is of no use. */
@@ -27,7 +27,10 @@ void text_add_string(struct text *text, const char *string);
 /** Remove bytes from the beginning. */
 void text_drop(struct text *text, size_t length);
 
-/** Take the string out, "" if there is none. @return To be freed; NULL for want of memory. */
+/**
+ * Take the string out of the buffer. An empty buffer gives "". The caller frees the result, which
+ * is NULL if out of memory.
+ */
 char *text_take(struct text *text);
 
 /** Free what the text owns, and empty it. */

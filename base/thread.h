@@ -11,7 +11,9 @@
 /** Start a detached thread that gets no signals. @return 0 or an errno. */
 int thread_start_detached(void *(*function)(void *arg), void *arg);
 
-/** As pthread_cond_wait(3). @param deadline By milliseconds_now(). @return false at the deadline.
+/**
+ * Like pthread_cond_wait(3), but with a deadline by milliseconds_now(). Return false if the
+ * deadline has passed.
  */
 bool thread_wait_until(pthread_cond_t *condition, pthread_mutex_t *lock, int64_t deadline);
 

@@ -25,9 +25,10 @@ static bool keeps_access_times(int fd)
 }
 
 /*
- * Linux has no call that asks for a freeze. But the update of an access time is the one write that
- * it skips on a frozen file system, instead of waiting (touch_atime() in fs/inode.c). Each probe
- * leaves the access time 0, which a read updates even with relatime.
+ * Return whether the file system is frozen. Linux has no call to ask that. But on a frozen file
+ * system it skips the update of an access time, whereas all other writes wait (touch_atime() in
+ * fs/inode.c). Each probe sets the access time to 0, which a read updates even with relatime. So an
+ * access time that stays 0 means a freeze.
  */
 static bool is_frozen(int fd)
 {
@@ -50,7 +51,7 @@ int write_probe(const char *path, bool room)
     int fd = open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC); /* O_CREAT would wait for a thaw */
     if (fd < 0 && errno == ENOENT)
         fd = open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
-    if (fd < 0) /* a lack of descriptors says nothing about the file system */
+    if (fd < 0) /* Running out of descriptors says nothing about the file system. */
         return errno == EMFILE || errno == ENFILE ? 0 : errno;
     const int error = is_frozen(fd) ? WRITE_PROBE_FROZEN : change(fd, room);
     close(fd);

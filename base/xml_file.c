@@ -1,5 +1,5 @@
 /*
- * From the octets of a file to XML.
+ * Convert the bytes of a file into XML that libyang can parse.
  */
 #include "base/xml_file.h"
 
@@ -15,8 +15,9 @@
 #define MARK "\xEF\xBB\xBF"
 
 /*
- * The encoding that a file is in (XML 1.0, appendix F): by its mark or its first "<", else the one
- * that its declaration names. @param room For a name out of the declaration.
+ * Return a file's encoding (XML 1.0, appendix F). It is detected from the byte-order mark or the
+ * first "<", or else taken from the XML declaration.
+ * @param room The buffer for a name from the declaration.
  */
 static const char *encoding_of(const char *octets, size_t size, char room[41])
 {
@@ -45,11 +46,15 @@ static enum outcome refuse_encoding(const char *encoding, struct error *err)
                   encoding);
 }
 
-/* @param[out] xml Ended by a zero byte; to be freed. */
+/*
+ * Convert a file's content to UTF-8.
+ * @param[out] xml Terminated by a zero byte. The caller frees it.
+ */
 static enum outcome convert(const char *octets, size_t size, const char *encoding, char **xml,
                             size_t *length, struct error *err)
 {
-    size_t room = 3 * size; /* one octet, or two of UTF-16, come to three at most */
+    /* One byte, or two bytes of UTF-16, become at most three bytes of UTF-8. */
+    size_t room = 3 * size;
     char *to = malloc(room + 1), *from = (char *)octets;
     iconv_t converter = to ? iconv_open("UTF-8", encoding) : (iconv_t)-1;
     *xml = to;
@@ -63,7 +68,10 @@ static enum outcome convert(const char *octets, size_t size, const char *encodin
     return whole && strlen(*xml) == *length ? DONE : refuse_encoding(encoding, err);
 }
 
-/* Behind mark, declaration and what else is no element; comments further on are xml_strip()'s. */
+/*
+ * Remove the byte-order mark. xml_strip() then removes the XML declaration, comments and processing
+ * instructions.
+ */
 static void drop_beginning(char *xml, size_t *length)
 {
     // NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): who failed has not returned DONE

@@ -1,6 +1,6 @@
 /*
- * Files of XML as people and other programs write them: with a byte-order mark, in another
- * encoding, with comments anywhere (XML 1.0, 4.3.3 and 2.5). Pure.
+ * Read XML files as people and other programs write them. They may have a byte-order mark, an
+ * encoding other than UTF-8, and comments anywhere (XML 1.0, 4.3.3 and 2.5). Pure functions.
  */
 #ifndef NORIA_XML_FILE_H
 #define NORIA_XML_FILE_H
@@ -10,11 +10,11 @@
 #include "base/outcome.h"
 
 /**
- * Make text that libyang reads of a file: in UTF-8, without byte-order mark, XML declaration,
- * comments and processing instructions.
- * @param octets Ended by a zero byte that is not counted.
- * @param[out] xml To be freed; NULL unless the outcome is DONE.
- * @return REFUSED if the file is not in the encoding that it names, or no text.
+ * Convert a file's content into XML that libyang can parse: UTF-8 without byte-order mark, XML
+ * declaration, comments and processing instructions.
+ * @param octets The content. It must be followed by a zero byte, which `size` does not count.
+ * @param[out] xml The caller frees it. NULL unless the outcome is DONE.
+ * @return REFUSED if the file is not in the encoding that it declares, or is not text.
  */
 enum outcome xml_file_read(const char *octets, size_t size, char **xml, struct error *err);
 

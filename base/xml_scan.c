@@ -1,11 +1,11 @@
 /*
- * XML as text.
+ * A light scanner for unparsed XML.
  */
 #include "base/xml_scan.h"
 
 #include <string.h>
 
-/* Behind what begins at 'at' and ends with a string; the end of the text if it does not. */
+/* Return the position after the first `closing` from `at` on, or `end` if there is none. */
 static const char *behind(const char *at, const char *end, const char *closing)
 {
     const char *found = memmem(at, (size_t)(end - at), closing, strlen(closing));

@@ -1,7 +1,7 @@
 /*
- * Where tags, comments and the like begin and end in a text of XML, before a parser has seen it.
+ * A light scanner that finds the boundaries of tags, comments and other markup in unparsed XML.
  *
- * What is not well-formed is left for the parser to find. Pure.
+ * Malformed XML is left for the parser to detect. Pure functions.
  */
 #ifndef NORIA_XML_SCAN_H
 #define NORIA_XML_SCAN_H
@@ -9,33 +9,41 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** What a start tag has. */
+/** What the scanner has found in a start tag. */
 struct xml_tag {
-    bool has_id;        /**< An attribute message-id without a prefix. */
-    bool has_namespace; /**< An attribute xmlns. */
-    const char *edits;  /**< "operation" or "insert", if it has that attribute without a prefix. */
-    bool empty;         /**< It is an element without content. */
-    bool whole;         /**< Its end is there. */
+    bool has_id;        /**< The tag has the attribute message-id without a prefix. */
+    bool has_namespace; /**< The tag has the attribute xmlns. */
+    /** "operation" or "insert" if the tag has that attribute without a prefix. */
+    const char *edits;
+    bool empty; /**< The tag ends with "/>". */
+    bool whole; /**< The closing ">" was found. */
 };
 
-/** Behind a start tag. @param[in,out] tag Zero-initialised. */
+/**
+ * Scan a start tag, and return the position after it. `tag` must be zero-initialised, and receives
+ * the findings.
+ */
 const char *xml_behind_tag(const char *at, const char *end, struct xml_tag *tag);
 
-/** Behind an end tag, a comment and the like; NULL: it is a start tag. @param at At its "<". */
+/**
+ * Return the position after an end tag, a comment or similar markup, or NULL for a start tag. `at`
+ * must point to the "<".
+ */
 const char *xml_behind_other(const char *at, const char *end);
 
-/** The first start tag; NULL: there is none. */
+/** Return the first start tag, or NULL if there is none. */
 const char *xml_first_tag(const char *at, const char *end);
 
-/** Whether a tag has a name, whatever its prefix. */
+/** Return whether a tag has the given name, ignoring its prefix. */
 bool xml_is_named(const char *tag, const char *behind_it, const char *name);
 
 /** Whether a tag is a comment or a processing instruction. */
 bool xml_is_remark(const char *at);
 
 /**
- * Take out comments and processing instructions, which libyang does not know within a text.
- * @param xml Ended by a zero byte, and again afterwards.
+ * Remove comments and processing instructions in place, because libyang does not accept them inside
+ * text.
+ * @param xml Must be zero-terminated, and stays so.
  * @return The new length.
  */
 size_t xml_strip(char *xml, size_t length);

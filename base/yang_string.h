@@ -1,6 +1,6 @@
 /*
- * Texts that go into XML: they come from errors, which quote what clients sent, from servers and
- * peers. Pure.
+ * Make untrusted text safe for XML. Such text comes from servers, from peers, and from error
+ * messages that quote a client. Pure functions.
  */
 #ifndef NORIA_YANG_STRING_H
 #define NORIA_YANG_STRING_H
@@ -9,12 +9,16 @@
 #include <stdint.h>
 
 /**
- * How much of a text is a YANG string (RFC 7950, 9.4): characters of UTF-8 that XML has.
- * @param limit The most bytes that are wanted.
+ * Return the length of the longest prefix that is a valid YANG string (RFC 7950, 9.4), which means
+ * UTF-8 characters that XML allows.
+ * @param limit The maximum length in bytes.
  */
 size_t yang_string_length(const char *text, size_t limit);
 
-/** Make a YANG string of a text, in its place: each byte that is in no character becomes "?". */
+/**
+ * Turn a text into a valid YANG string in place. Each byte that is not part of a valid character
+ * becomes "?".
+ */
 void yang_string_mend(char *text);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * The commands of noria. Each file of commands has an array of them, ended by one without a name;
- * commands.c lists the arrays.
+ * The subcommands of noria. Each file of commands defines an array of them, which ends with an
+ * entry without a name. commands.c lists the arrays.
  */
 #ifndef NORIA_CLIENT_COMMAND_H
 #define NORIA_CLIENT_COMMAND_H
@@ -10,117 +10,134 @@
 #include "cli/session.h"
 #include "view/format.h"
 
-/** Exit statuses: those that Nagios and its friends expect of a check. */
+/** The exit statuses. They follow the convention for Nagios plugins. */
 enum status {
-    STATUS_WELL = 0,     /**< All is well; what was asked for is done. */
-    STATUS_WARNING = 1,  /**< Something is down, and all still serves; or a change was refused. */
-    STATUS_CRITICAL = 2, /**< Something does not serve. */
-    STATUS_UNKNOWN = 3,  /**< No agent, no rights, or a wrong command line: nothing was done; or
-                                its output could not be written. */
+    STATUS_WELL = 0,     /**< All is well, or the request has succeeded. */
+    STATUS_WARNING = 1,  /**< Something is down but all services work, or a change was refused. */
+    STATUS_CRITICAL = 2, /**< A service does not work. */
+    /**
+     * Nothing was done, because the agent is unreachable, rights are missing or the command line is
+     * wrong. Also used if the output could not be written.
+     */
+    STATUS_UNKNOWN = 3,
 };
 
 /** What a command needs before it runs. */
 enum need {
-    NEEDS_AGENT = 0, /**< A session; without one the command does not run. */
-    NEEDS_NOTHING,   /**< It runs without an agent: session is NULL. */
-    WANTS_AGENT,     /**< A session if there can be one, else NULL. */
+    NEEDS_AGENT = 0, /**< The command runs only with a session. */
+    NEEDS_NOTHING,   /**< The command runs without an agent, and `session` is NULL. */
+    WANTS_AGENT,     /**< The command gets a session if possible, and NULL otherwise. */
 };
 
 /** One command. */
 struct command {
-    const char *name;    /**< The word that calls it. */
-    const char *usage;   /**< What follows the name: "[NAME]"; "" if nothing does. */
-    const char *summary; /**< What it does, in a line of --help. */
+    const char *name;    /**< The word that invokes the command. */
+    const char *usage;   /**< The synopsis of the arguments, such as "[NAME]", or "". */
+    const char *summary; /**< A one-line description for --help. */
     /**
-     * Do it. Results go to standard output by terminal.h, errors to terminal_error().
-     * @param argv The command's name and what follows, ended by NULL; options like --json, that
-     * hold for all commands, are gone.
+     * Run the command. Results go to standard output through terminal.h, and errors to
+     * terminal_error().
+     * @param argv The command's name and its arguments, terminated by NULL. Global options such as
+     *     --json are already removed.
      * @return The exit status.
      */
     enum status (*run)(struct session *session, int argc, char **argv);
     enum need need;
     /**
-     * How many words have to follow, and how many can. A command that reads its own options, or
-     * takes words without end, has ANY_WORDS.
+     * The minimum and maximum number of arguments. `most` is ANY_WORDS if the command parses its
+     * own options, or takes any number of arguments.
      */
     unsigned char least, most;
-    bool may_be_private; /**< It edits and commits in one session, and so takes --private. */
-    bool gives_orders;   /**< A warning follows if orders are not stored. */
-    bool names_entries;  /**< Its words lead to an entry, whose address may stand for its name. */
-    const char *work;    /**< What its progress is called (progress.h); NULL: the general words. */
-    const char *help;    /**< More for "noria COMMAND --help": options, examples; NULL: nothing. */
+    /** The command edits and commits in one session, and so accepts --private. */
+    bool may_be_private;
+    bool gives_orders;  /**< The command gives orders, so it warns if orders cannot be stored. */
+    bool names_entries; /**< Its words lead to an entry, whose address may stand for its name. */
+    const char *work;   /**< What its progress is called (progress.h); NULL: the general words. */
+    const char *help;   /**< Options and examples for "noria COMMAND --help". May be NULL. */
 };
 
-/** For command.most. */
+/** The value of command.most that means no limit. */
 #define ANY_WORDS 255
 
-/** Commands that stand together in --help. */
+/** Commands that --help lists under one title. */
 struct command_group {
     const char *title;
     const struct command *commands;
-    /** Further commands by their number, NULL behind the last; may be NULL. */
+    /** Return further commands by index, and NULL after the last. The pointer may be NULL. */
     const struct command *(*more)(size_t number);
 };
 
-/** A command of a group by its number; NULL behind the last. */
+/** Return the command of a group at an index, or NULL after the last. */
 const struct command *command_at(const struct command_group *group, size_t number);
 
-/** All groups, ended by one without a title. */
+/** All groups of commands. An entry without a title ends the array. */
 extern const struct command_group command_groups[];
 
-/** The lines of --help for the options that stand in front of a command. */
+/** The --help text for the global options, which precede the command. */
 extern const char command_common_options[];
 
-/** Find a command by its name; NULL: there is none. */
+/** Find a command by its name. Return NULL if there is none. */
 const struct command *command_find(const char *name);
 
 /** command_find() that also takes other words for a command (guesses.h), or tells what was meant.
  */
 const struct command *command_look_up(const char *name);
 
-/** Write how a command is called, what it does, and its options. */
+/** Print a command's usage, summary and options. */
 void command_help(const struct command *command);
 
-/** Check how many words follow a command, and that none is an option. @return false: it is told. */
+/**
+ * Check the number of a command's arguments, and that none is an option. On failure, print an error
+ * and return false.
+ */
 bool command_check(const struct command *command, int argc, char **argv);
 
 /** Run a command whose words are checked. @param argv May be changed. */
 enum status command_perform(const struct command *command, struct session *session, int argc,
                             char **argv);
 
-/** Say what is wrong with a command line, and how the command is called. @return STATUS_UNKNOWN. */
+/**
+ * Print what is wrong with a command line, followed by the command's usage. Return STATUS_UNKNOWN.
+ */
 enum status command_usage(const char *name, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 /**
- * command_usage() for what getopt_long(3) has found to be wrong.
- * @param option What that has returned: '?', or ':' if a value is missing. For the latter, the
- * short options begin with ':', which also keeps getopt_long() from telling errors itself.
+ * Report an error of getopt_long(3) with command_usage().
+ * @param option The result of getopt_long(): '?', or ':' if a value is missing. To get ':', start
+ *     the short options with ':', which also keeps getopt_long() from printing errors itself.
  */
 enum status command_option(int option, char **argv);
 
 /**
- * Check the value of an option by the type of the node that takes it.
- * @param path Of the node in an operation's input: "/noria-ipvs:show-connections/limit".
- * @param value NULL: the option is not there.
- * @param[out] text What is to be sent: the value in the node's own spelling; "" without a value.
- * @return false: the value is wrong, which is told.
+ * Check the value of an option against the YANG type of the node that receives it.
+ * @param path The node's path in an operation's input, such as
+ *     "/noria-ipvs:show-connections/limit".
+ * @param value NULL if the option was not given.
+ * @param[out] text The value to send, spelled as the node's type requires. "" if there is no value.
+ * @return false if the value is invalid. An error has then been printed.
  */
 bool command_value(struct session *session, const char *path, const char *value,
                    struct format *text);
 
-/** Take an option without a value out of a command's words. @return Whether it was there. */
+/** Remove a flag option from a command's arguments. Return whether it was present. */
 bool command_take_option(int *argc, char **argv, const char *option);
 
-/** Tell an error and clear it. @return STATUS_WARNING if the agent refused, else STATUS_UNKNOWN. */
+/**
+ * Print an error and clear it. Return STATUS_WARNING if the agent has refused the request, and
+ * STATUS_UNKNOWN otherwise.
+ */
 enum status command_failed(struct error *err);
 
-/* The arrays. */
+/* The arrays of commands. */
 extern const struct command look_commands[];
 extern const struct command configure_commands[];
 extern const struct command operate_commands[];
 
-/** The commands that engines bring (look.h), for command_group.more. */
+/**
+ * Return a command that an engine contributes (look.h), by index. This is a callback for
+ * command_group.more.
+ */
 const struct command *look_engine_command(size_t number);
 
 /** Commands that can be called and are not in --help. */

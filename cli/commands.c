@@ -148,7 +148,9 @@ bool command_value(struct session *session, const char *path, const char *value,
     char *typed = NULL;
     const struct ly_ctx *ctx = value ? session_schema(session, &err) : NULL;
     const struct lysc_node *node = ctx ? lys_find_path(ctx, NULL, path, 0) : NULL;
-    /* An agent without the operation says so itself. */
+    /*
+     * Accept any value if the agent lacks the operation, since the agent then reports that itself.
+     */
     bool good = !err.message && (!node || value_check(node, value, &typed, &err) == DONE);
     snprintf(text->text, sizeof(text->text), "%s", typed ? typed : value ? value : "");
     free(typed);

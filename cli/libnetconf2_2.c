@@ -1,7 +1,8 @@
 /*
- * libnetconf2 2: whenever it connects, it loads the modules that the server's hello names, and asks
- * the server for those that are not here. That takes several times as long as a command may. So it
- * reads the hello from a file in memory, without the capabilities that name modules.
+ * The variant for libnetconf2 version 2. On each connect, that version loads the modules that the
+ * server's hello names, and fetches missing ones from the server. This takes several times as long
+ * as a command may. So the library is given the hello from an in-memory file, without the
+ * capabilities that name modules.
  */
 #include "cli/libnetconf2.h"
 
@@ -13,11 +14,11 @@
 #include <unistd.h>
 
 #define HELLO_MS 60000
-#define HELLO_MOST (1 << 20) /* octets */
+#define HELLO_MOST (1 << 20) /* In bytes. */
 
 static const char end_mark[] = "]]>]]>";
 
-/* All that a server says before it is asked something. To be freed; NULL: it says no hello. */
+/* Read the server's hello message. The caller frees it. Return NULL if the server sends none. */
 static char *read_hello(int in)
 {
     struct pollfd input = {.fd = in, .events = POLLIN};
@@ -50,7 +51,10 @@ static void cut_modules(char *hello)
     }
 }
 
-/* A file with the hello, to be read from its start; -1: there is none. */
+/*
+ * Read the server's hello, and return an in-memory file that holds it without the module
+ * capabilities, positioned at its start. Return -1 on failure.
+ */
 static int take_hello(int in)
 {
     char *hello = read_hello(in);

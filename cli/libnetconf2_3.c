@@ -1,5 +1,5 @@
 /*
- * libnetconf2 3: it can be told to leave the context as it is.
+ * The variant for libnetconf2 version 3, which has an option not to load the server's modules.
  */
 #include "cli/libnetconf2.h"
 

@@ -1,5 +1,5 @@
 /*
- * noria: looks at and runs an agent from the command line.
+ * noria: the command-line tool that inspects and controls an agent.
  */
 #include <fcntl.h>
 #include <getopt.h>
@@ -29,7 +29,7 @@ static void print_help(void)
         for (size_t i = 0; (command = command_at(group, i)); i++) {
             int width =
                 printf("  %s%s%s", command->name, *command->usage ? " " : "", command->usage);
-            if (width > 26) /* the summary stands in a line of its own */
+            if (width > 26) /* put the summary on the next line */
                 width = printf("\n") - 1;
             printf("%*s%s\n", 28 - width, "", command->summary);
         }
@@ -42,7 +42,10 @@ static void print_help(void)
            command_common_options);
 }
 
-/* What can follow the words behind a command, if these are names of the YANG modules. */
+/*
+ * Print help on what can follow a command's arguments, if these name nodes of the YANG modules.
+ * Return whether help was printed.
+ */
 static bool explain_words(const struct options *options, char **words)
 {
     struct session *session;
@@ -53,7 +56,10 @@ static bool explain_words(const struct options *options, char **words)
     return explained;
 }
 
-/* @return A status, or -1 to go on. */
+/*
+ * Parse the options before the command.
+ * @return The exit status if the program should exit, or -1 to continue.
+ */
 static int read_options(int argc, char **argv, struct options *options)
 {
     static const struct option names[] = {
@@ -93,11 +99,15 @@ static int read_options(int argc, char **argv, struct options *options)
     return -1;
 }
 
-/* Take out what holds for all commands and may follow them. @return How many words are left. */
+/*
+ * Parse the options that apply to all commands and may follow the command's name, and remove them
+ * from argv.
+ * @return The number of words left in argv.
+ */
 static int take_common(int argc, char **argv, struct options *options)
 {
     int kept = 1;
-    bool words = false; /* behind "--" */
+    bool words = false; /* true once "--" has been seen */
     for (int i = 1; i < argc; i++) {
         words |= !strcmp(argv[i], "--");
         if (!words && !strcmp(argv[i], "--json"))
@@ -115,12 +125,16 @@ static int take_common(int argc, char **argv, struct options *options)
     return kept;
 }
 
-/* A standard descriptor that is closed would be the session's, and get what is written. */
+/*
+ * Open /dev/null on any standard descriptor that is closed. Otherwise the session's socket would
+ * get that number, and the program's output would go to the agent.
+ */
 static void fill_descriptors(void)
 {
     int fd = STDIN_FILENO;
     while (fd >= 0 && fd <= STDERR_FILENO)
-        fd = open("/dev/null", O_RDWR); /* commands that it runs inherit it */
+        /* No O_CLOEXEC: child processes must inherit the descriptor. */
+        fd = open("/dev/null", O_RDWR);
     if (fd >= 0)
         close(fd);
 }
@@ -180,7 +194,7 @@ static int run(int argc, char **argv)
         return STATUS_UNKNOWN;
     }
     status = (int)command_perform(command, session, count, words);
-    fflush(stdout); /* what was asked for need not wait for the end of the session */
+    fflush(stdout); /* Show the output now, without waiting for the session to close. */
     if (command->gives_orders && status == STATUS_WELL)
         look_warn_of_unstored_orders(session);
     session_close_last(session);

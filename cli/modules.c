@@ -12,7 +12,7 @@
 #include "distribution.h"
 #include "view/data.h"
 
-/* Octets of a module's file. */
+/* The maximum size of a module's file, in bytes. */
 #define MODULE_MAX (16 << 20)
 
 static bool read_module(const struct lyd_node *node, struct module *module)
@@ -55,7 +55,9 @@ enum outcome module_list_read(const struct lyd_node *library, struct module_list
     return DONE;
 }
 
-/* Whether the newest revision of a module's text, which is its first one, is that which is wanted.
+/*
+ * Return whether a module's text has the wanted revision. Only the first revision statement counts,
+ * which is the newest.
  */
 static bool has_revision(const char *text, const char *revision)
 {
@@ -68,7 +70,10 @@ static bool has_revision(const char *text, const char *revision)
     return !*revision;
 }
 
-/* @param name The file's name without ".yang". */
+/*
+ * Read NAME.yang from a folder into module->text, if the file has the module's revision.
+ * @param name The file's name without ".yang".
+ */
 static bool find_in(const char *folder, int length, const char *name, struct module *module)
 {
     char *path = NULL;
@@ -84,16 +89,16 @@ static bool find_in(const char *folder, int length, const char *name, struct mod
     return false;
 }
 
-/* What comes from an agent, and becomes a part of a file's name. */
+/* Return whether a string from the agent is safe to use as part of a file name. */
 static bool is_plain(const char *name)
 {
     return *name && *name != '.' && !strchr(name, '/');
 }
 
 /*
- * The folder of modules that agents with this list have sent. Another agent can have another text
- * under the same name and revision.
- * @return To be freed; NULL: none.
+ * Return the cache folder for the modules of agents with this module-set-id. Each id has its own
+ * folder, because another agent can have a different text under the same name and revision.
+ * @return The path, which the caller frees, or NULL if there is no usable folder.
  */
 static char *cache_folder(const char *id)
 {
@@ -108,7 +113,7 @@ static char *cache_folder(const char *id)
     return asprintf(&folder, "%s/.cache/noria/yang/%s", home, id) < 0 ? NULL : folder;
 }
 
-/* "NAME@REVISION", to be freed; NULL: that can be no name of a file. */
+/* Return "NAME@REVISION", which the caller frees, or NULL if that would not be a safe file name. */
 static char *dated_name(const struct module *module)
 {
     char *name = NULL;
@@ -132,7 +137,7 @@ bool module_find(struct module *module, const char *id)
     return found;
 }
 
-/* Make a folder and those above it. */
+/* Create a folder and its parents, like mkdir -p. */
 static void make_folder(char *path)
 {
     for (char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
@@ -163,7 +168,7 @@ void module_keep(struct module *module, const char *id, const char *text)
     free(cache);
 }
 
-/* libyang asks for the text of a module. */
+/* The callback by which libyang gets the source of a module. */
 static LY_ERR give_text(const char *name, const char *revision, const char *submodule,
                         const char *submodule_revision, void *arg, LYS_INFORMAT *format,
                         const char **text, void (**free_text)(void *, void *))
@@ -209,7 +214,7 @@ enum outcome module_list_load(struct module_list *modules, struct ly_ctx *ctx,
     for (size_t i = 0; i < modules->count && outcome == DONE; i++) {
         struct module *module = &modules->list[i];
         const char *revision = *module->revision ? module->revision : NULL;
-        /* libyang has some of its own, in the revision that it needs. */
+        /* Skip the modules that libyang has built in: it needs its own revisions of them. */
         if (module->implemented && is_chosen(module->text, choice, name) &&
             !ly_ctx_get_module_implemented(ctx, module->name) &&
             !ly_ctx_load_module(ctx, module->name, revision, (const char **)module->features))

@@ -1,5 +1,5 @@
 /*
- * The agent's YANG modules: what the agent has, and where their texts are.
+ * List the YANG modules that the agent uses, find their source texts, and load them into libyang.
  */
 #ifndef NORIA_CLIENT_MODULES_H
 #define NORIA_CLIENT_MODULES_H
@@ -10,49 +10,62 @@
 
 #include "base/outcome.h"
 
-/** One module of the agent. */
+/** One YANG module that the agent uses. */
 struct module {
     char *name, *revision; /**< The revision is "" if the module has none. */
-    char **features;       /**< Those that are on; ended by NULL. */
-    bool implemented;      /**< false: others import it. */
-    char *text;            /**< As YANG; NULL: not found yet. */
+    char **features;       /**< The enabled features, as a NULL-terminated array. */
+    bool implemented;      /**< False if the module is only imported by other modules. */
+    char *text;            /**< The module's YANG source, or NULL if it has not been found yet. */
 };
 
-/** Those of an agent. Zero-initialise it; end it with module_list_free(). */
+/** The YANG modules of one agent. Zero-initialise the list, and free it with module_list_free(). */
 struct module_list {
     struct module *list;
     size_t count;
-    char *id; /**< Changes with any of them, also under the same revision; NULL: not known. */
+    /**
+     * The agent's module-set-id, or NULL if unknown. It changes whenever a module's text changes,
+     * even if the revision stays the same.
+     */
+    char *id;
 };
 
-/** Read the list. @param library What <get> says of ietf-yang-library's modules-state. */
+/**
+ * Build the list of modules from the agent's YANG library.
+ * @param library The modules-state container of ietf-yang-library, from a <get> reply.
+ */
 enum outcome module_list_read(const struct lyd_node *library, struct module_list *modules,
                               struct error *err);
 
 /**
- * Find the text of a module: a standard one in the installed folders, any other one in the cache.
- * @param id Of the list that has it; NULL: the cache is not looked into.
- * @return Whether it is there.
+ * Find a module's source and store it in module->text. Standard modules are in the installed
+ * folders, and all others in the user's cache.
+ * @param id The id of the module's module_list, or NULL to skip the cache.
+ * @return Whether the source was found.
  */
 bool module_find(struct module *module, const char *id);
 
 /**
- * Give a module its text, and put it into the cache if that can be written.
- * @param id Of the list that has it; NULL: it is not kept.
- * @param text Copied.
+ * Store a module's source in module->text, and also in the cache if the cache is writable.
+ * @param id The id of the module's module_list, or NULL to skip the cache.
+ * @param text The source, which is copied.
  */
 void module_keep(struct module *module, const char *id, const char *text);
 
-/** Which modules a line needs, by the name of a node that it begins with; the fewest first. */
+/**
+ * Which modules to load for a command line, given the name of the node that the line begins with.
+ * The values are ordered from the fewest modules to the most.
+ */
 enum module_choice {
-    MODULES_DEFINING, /**< Those with a container or a list of this name. */
-    MODULES_NAMING,   /**< All that have the name in their text: they may add to the node. */
+    MODULES_DEFINING, /**< The modules that define a container or a list with the given name. */
+    /** All modules whose text contains the given name, since they may augment the node. */
+    MODULES_NAMING,
     MODULES_ALL,
 };
 
 /**
- * Load modules, of which each has its text, into a context, with their features.
- * @param name NULL with MODULES_ALL.
+ * Load the chosen modules into a libyang context, with their features enabled. Every module in the
+ * list must already have its text.
+ * @param name The node name by which modules are chosen. NULL with MODULES_ALL.
  */
 enum outcome module_list_load(struct module_list *modules, struct ly_ctx *ctx,
                               enum module_choice choice, const char *name, struct error *err);

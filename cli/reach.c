@@ -15,10 +15,13 @@
 
 #define WORDS_MOST 64
 
-/* Beside root's socket. */
+/* The name of the socket for ordinary users, in the same folder as the socket for root. */
 #define USERS_SOCKET "users.sock"
 
-/* The agent may wait 10 s for the name service. */
+/*
+ * How long to wait for the agent to admit a user. The agent may itself wait 10 s for the name
+ * service.
+ */
 #define ADMISSION_MS 15000
 
 #define NO_RIGHT                                                                                   \
@@ -55,7 +58,11 @@ static enum outcome take_socket(int fd, struct reach *reach, struct error *err)
     return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot talk to the agent: %s", strerror(errno));
 }
 
-/* @param folder With its slash, not terminated. @return A socket, or -1 with errno. */
+/*
+ * Connect to a Unix socket.
+ * @param folder The socket's folder with a trailing slash. Only the first length bytes are used.
+ * @return The socket, or -1 with errno set.
+ */
 static int connect_to(const char *folder, int length, const char *name)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -73,7 +80,10 @@ static int connect_to(const char *folder, int length, const char *name)
     return -1;
 }
 
-/* The agent begins with its hello, or else with the reason for its refusal. */
+/*
+ * Connect to the socket for ordinary users. The agent first sends either its NETCONF hello, or the
+ * reason why it refuses the user.
+ */
 static enum outcome reach_as_user(const char *path, struct reach *reach, struct error *err)
 {
     const char *slash = strrchr(path, '/');
@@ -102,7 +112,10 @@ enum outcome reach_local(const char *path, struct reach *reach, struct error *er
     return errno == EACCES ? reach_as_user(path, reach, err) : explain_failure(path, errno, err);
 }
 
-/* Cut "host:port" and "[address]:port". Returns the port. */
+/*
+ * Strip the port from "host:port" or "[address]:port" in place, and return it. The default is
+ * "830".
+ */
 static const char *cut_port(char *host)
 {
     char *name = strrchr(host, '@') ? strrchr(host, '@') + 1 : host, *end = strchr(name, ']');
@@ -173,7 +186,7 @@ void reach_end(struct reach *reach)
         close(reach->in);
     if (reach->out)
         close(reach->out);
-    if (reach->child) /* it ends with its input */
+    if (reach->child) /* ssh exits once its input is closed */
         waitpid(reach->child, NULL, 0);
     *reach = (struct reach){0};
 }

@@ -1,5 +1,5 @@
 /*
- * The way to an agent: its local socket, or a child "ssh -s HOST netconf".
+ * Open the transport to an agent: its local socket, or a child process "ssh -s HOST netconf".
  */
 #ifndef NORIA_CLIENT_REACH_H
 #define NORIA_CLIENT_REACH_H
@@ -8,20 +8,23 @@
 
 #include "base/outcome.h"
 
-/** Two descriptors to an agent; zero-initialise it, and end it with reach_end(). */
+/** A connection to an agent. Zero-initialise it, and close it with reach_end(). */
 struct reach {
-    int in, out; /**< Two, also of one socket. */
-    pid_t child; /**< The ssh that is between; 0: none. */
+    int in, out; /**< Separate descriptors, even if both refer to the same socket. */
+    pid_t child; /**< The ssh process that carries the connection, or 0 if there is none. */
 };
 
 /**
- * Connect to root's socket, or else to that of the system's users beside it. The error says what is
- * missing: an agent, rights.
- * @param path NULL: the usual one.
+ * Connect to the local agent's socket for root. If access is denied, use the socket for ordinary
+ * system users in the same folder. The error says what is missing: a running agent, or permission.
+ * @param path The socket for root. NULL means the default path.
  */
 enum outcome reach_local(const char *path, struct reach *reach, struct error *err);
 
-/** Start ssh(1). @param host "[USER@]HOST[:PORT]"; an IPv6 address with a port is in brackets. */
+/**
+ * Start ssh(1) to connect to the agent on another host.
+ * @param host "[USER@]HOST[:PORT]". An IPv6 address with a port must be in brackets.
+ */
 enum outcome reach_host(const char *host, struct reach *reach, struct error *err);
 
 /** Close the descriptors and wait for the child. */

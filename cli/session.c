@@ -23,28 +23,35 @@
 
 #define SILENCE_MS 15000
 
-/* ssh may ask for a password. */
+/* How long to wait for a remote agent's hello. It is long because ssh may ask for a password. */
 #define LOGIN_MS 120000
 
 #define CAPABILITY_PRIVATE "urn:ietf:params:netconf:capability:private-candidate:1.0"
 
-/* libnetconf2 blocks all signals while it waits: ^C counts once it has returned. */
+/*
+ * The length of a single wait in libnetconf2. It is short because libnetconf2 blocks all signals
+ * while it waits, so ^C takes effect only when it returns.
+ */
 #define WAIT_MS 200
 
 struct session {
     char *peer;
-    char *host, *socket;   /* as it was opened; or NULL */
-    bool forwarded;        /* the peer is a member of the group */
-    uint32_t forwarded_id; /* the session-id on that member; 0: the local session-id holds */
+    char *host, *socket; /* copies of the arguments of session_open(); may be NULL */
+    bool forwarded;      /* The session is forwarded to a member of the group, which peer names. */
+    /*
+     * The session-id on the member that the session is forwarded to. 0 means that the local
+     * session-id applies.
+     */
+    uint32_t forwarded_id;
     struct reach reach;
     struct ly_ctx *ctx;
     struct nc_session *netconf;
-    struct module_list modules; /* texts stay as long as the context */
+    struct module_list modules; /* The modules' texts must live as long as ctx. */
     bool has_schema;
-    bool has_private; /* a private candidate */
+    bool has_private; /* the session uses a private candidate */
 };
 
-/* What libnetconf2 said last; the functions that fail do not return it. */
+/* libnetconf2's last error message. Its functions only log the message, and do not return it. */
 static char last_error[512];
 
 static void hear(const struct nc_session *session, NC_VERB_LEVEL level, const char *message)
@@ -69,7 +76,10 @@ static enum outcome load_installed(struct session *session, const char *name, co
     return outcome;
 }
 
-/* Only what each request needs: the rest is the agent's, and comes with session_schema(). */
+/*
+ * Create the libyang context with only ietf-netconf, which every request needs. session_schema()
+ * adds the agent's modules later.
+ */
 static enum outcome make_context(struct session *session, struct error *err)
 {
     ly_log_options(LY_LOSTORE);
@@ -79,14 +89,20 @@ static enum outcome make_context(struct session *session, struct error *err)
     return load_installed(session, "ietf-netconf", "2011-06-01", err);
 }
 
-/* A server speaks first, at once; one that was stopped, or hangs, would keep us for a minute. */
+/*
+ * Return whether the agent sends nothing for SILENCE_MS. A working agent sends its hello at once.
+ * Without this check, a stopped or hanging agent would block the client for a minute.
+ */
 static bool is_silent(int fd)
 {
     struct pollfd input = {.fd = fd, .events = POLLIN};
     return poll(&input, 1, SILENCE_MS) == 0;
 }
 
-/* libnetconf2's hello cannot have another capability: ours is sent in its place. */
+/*
+ * Connect with the private-candidate capability. libnetconf2 cannot add a capability to its hello,
+ * so send our own hello, and redirect libnetconf2's to /dev/null.
+ */
 static struct nc_session *connect_private(struct session *session)
 {
     static const char hello[] =
@@ -109,7 +125,11 @@ static struct nc_session *connect_private(struct session *session)
     return netconf;
 }
 
-/* Through sshd, a refusal comes as text in place of the hello; so does a login script's output. */
+/*
+ * Wait for the first bytes from a remote agent, and fail if they are not XML. Through sshd, the
+ * agent's refusal arrives as plain text instead of the hello, and so does any output of a login
+ * script.
+ */
 static enum outcome await_remote(struct session *session, struct error *err)
 {
     struct pollfd input = {.fd = session->reach.in, .events = POLLIN};
@@ -134,7 +154,8 @@ static enum outcome greet(struct session *session, bool remote, struct error *er
                     SILENCE_MS / 1000);
     if (remote && await_remote(session, err) != DONE)
         return FAILED;
-    signal(SIGPIPE, SIG_IGN); /* an agent that goes away is an error, not the end */
+    /* If the agent goes away, report an error rather than die of the signal. */
+    signal(SIGPIPE, SIG_IGN);
     nc_client_init();
     nc_set_print_clb_session(hear);
     session->netconf = session->has_private ? connect_private(session)
@@ -200,7 +221,8 @@ void session_close(struct session *session)
 
 void session_close_last(struct session *session)
 {
-    static struct ly_ctx *volatile kept; /* so that leak checkers see the context */
+    /* Keep the context reachable, so that leak checkers do not report it. */
+    static struct ly_ctx *volatile kept;
     if (session && !kept) {
         kept = session->ctx;
         session->ctx = NULL;
@@ -208,7 +230,7 @@ void session_close_last(struct session *session)
     session_close(session);
 }
 
-/* Add an rpc-error to the message that is told. */
+/* Add one <rpc-error> to err. Each further error only appends a line to the message. */
 static void take_error(const struct lyd_node *node, struct error *err)
 {
     const char *message = data_text(node, "error-message"), *tag = data_text(node, "error-tag");
@@ -233,7 +255,7 @@ static void take_error(const struct lyd_node *node, struct error *err)
     err->session_id = (uint32_t)data_number(node, "error-info/session-id");
 }
 
-/* Take a reply apart. */
+/* Check a reply for <rpc-error> elements, and return REFUSED if any is more than a warning. */
 static enum outcome read_reply(const struct lyd_node *envelope, struct error *err)
 {
     struct error ignored = {0};
@@ -304,7 +326,10 @@ static enum outcome read_data(struct session *session, struct nc_rpc *rpc, struc
     return outcome;
 }
 
-/* An XPath has names of modules, which libnetconf2 looks up; of wrong ones it says nothing. */
+/*
+ * Check that an XPath filter is valid, and load the schema for it. libnetconf2 looks up the module
+ * names in an XPath, but gives no error message for a wrong one.
+ */
 static bool can_filter(struct session *session, const char *filter, struct error *err)
 {
     struct ly_set *nodes = NULL;
@@ -341,7 +366,7 @@ enum outcome session_get_config(struct session *session, NC_DATASTORE source, co
     return read_data(session, nc_rpc_getconfig(source, filter, 0, NC_PARAMTYPE_CONST), data, err);
 }
 
-/* Have the agent send a module. */
+/* Fetch a module's source from the agent with <get-schema>. */
 static enum outcome fetch(struct session *session, struct module *module, struct error *err)
 {
     struct lyd_node *reply = NULL;
@@ -361,7 +386,10 @@ static enum outcome fetch(struct session *session, struct module *module, struct
                : outcome;
 }
 
-/* Paths of access rules can have $USER, or lack keys: libyang would leave such values out. */
+/*
+ * Patch the schema so that it accepts the paths of NACM rules. These may contain $USER or lack
+ * keys, and libyang would otherwise drop such values.
+ */
 static enum outcome mend_paths(struct ly_ctx *ctx, struct error *err)
 {
     static const char *const builtin[] = {NULL};

@@ -22,7 +22,10 @@ static void copy(int from, int to)
     while (count > 0 ? file_write(to, bytes, (size_t)count) : count < 0 && errno == EINTR);
 }
 
-/* A process for each direction: neither end can hold up the other one. */
+/*
+ * Copy data in both directions. Each direction has its own process, so that one cannot block the
+ * other.
+ */
 static bool carry(const struct reach *reach)
 {
     const pid_t child = fork();
@@ -31,7 +34,8 @@ static bool carry(const struct reach *reach)
     if (!child) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
         copy(STDIN_FILENO, reach->out);
-        shutdown(reach->out, SHUT_WR); /* the agent answers what it was asked, and ends */
+        /* The agent replies to the pending requests, and then closes the session. */
+        shutdown(reach->out, SHUT_WR);
         _exit(0);
     }
     copy(reach->in, STDOUT_FILENO);
@@ -58,7 +62,7 @@ enum status subsystem_run(const char *socket)
         outcome =
             fail(&err, TAG_OPERATION_FAILED, NULL, "Cannot start a process: %s.", strerror(errno));
     reach_end(&reach);
-    if (outcome != DONE) /* sshd drops the standard error of a subsystem */
+    if (outcome != DONE) /* Use stdout, because sshd discards a subsystem's stderr. */
         printf("%.*s\n", (int)strcspn(error_message(&err), "\n"), error_message(&err));
     if (has_terminal)
         tcsetattr(STDIN_FILENO, TCSANOW, &before);

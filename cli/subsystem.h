@@ -1,5 +1,6 @@
 /*
- * noria --subsystem: the subsystem 'netconf' of the system's sshd.
+ * noria --subsystem: act as the 'netconf' subsystem of the system's sshd, and relay the session to
+ * the local agent.
  */
 #ifndef NORIA_CLIENT_SUBSYSTEM_H
 #define NORIA_CLIENT_SUBSYSTEM_H
@@ -7,9 +8,9 @@
 #include "cli/command.h"
 
 /**
- * Carry bytes between standard input and output and the agent, until the agent ends the session.
- * Without a session, a line of standard output says why.
- * @param socket As of reach_local().
+ * Relay bytes between standard input and output and the agent, until the agent closes the session.
+ * If no session can be opened, print one line with the reason on standard output.
+ * @param socket The agent's socket, as for reach_local().
  */
 enum status subsystem_run(const char *socket);
 

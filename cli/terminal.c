@@ -14,7 +14,7 @@
 
 struct terminal terminal;
 
-/* Widths of letters are known to a locale of UTF-8 alone. */
+/* Switch to a UTF-8 locale, because wcwidth() knows the widths of all characters only there. */
 static void choose_locale(void)
 {
     setlocale(LC_CTYPE, "");
@@ -54,14 +54,20 @@ bool terminal_end(void)
     return false;
 }
 
-/* Letters that show nothing themselves and change how others look, or where they stand. */
+/*
+ * Return whether a character is invisible but changes the appearance or position of other
+ * characters, as bidirectional controls do.
+ */
 static bool misleads(wchar_t letter)
 {
     return (letter >= 0x200e && letter <= 0x200f) || (letter >= 0x2028 && letter <= 0x202e) ||
            (letter >= 0x2066 && letter <= 0x2069) || letter == 0x061c || letter == 0xfeff;
 }
 
-/* Copy a text without what is no letter. @param lines Ends of lines stay. */
+/*
+ * Return a copy of a text in which unprintable and misleading characters are replaced.
+ * @param lines Whether to keep line breaks and tabs.
+ */
 static char *clean(const char *text, bool lines)
 {
     char *result = malloc(strlen(text) + 1), *to = result;
@@ -157,7 +163,7 @@ struct cell {
 
 struct table {
     const struct column *columns;
-    size_t width; /* columns */
+    size_t width; /* the number of columns */
     struct cell *cells;
     size_t count, room;
 };
@@ -202,7 +208,10 @@ static const char *cell_text(const struct cell *cell)
     return cell->text ? cell->text : "";
 }
 
-/* How wide each column is; 0: nothing stands in it. Returns the width of all with gaps. */
+/*
+ * Compute the width of each column. An empty column gets 0. Return the total width, including the
+ * gaps.
+ */
 static int measure(const struct table *table, int *widths)
 {
     int sum = 0;
@@ -222,7 +231,11 @@ static int measure(const struct table *table, int *widths)
     return sum - 2;
 }
 
-/* Take columns from the widest of those that shrink in one way. @return What is still too much. */
+/*
+ * Narrow the columns that have this shrink mode, always the widest first, by up to excess
+ * characters in total.
+ * @return The excess that remains.
+ */
 static int shrink(const struct table *table, int *widths, int way, int excess)
 {
     static const int least[] = {
@@ -241,7 +254,7 @@ static int shrink(const struct table *table, int *widths, int way, int excess)
     return excess;
 }
 
-/* Make a table so much narrower, if that can be. */
+/* Make a table narrower by excess characters, as far as its columns allow. */
 static void fit(const struct table *table, int *widths, int excess)
 {
     excess = shrink(table, widths, SHRINK_SPARE, excess);
@@ -256,7 +269,7 @@ static void fit(const struct table *table, int *widths, int excess)
     shrink(table, widths, SHRINK_LATE, excess);
 }
 
-/* How many octets of a text fit into so many columns. */
+/* Return how many bytes of a text fit into width columns. */
 static size_t fitting(const char *text, int width)
 {
     const char *end = text;
@@ -272,7 +285,10 @@ static size_t fitting(const char *text, int width)
     return (size_t)(end - text);
 }
 
-/* Take what of a cell's text goes into one line. The cell keeps the rest. To be freed. */
+/*
+ * Remove from a cell the part of its text that fits on one line, and return it. The caller frees
+ * it. A cell that wraps keeps the rest; any other cell is truncated.
+ */
 static char *take_line(struct cell *cell, const struct column *column, int width)
 {
     char *text = cell->text, *line;
@@ -297,10 +313,11 @@ static char *take_line(struct cell *cell, const struct column *column, int width
     return line;
 }
 
-/* Write one line of a row. @return Whether texts go on in the next one. */
+/* Write one line of a row. @return Whether a wrapped cell continues on the next line. */
 static bool show_line(const struct table *table, const int *widths, struct cell *cells, int indent)
 {
-    int owed = indent; /* spaces before the next text, so that no line ends with some */
+    /* Spaces that are written only before the next text, so that no line has trailing spaces. */
+    int owed = indent;
     bool more = false;
     for (size_t i = 0; i < table->width; i++) {
         if (!widths[i])
@@ -330,7 +347,10 @@ static void table_free(struct table *table)
     free(table);
 }
 
-/* Write a row, in as many lines as it takes. @param below Whether its last text stands below it. */
+/*
+ * Write a row, in as many lines as it needs.
+ * @param below Whether the last cell goes on a line of its own below the row.
+ */
 static void show_row(const struct table *table, const int *widths, struct cell *cells, int indent,
                      bool below)
 {
@@ -373,7 +393,10 @@ void table_show(struct table *table, int indent)
     table_free(table);
 }
 
-/* Texts of cells have no control codes. */
+/*
+ * Write a JSON string. Only quotes and backslashes need escaping, because cells contain no control
+ * codes.
+ */
 static void put_json(const char *text)
 {
     putchar('"');

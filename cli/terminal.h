@@ -1,9 +1,9 @@
 /*
- * The terminal, or what standard output is instead: its width, colours, tables, and texts that do
- * nothing there but be read.
+ * Output to the terminal, or to whatever else standard output is: its size, colours, tables, and
+ * text that is made safe to display.
  *
- * One thread. Whatever comes from an agent goes through terminal_text(), table_cell() or
- * terminal_print(), so that no control code of it reaches the terminal.
+ * Not thread-safe. All text from an agent must go through terminal_text(), table_cell() or
+ * terminal_print(), so that no control code in it reaches the terminal.
  */
 #ifndef NORIA_CLIENT_TERMINAL_H
 #define NORIA_CLIENT_TERMINAL_H
@@ -13,80 +13,95 @@
 
 #include "view/table.h"
 
-/** What a colour says. */
+/** The colours of the output, named by their meaning. */
 enum colour { PLAIN, GOOD, WARNING, BAD, FAINT, STRONG, NOTED };
 
-/** What standard output is. Set by terminal_begin(). */
+/** The properties of standard output, set by terminal_begin(), and the output options. */
 extern struct terminal {
-    bool live;     /**< A terminal, where lines can be replaced: not a pipe, not TERM=dumb. */
-    bool coloured; /**< live, without NO_COLOR. */
-    int width;     /**< Columns; 0: no limit, as in a pipe. */
-    int height;    /**< Lines; 0: no limit. */
-    bool json;     /**< --json: data are to be written as RFC 7951 has them, and nothing else. */
-    bool secrets;  /**< --show-secrets: passwords and keys are written, too. */
-    bool mute;     /**< terminal_print() and table_show() write nothing. */
+    bool live;     /**< Output is a terminal that can redraw lines: neither a pipe nor TERM=dumb. */
+    bool coloured; /**< Use colours: live is true and NO_COLOR is not set. */
+    int width;     /**< The number of columns. 0 means no limit, as for a pipe. */
+    int height;    /**< The number of lines. 0 means no limit. */
+    bool json;     /**< --json was given: write the data as RFC 7951 JSON, and nothing else. */
+    bool secrets;  /**< --show-secrets was given: also write passwords and keys. */
+    bool mute;     /**< While this is set, terminal_print() and table_show() write nothing. */
 } terminal;
 
-/** Look at standard output and the environment. Call it first, and again when the size changes. */
+/**
+ * Fill in struct terminal from standard output and the environment. Call it before any output, and
+ * again when the window size changes.
+ */
 void terminal_begin(void);
 
-/** Whether standard output is a pipe that nobody reads any more. */
+/** Return whether standard output is a pipe whose reader has closed it. */
 bool terminal_is_left(void);
 
 /**
- * Write what is still to be written to standard output. @return false if not all of it could be:
- * that is told. Who reads no more of a pipe has seen enough.
+ * Flush standard output.
+ * @return False, after printing an error, if some output could not be written. A pipe that its
+ *     reader has closed is not an error.
  */
 bool terminal_end(void);
 
 /**
- * A text as it can be shown on one line: control codes, codes that turn the direction of writing,
- * and what is no UTF-8 are replaced by "?", ends of lines by a space.
- * @return To be freed; NULL: no memory.
+ * Make a text safe to show on one line. Control codes, bidirectional formatting codes and invalid
+ * UTF-8 become "?", and line breaks become spaces.
+ * @return A copy, which the caller frees, or NULL if out of memory.
  */
 char *terminal_text(const char *text);
 
-/** How many columns a text has that terminal_text() has made. */
+/** Return the display width, in columns, of a text that terminal_text() has returned. */
 int terminal_columns(const char *text);
 
-/** printf() to standard output, in a colour; the result is made safe as by terminal_text(), apart
- * from ends of lines. */
+/**
+ * Print to standard output like printf(), in a colour. The text is made safe as by terminal_text(),
+ * except that line breaks are kept.
+ */
 void terminal_print(enum colour colour, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/** A message on standard error, after "noria: "; made safe likewise. */
+/**
+ * Print "noria: " and a message on standard error. The text is made safe as in terminal_print().
+ */
 void terminal_error(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /** A column of a table. */
 struct column {
     const char *heading;
-    bool right; /**< Numbers stand at the right. */
+    bool right; /**< Align the cells to the right, as for numbers. */
     enum shrink shrinks;
 };
 
-/** A table that is shown when all of its rows are known. */
+/** A table that collects all of its rows first, and is printed afterwards. */
 struct table;
 
-/** @param columns Ended by one without a heading; they outlive the table. @return NULL: no memory.
+/**
+ * Create an empty table.
+ * @param columns An array that ends with a column whose heading is NULL. It must outlive the table.
+ * @return The table, or NULL if out of memory.
  */
 struct table *table_new(const struct column *columns);
 
-/** Fill the next cell, row by row. A table that is NULL takes it and does nothing. */
+/**
+ * Fill the next cell. Cells are filled from left to right, row by row. If table is NULL, do
+ * nothing.
+ */
 void table_cell(struct table *table, enum colour colour, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/** Rows that are whole. */
+/** Return the number of complete rows. */
 size_t table_rows(const struct table *table);
 
 /**
- * Write the table to standard output and free it. Columns in which nothing stands are left out.
- * @param indent Spaces before each line.
+ * Write the table to standard output, and free it. Columns whose cells are all empty are left out.
+ * @param indent The number of spaces before each line.
  */
 void table_show(struct table *table, int indent);
 
 /**
- * Write the table to standard output as a JSON array and free it: an object for each row, with the
- * headings as names ("what-to-do"), "result" for a column without one. Empty cells are left out.
+ * Write the table to standard output as a JSON array, and free it. Each row becomes an object. The
+ * member names come from the headings ("what-to-do"), and an empty heading gives "result". Empty
+ * cells are left out.
  */
 void table_json(struct table *table);
 

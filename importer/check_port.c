@@ -1,5 +1,5 @@
 /*
- * Checks that have no port to connect to.
+ * Remove imported health checks that have no port to connect to.
  */
 #include <string.h>
 

@@ -1,5 +1,6 @@
 /*
- * What the importers of clusters share: nodes with their addresses, and resources.
+ * Helpers that all importers of cluster configurations share, for nodes with their addresses and
+ * for resources.
  */
 #ifndef NORIA_IMPORT_CLUSTER_H
 #define NORIA_IMPORT_CLUSTER_H
@@ -8,64 +9,75 @@
 
 #include "importer/import.h"
 
-/** Links that a node can have. */
+/** The maximum number of links (network addresses) of a cluster node. */
 #define CLUSTER_LINKS 8
 
-/** A node; its texts are owned. */
+/** A cluster node as the imported file describes it. The struct owns its strings. */
 struct cluster_node {
     struct place place;
-    char *name;                     /**< NULL: it has none. */
-    char *id;                       /**< NULL: the file does not say it. */
-    char *votes;                    /**< NULL: one. */
-    char *addresses[CLUSTER_LINKS]; /**< Or names of hosts; NULL: none. */
+    char *name;  /**< NULL if the node has no name. */
+    char *id;    /**< NULL if the file gives no node ID. */
+    char *votes; /**< NULL means one vote. */
+    /** An IP address or a host name for each link, or NULL if the link is unused. */
+    char *addresses[CLUSTER_LINKS];
 };
 
 /** The nodes of a cluster. */
 struct cluster_nodes {
-    struct cluster_node *list; /**< Owned. */
+    struct cluster_node *list; /**< Owned by this struct. */
     size_t count, room;
-    int family;      /**< Of the address that a name stands for first; AF_UNSPEC: any. */
-    bool one_family; /**< Addresses of the other family do not count. */
-    /** A node without an id has its first IPv4 address under this mask; 0: it needs an id. */
+    int family; /**< The preferred address family for resolving host names. AF_UNSPEC means any. */
+    bool one_family; /**< Never fall back to the other address family. */
+    /**
+     * A node without an ID gets its first IPv4 address, ANDed with this mask, as its ID. 0 means
+     * that the file should give each node an ID.
+     */
     uint32_t id_mask;
-    bool without_ids; /**< The engine has no ids, so that any will do. */
+    /** The imported program has no node IDs, so any IDs may be assigned without a warning. */
+    bool without_ids;
 };
 
-/** The container of the cluster. */
+/** Return the top-level container /noria-cluster:cluster, and create it if necessary. */
 struct lyd_node *cluster_top(struct import *import, struct place place);
 
-/** Begin a node. @return Valid until the next one is begun. */
+/** Append an empty node to the list. The returned pointer is valid until the next call. */
 struct cluster_node *cluster_add_node(struct cluster_nodes *nodes, struct place place);
 
-/** Set a text of a node; a later one takes the place of an earlier one. */
+/** Set a string field of a cluster_node to a copy of value, and free any earlier value. */
 void cluster_set(char **text, const char *value);
 
 /** The sum of the votes of the nodes. */
 long cluster_count_votes(const struct cluster_nodes *nodes);
 
 /**
- * Make the nodes, or none of them: a part of a cluster is another cluster. A name of a host is
- * looked up in /etc/hosts alone. Frees what 'nodes' owns.
+ * Add all nodes to the imported tree. If one of them cannot be imported, add none, because a subset
+ * would be a different cluster. Host names are resolved only through /etc/hosts. This frees
+ * everything that 'nodes' owns.
  */
 void cluster_make_nodes(struct import *import, struct cluster_nodes *nodes);
 
-/** Set a name and a value in a list: "option". @return Whether it was taken. */
+/**
+ * Set a name and its value in the "option" list of an entry. Return whether the value was accepted.
+ */
 bool cluster_option(struct import *import, struct place place, struct lyd_node *entry,
                     const char *name, const char *value);
 
-/** Set a parameter of a resource: a password goes where access control guards it. */
+/**
+ * Set a parameter of a resource. A password goes into the "secret" list, which access control
+ * protects.
+ */
 void cluster_parameter(struct import *import, struct place place, struct lyd_node *resource,
                        const char *name, const char *value);
 
 /**
- * Make a name that no resource of the tree has, out of two parts.
- * @return To be freed.
+ * Join two parts into a name that no resource in the imported tree has yet.
+ * @return The name, which the caller frees.
  */
 char *cluster_new_name(struct import *import, const char *first, const char *second);
 
 /**
- * Have a group prefer a node.
- * @param score "100", "-INFINITY".
+ * Add a location constraint that gives a resource or a group a score on a node.
+ * @param score A pacemaker score, such as "100" or "-INFINITY".
  */
 void cluster_prefer(struct import *import, struct place place, const char *resource,
                     const char *node, const char *score);

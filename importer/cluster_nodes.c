@@ -1,5 +1,5 @@
 /*
- * Nodes of a cluster, and their addresses.
+ * Import the nodes of a cluster and their addresses.
  */
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -42,13 +42,17 @@ static char *look_up(const struct import *import, const struct cluster_nodes *no
     return found || nodes->one_family ? found : hosts_find(import, host, AF_UNSPEC, false);
 }
 
-/* Whether a node has all that it needs; what it lacks is noted. */
+/*
+ * Resolve a node's host names, and return whether the node has a name and an address. Anything
+ * missing is reported.
+ */
 static bool complete(struct import *import, const struct cluster_nodes *nodes,
                      struct cluster_node *node)
 {
     size_t links = 0;
     if (!node->name && node->addresses[0] && !is_address(node->addresses[0]))
-        cluster_set(&node->name, node->addresses[0]); /* as pacemaker does it */
+        /* Like pacemaker, use the host name of the first link as the node's name. */
+        cluster_set(&node->name, node->addresses[0]);
     if (!node->name) {
         import_left(import, node->place,
                     "node: it has no name; add what 'uname -n' says there, and import again");
@@ -83,7 +87,7 @@ static bool has_id(const struct cluster_nodes *nodes, size_t count, unsigned lon
     return false;
 }
 
-/* The other nodes keep their ids. */
+/* Give an ID to a node that has none, without changing the IDs of the other nodes. */
 static void give_id(struct import *import, struct cluster_nodes *nodes, struct cluster_node *node)
 {
     struct in_addr address;
@@ -100,7 +104,10 @@ static void give_id(struct import *import, struct cluster_nodes *nodes, struct c
         import_left(import, node->place, "node %s: it has no nodeid, and gets %lu", node->name, id);
 }
 
-/* @return Whether all of the node is carried over. */
+/*
+ * Add the node with this index to the imported tree.
+ * @return Whether the node was imported completely.
+ */
 static bool make_node(struct import *import, const struct cluster_nodes *nodes, size_t index)
 {
     const struct cluster_node *node = &nodes->list[index];

@@ -1,5 +1,5 @@
 /*
- * Resources of a cluster.
+ * Helpers for importing the resources of a cluster.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +19,7 @@ static struct lyd_node *find_pair(const struct lyd_node *entry, const char *list
     return NULL;
 }
 
-/* A later value takes the place of an earlier one. */
+/* Set a name and its value in one of an entry's lists. A later value replaces an earlier one. */
 static bool set_pair(struct import *import, struct place place, struct lyd_node *entry,
                      const char *list, const char *name, const char *value)
 {
@@ -48,7 +48,10 @@ void cluster_parameter(struct import *import, struct place place, struct lyd_nod
     set_pair(import, place, resource, cib_is_secret(name) ? "secret" : "parameter", name, value);
 }
 
-/* Whether something below the cluster, or a member of it, has a name. */
+/*
+ * Return whether a name is already used by a list entry of the cluster, or by a member of a group
+ * or a clone. Options and nodes do not count.
+ */
 static bool is_taken(const struct lyd_node *parent, const char *name)
 {
     const struct lyd_node *child;
@@ -67,7 +70,7 @@ static bool is_taken(const struct lyd_node *parent, const char *name)
 
 char *cluster_new_name(struct import *import, const char *first, const char *second)
 {
-    /* A name has 64 characters at most; a few are for the number. */
+    /* A name may have 64 characters. Cut it to 56, to leave room for a numeric suffix. */
     char *whole = import_text("%s%s%s", first, *second ? "-" : "", second);
     char *base = import_name(whole), *name;
     const struct lyd_node *top = cluster_top(import, (struct place){import_file(import, ""), 1});

@@ -1,5 +1,5 @@
 /*
- * Why a value cannot be carried over, in words.
+ * Explain in plain words why a value cannot be imported.
  */
 #include <libyang/libyang.h>
 #include <stdint.h>

@@ -1,6 +1,6 @@
 /*
- * Names of hosts, as /etc/hosts of this node has them. Others are not looked up: what a server
- * answers may be another address tomorrow.
+ * Resolve host names through this node's /etc/hosts only. Name servers are not queried, because
+ * their answers may change later.
  */
 #ifndef NORIA_IMPORT_HOSTS_H
 #define NORIA_IMPORT_HOSTS_H
@@ -8,10 +8,10 @@
 #include "importer/import.h"
 
 /**
- * The first address of a host.
- * @param family AF_INET, AF_INET6, or AF_UNSPEC: any.
- * @param loopback Whether it may be one of the loopback, which no other node reaches.
- * @return To be freed; NULL: there is none.
+ * Return the first address that /etc/hosts has for a host.
+ * @param family AF_INET, AF_INET6, or AF_UNSPEC for either.
+ * @param loopback Whether to accept a loopback address, which no other node can reach.
+ * @return The address, which the caller frees, or NULL if there is none.
  */
 char *hosts_find(const struct import *import, const char *host, int family, bool loopback);
 

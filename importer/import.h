@@ -1,10 +1,11 @@
 /*
- * An import: what other programs' files come to, as a tree of Noria's YANG modules, and what of
- * them could not be carried over.
+ * An import converts other programs' configuration files into a data tree of Noria's YANG modules,
+ * and lists everything that could not be converted.
  *
- * The tree is built piece by piece; a value that the modules do not have is left out, and noted
- * with its place. import_finish() takes out what the rules of the modules refuse, so that what
- * remains is always valid. One thread. Want of memory ends the program.
+ * The tree is built piece by piece. A value that the modules do not allow is left out, and is
+ * reported with its file and line. import_finish() removes whatever violates the modules'
+ * constraints, so the remaining tree is always valid. Not thread-safe. The program exits if it runs
+ * out of memory.
  */
 #ifndef NORIA_IMPORT_H
 #define NORIA_IMPORT_H
@@ -16,159 +17,187 @@
 #include "agent/schema/schema.h"
 #include "base/outcome.h"
 
-/** Where something stands in what is imported. */
+/** A position in an imported file. */
 struct place {
-    const char *file; /**< Name of the file; belongs to the import. */
-    unsigned line;    /**< From 1. */
+    const char *file; /**< The file's name, owned by the import. */
+    unsigned line;    /**< Counted from 1. */
 };
 
-/** Something that could not be carried over. */
+/** The report of one thing that could not be imported. */
 struct leftover {
     struct place place;
-    size_t order; /**< When it was noted. */
-    size_t file;  /**< Which of the import's files it is in; for import_finish(). */
-    char *text;   /**< What, and why. Owned. */
+    size_t order; /**< A sequence number, in the order of reporting. */
+    size_t file;  /**< The index of the file in import->files. Only import_finish() uses it. */
+    char *text;   /**< What was left out, and why. Owned by this struct. */
 };
 
-/** An import; begin it with import_begin(), end it with import_end(). */
+/** The state of one import. Initialise it with import_begin(), and free it with import_end(). */
 struct import {
     const struct schema *schema;
     const char *config_id; /**< keepalived's --config-id, or NULL. */
-    bool for_pacemaker;    /**< Whether a cluster of Heartbeat is to run by pacemaker. */
-    bool other_node;       /**< Whether programs, users and files are taken to exist. */
-    bool alone;            /**< Whether other files are never read (include). */
-    bool recoded;          /**< Whether a file had octets that are not UTF-8. */
-    struct lyd_node *tree; /**< The first of the top-level nodes, or NULL. Owned. */
+    bool for_pacemaker;    /**< Convert a Heartbeat cluster into a pacemaker cluster. */
+    /** The files are from another node: assume that programs, users and files exist. */
+    bool other_node;
+    bool alone;   /**< Never read other files, such as included ones. */
+    bool recoded; /**< Whether a file had octets that are not UTF-8. */
+    /** The result: its first top-level node, or NULL. Owned by the import. */
+    struct lyd_node *tree;
     struct leftover *leftovers;
     size_t leftover_count, leftover_room;
-    char **files; /**< Names that places refer to. Owned. */
+    char **files; /**< The file names that each struct place points to. Owned by the import. */
     size_t file_count, file_room;
-    struct place **places; /**< Of nodes, which refer to them by 'priv'. Owned. */
+    /**
+     * The source positions of the tree's nodes, which point to them through 'priv'. Owned by the
+     * import.
+     */
+    struct place **places;
     size_t place_count, place_room;
 };
 
-/** 'max-body' of a check that looks at bodies: other programs look at whole ones. */
+/**
+ * The 'max-body' of an imported health check that examines response bodies. It is large because the
+ * other programs examine whole bodies.
+ */
 #define IMPORT_WHOLE_BODY "16777216"
 
-/** Begin. @param schema Must outlive the import. */
+/** Initialise an import. The schema must outlive it. */
 void import_begin(struct import *import, const struct schema *schema);
 
 /** Free what the import owns. */
 void import_end(struct import *import);
 
-/** Keep the name of a file as long as the import. @return The kept name. */
+/** Return a copy of a file name that lives as long as the import. */
 const char *import_file(struct import *import, const char *name);
 
-/** Note what could not be carried over: "KEYWORD: why". No secret may be in it. */
+/**
+ * Report something that could not be imported, in the form "KEYWORD: why". The message must not
+ * contain a secret.
+ */
 void import_left(struct import *import, struct place place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /**
- * Find or make a container.
- * @param parent NULL: the top level.
- * @param name "container" of the parent's module or "module:container"; "a/b" is b in a.
- * @return The container; belongs to the tree.
+ * Find a container in the imported tree, or create it.
+ * @param parent The parent node, or NULL for the top level.
+ * @param name "container" in the parent's module, or "module:container". "a/b" means b inside a.
+ * @return The container, which the tree owns.
  */
 struct lyd_node *import_container(struct import *import, struct place place,
                                   struct lyd_node *parent, const char *name);
 
 /**
- * Make an entry of a list.
- * @param second The second key, NULL if the list has one.
- * @return The entry, or NULL if there is one with these keys or they are not as the module has
- * them; that is noted.
+ * Create a list entry in the imported tree.
+ * @param second The second key, or NULL if the list has only one.
+ * @return The entry. NULL if an entry with these keys exists or the keys are invalid; both cases
+ *     are reported.
  */
 struct lyd_node *import_entry(struct import *import, struct place place, struct lyd_node *parent,
                               const char *list, const char *first, const char *second);
 
 /**
- * Set a leaf; a later value takes the place of an earlier one. For a leaf-list: add a value.
- * @param path Name, or "container/name", where containers are made; a name may be "module:name".
- * @param value NULL: it was refused before, so nothing is set.
- * @return false if the value is not one that the leaf can have; that is noted.
+ * Set a leaf, replacing any earlier value, or add a value to a leaf-list.
+ * @param path "name" or "container/name". Missing containers are created, and a name may be
+ *     "module:name".
+ * @param value The value. NULL means that it was refused earlier, and nothing is set.
+ * @return False if the value is invalid for the leaf, which is reported.
  */
 bool import_leaf(struct import *import, struct place place, struct lyd_node *parent,
                  const char *path, const char *value);
 
-/** import_leaf() of a number. */
+/** Like import_leaf(), for a number. */
 bool import_number(struct import *import, struct place place, struct lyd_node *parent,
                    const char *path, long value);
 
-/** import_leaf() of a value that is not repeated where it is refused. */
+/** Like import_leaf(), for a secret: if the value is refused, the report does not show it. */
 bool import_secret(struct import *import, struct place place, struct lyd_node *parent,
                    const char *path, const char *value);
 
-/** Where the text stands that a node was made from. */
+/** Return the position in the imported files from which a node was created. */
 struct place import_place(const struct lyd_node *node);
 
-/** The child with a name, or NULL. */
+/** Return the first child with this name, or NULL. */
 struct lyd_node *import_find(const struct lyd_node *parent, const char *name);
 
 /**
- * Validate, take out what is refused, note it, and sort what is noted.
- * @return FAILED only if the tree cannot be made valid, which is a defect.
+ * Validate the tree, remove and report whatever is invalid, and sort all reports.
+ * @return FAILED only if the tree cannot be made valid, which indicates a bug.
  */
 enum outcome import_finish(struct import *import, struct error *err);
 
 /**
- * Why a value is none that a leaf can have, in words.
- * @param message What libyang says of it, or NULL.
- * @return To be freed.
+ * Explain in plain words why a value is invalid for a leaf.
+ * @param message libyang's error message, or NULL.
+ * @return The explanation, which the caller frees.
  */
 char *import_explain(const struct lysc_node *node, const char *message);
 
-/** Whether a value is a text that YANG can have. */
+/** Return whether a value contains only characters that a YANG string allows. */
 bool import_is_text(const char *value);
 
-/** Text for printf; ends the program for want of memory. @return To be freed. */
+/**
+ * Format a string like asprintf(), and return it. The caller frees it. The program exits if it runs
+ * out of memory.
+ */
 char *import_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/** Hand memory through, or end the program if there is none. */
+/** Return the result of an allocation unchanged, or exit the program if it is NULL. */
 void *import_need(void *memory);
 
 /**
- * Make a name that Noria takes: what a name cannot hold becomes '_'. A name of more than 64
- * characters is cut, and ends with a hash of the whole.
- * @return To be freed.
+ * Turn a text into a name that Noria accepts. Characters that are not allowed become '_'. A name of
+ * more than 64 characters is truncated, and ends with a hash of the full name.
+ * @return The name, which the caller frees.
  */
 char *import_name(const char *from);
 
-/* The formats. A text is what input.h makes of a file; 'file' is what places name. What is not
- * understood is noted. */
+/*
+ * One function for each input format. 'text' is the file's contents as input.h decodes them, and
+ * 'file' is the name to use in reports. Whatever is not understood is reported.
+ */
 
-/** keepalived.conf(5) and the files that it includes, from the folder of the file that names them.
+/**
+ * Import keepalived.conf(5) and the files that it includes. Relative paths start from the folder of
+ * the including file.
  */
 void import_keepalived(struct import *import, const char *text, const char *file);
 
-/** The output of ipvsadm -Sn, also with whole commands and long options. */
+/**
+ * Import the output of 'ipvsadm -Sn'. Complete ipvsadm commands and long options are accepted too.
+ */
 void import_ipvsadm(struct import *import, const char *text, const char *file);
 
-/** ldirectord(8), its configuration file. */
+/** Import the configuration file of ldirectord(8). */
 void import_ldirectord(struct import *import, const char *text, const char *file);
 
-/** drbd.conf(5) and the files that it includes, from the folder of the file that names them. */
+/**
+ * Import drbd.conf(5) and the files that it includes. Relative paths start from the folder of the
+ * including file.
+ */
 void import_drbd(struct import *import, const char *text, const char *file);
 
-/** ha.cf(5), and the file haresources in its folder. */
+/** Import Heartbeat's ha.cf(5), and the haresources file in the same folder. */
 void import_heartbeat(struct import *import, const char *text, const char *file);
 
-/** The file haresources of Heartbeat alone. */
+/** Import Heartbeat's haresources file without an ha.cf. */
 void import_haresources(struct import *import, const char *text, const char *file);
 
-/** corosync.conf(5). */
+/** Import corosync.conf(5). */
 void import_corosync(struct import *import, const char *text, const char *file);
 
-/** The output of 'cibadmin --query'. */
+/** Import pacemaker's CIB, as 'cibadmin --query' prints it. */
 void import_cib(struct import *import, const char *text, const char *file);
 
-/** lvm.conf(5), with the groups in 'backup' and the file fstab(5) where they are beside it; or a
- * copy of a group's metadata. */
+/**
+ * Import either lvm.conf(5) or a backup of one volume group's metadata. With lvm.conf, also import
+ * the volume groups in the folder 'backup' next to it. Mounts come from fstab(5), if it is in the
+ * folder above that of lvm.conf.
+ */
 void import_lvm(struct import *import, const char *text, const char *file);
 
-/** fstab(5), with the volume groups in 'lvm/backup' beside it. */
+/** Import fstab(5), and the volume groups in the folder 'lvm/backup' next to it. */
 void import_fstab(struct import *import, const char *text, const char *file);
 
-/** cluster.conf(5) of CMAN and rgmanager. */
+/** Import the cluster.conf(5) of CMAN and rgmanager. */
 void import_cman(struct import *import, const char *text, const char *file);
 
 #endif

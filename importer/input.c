@@ -1,5 +1,5 @@
 /*
- * From the octets of a file to text.
+ * Decode the bytes of a file into UTF-8 text.
  */
 #include "importer/input.h"
 
@@ -11,22 +11,25 @@
 
 #include "base/yang_string.h"
 
-/* What stands for a character that there is none of: U+FFFD. */
+/* U+FFFD, the replacement for an invalid character, in UTF-8. */
 #define REPLACEMENT "\xEF\xBF\xBD"
 
-/* The byte-order mark in UTF-8. It may also stand where files were put together. */
+/* The byte-order mark in UTF-8. It can also occur in mid-file, where files were concatenated. */
 #define MARK "\xEF\xBB\xBF"
 
-/* Control-Z, by which old editors end a text. */
+/* Control-Z, which old editors append to a text file. */
 #define END_OF_FILE '\x1A'
 
-/* Octets of a file. */
+/* The bytes of a file. */
 struct octets {
-    char *data; /* ended by NUL; owned */
+    char *data; /* NUL-terminated; owned by this struct */
     size_t length;
 };
 
-/* The name of the encoding of a text in UTF-16, by its mark or by where its zeros are; or NULL. */
+/*
+ * Detect UTF-16 by its byte-order mark or by the positions of zero bytes. Return the encoding's
+ * name, or NULL if the text is not UTF-16.
+ */
 static const char *utf16_of(const char *octets, size_t length)
 {
     if (length < 2)
@@ -40,11 +43,12 @@ static const char *utf16_of(const char *octets, size_t length)
     return NULL;
 }
 
-/* Another encoding as UTF-8. What is not valid in it becomes REPLACEMENT. */
+/* Convert text from UTF-16 to UTF-8. Invalid sequences become REPLACEMENT. */
 static struct octets convert(const char *from, size_t length, const char *encoding)
 {
     iconv_t converter = iconv_open("UTF-8", encoding);
-    size_t room = 2 * length + sizeof(REPLACEMENT); /* a unit of UTF-16 comes to 3 octets at most */
+    /* A 2-byte unit of UTF-16 needs at most 3 bytes in UTF-8. */
+    size_t room = 2 * length + sizeof(REPLACEMENT);
     struct octets made = {.data = import_need(malloc(room + 1))};
     char *to = made.data, *at = (char *)from;
     while (length && converter != (iconv_t)-1 && iconv(converter, &at, &length, &to, &room)) {
@@ -62,7 +66,7 @@ static struct octets convert(const char *from, size_t length, const char *encodi
     return made;
 }
 
-/* An octet of Windows-1252 above ASCII, as UTF-8. @return Behind it. */
+/* Write a non-ASCII byte of Windows-1252 as UTF-8. Return the position after it. */
 static char *put_western(unsigned char octet, char *to)
 {
     static const uint16_t special[32] = {
@@ -77,13 +81,14 @@ static char *put_western(unsigned char octet, char *to)
     return to;
 }
 
-/* What is being written. */
+/* The decoded text so far. */
 struct output {
     char *begin, *to;
-    unsigned line;    /* number of the last one */
-    bool comment;     /* whether it has begun in that line */
-    bool recoded;     /* whether any line has Windows-1252 */
-    unsigned western; /* the first line that has Windows-1252 and is no comment, or 0 */
+    unsigned line; /* the number of the current line */
+    bool comment;  /* a comment has begun in the current line */
+    bool recoded;  /* whether any line has Windows-1252 */
+    /* The first line with Windows-1252 outside a comment, or 0 if there is none. */
+    unsigned western;
 };
 
 static void put_line_end(struct output *output)
@@ -93,7 +98,10 @@ static void put_line_end(struct output *output)
     output->comment = false;
 }
 
-/* Ends of lines are LF, CR LF, also with several CR before, or CR alone. @return Behind it. */
+/*
+ * Convert a line end to LF. The input may be LF, one or more CRs followed by LF, or CR alone.
+ * @return The input position after the line end.
+ */
 static const char *take_line_end(struct output *output, const char *at)
 {
     size_t returns = strspn(at, "\r");
@@ -106,7 +114,7 @@ static const char *take_line_end(struct output *output, const char *at)
     return at + returns;
 }
 
-/* An octet that is in no character of a YANG string. */
+/* Handle a byte that is not part of any character that a YANG string allows. */
 static void take_odd(struct output *output, unsigned char octet)
 {
     if (octet >= 0x80) {
@@ -119,7 +127,10 @@ static void take_odd(struct output *output, unsigned char octet)
     }
 }
 
-/* One character, or an octet that is in none. @return Behind it. */
+/*
+ * Copy one character to the output, or convert one invalid byte.
+ * @return The input position after it.
+ */
 static const char *take_character(struct output *output, const char *at)
 {
     unsigned char first = (unsigned char)*at;
@@ -145,7 +156,7 @@ char *input_decode(struct import *import, const char *name, const char *octets, 
     const char *end = at + (encoding ? converted.length : length);
     while (end > at && (end[-1] == END_OF_FILE || !end[-1]))
         end--;
-    /* An octet of Windows-1252 comes to three at most. */
+    /* A byte of Windows-1252 needs at most three bytes in UTF-8. */
     struct output output = {.begin = import_need(malloc(3 * (size_t)(end - at) + 1)), .line = 1};
     output.to = output.begin;
     while (at < end)

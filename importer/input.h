@@ -1,6 +1,6 @@
 /*
- * The one way in: files become text in UTF-8 with lines that end with a line feed, whatever an
- * editor made of them.
+ * The only place where the importer reads its input files. Whatever encoding and line ends an
+ * editor has used, the result is UTF-8 text with LF line ends.
  */
 #ifndef NORIA_IMPORT_INPUT_H
 #define NORIA_IMPORT_INPUT_H
@@ -10,19 +10,22 @@
 #include "importer/import.h"
 
 /**
- * Read a stream to its end.
- * @param name What places call it.
- * @return The text, to be freed; NULL: it cannot be read, see errno.
+ * Read a stream to its end, and decode it.
+ * @param name The file name to use in reports.
+ * @return The text, which the caller frees, or NULL with errno set.
  */
 char *input_take(struct import *import, FILE *stream, const char *name);
 
-/** Read a file. @return As input_take(); what is wrong is noted at the place that names it. */
+/**
+ * Read and decode a file, like input_take(). An error is reported at place, the position that
+ * refers to the file.
+ */
 char *input_read(struct import *import, struct place place, const char *name);
 
 /**
- * Make text of octets: of UTF-16, and of UTF-8 with or without a byte-order mark. What is neither
- * is taken as Windows-1252, which is noted once where it is no comment.
- * @return To be freed.
+ * Decode bytes in UTF-16, or in UTF-8 with or without a byte-order mark. Any other bytes are taken
+ * as Windows-1252. That is reported once, unless they occur only in comments.
+ * @return The text, which the caller frees.
  */
 char *input_decode(struct import *import, const char *name, const char *octets, size_t length);
 

@@ -1,5 +1,5 @@
 /*
- * Programs of this node that a file names.
+ * Find and check the programs on this node that an imported file names.
  */
 #include "importer/program.h"
 
@@ -10,7 +10,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-/* systemd.exec(5), ExecSearchPath= */
+/* The default search path of systemd's services. See ExecSearchPath= in systemd.exec(5). */
 #define OF_SERVICES "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 static char *find_in(const char *path, const char *name)
@@ -18,7 +18,7 @@ static char *find_in(const char *path, const char *name)
     while (*path) {
         size_t length = strcspn(path, ":");
         char *folder = import_text("%.*s", (int)length, path);
-        /* The folder itself, where there is a link to it: /bin is one to /usr/bin. */
+        /* Resolve symbolic links in the folder's path, such as /bin to /usr/bin. */
         char *real = *folder == '/' ? realpath(folder, NULL) : NULL;
         char *file = real ? import_text("%s/%s", real, name) : NULL;
         struct stat state;

@@ -1,5 +1,5 @@
 /*
- * Programs of this node that a file names.
+ * Find and check the programs on this node that an imported file names.
  */
 #ifndef NORIA_IMPORT_PROGRAM_H
 #define NORIA_IMPORT_PROGRAM_H
@@ -9,24 +9,25 @@
 #include "importer/import.h"
 
 /**
- * Look a program up in PATH, and then where systemd looks for those of its services.
- * @return Its whole path, to be freed; NULL: there is none.
+ * Search for a program in PATH, and then in the folders that systemd searches for its services.
+ * @return The full path, which the caller frees, or NULL if it is not found.
  */
 char *program_find(const char *name);
 
 /**
- * Make a command line begin with the whole path of its program.
- * @return To be freed; NULL: there is no such program.
+ * Replace the program at the start of a command line with its full path.
+ * @return The new command line, which the caller frees, or NULL if the program is not found.
  */
 char *program_complete(const char *command);
 
 /**
- * Say why a program that is named by its whole path cannot run on this node.
- * @return To be freed; NULL: it can, or the user of the import may not see it.
+ * Explain why the program with this full path cannot run on this node.
+ * @return A message, which the caller frees. NULL if the program can run, or if the importing user
+ *     has no permission to see it.
  */
 char *program_find_fault(const char *path);
 
-/** List a command whose program has such a fault. */
+/** Report a command whose program is missing or not executable on this node. */
 void program_note_fault(struct import *import, struct place place, const char *keyword,
                         const char *command);
 

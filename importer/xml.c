@@ -1,5 +1,5 @@
 /*
- * Reading XML by libxml2.
+ * Read imported XML files with libxml2.
  */
 #include "importer/xml.h"
 
@@ -7,7 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
-/* Entities are left as they are, so that none of them reads a file or grows. */
+/* Entities are not expanded, so that they can neither read files nor exhaust memory. */
 #define OPTIONS (XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_BIG_LINES)
 
 static void report_error(struct import *import, const char *name)
@@ -55,7 +55,10 @@ struct place xml_place(const struct xml_file *file, const xmlNode *element)
     return (struct place){file->name, line > 0 ? (unsigned)line : 1};
 }
 
-/* Marks: the address of one of these, in the field that libxml2 leaves to its users. */
+/*
+ * A marked element or attribute has the address of one of these variables in libxml2's _private
+ * field. whole_mark means that the element was reported as a whole.
+ */
 static char read_mark, whole_mark;
 
 const xmlNode *xml_mark(const xmlNode *element)
@@ -104,7 +107,10 @@ void xml_accept_all(const xmlNode *element)
         xml_take(element, (const char *)one->name);
 }
 
-/* List "ELEMENT NAME: ATTRIBUTE: why". Values are not shown: they may be passwords. */
+/*
+ * Report "ELEMENT NAME: ATTRIBUTE: why" as left out. Values are not shown, because they may be
+ * passwords.
+ */
 static void list(const struct xml_file *file, const xmlNode *element, const char *attribute,
                  const char *why)
 {

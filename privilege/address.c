@@ -27,7 +27,10 @@ static void add_attribute(struct deletion *request, uint16_t type, const void *a
     request->head.nlmsg_len += head.rta_len;
 }
 
-/* The kernel has answered when send() returns. @return An errno. */
+/*
+ * Send the RTM_DELADDR request, and return 0 or an errno value. The kernel has replied by the time
+ * that send() returns, so recv() need not block.
+ */
 static int send_deletion(int fd, int index, const struct privilege_address *address)
 {
     struct deletion request = {.head = {.nlmsg_len = NLMSG_LENGTH(sizeof(struct ifaddrmsg)),
@@ -57,7 +60,10 @@ int privilege_delete_address(int fd, const char *namespace, const struct privile
     snprintf(link.ifr_name, sizeof(link.ifr_name), "%s", address->interface);
     if (ioctl(fd, SIOCGIFINDEX, &link) < 0)
         return errno;
-    /* Without promotion, the kernel deletes a subnet's secondary addresses with its primary one. */
+    /*
+     * Turn promote_secondaries on temporarily. Without it, the kernel deletes a subnet's secondary
+     * addresses together with the primary address.
+     */
     errno = 0;
     const bool promoted = address->family == AF_INET &&
                           (address->prefix_length < 32 || address->any_prefix) &&

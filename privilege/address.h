@@ -1,5 +1,6 @@
 /*
- * Deleting an address from an interface, by the operations of privilege.h. Any thread of the agent.
+ * Delete an IP address from an interface, using the operations of privilege.h. Any thread of the
+ * agent may call it.
  */
 #ifndef NORIA_PRIVILEGE_ADDRESS_H
 #define NORIA_PRIVILEGE_ADDRESS_H
@@ -7,20 +8,21 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** An address of an interface. All pointers are borrowed. */
+/** An IP address on an interface. The struct owns nothing that it points to. */
 struct privilege_address {
     const char *interface;
     int family;
     const void *address; /**< A struct in_addr or in6_addr. */
     uint8_t prefix_length;
-    bool any_prefix; /**< An IPv4 address also matches with another prefix length, or a peer. */
+    bool any_prefix; /**< Also match an IPv4 address that has another prefix length, or a peer. */
 };
 
 /**
- * Delete an address, and keep the other addresses of its subnet.
- * @param fd A route netlink socket in the namespace, without unread messages.
- * @param namespace As in privilege.h.
- * @return An errno; EADDRNOTAVAIL or ENODEV if the address or the interface does not exist.
+ * Delete an address, but keep the other addresses of its subnet.
+ * @param fd A route netlink socket in the namespace, with no unread messages.
+ * @param namespace The network namespace, as described in privilege.h.
+ * @return 0 or an errno value. EADDRNOTAVAIL or ENODEV means that the address or the interface does
+ *     not exist.
  */
 int privilege_delete_address(int fd, const char *namespace,
                              const struct privilege_address *address);

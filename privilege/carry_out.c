@@ -1,5 +1,5 @@
 /*
- * From a request to the operation that it is for.
+ * Dispatch a request to the privileged operation that it names.
  */
 #include <errno.h>
 #include <string.h>
@@ -7,7 +7,7 @@
 #include "privilege/operations.h"
 #include "privilege/request.h"
 
-/* An operation gives a descriptor. */
+/* Fill in the answer of an operation that returns a file descriptor. */
 static void give_file(struct answer *answer, int fd)
 {
     answer->result = fd < 0 ? -1 : 0;

@@ -1,6 +1,7 @@
 /*
- * The operations of privilege.h as the agent calls them: each is a request, to the process with the
- * rights where there is one, and to this process before.
+ * The agent's side of the operations in privilege.h. Each call becomes a request to a privileged
+ * server process (noria-root or noria-commands). While no server is connected, the calling process
+ * carries out the request itself.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -22,33 +23,48 @@
 #include "privilege/liveness.h"
 #include "privilege/root.h"
 
-/* Ports below need a right (net.ipv4.ip_unprivileged_port_start may say another one). */
+/*
+ * Binding to a lower port needs a privilege. This is the kernel's default;
+ * net.ipv4.ip_unprivileged_port_start can change it.
+ */
 #define FIRST_FREE_PORT 1024
 
-/* So long an operation may sleep, as in the fsync(2) of a file. */
+/*
+ * How long an operation may block in the server, for example in fsync(2), before the request times
+ * out.
+ */
 #define ANSWER_MS 20000
 
-/* A request to kill or to forget a program, which a silent process has not answered. */
+/*
+ * A request to kill or to forget a program that an unresponsive server has not answered. It is
+ * retried later.
+ */
 struct missed {
     pid_t pid;
     enum operation operation;
-    bool reaped; /* a process with this number is another one */
+    /* The program has been reaped, so any process that has this PID is a different one. */
+    bool reaped;
 };
 
 /*
- * A connection carries one request at a time. There are as many as there were requests at once, so
- * that none waits for one that takes long. The first is there from the start: a process that has no
- * descriptors left can still end programs.
+ * The agent's connections to one privileged server process.
+ *
+ * A connection carries one request at a time. The pool grows to the number of concurrent requests,
+ * so that no request waits behind a slow one. The first connection is opened at the start, so that
+ * the agent can still kill programs when it has run out of descriptors.
  */
 struct server {
-    atomic_int control; /* takes connections; -1: there is no process */
+    /*
+     * The socket over which new connections are passed to the server, or -1 if there is no server.
+     */
+    atomic_int control;
     pthread_mutex_t lock;
-    pthread_cond_t returned; /* one of the connections */
+    pthread_cond_t returned; /* signalled when a connection is given back */
     int *idle;
     size_t count, room;
-    size_t used; /* that are not idle */
+    size_t used; /* the number of connections in use */
     struct liveness liveness;
-    struct missed *missed; /* oldest first */
+    struct missed *missed; /* the requests to retry, oldest first */
     size_t missed_count, missed_room;
 };
 
@@ -83,7 +99,10 @@ void root_disconnect(void)
     disconnect(&root);
 }
 
-/* @return -1 with errno. */
+/*
+ * Create a socket pair, and pass one end to the server.
+ * @return The other end, or -1 with errno set.
+ */
 static int new_connection(int control)
 {
     const struct iovec part = {"", 1};
@@ -100,7 +119,10 @@ static int new_connection(int control)
     return -1;
 }
 
-/* Without descriptors for another one, wait for one of those that there are. */
+/*
+ * Take an idle connection from the pool, or open a new one. If that fails, as when descriptors have
+ * run out, wait until another thread gives one back.
+ */
 static int take_connection(struct server *server, int control)
 {
     const int64_t deadline = milliseconds_now() + ANSWER_MS;
@@ -116,7 +138,10 @@ static int take_connection(struct server *server, int control)
     return connection;
 }
 
-/* @param sound Whether the next request may use it. */
+/*
+ * Give a connection back to the pool, or close it.
+ * @param sound Whether the connection can be reused.
+ */
 static void give_back(struct server *server, int connection, bool sound)
 {
     pthread_mutex_lock(&server->lock);
@@ -150,14 +175,19 @@ bool root_commands_is_late(void)
     return commands.control >= 0 && liveness_is_late(&commands.liveness, commands.control);
 }
 
-/* The programs that noria-commands has started: it is their parent. */
+/*
+ * The PIDs of the programs that noria-commands has started. They are its children, not the agent's.
+ */
 static struct {
     pthread_mutex_t lock;
     pid_t *list;
     size_t count, room;
 } outside = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
-/* For want of memory a program is not noted: it then ends with an unknown status. */
+/*
+ * Record that noria-commands has started a program. If memory runs out, the program is not
+ * recorded, and its exit status will be unknown.
+ */
 static void note_outside(pid_t pid)
 {
     pthread_mutex_lock(&outside.lock);
@@ -205,7 +235,10 @@ static struct server *server_of(const struct request *request)
     }
 }
 
-/* Who asks for an operator's file is a helper thread, which may wait as long as the file does. */
+/*
+ * Wait for the server's answer. FIND_FILE and OPEN_FILE have no timeout: their caller is a helper
+ * thread, which may block as long as the operator's file does.
+ */
 static bool await_answer(struct server *server, int connection, const struct request *request)
 {
     char what[STALL_CAUSE_SIZE];
@@ -221,7 +254,10 @@ static bool await_answer(struct server *server, int connection, const struct req
     return answered;
 }
 
-/* In the agent's own namespace, these need no right but CAP_NET_ADMIN, which the agent keeps. */
+/*
+ * Return whether the agent can carry out a request itself. In its own network namespace, these
+ * operations need only CAP_NET_ADMIN, which the agent keeps.
+ */
 static bool needs_no_server(const struct request *request)
 {
     return !request->namespace &&
@@ -229,7 +265,10 @@ static bool needs_no_server(const struct request *request)
             request->operation == OPEN_SYSCTLS);
 }
 
-/* @return The result, with errno: EAGAIN while the process is silent. */
+/*
+ * Have a server carry out a request, or carry it out here if no server is connected or needed.
+ * @return The operation's result, with errno set. errno is EAGAIN while the server is unresponsive.
+ */
 static int64_t ask_server(struct server *server, struct request *request, struct answer *answer)
 {
     int control = server->control;
@@ -246,7 +285,8 @@ static int64_t ask_server(struct server *server, struct request *request, struct
     int error = done ? answer->error : errno;
     if (connection >= 0)
         give_back(server, connection, done || error == EMFILE);
-    if (error == EPIPE || error == ECONNRESET) /* so says sendmsg(2) when the process has ended */
+    /* sendmsg(2) gives these errors if the server has exited */
+    if (error == EPIPE || error == ECONNRESET)
         error = done ? error : ESRCH;
     if (done) {
         server->liveness.process = answer->process;
@@ -283,7 +323,7 @@ static int64_t ask(struct request *request, struct answer *answer)
     return answer->result;
 }
 
-/* @return Whether the request is settled. */
+/* Retry a request that the server has missed. Return whether it needs no further retry. */
 static bool repeat(struct server *server, const struct missed *missed)
 {
     struct request request = {.operation = missed->operation,
@@ -318,8 +358,9 @@ bool root_look(unsigned elapsed)
 }
 
 /*
- * What needs no right, or CAP_NET_ADMIN alone, which the agent keeps for netlink, needs no other
- * process. @return The result, with errno.
+ * Carry out a request in this process. This is for operations that need no privilege, or only
+ * CAP_NET_ADMIN, which the agent keeps for netlink.
+ * @return The descriptor if the operation opens one, otherwise its result. errno is set.
  */
 static int do_here(struct request request)
 {
@@ -329,14 +370,14 @@ static int do_here(struct request request)
     return answer.files[0] >= 0 ? answer.files[0] : (int)answer.result;
 }
 
-/* For those who want no more than a result. */
+/* Send a request, and return only its result. */
 static int do_it(struct request request)
 {
     struct answer answer;
     return (int)ask(&request, &answer);
 }
 
-/* @return The descriptor, or -1 with errno. */
+/* Send a request that opens something. Return the descriptor, or -1 with errno set. */
 static int open_it(struct request request)
 {
     struct answer answer;
@@ -464,7 +505,7 @@ int privilege_mark(int fd, uint32_t mark)
     return do_here((struct request){.operation = MARK, .number = mark, ONE_FILE(fd)});
 }
 
-/* Whether an address has a port that any process may use. */
+/* Return whether an address has a port that an unprivileged process may bind to. */
 static bool has_free_port(const struct sockaddr *address, socklen_t size)
 {
     in_port_t port = 0;
@@ -481,7 +522,10 @@ int privilege_bind(int fd, const struct sockaddr *address, socklen_t size)
     return has_free_port(address, size) ? do_here(request) : do_it(request);
 }
 
-/* Without a sandbox, the agent's files are the node's. */
+/*
+ * Open an operator's file through noria-commands, outside the agent's sandbox. Without
+ * noria-commands there is no sandbox, so the agent opens the file itself.
+ */
 static int open_on_node(enum operation operation, const char *path)
 {
     const struct request request = {.operation = operation, .path = path, NO_FILES};
@@ -526,7 +570,10 @@ int privilege_signal_program(pid_t pid, int number)
         (struct request){.operation = SIGNAL_PROGRAM, .number = pid, .detail = number, NO_FILES});
 }
 
-/* The programs of noria-root are children of the agent. */
+/*
+ * Programs that noria-root starts are children of the agent, so the agent reaps them itself. Only
+ * noria-commands has to be asked.
+ */
 int privilege_take_status(pid_t pid, int *status)
 {
     struct request request = {.operation = TAKE_STATUS, .number = pid, NO_FILES};

@@ -1,6 +1,7 @@
 /*
- * noria-commands: runs the operator's commands and finds the operator's files for noriad, outside
- * the sandbox of its service. It serves one agent, and ends with it.
+ * noria-commands: runs the operator's commands and opens the operator's files on behalf of noriad,
+ * outside the sandbox of noriad's systemd service. It serves one agent, and exits when that agent
+ * does.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -22,7 +23,10 @@ static int socket_option(int name)
     return getsockopt(STDIN_FILENO, SOL_SOCKET, name, &value, &size) ? 0 : value;
 }
 
-/* An operator may have given the agent's service a network namespace. */
+/*
+ * Enter the agent's network namespace, since an operator may have given the agent's service a
+ * namespace of its own.
+ */
 static bool join_network(pid_t agent)
 {
     char path[64];
@@ -33,7 +37,10 @@ static bool join_network(pid_t agent)
     return fd >= 0 && !setns(fd, CLONE_NEWNET) && !close(fd);
 }
 
-/* @return The connection of an agent, or -1 with errno. */
+/*
+ * Accept the connection of an agent that runs as the same user. Return the socket, or -1 with errno
+ * set.
+ */
 static int accept_agent(void)
 {
     struct ucred agent;
@@ -60,6 +67,6 @@ int main(void)
         root_end_when_stalled();
     log_queue_start();
     root_serve(control, true);
-    /* Threads may wait for a file system. */
+    /* Exit without clean-up, because other threads may be blocked on a file system. */
     _exit(0);
 }

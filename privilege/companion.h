@@ -1,17 +1,20 @@
 /*
- * Programs that come with the agent. Any thread.
+ * The helper programs ("companions") that are installed together with the agent. Any thread.
  */
 #ifndef NORIA_PRIVILEGE_COMPANION_H
 #define NORIA_PRIVILEGE_COMPANION_H
 
 #include <limits.h>
 
-/** Find one: beside the agent in a build, and in ../libexec/noria where it is installed. */
+/**
+ * Find the path of a helper program: next to the agent in a build tree, and in ../libexec/noria in
+ * an installation.
+ */
 void privilege_find_companion(const char *name, char path[PATH_MAX]);
 
 /**
- * Continue the stopped child programs of agents that have ended, in this network namespace. They
- * then notice that their agent is gone, and release their ports. Needs the rights of root.
+ * Resume the stopped child programs of agents that have exited, in this network namespace. The
+ * programs then notice that their agent is gone, and release their ports. Needs root privileges.
  */
 void privilege_continue_orphans(void);
 

@@ -9,15 +9,19 @@
 
 #include "base/file.h"
 
-/* A longer request is in a file. The kernel takes messages of three times that. */
+/*
+ * A longer request is passed in a memfd. The kernel accepts messages of about three times this
+ * size.
+ */
 #define INLINE_MAX ((size_t)64 << 10)
 
-/* More than any request has. */
+/* An upper limit on the size of a request, well above any real one. */
 #define REQUEST_MAX ((size_t)128 << 20)
 
 struct request_head {
-    uint64_t size;   /* of the octets that follow, or are in the first descriptor */
-    uint64_t places; /* a bit for each descriptor of the request that is there */
+    /* the number of bytes that follow, or that are in the memfd (the first descriptor) */
+    uint64_t size;
+    uint64_t places; /* Bit i is set if the request's files[i] is passed with the message. */
 };
 
 struct answer_head {
@@ -26,7 +30,10 @@ struct answer_head {
     uint64_t places;
 };
 
-/* Put descriptors one after the other. @return How many there are. */
+/*
+ * Pack the valid descriptors of an array together for sending, and set a bit in *places for the
+ * index of each. Return their number.
+ */
 static size_t gather(const int *files, size_t count, int *gathered, uint64_t *places)
 {
     size_t there = 0;
@@ -39,7 +46,10 @@ static size_t gather(const int *files, size_t count, int *gathered, uint64_t *pl
     return there;
 }
 
-/* Put them back in their places. @return false, and they are closed: there are more or fewer. */
+/*
+ * Undo gather(): put received descriptors back at their indexes. If their number does not match
+ * places, close them and return false.
+ */
 static bool spread(const int *gathered, size_t there, uint64_t places, int *files, size_t count)
 {
     size_t used = 0;
@@ -53,7 +63,7 @@ static bool spread(const int *gathered, size_t there, uint64_t places, int *file
     return false;
 }
 
-/* @return A descriptor, or -1 with errno. */
+/* Create a memfd with these bytes. Return its descriptor, or -1 with errno set. */
 static int file_of(const char *octets, size_t size)
 {
     int fd = memfd_create("request", MFD_CLOEXEC);
@@ -91,9 +101,9 @@ bool exchange_ask(int socket, const struct request *request)
 }
 
 /*
- * The octets that are in a file, which is closed. Anything but a file could keep the reader
- * waiting.
- * @return To be freed; NULL: there are others.
+ * Read a long request from its memfd, and close the descriptor. Only a regular file is accepted,
+ * because anything else could block the reader.
+ * @return The bytes, which the caller frees, or NULL if reading fails or the size is wrong.
  */
 static char *read_octets(int fd, size_t size)
 {

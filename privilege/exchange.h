@@ -1,31 +1,37 @@
 /*
- * Requests and answers on their way between the agent and the process with the rights: each is a
- * message (base/message.h), and a long request a file in memory that goes with it.
+ * Transport requests and answers between the agent and a privileged server process. Each is sent as
+ * one message (base/message.h). A long request is put into a memfd, which is passed with the
+ * message.
  */
 #ifndef NORIA_PRIVILEGE_EXCHANGE_H
 #define NORIA_PRIVILEGE_EXCHANGE_H
 
 #include "privilege/request.h"
 
-/** Send a request. @return false with errno. */
+/** Send a request. On failure, return false and set errno. */
 bool exchange_ask(int socket, const struct request *request);
 
 /**
- * Wait for a request.
- * @param[out] octets What its texts are in; to be freed after success.
- * @param[out] request To be cleared after success, and its descriptors to be closed.
- * @return 1: there is one; 0: the other end is closed; -1 with errno: EBADMSG for a malformed one.
+ * Wait for a request, and receive it.
+ * @param[out] octets The buffer that the request's strings point into. On success, the caller frees
+ *     it.
+ * @param[out] request On success, the caller clears it and closes its descriptors.
+ * @return 1 for a request, 0 if the peer has closed the connection, or -1 with errno set. EBADMSG
+ *     means a malformed request.
  */
 int exchange_hear(int socket, char **octets, struct request *request);
 
-/** Send an answer; its descriptors stay the caller's. @return false with errno. */
+/**
+ * Send an answer. The caller keeps ownership of its descriptors. On failure, return false and set
+ * errno.
+ */
 bool exchange_answer(int socket, const struct answer *answer);
 
 /**
- * Wait for an answer.
- * @param[out] answer With descriptors that are the caller's.
- * @return false with errno: ESRCH if the other end is closed, EMFILE if there are no descriptors
- *         left for what was opened.
+ * Wait for an answer, and receive it.
+ * @param[out] answer The answer. The caller owns its descriptors.
+ * @return False on failure, with errno set: ESRCH if the peer has closed the connection, or EMFILE
+ *     if this process has too many open descriptors to receive those of the answer.
  */
 bool exchange_learn(int socket, struct answer *answer);
 

@@ -1,5 +1,6 @@
 /*
- * Configuration files of other systems, as far as an engine has a grant for them (grants.h).
+ * Write, rename and remove other programs' configuration files, but only those for which an engine
+ * has a grant (grants.h).
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -14,7 +15,7 @@
 #include "privilege/grants.h"
 #include "privilege/operations.h"
 
-#define NEW ".noria-new" /* a file until it is whole */
+#define NEW ".noria-new" /* a file's temporary name until it is complete */
 
 static bool is_granted(const struct granted_file *file, const char *path)
 {
@@ -22,7 +23,10 @@ static bool is_granted(const struct granted_file *file, const char *path)
                          : file->matches(path);
 }
 
-/* @return NULL with errno: the file is none of those that the agent may change. */
+/*
+ * Return the grant that covers a path. Return NULL with errno set if the agent may not change that
+ * file.
+ */
 static const struct granted_file *find(const char *path)
 {
     for (const struct grants *const *engine = grants_registry; *engine; engine++)
@@ -33,7 +37,11 @@ static const struct granted_file *find(const char *path)
     return NULL;
 }
 
-/* Open the folder of a file. @param[out] name Of the file in it. @return -1 with errno. */
+/*
+ * Open the folder that contains a file.
+ * @param[out] name The file's name within the folder.
+ * @return The descriptor, or -1 with errno set.
+ */
 static int open_folder(const char *path, const char **name)
 {
     char folder[PATH_MAX];
@@ -42,7 +50,7 @@ static int open_folder(const char *path, const char **name)
     return open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-/* @return The result, after the folder was closed. */
+/* Close a folder without changing errno. Return 0 if done is true, and -1 otherwise. */
 static int close_folder(int folder, bool done)
 {
     int error = errno;

@@ -1,6 +1,7 @@
 /*
- * Noria's table in nftables. The agent gets no socket of netfilter: with its CAP_NET_ADMIN, even
- * one that was opened to listen would change any table of its namespace.
+ * Change, read and watch Noria's nftables table on the agent's behalf. The agent never gets a
+ * netfilter socket itself: with the agent's CAP_NET_ADMIN, even a socket opened only for listening
+ * could change any table in its namespace.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -17,25 +18,42 @@
 #include "privilege/filter_message.h"
 #include "privilege/operations.h"
 
-/* More than the kernel puts into a datagram. */
+/* Larger than any netlink datagram that the kernel sends. */
 #define DATAGRAM_SIZE 65536
 
-/* How often a dump is begun while others change the rules. */
+/*
+ * The maximum number of attempts at a dump that is interrupted by other programs' changes to the
+ * rules.
+ */
 #define DUMP_TRIES 5
 
-/* What is kept of an open table. A thread listens for it, and frees it. */
+/*
+ * The server's state for one open table. A thread of its own watches for changes, and frees this
+ * struct at the end.
+ */
 struct filter {
     struct filter *next;
-    ino_t inode;  /* of the agent's end of the socket */
-    int bell;     /* the other end */
-    int writer;   /* stays open: after a change, close(2) waits for the kernel to clean up */
-    int listener; /* to the group of nftables */
+    /* The inode of the agent's end of the socket pair, which identifies this struct in requests. */
+    ino_t inode;
+    /* The server's end of the socket pair. A byte sent on it notifies the agent of a change. */
+    int bell;
+    /*
+     * The netlink socket for changes. It stays open, because after a change close(2) blocks until
+     * the kernel has cleaned up.
+     */
+    int writer;
+    int listener; /* a netlink socket subscribed to nftables' notifications */
 };
 
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards the list and the writers */
+/* The lock protects the list of filters, and the use of their writer sockets. */
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct filter *filters;
 
-/* @param arg An int, which gets the socket. @return 0 or an errno. */
+/*
+ * Open a netfilter netlink socket.
+ * @param arg Points to an int that receives the socket.
+ * @return 0 or an errno value.
+ */
 static int open_netfilter(void *arg)
 {
     int *fd = arg;
@@ -54,9 +72,12 @@ static void close_open(int fd)
         close(fd);
 }
 
-/* -- Listening -------------------------------------------------------------------------------- */
+/* -- Watching for changes by other programs -- */
 
-/* The kernel drops the writer's own changes, or a large one would overflow the listener. */
+/*
+ * Subscribe the listener to nftables' notifications. A BPF filter drops those that the writer has
+ * caused, because a large change of our own would overflow the listener.
+ */
 static int listen_to_others(const struct filter *filter)
 {
     struct sockaddr_nl writer = {0};
@@ -86,7 +107,10 @@ static int open_sockets(void *arg)
     return error ? error : listen_to_others(filter);
 }
 
-/* Read a datagram. @return Whether it is about the table, or some were lost. */
+/*
+ * Read one datagram of notifications. Return whether it concerns Noria's table, or whether
+ * notifications have been lost.
+ */
 static bool hears_change(int listener)
 {
     char datagram[DATAGRAM_SIZE];
@@ -117,7 +141,10 @@ static void free_filter(struct filter *filter)
     free(filter);
 }
 
-/* Until the agent closes its end. */
+/*
+ * The thread that notifies the agent of changes to the table. It runs until the agent closes its
+ * end of the socket pair.
+ */
 static void *listen_for(void *arg)
 {
     struct filter *filter = arg;
@@ -172,7 +199,10 @@ static struct batch_mark batch_mark(uint16_t type)
         {.res_id = htons(NFNL_SUBSYS_NFTABLES)}};
 }
 
-/* The kernel has answered when sendmsg(2) returns. @return The first error, or 0. */
+/*
+ * Read all replies to a batch, and return the first error, or 0. The kernel has replied by the time
+ * that sendmsg(2) returns, so there is no need to wait.
+ */
 static int first_error(int writer, uint32_t *failed)
 {
     struct {
@@ -191,7 +221,10 @@ static int first_error(int writer, uint32_t *failed)
     return error ? error : overflow;
 }
 
-/* A batch without its end is checked, and then dropped. @return 0 or an errno. */
+/*
+ * Send messages as one nftables batch, and return 0 or an errno value. A dry run omits the end
+ * marker, so that the kernel checks the batch and then discards it.
+ */
 static int send_batch(int writer, const void *messages, size_t size, bool dry_run, uint32_t *failed)
 {
     struct batch_mark begin = batch_mark(NFNL_MSG_BATCH_BEGIN);
@@ -225,14 +258,18 @@ int operation_change_filter(int filter, const void *messages, size_t size, bool 
 
 /* -- Reading ---------------------------------------------------------------------------------- */
 
-/* One request and its answers. */
+/* The state of reading the kernel's replies to one request. */
 struct reading {
     int sock, file;
     bool ended;
-    bool disturbed; /* somebody changed rules meanwhile, so the answers may lack something */
+    bool disturbed; /* The rules were changed during the dump, so the replies may be incomplete. */
 };
 
-/* A dump of chains has those of all tables: only ours go into the file. @return 0 or an errno. */
+/*
+ * Receive one datagram, and copy its messages about Noria's table to the file. The others are
+ * dropped, because a dump of chains covers all tables.
+ * @return 0 or an errno value.
+ */
 static int copy_datagram(struct reading *reading)
 {
     _Alignas(struct nlmsghdr) char datagram[DATAGRAM_SIZE];
@@ -255,7 +292,11 @@ static int copy_datagram(struct reading *reading)
     return 0;
 }
 
-/* The kernel makes each datagram while the one before is read. @return 0 or an errno. */
+/*
+ * Send one request, and copy the replies to the file. Retry if the dump is interrupted. recv() need
+ * not block, since the kernel produces each datagram while the previous one is read.
+ * @return 0 or an errno value.
+ */
 static int ask_kernel(int sock, int file, const char *request, size_t size)
 {
     const off_t begin = lseek(file, 0, SEEK_CUR);
@@ -266,7 +307,8 @@ static int ask_kernel(int sock, int file, const char *request, size_t size)
             error = copy_datagram(&reading);
         if (error || !reading.disturbed)
             return error == ENOENT ? 0 : error;
-        if (tries == DUMP_TRIES) /* what the answers lack would be taken for drift */
+        /* Fail rather than return an incomplete dump, which would look like drift. */
+        if (tries == DUMP_TRIES)
             return EAGAIN;
         if (ftruncate(file, begin) || lseek(file, begin, SEEK_SET) < 0)
             return errno;

@@ -9,7 +9,7 @@
 
 #define HEADERS (NLMSG_HDRLEN + sizeof(struct nfgenmsg))
 
-/* The attribute that names the table has this number in each kind of message. */
+/* In every kind of nftables message, the attribute with the table's name has this type number. */
 #define TABLE_ATTRIBUTE NFTA_TABLE_NAME
 
 size_t privilege_netlink_header(const char *messages, size_t size, struct nlmsghdr *header)
@@ -22,8 +22,9 @@ size_t privilege_netlink_header(const char *messages, size_t size, struct nlmsgh
 }
 
 /*
- * Of an attribute that is repeated the kernel takes the last, so each has to name the table.
- * @param alone No other attribute may be there but the table's flags.
+ * Return whether a message's attributes name this table. If the attribute is repeated, the kernel
+ * uses the last one, so all of them must match.
+ * @param alone Also refuse any other attribute, except the table's flags.
  */
 static bool names_table(const char *attributes, size_t size, const char *name, bool alone)
 {
@@ -75,7 +76,8 @@ static bool is_allowed(const char *message, const struct nlmsghdr *header, bool 
 {
     switch (NFNL_MSG_TYPE(header->nlmsg_type)) {
     case NFT_MSG_NEWTABLE:
-    case NFT_MSG_DELTABLE: /* a handle would take the place of the name */
+    /* Allow no further attributes, since a handle would override the table's name. */
+    case NFT_MSG_DELTABLE:
         return changes && may_change(message, header, true);
     case NFT_MSG_NEWCHAIN:
     case NFT_MSG_DELCHAIN:

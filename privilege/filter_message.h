@@ -1,6 +1,6 @@
 /*
- * Which messages of nftables concern Noria's own table, and nothing else. The bytes may come from
- * anybody, and need not be aligned. Pure functions; any thread.
+ * Check that nftables netlink messages concern only Noria's own table. The bytes are untrusted, and
+ * need not be aligned. The functions are pure, and any thread may call them.
  */
 #ifndef NORIA_PRIVILEGE_FILTER_MESSAGE_H
 #define NORIA_PRIVILEGE_FILTER_MESSAGE_H
@@ -10,26 +10,33 @@
 #include <stddef.h>
 
 /**
- * The two tables that keep the hooks of NAT in use; they are changed, but not read. nft(8) prints
- * the space at the end of the first name, and skips it when it loads a saved ruleset. Without the
- * space, the kernel would refuse that whole ruleset, as the table has another owner.
+ * The names of the two tables that keep the kernel's NAT hooks registered. The agent may change
+ * them, but not read them. The name of the owned table ends with a space on purpose: nft(8) prints
+ * the space, but drops it when it loads a saved ruleset. Without the space, the kernel would refuse
+ * that whole ruleset, because the table has another owner.
  */
 #define PRIVILEGE_NAT_TABLE "nat_hooks_noria"
 #define PRIVILEGE_OWNED_NAT_TABLE PRIVILEGE_NAT_TABLE " "
 #define PRIVILEGE_LASTING_NAT_TABLE PRIVILEGE_NAT_TABLE "_lasting"
 
 /**
- * Read the header of the first message.
- * @return The distance to the next message; 0: there is no whole one.
+ * Copy the header of the first netlink message in a buffer.
+ * @return The offset of the next message, or 0 if the buffer does not begin with a complete
+ *     message.
  */
 size_t privilege_netlink_header(const char *messages, size_t size, struct nlmsghdr *header);
 
-/** Whether an answer or a notification of the kernel, a whole message, is about the table. */
+/**
+ * Return whether a reply or a notification from the kernel concerns Noria's table. The message must
+ * be complete.
+ */
 bool privilege_is_of_filter(const char *message);
 
 /**
- * Whether there are requests, and all are whole and stay within the table.
- * @param changes They add and delete, also in the tables for NAT; else they read.
+ * Return whether a buffer holds at least one request, and all of its requests are complete and
+ * affect only Noria's table.
+ * @param changes True allows requests that add and delete, also in the two NAT tables. False allows
+ *     only requests that read.
  */
 bool privilege_stay_in_filter(const char *messages, size_t size, bool changes);
 

@@ -1,9 +1,9 @@
 /*
- * What an engine may do as root: the programs that it starts and signals, and the files that it
- * writes. An engine lists them in backends/NAME/grants.c, which is linked into noria-root and so
- * includes nothing of the agent.
+ * The grants of an engine say what it may do as root: which programs it may start and signal, and
+ * which files it may write. An engine lists them in backends/NAME/grants.c. That file is linked
+ * into noria-root, and so must not include any header of the agent.
  *
- * Constant data, for any thread.
+ * The grants are constant data, which any thread may read.
  */
 #ifndef NORIA_PRIVILEGE_GRANTS_H
 #define NORIA_PRIVILEGE_GRANTS_H
@@ -12,21 +12,27 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/** A program that the agent starts by itself. */
+/**
+ * A program that the agent starts on its own initiative, not because the configuration names it.
+ */
 struct granted_program {
-    const char *name;       /**< A path, or a name that is found by PATH. NULL ends a list. */
-    bool companion;         /**< It comes with the agent, and is found beside it. */
-    bool daemon;            /**< It gets signals, whoever has started it. */
-    bool blocks_sigpipe;    /**< The program would die of SIGPIPE outside systemd. */
-    const char *options[3]; /**< It starts another granted program, which follows these. */
+    const char *name; /**< A path, or a name to search for in PATH. NULL ends a list. */
+    bool companion;   /**< The program is installed with the agent, and is found relative to it. */
+    bool daemon;      /**< The agent may signal the program, no matter who has started it. */
+    /** Block SIGPIPE for the program, which would otherwise die of it outside systemd. */
+    bool blocks_sigpipe;
+    /** If set, the program starts another granted program, whose name follows these options. */
+    const char *options[3];
 };
 
-/** Files that the agent writes, renames and removes. */
+/** A set of files that the agent may write, rename and remove. */
 struct granted_file {
-    const char *pattern;               /**< As of fnmatch(3), without hidden files; or NULL. */
-    bool (*matches)(const char *path); /**< For files that no pattern describes; or NULL. */
-    mode_t mode;                       /**< 0 ends a list. */
-    const char *folder;                /**< Is made if it is missing; or NULL. */
+    /** An fnmatch(3) pattern, which does not match hidden files. May be NULL. */
+    const char *pattern;
+    /** Used if pattern is NULL, for files that no pattern can describe. */
+    bool (*matches)(const char *path);
+    mode_t mode;        /**< The mode of a written file. 0 ends a list. */
+    const char *folder; /**< A folder to create if it is missing. May be NULL. */
 };
 
 /** The grants of one engine. Each list may be NULL. */
@@ -35,7 +41,10 @@ struct grants {
     const struct granted_file *files;
 };
 
-/** Those of the engines of this build, ended by NULL (backends/registry.cmake). */
+/**
+ * The grants of all engines in this build, ending with NULL. The list comes from
+ * backends/registry.cmake.
+ */
 extern const struct grants *const grants_registry[];
 
 #endif

@@ -1,11 +1,12 @@
 /*
- * noria-hook: runs a hook for keepalived, which does not look at how its hooks end, and tells the
- * agent. It needs no agent: the report waits in keepalived's FIFO.
+ * noria-hook: runs a hook on behalf of keepalived, which ignores the exit status of its hooks, and
+ * reports the result to the agent. The agent need not be running, since the report waits in
+ * keepalived's FIFO.
  *
  *     noria-hook USER[:GROUP] HOOK PROGRAM [ARGUMENT...]
  *
- * TMPDIR names the folder of the FIFO. The report is a line, 'HOOK "HOOK" REASON', without a reason
- * after success.
+ * TMPDIR names the folder of the FIFO. The report is one line, 'HOOK "HOOK" REASON'. The reason is
+ * empty if the hook has succeeded.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -22,7 +23,10 @@
 
 #define REASON_SIZE 128
 
-/* keepalived's rule for what it runs as root (enable_script_security). */
+/*
+ * Return whether a user other than root can change a file or folder. This is keepalived's rule for
+ * what it runs as root (enable_script_security).
+ */
 static bool is_writable_by_others(const struct stat *status)
 {
     const bool sticky = S_ISDIR(status->st_mode) && status->st_mode & S_ISVTX;
@@ -30,7 +34,10 @@ static bool is_writable_by_others(const struct stat *status)
                                           (status->st_gid && status->st_mode & S_IWGRP)));
 }
 
-/* Of the file and each folder above it. What is missing is left to execvp(3). */
+/*
+ * Return whether only root can change a file and the folders above it. A missing file is left for
+ * execvp(3) to report.
+ */
 static bool is_safe_path(const char *file)
 {
     char path[PATH_MAX], *end;
@@ -50,7 +57,10 @@ static bool is_safe(const char *file)
     return is_safe_path(file) && (!realpath(file, real) || is_safe_path(real));
 }
 
-/* In the new process. @return Why the program could not be started. */
+/*
+ * In the child process, switch to the user and group, and execute the command. Return only on
+ * failure, with the reason.
+ */
 static const char *become(char *owner, char **command)
 {
     const char *name = strsep(&owner, ":");
@@ -66,7 +76,10 @@ static const char *become(char *owner, char **command)
     return strerror(errno);
 }
 
-/* @return The exit status for keepalived. */
+/*
+ * Run the hook and wait for it. If it fails, write why into reason.
+ * @return The exit status to pass on to keepalived.
+ */
 static int run(char *owner, char **command, char reason[REASON_SIZE])
 {
     char fault[64] = "";
@@ -104,7 +117,7 @@ int main(int argc, char **argv)
     snprintf(path, sizeof(path), "%s/notify", folder);
     unsetenv("TMPDIR");
     const int status = run(argv[1], argv + 3, reason);
-    /* Opened for reading, too, it never waits for a reader. */
+    /* With O_RDWR, opening and writing the FIFO works even while it has no reader. */
     const int fifo = open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC);
     if (fifo >= 0)
         dprintf(fifo, "HOOK \"%s\" %s\n", argv[2], reason);

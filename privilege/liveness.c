@@ -9,11 +9,17 @@
 #include "base/stall.h"
 #include "base/task.h"
 
-/* Time is counted in looks, so that a pause of the agent itself does not count. */
+/*
+ * The polling intervals while waiting for an answer. Time is measured by counting polls, so that a
+ * pause of the agent itself does not count against the server.
+ */
 #define FIRST_LOOKS_MS 100
 #define LATER_LOOKS_MS 1000
 
-/* How long a process may be late: if it is stopped, if it sleeps, and before its first answer. */
+/*
+ * How long a server may leave a probe unread before it counts as unresponsive: if it is stopped, if
+ * it is sleeping, and before its first answer.
+ */
 #define STOPPED_MS 200
 #define SLEEPING_MS 3000
 #define STARTING_MS 20000
@@ -36,7 +42,10 @@ bool liveness_is_late(const struct liveness *liveness, int control)
     return has_unread(control) && task_state(liveness->process) != TASK_RUNS;
 }
 
-/* Count how long the last probe has been unread, or send the next one. */
+/*
+ * If the last probe is still unread, add the elapsed time to *late_ms. Otherwise send the next
+ * probe.
+ */
 static void probe(struct liveness *liveness, int control, unsigned elapsed, unsigned *late_ms)
 {
     if (!has_unread(control)) {
@@ -49,7 +58,8 @@ static void probe(struct liveness *liveness, int control, unsigned elapsed, unsi
     const unsigned limit = state == TASK_STOPPED  ? STOPPED_MS
                            : state == TASK_SLEEPS ? SLEEPING_MS
                                                   : STARTING_MS;
-    const bool was_late = *late_ms; /* else the probe may be a fresh one of another thread */
+    /* When first seen unread, the probe may be one that another thread has only just sent. */
+    const bool was_late = *late_ms;
     *late_ms += state == TASK_RUNS ? 0 : elapsed;
     if (was_late && *late_ms >= limit)
         liveness->silent = true;

@@ -1,6 +1,7 @@
 /*
- * Whether noria-root or noria-commands is alive. An operation may take long, but the first thread
- * of such a process does nothing that waits. So a process that leaves a probe unread is silent.
+ * Detect whether the server process noria-root or noria-commands is still responsive. An operation
+ * may take long, but the server's main thread never blocks. A server that leaves a probe message
+ * unread is therefore unresponsive ("silent").
  */
 #ifndef NORIA_PRIVILEGE_LIVENESS_H
 #define NORIA_PRIVILEGE_LIVENESS_H
@@ -8,28 +9,35 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 
-/** What the agent knows of one server process. Any thread. */
+/** What the agent knows about the responsiveness of one server process. Any thread. */
 struct liveness {
     const char *name;
-    atomic_int process; /**< From the server's answers; 0 before the first. */
+    atomic_int process; /**< The server's PID, taken from its answers. 0 before the first answer. */
     atomic_bool silent;
-    unsigned late_ms; /**< Of liveness_look(). */
+    unsigned late_ms; /**< How long the last probe has been unread. Only liveness_look() uses it. */
 };
 
-/** Whether the process was found silent, and still is. @param control The socket to it. */
+/**
+ * Return whether the server has been found unresponsive, and still is.
+ * @param control The control socket to the server.
+ */
 bool liveness_is_silent(struct liveness *liveness, int control);
 
-/** Whether the process has left a message unread, and does not run. */
+/**
+ * Return whether the server has an unread message on its control socket, and is not running at the
+ * moment.
+ */
 bool liveness_is_late(const struct liveness *liveness, int control);
 
 /**
- * Wait until a connection has an answer.
- * @param limit_ms 0: as long as the process is alive.
- * @return false with errno: EAGAIN if the process is silent, ETIMEDOUT at the limit.
+ * Wait until the server's answer is ready to be read on a connection.
+ * @param limit_ms The timeout. 0 means to wait as long as the server is responsive.
+ * @return False on failure, with errno set: EAGAIN if the server is unresponsive, or ETIMEDOUT on
+ *     timeout.
  */
 bool liveness_await(struct liveness *liveness, int control, int connection, unsigned limit_ms);
 
-/** See root_look(). One thread only. */
+/** Do the periodic check of root_look() for one server. Only one thread may call it. */
 bool liveness_look(struct liveness *liveness, int control, unsigned elapsed);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * noria-root: does for noriad what takes the rights of root, and knows nothing else.
+ * noria-root: carries out the operations that need root privileges on behalf of noriad, and does
+ * nothing else.
  */
 #include <signal.h>
 #include <stdio.h>
@@ -18,7 +19,10 @@ int main(void)
         fprintf(stderr, "noria-root is started by noriad.\n");
         return 2;
     }
-    /* It ends after the agent, which may need it until then. */
+    /*
+     * Ignore termination signals. noria-root exits only after the agent, which may need it until
+     * the end.
+     */
     signal(SIGHUP, SIG_IGN);
     signal(SIGINT, SIG_IGN);
     signal(SIGTERM, SIG_IGN);
@@ -26,6 +30,6 @@ int main(void)
         root_end_when_stalled();
     log_queue_start();
     root_serve(STDIN_FILENO, false);
-    /* Threads may wait for a device or a file system. */
+    /* Exit without clean-up, because other threads may be blocked on a device or a file system. */
     _exit(0);
 }

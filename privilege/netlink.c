@@ -1,5 +1,5 @@
 /*
- * Netlink sockets.
+ * Open netlink sockets for the agent.
  */
 #include <errno.h>
 #include <linux/netlink.h>
@@ -8,7 +8,10 @@
 
 #include "privilege/operations.h"
 
-/* Answers to many requests at once, and what groups tell while the agent is busy. */
+/*
+ * The receive buffer must hold the replies to many requests at once, and the notifications that
+ * arrive while the agent is busy.
+ */
 #define RECEIVE_BUFFER (1 << 20)
 
 struct opening {
@@ -26,7 +29,7 @@ static int open_socket(void *arg)
     int fd = socket(AF_NETLINK, type, opening->protocol);
     if (fd < 0)
         return errno;
-    /* Without the right, the kernel gives as much as net.core.rmem_max allows. */
+    /* Without the privilege for SO_RCVBUFFORCE, settle for as much as net.core.rmem_max allows. */
     if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room)))
         setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &room, sizeof(room));
     if (bind(fd, (const struct sockaddr *)&address, sizeof(address))) {

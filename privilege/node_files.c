@@ -1,5 +1,5 @@
 /*
- * Files and FIFOs that the configuration names.
+ * Open the files and FIFOs that the configuration names.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -17,7 +17,10 @@ int operation_find_file(const char *path)
     return open(path, O_PATH | O_CLOEXEC);
 }
 
-/* To open a device may do something to it, and to open a FIFO lets its writer go on. */
+/*
+ * Open only regular files, and check the type through O_PATH first. Merely opening a device can
+ * have side effects, and opening a FIFO would unblock its writer.
+ */
 int operation_open_file(const char *path)
 {
     struct stat status;
@@ -36,7 +39,10 @@ int operation_open_file(const char *path)
     return fd;
 }
 
-/* @return 0 or an errno. */
+/*
+ * Check that a descriptor is a FIFO, and make user its owner unless user is NULL. Return 0 or an
+ * errno value.
+ */
 static int check(int fd, const struct passwd *user)
 {
     struct stat status;
@@ -58,7 +64,7 @@ int operation_open_fifo(const char *path, const char *user)
         errno = ESRCH;
         return -1;
     }
-    /* To open a device may do something to it. */
+    /* Check the type before opening, because merely opening a device can have side effects. */
     if (!lstat(path, &status) && !S_ISFIFO(status.st_mode)) {
         errno = EEXIST;
         return -1;

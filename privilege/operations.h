@@ -1,13 +1,13 @@
 /*
- * The operations of privilege.h as the process with the rights carries them out, and what they have
- * in common. For the files of this folder alone; the agent's side of each is in client.c.
+ * The privileged side of the operations in privilege.h, and the helpers that they share. Only files
+ * in this folder may use it. The agent's side of each operation is in client.c.
  */
 #ifndef NORIA_PRIVILEGE_OPERATIONS_H
 #define NORIA_PRIVILEGE_OPERATIONS_H
 
 #include "privilege/privilege.h"
 
-/* As privilege.h describes those of the same names. */
+/* Each operation_X() implements privilege_X(), which privilege.h describes. */
 int operation_open_netlink(const char *namespace, int protocol, uint32_t groups);
 int operation_open_table(const char *namespace, enum privilege_table table);
 int operation_open_filter(const char *namespace);
@@ -40,25 +40,29 @@ int operation_rename_file(const char *from, const char *to);
 int operation_remove_file(const char *path);
 
 /**
- * As privilege_start_program(), but a process that did not become the program is left to the
- * caller, who waits for its end.
- * @return The process, or 0 if there is none; fault says whether it is the program.
+ * Like privilege_start_program(), except that a process that has failed to execute the program is
+ * returned too. The caller must reap it.
+ * @return The PID, or 0 if no process was created. program->fault says whether the program has
+ *     started.
  */
 pid_t operation_start_program(struct privilege_program *program);
 
 /**
- * Do a part of an operation in a network namespace, and wait for its end: on a thread of its own,
- * which goes there; on the caller's if the path is NULL. What it opens stays in the namespace.
- * @param work Returns 0 or an errno.
- * @return What work() returned, or why the namespace cannot be entered: ENOENT (there is none),
- * EPERM.
+ * Run a function in a network namespace, and wait for it to finish. It runs on a new thread that
+ * enters the namespace, or on the calling thread if path is NULL. Whatever it opens stays in that
+ * namespace.
+ * @param work Returns 0 or an errno value.
+ * @return The result of work(), or why the namespace cannot be entered: ENOENT if it does not
+ *     exist, or EPERM.
  */
 int privilege_visit(const char *path, int (*work)(void *arg), void *arg);
 
-/** Log that an operation was refused for its arguments. @return -1, with the number in errno. */
+/**
+ * Log that an operation was refused because of its arguments. Set errno to number, and return -1.
+ */
 int privilege_refuse(int number, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/** Whether the kernel would take a text for the name of an interface (dev_valid_name()). */
+/** Return whether the kernel would accept a text as an interface name (dev_valid_name()). */
 bool privilege_is_interface(const char *name);
 
 #endif

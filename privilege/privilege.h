@@ -1,15 +1,15 @@
 /*
- * All that the agent does with the rights of root, on one page.
+ * The complete list of operations for which the agent needs root privileges.
  *
- * An operation takes plain data and gives a descriptor or an errno. Nothing of the caller's runs
- * within it, so that another process could carry it out. It checks all of its arguments; what no
- * part of the agent has reason to ask for is refused with EPERM, a malformed argument with EINVAL,
- * and the log says what was refused.
+ * An operation takes plain data, and returns a descriptor or an errno value. It never runs the
+ * caller's code, so another process can carry it out. It checks all of its arguments. A request
+ * that no part of the agent has a reason to make is refused with EPERM, and a malformed argument
+ * with EINVAL. Refusals are logged.
  *
- * A namespace is the path of a file that stands for a network namespace (base/namespace.h), or
- * NULL: the agent's own. The calling thread never goes there.
+ * A parameter named namespace is the path of a network namespace file (base/namespace.h), or NULL
+ * for the agent's own namespace. The calling thread never enters that namespace.
  *
- * Any thread. Where nothing else is said, an operation returns -1 with errno if it fails.
+ * Any thread. Unless stated otherwise, an operation returns -1 and sets errno on failure.
  */
 #ifndef NORIA_PRIVILEGE_H
 #define NORIA_PRIVILEGE_H
@@ -23,13 +23,13 @@
 /* -- The kernel's tables: netlink.c, tables.c ------------------------------------------------- */
 
 /**
- * Open a netlink socket (netlink(7)), which never blocks if it listens to groups.
+ * Open a netlink socket (netlink(7)). It is non-blocking if it subscribes to multicast groups.
  * @param protocol NETLINK_ROUTE or NETLINK_GENERIC.
- * @param groups Bits of the groups that it listens to, RTMGRP_*; 0: none.
+ * @param groups A mask of the RTMGRP_* groups to subscribe to, or 0 for none.
  */
 int privilege_open_netlink(const char *namespace, int protocol, uint32_t groups);
 
-/** Tables of IPVS and conntrack in /proc. */
+/** The tables of IPVS and conntrack in /proc that the agent may read. */
 enum privilege_table {
     PRIVILEGE_IP_VS,                /**< Virtual servers: ip_vs. */
     PRIVILEGE_IP_VS_CONN,           /**< Connections: ip_vs_conn. */
@@ -37,137 +37,159 @@ enum privilege_table {
     PRIVILEGE_CONNTRACK_STATISTICS, /**< stat/nf_conntrack. */
 };
 
-/** Open a table for reading. */
+/** Open one of the kernel's tables in /proc for reading. */
 int privilege_open_table(const char *namespace, enum privilege_table table);
 
 /* -- Noria's table in nftables: filter.c ------------------------------------------------------ */
 
-/** The name of the table, of the family inet. filter_message.h names two more, for NAT. */
+/**
+ * The name of Noria's nftables table, in the family inet. filter_message.h names two further
+ * tables, for NAT.
+ */
 #define PRIVILEGE_FILTER_TABLE "noria"
 
 /**
- * Begin to work on the table of a namespace, which lives on until the descriptor is closed.
- * @return A socket that never blocks. It gets a byte when another program may have changed the
- *         table.
+ * Open a handle for Noria's nftables table in a namespace. The namespace is kept alive until the
+ * handle is closed.
+ * @return A non-blocking socket. It receives a byte whenever another program may have changed the
+ *     table.
  */
 int privilege_open_filter(const char *namespace);
 
 /**
- * Change the table in one transaction of the kernel.
- * @param filter Of privilege_open_filter().
- * @param messages Of netlink, without the beginning and the end of a batch. They add and delete the
- *        table, its chains, rules, sets and elements.
- * @param dry_run The kernel only checks the messages.
+ * Change Noria's nftables table in one kernel transaction.
+ * @param filter A handle from privilege_open_filter().
+ * @param messages Netlink messages, without the begin and end markers of a batch. They may add and
+ *     delete the table and its chains, rules, sets and elements.
+ * @param dry_run Only have the kernel check the messages.
  * @param[out] failed The sequence number of the message that the kernel has refused, or 0.
  */
 int privilege_change_filter(int filter, const void *messages, size_t size, bool dry_run,
                             uint32_t *failed);
 
 /**
- * Read from the table. What is not there is no error.
- * @param messages Requests of netlink for the table, its chains, rules, sets or elements.
- * @return A file with the kernel's answers. EAGAIN: other programs kept changing rules meanwhile.
+ * Read from Noria's nftables table. It is not an error if a requested object does not exist.
+ * @param messages Netlink requests for the table or its chains, rules, sets or elements.
+ * @return The descriptor of a file with the kernel's replies. The error EAGAIN means that other
+ *     programs kept changing the rules during the read.
  */
 int privilege_read_filter(const char *namespace, const void *messages, size_t size);
 
-/* -- Parameters of the kernel: sysctl.c ------------------------------------------------------- */
+/* -- Kernel parameters: sysctl.c -- */
 
-/** A parameter that sysctl.c lists. */
+/** A kernel parameter. It must be one of those that sysctl.c allows. */
 struct privilege_sysctl {
-    const char *name;      /**< Below /proc/sys/net/ipv4: "vs/conntrack", "conf/%s/rp_filter". */
-    const char *interface; /**< What stands for %s: an interface, or "all". */
-    const char *value;     /**< To be written, without a line end. */
+    /** The path below /proc/sys/net/ipv4, such as "vs/conntrack" or "conf/%s/rp_filter". */
+    const char *name;
+    const char *interface; /**< The replacement for %s in name: an interface, or "all". */
+    const char *value;     /**< The value to write, without a newline. */
 };
 
 /**
- * Open parameters for reading.
- * @param[out] fds One for each; -1: the kernel has no such parameter.
+ * Open kernel parameters for reading.
+ * @param[out] fds One descriptor for each parameter, or -1 if the kernel does not have it.
  */
 int privilege_open_sysctls(const char *namespace, const struct privilege_sysctl *sysctls,
                            size_t count, int *fds);
 
 /**
- * Write parameters, whose values have to be in their range.
- * @param go_on Whether to write the rest after an error.
- * @param[out] failed The first one that could not be written; undefined without an error.
+ * Write kernel parameters. Each value must be within the parameter's allowed range.
+ * @param go_on Whether to write the remaining parameters after an error.
+ * @param[out] failed The index of the first parameter that could not be written. Undefined on
+ *     success.
  */
 int privilege_write_sysctls(const char *namespace, const struct privilege_sysctl *sysctls,
                             size_t count, bool go_on, size_t *failed);
 
 /**
- * Say what becomes of the other IPv4 addresses of a subnet when the first one is removed.
- * @param promote Whether another one takes its place (promote_secondaries), or all go.
- * @return Whether it was the other way before; false if it cannot be set, too.
+ * Set promote_secondaries on an interface. It decides what happens to the other IPv4 addresses of a
+ * subnet when the primary address is removed.
+ * @param promote True if another address becomes primary, false if all are removed.
+ * @return Whether the setting has changed. Also false if it cannot be set.
  */
 bool privilege_promote_secondaries(const char *namespace, const char *interface, bool promote);
 
 /* -- Sockets: sockets.c ----------------------------------------------------------------------- */
 
-/** A socket for connections or datagrams by IP. */
+/** The parameters of an IP socket to open. */
 struct privilege_socket {
     const char *namespace;
-    int family, type, protocol; /**< As of socket(2). */
-    uint32_t mark;              /**< Of its packets, for rules of the firewall; 0: none. */
-    const char *interface;      /**< That it is bound to; "": none. */
+    int family, type, protocol; /**< As for socket(2). */
+    uint32_t mark;              /**< The firewall mark for the socket's packets, or 0 for none. */
+    const char *interface;      /**< The interface to bind the socket to, or "" for none. */
 };
 
-/** Open a socket, which never blocks. One without namespace, mark and interface needs no rights. */
+/**
+ * Open a non-blocking socket. A socket without a namespace, a mark and an interface needs no
+ * privileges.
+ */
 int privilege_open_socket(const struct privilege_socket *wanted);
 
-/** The only protocol that there are raw sockets for. */
+/**
+ * VRRP's IP protocol number. It is the only protocol that struct privilege_socket may request for a
+ * raw socket.
+ */
 #define PROTOCOL_VRRP 112
 
-/** Open a raw socket for VRRP, which never blocks. */
+/** Open a non-blocking raw socket for VRRP. */
 int privilege_open_vrrp(bool is_v6);
 
-/** Open a raw socket for ICMP, or ICMPv6, which gets replies to echoes alone and never blocks. */
+/** Open a non-blocking raw ICMP or ICMPv6 socket that receives only echo replies. */
 int privilege_open_ping(bool is_v6);
 
-/** The first four octets of a device group's probes, as a number in host order. */
+/**
+ * The magic number in the first four bytes of the probe datagrams between a device group's members,
+ * in host byte order.
+ */
 #define PRIVILEGE_PROBE_MARK 0x4e6f5072
 
-/** Open a raw socket for UDP, which gets only datagrams that begin so, and never blocks. */
+/**
+ * Open a non-blocking raw UDP socket that receives only datagrams that begin with
+ * PRIVILEGE_PROBE_MARK.
+ */
 int privilege_open_probes(bool is_v6);
 
-/** Open a socket for ARP, or for neighbour discovery of IPv6, which never blocks. */
+/** Open a non-blocking socket for ARP, or for IPv6 neighbour discovery. */
 int privilege_open_neighbours(const char *namespace, bool is_v6);
 
-/** Mark what a socket sends from now on. */
+/** Set the firewall mark (SO_MARK) for the packets that a socket sends. */
 int privilege_mark(int fd, uint32_t mark);
 
-/** Bind a socket to an address of IP; its port may be below 1024. */
+/** Bind a socket to an IP address. The port may be below 1024. */
 int privilege_bind(int fd, const struct sockaddr *address, socklen_t size);
 
-/* -- The operator's files, as the node has them and not the service's sandbox: node_files.c ---- */
+/* -- The operator's files, as seen outside the agent's systemd sandbox: node_files.c -- */
 
 /**
- * Look a file or a folder up.
- * @return A descriptor (O_PATH) for fstat(2), fstatfs(2) and the like.
+ * Look up a file or a folder without opening its contents.
+ * @return An O_PATH descriptor, for fstat(2), fstatfs(2) and similar calls.
  */
 int privilege_find_file(const char *path);
 
-/** Open a regular file for reading. @return -1 with errno; EINVAL: it is of another kind. */
+/** Open a regular file for reading. The error EINVAL means that it is not a regular file. */
 int privilege_open_file(const char *path);
 
 /**
- * Open a FIFO for reading and writing, which never blocks. It is made if it is not there.
- * @param user Who owns it from now on, and alone may read it; NULL: who does now.
- * @return -1 with errno; EEXIST: something else is there; ESRCH: there is no such user.
+ * Open a FIFO for non-blocking reading and writing. If it does not exist, create it so that only
+ * its owner can use it.
+ * @param user The FIFO's new owner, or NULL to keep the current owner.
+ * @return The descriptor, or -1 with errno set. EEXIST means that the path is not a FIFO, and ESRCH
+ *     that the user does not exist.
  */
 int privilege_open_fifo(const char *path, const char *user);
 
 /* -- Programs: programs.c --------------------------------------------------------------------- */
 
-/** As whom a program runs. To be freed with free(). */
+/** The user and groups that a program runs as. Free it with free(). */
 struct program_user {
-    bool has_uid; /**< false: the user is the agent's, and only the groups are others. */
+    bool has_uid; /**< If false, keep the agent's user and change only the groups. */
     uid_t uid;
     gid_t gid;
     size_t group_count;
     gid_t groups[]; /**< Supplementary groups. */
 };
 
-/** What of a start went wrong. */
+/** Why a program could not be started. */
 enum program_fault {
     PROGRAM_STARTED = 0,
     PROGRAM_NO_PROCESS, /**< The node lacks memory, descriptors or processes. */
@@ -176,40 +198,50 @@ enum program_fault {
     PROGRAM_NO_FILE,    /**< The program is missing, or may not be executed. */
 };
 
-/** A program that is to be started. */
+/** The parameters for starting a program, and the result. */
 struct privilege_program {
-    char *const *arguments;   /**< Ended by NULL. */
-    char *const *environment; /**< Ended by NULL. */
+    char *const *arguments;   /**< A NULL-terminated array. */
+    char *const *environment; /**< A NULL-terminated array. */
     const char *folder;
-    const struct program_user *user; /**< NULL: the agent's. */
-    int files[3];                    /**< What becomes descriptor 0, 1 and 2; -1: /dev/null. */
-    bool configured; /**< The configuration names it; else it needs a grant (grants.h). */
-    bool unconfined; /**< It runs outside the service's sandbox, as each configured one does. */
-    enum program_fault fault; /**< Out: what went wrong. */
-    int error;                /**< Out: its errno. */
+    const struct program_user *user; /**< NULL means the agent's own user. */
+    int files[3]; /**< The program's descriptors 0, 1 and 2. -1 means /dev/null. */
+    /** The configuration names the program. Any other program needs a grant (grants.h). */
+    bool configured;
+    /** Run the program outside the agent's systemd sandbox. Configured programs always do. */
+    bool unconfined;
+    enum program_fault fault; /**< Output: why the program could not be started. */
+    int error;                /**< Output: the errno value of the fault. */
 };
 
-/** Start a program as leader of a session. @return Its process, or 0 with fault and error. */
+/**
+ * Start a program as the leader of a new session.
+ * @return Its PID, or 0 with program->fault and program->error set.
+ */
 pid_t privilege_start_program(struct privilege_program *program);
 
 /**
- * Signal all of the process group of a program that was started here.
- * @param number SIGTERM or SIGKILL; 0: look whether anybody is left.
+ * Signal the whole process group of a program that privilege_start_program() has started.
+ * @param number SIGTERM, SIGKILL, or 0 to test whether any process is left.
  */
 int privilege_signal_program(pid_t pid, int number);
 
 /**
- * Take the exit status, as of waitpid(2), of a program that was started here.
- * @return -1 with errno. EINPROGRESS: it runs, or a debugger still has its status. EAGAIN: the
- *         process that has started it is silent.
+ * Reap a program that privilege_start_program() has started, and get its status as from waitpid(2).
+ * @return 0, or -1 with errno set. EINPROGRESS means that the program is still running, or that a
+ *     debugger has not released its status yet. EAGAIN means that the server process that started
+ *     it is unresponsive.
  */
 int privilege_take_status(pid_t pid, int *status);
 
-/** Say that a program that was started here will get no more signals. */
+/**
+ * Declare that the agent will send no more signals to a program that privilege_start_program() has
+ * started.
+ */
 void privilege_forget_program(pid_t pid);
 
 /**
- * Signal a daemon of grants.h, such as keepalived, whoever has started it.
+ * Signal a process that a grant marks as a daemon (grants.h), such as keepalived, no matter who has
+ * started it.
  * @param number SIGHUP, SIGTERM, SIGKILL, SIGUSR1 or SIGRTMIN + 2.
  */
 int privilege_signal_daemon(pid_t pid, int number);
@@ -223,34 +255,41 @@ enum privilege_namespace {
 };
 
 /**
- * Look whether a process is in the same namespace as the agent.
- * @return 1: it is; 0: it is in another one; -1 with errno: there is no such process, or the agent
- *         may not know.
+ * Check whether a process is in the same namespace as the agent.
+ * @return 1 if it is, and 0 if it is not. -1 with errno set if the process does not exist or may
+ *     not be inspected.
  */
 int privilege_shares_namespace(pid_t pid, enum privilege_namespace kind);
 
 /**
- * Whether a process has a replicated volume open, or runs, works in, maps or has open a file on it.
- * No file system is asked: the disk may hang.
- * @param minor Of the DRBD device.
+ * Return whether a process uses a DRBD volume. That is so if it has the device open, or if its
+ * executable, its working or root folder, or a mapped or open file is on the volume. The check
+ * never calls into a file system, because the disk may hang.
+ * @param minor The minor number of the DRBD device.
  */
 bool privilege_uses_volume(pid_t pid, unsigned minor);
 
 /**
- * Send SIGTERM to a process of which privilege_uses_volume() is true, but never to process 1.
+ * Send SIGTERM to a process, but only if privilege_uses_volume() is true of it, and never to PID 1.
  * @param kills Send SIGKILL instead.
  */
 int privilege_end_volume_user(pid_t pid, unsigned minor, bool kills);
 
-/* -- Configuration files of other systems: files.c -------------------------------------------- */
+/* -- Other programs' configuration files: files.c -- */
 
-/** Write a file for which an engine has a grant (grants.h): whole, and durable. */
+/** Write a file for which an engine has a grant (grants.h). The write is atomic and durable. */
 int privilege_write_file(const char *path, const void *data, size_t size);
 
-/** Give such a file the name of another one in its folder, which it replaces. */
+/**
+ * Rename a file within its folder, replacing any file with the new name. Both names need a grant
+ * (grants.h).
+ */
 int privilege_rename_file(const char *from, const char *to);
 
-/** Remove such a file; one that is not there is no error. */
+/**
+ * Remove a file for which an engine has a grant (grants.h). It is not an error if the file does not
+ * exist.
+ */
 int privilege_remove_file(const char *path);
 
 #endif

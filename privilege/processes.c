@@ -1,5 +1,6 @@
 /*
- * What other processes use. The kernel shows it to those who may look into them (ptrace(2)).
+ * Find out which namespaces and volumes other processes use. The kernel shows this only to a
+ * process with ptrace(2) access to them.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -27,11 +28,13 @@ int operation_shares_namespace(pid_t pid, enum privilege_namespace kind)
     return mine.st_ino == theirs.st_ino && mine.st_dev == theirs.st_dev;
 }
 
-/* Of DRBD's devices (Documentation/admin-guide/devices.txt). */
+/* The major number of DRBD devices (the kernel's Documentation/admin-guide/devices.txt). */
 #define VOLUME_MAJOR 147
 
-/* Whether a link of /proc leads to the device, or to a file on it. Numbers are compared, as a path
- * means another file in another mount namespace. */
+/*
+ * Return whether a link in /proc points to the DRBD device, or to a file on it. Compare device
+ * numbers rather than paths, because a path can mean a different file in another mount namespace.
+ */
 static bool leads_to(unsigned minor, const char *link)
 {
     struct statx file;
@@ -89,7 +92,10 @@ int operation_end_volume_user(pid_t pid, unsigned minor, bool kills)
     const int number = kills ? SIGKILL : SIGTERM;
     if (pid <= 1)
         return privilege_refuse(EPERM, "send signal %d to process %d", number, (int)pid);
-    /* The descriptor keeps the number from meaning another process between look and signal. */
+    /*
+     * The pidfd ensures that the signal cannot reach another process that reuses the PID after the
+     * check.
+     */
     const int fd = pidfd_of(pid);
     if (fd < 0 && errno != ENOSYS)
         return -1;

@@ -1,5 +1,5 @@
 /*
- * Programs: which may be started, and which may be signalled.
+ * Start and signal programs for the agent, and decide which programs it may start and signal.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -33,7 +33,10 @@ static const struct granted_program agent_programs[] = {
     {.name = "noria-ssh", .companion = true},   {.name = NULL},
 };
 
-/* Whether nobody but root, or the agent's own user, can have put a program there. */
+/*
+ * Return whether a program's file belongs to root or to the agent's own user, and is not
+ * world-writable.
+ */
 static bool is_trusted(const char *path)
 {
     struct stat status;
@@ -41,7 +44,10 @@ static bool is_trusted(const char *path)
            !(status.st_mode & S_IWOTH);
 }
 
-/* By its name or, for one that runs elsewhere on this node, its path. The list may be NULL. */
+/*
+ * Find a program in a list of grants, which may be NULL. A path also matches a granted name if it
+ * ends in that name and the file is trusted.
+ */
 static const struct granted_program *find_in(const struct granted_program *list, const char *name)
 {
     const char *slash = strrchr(name, '/');
@@ -60,7 +66,11 @@ static const struct granted_program *find(const char *name)
     return own;
 }
 
-/* @return The first program that is to run; NULL: it, or one that it starts, is not listed. */
+/*
+ * Check a command line against the grants.
+ * @return The grant of its first program, or NULL if that program, or one that it starts in turn,
+ *     has no grant.
+ */
 static const struct granted_program *check(char *const *arguments)
 {
     const struct granted_program *first = arguments[0] ? find(arguments[0]) : NULL;
@@ -96,7 +106,10 @@ static bool is_stopped_orphan(pid_t pid)
            operation_shares_namespace(pid, PRIVILEGE_NETWORK) > 0;
 }
 
-/* PR_SET_PDEATHSIG cannot do this: the agent has no right to signal another user's process. */
+/*
+ * PR_SET_PDEATHSIG cannot replace this function, because the agent has no right to signal another
+ * user's process.
+ */
 void privilege_continue_orphans(void)
 {
     DIR *processes = opendir("/proc");
@@ -110,14 +123,17 @@ void privilege_continue_orphans(void)
     closedir(processes);
 }
 
-/* Programs that were started and not given up yet. */
+/* The programs that have been started, and that operation_forget_program() has not yet removed. */
 static struct {
     pthread_mutex_t lock;
     pid_t *list;
     size_t count, room;
 } started = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
-/* With the lock. @return Its place; the count if it is not there. */
+/*
+ * Return the index of a PID in started.list, or started.count if it is absent. The caller holds the
+ * lock.
+ */
 static size_t place_of(pid_t pid)
 {
     size_t place = 0;
@@ -126,7 +142,10 @@ static size_t place_of(pid_t pid)
     return place;
 }
 
-/* Make room for one that is about to start: a place with 0. @return false for want of memory. */
+/*
+ * Reserve a slot, holding the PID 0, for a program that is about to start. Return false if out of
+ * memory.
+ */
 static bool reserve(void)
 {
     pthread_mutex_lock(&started.lock);
@@ -200,7 +219,7 @@ static bool is_daemon(pid_t pid)
     char *name = file_read_at(AT_FDCWD, path, 64, NULL);
     if (name)
         name[strcspn(name, "\n")] = '\0';
-    /* A process chooses its name, which must not pass for a path. */
+    /* A process can choose its own name, so do not let the name be treated as a path. */
     const struct granted_program *own = name && !strchr(name, '/') ? find(name) : NULL;
     free(name);
     return own && own->daemon;
@@ -212,7 +231,10 @@ int operation_signal_daemon(pid_t pid, int number)
     bool known = false;
     for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
         known = known || numbers[i] == number;
-    /* It cannot become another process between the look and the signal. */
+    /*
+     * The pidfd ensures that the signal cannot reach another process that reuses the PID after the
+     * check.
+     */
     int fd = pid > 1 ? pidfd_of(pid) : -1;
     if (fd < 0 && pid > 1 && errno != ENOSYS)
         return -1;

@@ -3,22 +3,28 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* More supplementary groups than the kernel takes (NGROUPS_MAX). */
+/* The kernel's limit on the number of supplementary groups (NGROUPS_MAX). */
 #define GROUPS_MAX 65536
 
 #define NUMBER_SIZE sizeof(int64_t)
 
-/* A row of octets that is written, or read; each function below does both, so that they agree. */
+/*
+ * A byte buffer that a request is serialised into, or parsed from. Each pass_*() function below
+ * works in both directions, so that writer and reader always agree.
+ */
 struct row {
-    const bool written; /* or it is read */
+    const bool written; /* true when serialising, false when parsing */
     char *octets;
-    size_t size; /* that are there */
-    size_t room; /* while it is written */
-    size_t at;   /* of the next one to read */
+    size_t size; /* the number of bytes in the buffer */
+    size_t room; /* the allocated size, when serialising */
+    size_t at;   /* the offset of the next byte, when parsing */
     bool failed;
 };
 
-/* @return The octets in the row; NULL if there are not so many, or no memory. */
+/*
+ * Append bytes when serialising, or consume bytes when parsing.
+ * @return Their address in the buffer, or NULL if too few are left or if out of memory.
+ */
 static char *pass(struct row *row, const void *octets, size_t size)
 {
     if (!row->written) {
@@ -50,7 +56,10 @@ static void pass_number(struct row *row, int64_t *number)
         memcpy(number, place, NUMBER_SIZE);
 }
 
-/* A count that goes before as many things. @param least Octets that each of them has. */
+/*
+ * Serialise or parse the number of the items that follow.
+ * @param least The minimum size of one item, in bytes, which is used to reject an impossible count.
+ */
 static void pass_count(struct row *row, size_t *count, size_t least)
 {
     int64_t number = (int64_t)*count;
@@ -70,7 +79,10 @@ static void pass_data(struct row *row, const void **data, size_t *size)
         *data = place;
 }
 
-/* With the ending zero; NULL has no octet. */
+/*
+ * Serialise or parse a string, including its terminating NUL. A NULL pointer is stored as zero
+ * bytes.
+ */
 static void pass_text(struct row *row, const char **text)
 {
     size_t size = row->written && *text ? strlen(*text) + 1 : 0;
@@ -83,7 +95,10 @@ static void pass_text(struct row *row, const char **text)
         row->failed = true;
 }
 
-/* @return Room for what is read, or what is written; NULL for want of memory. */
+/*
+ * When parsing, allocate an array for count items, or return NULL if out of memory. When
+ * serialising, return the existing array.
+ */
 static void *room_for(struct row *row, const void *there, size_t count, size_t size)
 {
     if (row->written)
@@ -93,7 +108,7 @@ static void *room_for(struct row *row, const void *there, size_t count, size_t s
     return made;
 }
 
-/* Texts ended by NULL. */
+/* Serialise or parse a NULL-terminated array of strings. */
 static void pass_list(struct row *row, char *const **list)
 {
     size_t count = 0;
@@ -191,7 +206,10 @@ static void pass_program(struct row *row, struct privilege_program *program)
     program->configured = configured;
 }
 
-/* Whether what the operation needs is there. What else may be NULL, privilege.h says. */
+/*
+ * Return whether a request has all arguments that its operation requires. privilege.h says which
+ * other arguments may be NULL.
+ */
 static bool is_whole(const struct request *request)
 {
     switch (request->operation) {

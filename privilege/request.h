@@ -1,9 +1,9 @@
 /*
- * A request for an operation of privilege.h, and its answer: as structures, and as octets between
- * two processes of one version of Noria.
+ * The request for an operation of privilege.h, and its answer. They exist as structs, and requests
+ * are serialised for transport between two processes of the same Noria version.
  *
- * Who reads octets need not trust their sender: what is cut off, too long or without a text that
- * its operation needs is an error. What the operation makes of its arguments is its own affair.
+ * The reader need not trust the sender: a request that is truncated, too long, or lacks a string
+ * that its operation needs is an error. Each operation checks the values of its arguments itself.
  * Any thread.
  */
 #ifndef NORIA_PRIVILEGE_REQUEST_H
@@ -46,54 +46,60 @@ enum operation {
     OPERATION_END,
 };
 
-/** Descriptors that a request takes along. */
+/** The maximum number of descriptors that are passed with a request. */
 #define REQUEST_FILES 3
 
-/** An operation with its arguments; each uses a few of them. */
+/** An operation and its arguments. Each operation uses only a few of the fields. */
 struct request {
     enum operation operation;
     const char *namespace;
-    const char *path; /**< Of a file. */
+    const char *path; /**< The path of a file. */
     const char *name; /**< An interface, a user, or the new path of a file. */
-    int64_t number;   /**< A protocol, a process, a mark, or a choice. */
-    int64_t detail;   /**< Groups, a signal, or a minor. */
-    const void *data; /**< An address, messages, or what a file is to hold. */
-    size_t size;      /**< Of the data. */
+    /** A protocol, a PID, a firewall mark, or an option, depending on the operation. */
+    int64_t number;
+    int64_t detail; /**< Netlink groups, a signal, or a minor number, depending on the operation. */
+    const void *data; /**< A socket address, netlink messages, or the contents of a file. */
+    size_t size;      /**< The size of data, in bytes. */
     struct privilege_socket socket;
     const struct privilege_sysctl *sysctls;
-    size_t count; /**< Of the sysctls. */
+    size_t count; /**< The number of sysctls. */
     struct privilege_program program;
-    int files[REQUEST_FILES]; /**< Descriptors, those of the program, too; -1: none. */
+    /** The descriptors to pass, including a program's standard ones. -1 means none. */
+    int files[REQUEST_FILES];
 };
 
-/** What became of it. */
+/** The result of a request. */
 struct answer {
-    int64_t result; /**< What the operation returned, unless that is a descriptor. */
-    int error;      /**< Its errno, if it failed. */
-    int detail;     /**< A program's fault or status; the sysctl or message that failed. */
-    pid_t process;  /**< That has answered; set by exchange_learn(). */
-    int files[MESSAGE_FILES]; /**< Descriptors; -1: none. */
+    int64_t result; /**< The operation's return value, unless that is a descriptor. */
+    int error;      /**< The errno value, if the operation has failed. */
+    /**
+     * A program's fault or exit status, or the index of the sysctl or the number of the message
+     * that has failed.
+     */
+    int detail;
+    pid_t process; /**< The PID of the server that has answered. exchange_learn() sets it. */
+    int files[MESSAGE_FILES]; /**< The descriptors that the operation has opened. -1 means none. */
 };
 
-/** Carry it out in this process. Any thread. */
+/** Carry out a request in the calling process. Any thread. */
 void request_carry_out(struct request *request, struct answer *answer);
 
 /**
- * Write a request, without its descriptors.
- * @param[out] octets To be freed.
- * @return false for want of memory.
+ * Serialise a request, without its descriptors.
+ * @param[out] octets The bytes, which the caller frees.
+ * @return False if out of memory.
  */
 bool request_write(const struct request *request, char **octets, size_t *size);
 
 /**
- * Read a request.
- * @param[out] request Without descriptors; its texts are in the octets. To be cleared after
- * success.
- * @return false: it is malformed, or there is no memory for it.
+ * Parse a serialised request.
+ * @param[out] request The request, without descriptors. Its strings point into octets. On success,
+ *     free it with request_clear().
+ * @return False if the request is malformed, or if out of memory.
  */
 bool request_read(char *octets, size_t size, struct request *request);
 
-/** Free what reading has made. */
+/** Free what request_read() has allocated. */
 void request_clear(struct request *request);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * The start and the end of noria-root and noria-commands.
+ * Start and stop the servers noria-root and noria-commands.
  */
 #include "privilege/root.h"
 
@@ -22,14 +22,14 @@
 #include "privilege/companion.h"
 #include "privilege/privilege.h"
 
-/* For an operation that is under way. */
+/* How long to wait for noria-root to exit, since it may be in the middle of an operation. */
 #define END_MS 5000
 
 static pid_t process;
 static int pidfd = -1;
-static int ends = -1; /* an epoll instance for the end of both */
+static int ends = -1; /* An epoll instance that becomes readable when either server exits. */
 
-/* @return The socket to the new process, or -1 with errno. */
+/* Start a server process. Return the control socket to it, or -1 with errno set. */
 static int start_server(char *const *arguments, bool configured, pid_t *pid)
 {
     int pair[2];
@@ -50,9 +50,10 @@ static int start_server(char *const *arguments, bool configured, pid_t *pid)
 }
 
 /*
- * Without its socket, noria-commands is a child of the agent in the node's mount namespace: it has
- * the node's files, but the service's other limits.
- * @return The socket to it, or -1 with errno.
+ * Connect to noria-commands. If its systemd socket is not listening, start it as a child of the
+ * agent in the node's mount namespace. It then sees the node's files, but keeps the other
+ * restrictions of the agent's service.
+ * @return The control socket, or -1 with errno set.
  */
 static int reach_commands(const char *path)
 {
@@ -79,19 +80,23 @@ static bool watch_end(int fd)
 }
 
 /*
- * systemd gives the unit a mount of its own for the state folder. If the file system is read-only
- * then, so is that mount, and it would stay so after the operator's remount. Clear the mount's own
- * flag, so that the mount follows the file system.
+ * Make the state folder's mount follow a later remount of its file system. systemd gives the unit
+ * its own bind mount of that folder. If the file system is read-only at that time, so is the bind
+ * mount, and it would stay read-only after the operator remounts the file system. So clear the bind
+ * mount's own read-only flag.
  */
 static void follow_remounts(const char *folder)
 {
     struct statvfs status;
     if (!folder || statvfs(folder, &status) || !(status.f_flag & ST_RDONLY))
         return;
-    /* These flags of statvfs(3) have the values of mount(2). */
+    /* These statvfs(3) flags have the same values as the corresponding mount(2) flags. */
     const unsigned long flags =
         MS_REMOUNT | MS_BIND | (status.f_flag & (ST_NOSUID | ST_NODEV | ST_NOEXEC));
-    /* On a writable file system, the flag was the operator's choice. */
+    /*
+     * If the file system itself is writable, the operator has chosen the read-only flag, so restore
+     * it.
+     */
     if (!mount(NULL, folder, NULL, flags, NULL) && !statvfs(folder, &status) &&
         !(status.f_flag & ST_RDONLY))
         mount(NULL, folder, NULL, flags | MS_RDONLY, NULL);

@@ -1,11 +1,14 @@
 /*
- * The processes with the rights, which carry out the operations of privilege.h for the agent.
+ * Start, connect to and watch the privileged server processes, which carry out the operations of
+ * privilege.h for the agent.
  *
- * They know nothing but what a request says, check that, and answer. The agent starts noria-root
- * before any thread, and it ends when the agent does. What it starts are children of the agent.
+ * A server knows only what a request says. It checks the request and answers it. The agent starts
+ * noria-root before it creates any thread, and noria-root exits when the agent does. Programs that
+ * noria-root starts become children of the agent.
  *
- * Under the service's unit, noria-root is in the agent's sandbox. The operator's programs and files
- * then are the work of noria-commands, which systemd starts outside of it.
+ * Under the systemd unit, noria-root is inside the agent's sandbox. A second server,
+ * noria-commands, then handles the operator's programs and files. systemd starts it outside the
+ * sandbox.
  */
 #ifndef NORIA_PRIVILEGE_ROOT_H
 #define NORIA_PRIVILEGE_ROOT_H
@@ -14,46 +17,56 @@
 #include <sys/types.h>
 
 /**
- * Start noria-root, and connect to noria-commands if the environment names its socket. From now on
- * the operations are carried out there; before, and in programs that do not call this, by the
- * calling process itself.
- * @return A descriptor that can be read when one of them has ended; -1 with errno.
+ * Start noria-root, and connect to noria-commands if the environment names its socket. These
+ * servers carry out all later operations. Before this call, and in programs that never make it, the
+ * calling process carries them out itself.
+ * @return A descriptor that becomes readable when either server exits, or -1 with errno set.
  */
 int root_start(void);
 
-/** End them, and wait for the end of noria-root. After the last operation. */
+/**
+ * Disconnect from both servers, which makes them exit, and wait for noria-root. Call it after the
+ * last operation.
+ */
 void root_end(void);
 
 /**
- * Have operations carried out by whoever serves the other end of a socket. For root_start().
- * @param unconfined The server is noria-commands.
+ * Send later operations to the server at the other end of a control socket. root_start() uses it.
+ * @param unconfined Whether the server is noria-commands.
  */
 void root_connect(int control, bool unconfined);
 
-/** No more of that; the sockets are closed. */
+/** Undo root_connect() for both servers, and close their sockets. */
 void root_disconnect(void);
 
-/** Serve the other end of such a socket until it is closed. For these processes themselves. */
+/**
+ * The main loop of noria-root and noria-commands: serve the agent at the other end of a control
+ * socket until the agent closes it.
+ */
 void root_serve(int control, bool is_unconfined);
 
 /**
- * Have the kernel kill this process if root_serve() stands still for 30 seconds. The agent cannot
- * replace it, but ends with it, so this is for an agent that systemd starts again.
+ * Have the kernel kill this server if root_serve() makes no progress for 30 seconds. The agent
+ * cannot replace a server, and exits with it, so use this only if systemd will restart the agent.
  */
 void root_end_when_stalled(void);
 
 /**
- * Probe both processes, and report a silent one as a stall (base/stall.h). The watchdog's thread.
- * A process that answers again is asked to kill and to reap the programs that it has missed.
- * @param elapsed Milliseconds since the last look.
- * @return Whether one has not read its last probe.
+ * Probe both servers, and report an unresponsive one as a stall (base/stall.h). When a server
+ * responds again, retry the requests to kill and reap programs that it has missed. Only the
+ * watchdog's thread calls it.
+ * @param elapsed The milliseconds since the previous call.
+ * @return Whether either server has left its last probe unread.
  */
 bool root_look(unsigned elapsed);
 
-/** Whether an operation has failed with this errno because its process did not answer. */
+/** Return whether this errno value from an operation means that the server did not answer. */
 bool root_was_silent(int error);
 
-/** Whether noria-commands may be the reason why a file has not answered. Any thread. */
+/**
+ * Return whether noria-commands is behind with its messages, so that it, and not the file, may be
+ * why a file operation hangs. Any thread.
+ */
 bool root_commands_is_late(void);
 
 #endif

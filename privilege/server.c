@@ -1,6 +1,6 @@
 /*
- * What noria-root and noria-commands do: a thread for each connection of the agent, and a request
- * after the other.
+ * The server loop of noria-root and noria-commands. Each connection from the agent gets its own
+ * thread, which handles one request after another.
  */
 #include <errno.h>
 #include <poll.h>
@@ -19,7 +19,10 @@
 #define STALL_SECONDS 30
 #define BEAT_MS 5000
 
-/* Unlike a signal handler or a thread, a timer that sends SIGKILL also ends a stopped process. */
+/*
+ * The timer that kills a stalled server. Unlike a signal handler or a thread, a timer that sends
+ * SIGKILL also works on a stopped process.
+ */
 static timer_t killer;
 static bool has_killer;
 
@@ -29,7 +32,7 @@ void root_end_when_stalled(void)
     has_killer = !timer_create(CLOCK_MONOTONIC, &event, &killer);
 }
 
-/* Put the timer off until a message comes. */
+/* Wait for a message on the control socket, and keep restarting the kill timer meanwhile. */
 static void stay_alive(int control)
 {
     const struct itimerspec later = {.it_value.tv_sec = STALL_SECONDS};
@@ -47,7 +50,10 @@ static void close_files(const int *files, size_t count)
 
 static bool unconfined; /* this is noria-commands */
 
-/* Outside the sandbox, nothing is done but what has to be done there. */
+/*
+ * Return whether this server accepts an operation. noria-commands runs outside the sandbox, and so
+ * accepts only the operations that must be done there.
+ */
 static bool is_served(enum operation operation)
 {
     return !unconfined || operation == START_PROGRAM || operation == SIGNAL_PROGRAM ||
@@ -55,13 +61,17 @@ static bool is_served(enum operation operation)
            operation == OPEN_FILE || operation == OPEN_FIFO;
 }
 
-/* The agent closes the connection when it gives a request up, and tells its caller of a failure. */
+/*
+ * Carry out a request and send the answer. Skip the request if the agent has closed the connection:
+ * the agent has then given up on it, and has reported a failure to its caller.
+ */
 static bool answer_request(int connection, struct request *request)
 {
     struct answer answer;
     if (poll(&(struct pollfd){.fd = connection}, 1, 0) > 0)
         return false;
-    if (unconfined && request->operation == FORGET_PROGRAM) /* in case TAKE_STATUS was missed */
+    /* Reap the program, in case the agent's TAKE_STATUS request was missed. */
+    if (unconfined && request->operation == FORGET_PROGRAM)
         operation_take_status((pid_t)request->number, &(int){0});
     request_carry_out(request, &answer);
     const bool sent = exchange_answer(connection, &answer);
@@ -73,7 +83,7 @@ static bool answer_request(int connection, struct request *request)
     return sent;
 }
 
-/* @return Whether there may be another one. */
+/* Receive and answer one request. Return whether the connection can carry another. */
 static bool serve_request(int connection)
 {
     struct request request;
@@ -86,7 +96,7 @@ static bool serve_request(int connection)
         return false;
     }
     if (!is_served(request.operation))
-        request.operation = OPERATION_END; /* which is refused */
+        request.operation = OPERATION_END; /* an invalid operation, which is refused */
     const bool sent = answer_request(connection, &request);
     close_files(request.files, REQUEST_FILES);
     request_clear(&request);

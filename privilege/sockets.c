@@ -1,5 +1,5 @@
 /*
- * Sockets of IP.
+ * Open, mark and bind IP sockets for the agent.
  */
 #include <errno.h>
 #include <linux/filter.h>
@@ -17,12 +17,16 @@
 #define RAW_ICMP_FILTER 1
 
 /*
- * Linux charges a socket for echoes that wait until it knows a server's MAC address. With the usual
- * size of the buffer, a hundred servers that are off would keep all others from being asked.
+ * The send buffer of the ping socket. Linux charges the socket for echo requests that wait for a
+ * server's MAC address. With the default size, a hundred servers that are switched off would block
+ * the pings to all others.
  */
 #define PING_BUFFER (128 << 20)
 
-/* For the announcements of a thousand addresses at once, or the answers to as many probes. */
+/*
+ * The socket buffers must hold the announcements of a thousand addresses at once, or the replies to
+ * as many probes.
+ */
 #define NEIGHBOURS_BUFFER (2 << 20)
 
 struct opening {
@@ -62,7 +66,10 @@ int operation_open_socket(const struct privilege_socket *wanted)
     errno = privilege_visit(wanted->namespace, open_socket, &opening);
     if (errno)
         return -1;
-    /* The namespace of the socket counts from now on, not that of the thread. */
+    /*
+     * The calling thread need not enter the namespace for these options, because the socket's own
+     * namespace applies.
+     */
     if ((!wanted->mark || !operation_mark(opening.fd, wanted->mark)) &&
         (!*interface || !setsockopt(opening.fd, SOL_SOCKET, SO_BINDTODEVICE, interface,
                                     (socklen_t)strlen(interface))))
@@ -73,7 +80,7 @@ int operation_open_socket(const struct privilege_socket *wanted)
     return -1;
 }
 
-/* Only replies are to come through. */
+/* Make an ICMP socket receive only echo replies. */
 static void filter_replies(int fd, bool is_v6)
 {
     if (is_v6) {
@@ -101,7 +108,7 @@ int operation_open_ping(bool is_v6)
 
 int operation_open_probes(bool is_v6)
 {
-    /* Only with IPv4 does the packet begin with its IP header. */
+    /* The filter sees the IP header only with IPv4, so it skips a header only there. */
     struct sock_filter steps[] = {
         BPF_STMT(is_v6 ? BPF_LDX | BPF_IMM : BPF_LDX | BPF_B | BPF_MSH, 0),
         BPF_STMT(BPF_LD | BPF_IND, sizeof(struct udphdr)),
@@ -123,7 +130,8 @@ int operation_open_probes(bool is_v6)
 
 int operation_open_neighbours(const char *namespace, bool is_v6)
 {
-    static const int room = NEIGHBOURS_BUFFER, off = 0, hops = 255; /* RFC 4861, 7.1 */
+    /* RFC 4861, 7.1 requires a hop limit of 255. */
+    static const int room = NEIGHBOURS_BUFFER, off = 0, hops = 255;
     const struct privilege_socket wanted = {.family = is_v6 ? AF_INET6 : AF_PACKET,
                                             .type = is_v6 ? SOCK_RAW : SOCK_DGRAM,
                                             .protocol = is_v6 ? IPPROTO_ICMPV6 : htons(ETH_P_ARP)};

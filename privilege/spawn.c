@@ -11,13 +11,19 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* For the few functions until the program is there; execvpe(3) needs room for a path. */
+/*
+ * The child's stack until it executes the program. It runs only a few functions, but execvpe(3)
+ * needs room for a path.
+ */
 #define STACK_SIZE 65536
 
-/* Signals up to here may have a handler or be ignored; the agent uses no real-time signals. */
+/*
+ * The highest signal that may have a handler or be ignored, since the agent uses no real-time
+ * signals.
+ */
 #define LAST_SIGNAL 31
 
-/* 32-bit machines had 16-bit users at first. */
+/* On some 32-bit architectures, the original system calls take only 16-bit user IDs. */
 #ifdef SYS_setresuid32
 #define SET_GROUPS SYS_setgroups32
 #define SET_GID SYS_setresgid32
@@ -29,21 +35,22 @@
 #endif
 
 /*
- * clone(2) by the C library's other name for it. ThreadSanitizer takes a call of clone() for
- * fork(2), and lets the agent start no thread after that.
+ * The C library's other name for clone(2). ThreadSanitizer treats a call of clone() as a fork(2),
+ * and would not let the agent start any thread afterwards.
  */
 // NOLINTNEXTLINE(clang-diagnostic-reserved-identifier)
 int __clone(int (*function)(void *arg), void *stack, int flags, void *arg, ...);
 
 /*
- * What follows, up to become_program(), runs in the new process, with the agent's memory: it must
- * neither allocate nor take locks.
+ * The functions from here to become_program() run in the new process, which still shares its
+ * creator's memory. They must neither allocate memory nor take locks.
  */
 
 /*
- * A handler of the agent must not run there. What is ignored would stay so in the program. By
- * system call: ThreadSanitizer keeps the handlers that sigaction(3) sets in memory, which is the
- * agent's. All zero is SIG_DFL without flags, as the kernel has it.
+ * Reset all signals to their default action. The agent's handlers must not run in the child, and an
+ * ignored signal would stay ignored in the program. Use the raw system call, because
+ * ThreadSanitizer's sigaction(3) records the handlers in memory that is shared with the agent. For
+ * the kernel, an all-zero struct means SIG_DFL without flags.
  */
 static void reset_signals(void)
 {
@@ -53,7 +60,10 @@ static void reset_signals(void)
             syscall(SYS_rt_sigaction, number, standard, NULL, _NSIG / 8);
 }
 
-/* By system calls, too: ThreadSanitizer would take these descriptors for the agent's. */
+/*
+ * Set up descriptors 0, 1 and 2, and close all others. Use raw system calls, because
+ * ThreadSanitizer would mistake these descriptors for the agent's.
+ */
 static bool set_files(const int files[3])
 {
     int moved[3], nothing = -1;
@@ -62,18 +72,21 @@ static bool set_files(const int files[3])
             (nothing = (int)syscall(SYS_openat, AT_FDCWD, "/dev/null", O_RDWR)) < 0)
             return false;
         moved[i] = files[i] < 0 ? nothing : files[i];
-        /* Out of the way of those that are to be made. */
+        /* Move the descriptor above 2, so that the loop below does not overwrite it. */
         if (moved[i] < 3 && (moved[i] = fcntl(moved[i], F_DUPFD, 3)) < 0)
             return false;
     }
     for (int i = 0; i < 3; i++)
         if (syscall(SYS_dup3, moved[i], i, 0) < 0)
             return false;
-    closefrom(3); /* libraries leave some open without close-on-exec */
+    closefrom(3); /* some libraries open descriptors without close-on-exec */
     return true;
 }
 
-/* By system calls: the functions of the C library would change all threads of the agent. */
+/*
+ * Switch the user and groups with raw system calls, because the C library's functions would change
+ * all threads of the agent.
+ */
 static bool set_user(const struct program_user *user)
 {
     return !syscall(SET_GROUPS, user->group_count, user->groups) &&
@@ -88,14 +101,14 @@ void privilege_spawn_for_parent(void)
     clone_flags |= CLONE_PARENT;
 }
 
-/* What the new process is to become. */
+/* The argument of become_program(): the program that the new process is to execute. */
 struct spawn {
     struct privilege_program *program;
     const char *file;
     bool blocks_sigpipe;
 };
 
-/* @return The exit status; only if the program could not be started. */
+/* Set up the new process and execute the program. Return an exit status only if that fails. */
 static int become_program(void *arg)
 {
     const struct spawn *start = arg;
@@ -121,14 +134,14 @@ static int become_program(void *arg)
     return 127;
 }
 
-/* @return The process, or -1 with errno. */
+/* Create the process that runs become_program(). Return its PID, or -1 with errno set. */
 static pid_t clone_process(struct spawn *spawn)
 {
     size_t count = 0;
     sigset_t all, before;
     while (spawn->program->arguments[count])
         count++;
-    /* execvpe(3) copies the arguments of a script. */
+    /* Add stack space for the argument array, which execvpe(3) copies when it runs a script. */
     size_t size = (STACK_SIZE + (count + 2) * sizeof(char *)) / 64 * 64;
     char *stack = aligned_alloc(64, size);
     if (!stack)
@@ -144,9 +157,10 @@ static pid_t clone_process(struct spawn *spawn)
 }
 
 /*
- * A process that changes its user takes from its memory the right to be dumped, so that no other
- * process of that user looks into it. The memory is the agent's, too, which gets the right back
- * when the program has memory of its own. The lock keeps it from doing so while another starts.
+ * Like clone_process(), for a program that runs as another user. When the child changes its user,
+ * the kernel clears the dumpable flag of its memory, so that the new user's other processes cannot
+ * inspect it. That memory is shared with the agent, so restore the flag once the program has its
+ * own memory. The lock prevents this from happening while another child is still starting.
  */
 static pid_t clone_as_user(struct spawn *spawn)
 {

@@ -1,10 +1,11 @@
 /*
- * The start of a process, for programs.c alone.
+ * Create the process for a program. Only programs.c uses this header.
  *
- * The new process borrows the agent's memory until it has become the program, and the calling
- * thread waits for that (clone(2) with CLONE_VM and CLONE_VFORK, as posix_spawn(3) does it, which
- * knows neither users nor sessions with folders). fork(2) would copy the page tables: of an agent
- * with a gigabyte that takes longer than most programs run. Any thread.
+ * The new process shares the caller's memory until it has executed the program, and the calling
+ * thread waits until then. This uses clone(2) with CLONE_VM and CLONE_VFORK, like posix_spawn(3).
+ * posix_spawn(3) itself does not suffice, as it can neither switch users nor combine a new session
+ * with a working folder. fork(2) would copy the page tables, which for an agent with a gigabyte of
+ * memory takes longer than most programs run. Any thread.
  */
 #ifndef NORIA_PRIVILEGE_SPAWN_H
 #define NORIA_PRIVILEGE_SPAWN_H
@@ -12,17 +13,19 @@
 #include "privilege/privilege.h"
 
 /**
- * Start a process.
- * @param file What is executed: a path, or found by PATH.
- * @param blocks_sigpipe It starts with that signal blocked, so a write fails with EPIPE.
- * @return Its identifier, or 0. With a fault after privilege_spawn_for_parent(), it is one that has
- *         not become the program and ends; its parent has to wait for it.
+ * Start a program in a new process.
+ * @param file The file to execute: a path, or a name to search for in PATH.
+ * @param blocks_sigpipe Start the program with SIGPIPE blocked, so that a write fails with EPIPE
+ *     instead.
+ * @return The PID, or 0 on failure. After privilege_spawn_for_parent(), a PID can also be returned
+ *     with program->fault set. That process has failed to execute the program and exits, and its
+ *     parent must reap it.
  */
 pid_t privilege_spawn(struct privilege_program *program, const char *file, bool blocks_sigpipe);
 
 /**
- * Have the parent of this process be that of each that it starts from now on: the parent sees their
- * end, and takes their status.
+ * Make all processes that this process starts from now on children of its own parent
+ * (CLONE_PARENT). That parent then sees them exit, and reaps them.
  */
 void privilege_spawn_for_parent(void);
 

@@ -1,6 +1,6 @@
 /*
- * Parameters of the kernel in /proc/sys/net/ipv4, which shows the namespace of the thread that
- * opens a file.
+ * Read and write kernel parameters in /proc/sys/net/ipv4. A file there belongs to the network
+ * namespace of the thread that opens it.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -13,19 +13,21 @@
 #include "privilege/operations.h"
 
 #define FOLDER "/proc/sys/net/ipv4/"
-#define VALUE_SIZE 512 /* more than any value */
+#define VALUE_SIZE 512 /* longer than any value */
 
-/* A parameter that the agent reads, and what it may write there. */
+/* A kernel parameter that the agent may read, and the values that it may write to it. */
 struct parameter {
     const char *name;
-    int64_t least, most; /* of each number; both 0: it is not written */
-    unsigned numbers;    /* 0: one */
-    bool list;           /* numbers and ranges with commas between them, or a word: CPUs */
+    /* The range of each number. If both are 0, the parameter is read-only, unless list is set. */
+    int64_t least, most;
+    unsigned numbers; /* how many numbers the value has; 0 means one */
+    bool list;        /* The value is a CPU list: comma-separated numbers and ranges, or a word. */
 };
 
 /*
- * The ranges are those of the kernel (net/netfilter/ipvs/ip_vs_ctl.c), not those of the YANG
- * module: what somebody else has set is put back when a commit is taken back.
+ * The parameters that the agent may use. The ranges are the kernel's
+ * (net/netfilter/ipvs/ip_vs_ctl.c), not the YANG module's, because rolling back a commit restores
+ * values that other programs have set.
  */
 static const struct parameter parameters[] = {
     {.name = "conf/%s/accept_local"},
@@ -78,7 +80,10 @@ static bool is_list(const char *value)
     return value[strspn(value, allowed)] == '\0';
 }
 
-/* Whether a value may be written: numbers in the range with single spaces or tabs between them. */
+/*
+ * Return whether a value may be written to a parameter. Numbers must be in range, and be separated
+ * by single spaces or tabs.
+ */
 static bool is_allowed(const struct parameter *parameter, const char *value)
 {
     unsigned left = parameter->numbers ? parameter->numbers : 1;
@@ -97,7 +102,7 @@ static bool is_allowed(const struct parameter *parameter, const char *value)
     return !*value;
 }
 
-/* What is done on the thread that is in the namespace. */
+/* The arguments and results of the thread that opens or writes parameters in a namespace. */
 struct batch {
     const struct privilege_sysctl *sysctls;
     size_t count;

@@ -1,5 +1,5 @@
 /*
- * Tables of a network namespace in /proc.
+ * Open the IPVS and conntrack tables of a network namespace in /proc.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -18,7 +18,10 @@ struct opening {
     int fd;
 };
 
-/* The file shows the namespace of the thread that opens it. */
+/*
+ * Open the file on a thread that is in the namespace, since the file shows the namespace of the
+ * thread that opens it.
+ */
 static int open_file(void *arg)
 {
     struct opening *opening = arg;

@@ -1,5 +1,6 @@
 /*
- * Work in other network namespaces, and refusals.
+ * Helpers for the privileged operations: run a function in another network namespace, and log
+ * refusals.
  */
 #include <ctype.h>
 #include <errno.h>
@@ -26,7 +27,7 @@ static void *go(void *data)
 {
     struct visit *visit = data;
     int fd = namespace_open(visit->path);
-    /* A namespace of another kind is none that we look for. */
+    /* setns() gives EINVAL if the file is not a network namespace. Report that as ENOENT. */
     visit->error = fd < 0 ? errno : !setns(fd, CLONE_NEWNET) ? 0 : errno == EINVAL ? ENOENT : errno;
     if (fd >= 0)
         close(fd);

@@ -1,5 +1,6 @@
 /*
- * Reading trees of data, typed or not (cli/session.h): by names alone, without modules.
+ * Read libyang data trees by node names alone. This needs no YANG modules, and so works on both
+ * typed and opaque trees (see cli/session.h).
  */
 #ifndef NORIA_VIEW_DATA_H
 #define NORIA_VIEW_DATA_H
@@ -8,31 +9,40 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** The first node of a path of names below a node, "status/quorum-state"; NULL: none. */
+/**
+ * Return the first node at a path of names below a node, such as "status/quorum-state", or NULL if
+ * there is none.
+ */
 struct lyd_node *data_find(const struct lyd_node *node, const char *path);
 
-/** The first of some siblings that has a name; NULL: none. */
+/** Return the first sibling with this name, starting at first, or NULL if there is none. */
 struct lyd_node *data_sibling(const struct lyd_node *first, const char *name);
 
-/** The value of a leaf, by a path as of data_find(). "" if it is not there; belongs to the tree. */
+/**
+ * Return the value of the leaf that data_find() finds, or "" if there is none. The string belongs
+ * to the tree.
+ */
 const char *data_text(const struct lyd_node *node, const char *path);
 
-/** The value of a leaf without the prefix that identities have: "quorum-lost". */
+/** Return the value of an identity leaf without its module prefix, such as "quorum-lost". */
 const char *data_identity(const struct lyd_node *node, const char *path);
 
-/** The value of a leaf that is a number without a sign; 0 if it is not there. */
+/** Return the value of an unsigned integer leaf, or 0 if the leaf is absent. */
 uint64_t data_number(const struct lyd_node *node, const char *path);
 
-/** Whether a leaf has this value. */
+/** Return whether the leaf at a path has this value. */
 bool data_is(const struct lyd_node *node, const char *path, const char *value);
 
-/** How many children of a node have a name. */
+/** Return the number of a node's children that have this name. */
 size_t data_count(const struct lyd_node *node, const char *name);
 
-/** The next of a node's siblings that has its name: for loops over the entries of a list. */
+/**
+ * Return the next sibling with the same name as node, or NULL. Use it to loop over the entries of a
+ * list.
+ */
 struct lyd_node *data_next(const struct lyd_node *node);
 
-/** For loops over the entries of the list or leaf-list `name` below a node, which may be NULL. */
+/** Loop over the entries of the list or leaf-list NAME below NODE. NODE may be NULL. */
 #define DATA_FOR(NODE, NAME, ENTRY)                                                                \
     for (struct lyd_node *ENTRY = data_find(NODE, NAME); ENTRY; ENTRY = data_next(ENTRY))
 

@@ -1,10 +1,10 @@
 /*
- * The tables of the device group's members and services.
+ * Describe the tables that show a device group's members and services.
  */
 #include "view/data.h"
 #include "view/table.h"
 
-/* Versions are shown only if they differ. */
+/* Write a member's version, but only if the members have different versions. */
 static void write_version(FILE *out, const struct view_row *row)
 {
     const char *version = data_text(row->object, "version");
@@ -37,7 +37,9 @@ static const struct view_column columns[] = {
     {0},
 };
 
-/* The members of a service whose leaf has a value. @return How many there are. */
+/*
+ * Write the names of a service's members whose leaf has this value, and return how many there are.
+ */
 static size_t write_members(FILE *out, const struct view_row *row, const char *leaf,
                             const char *value)
 {

@@ -40,7 +40,7 @@ bool view_path_is_within(const char *path, const char *above)
     return !strncmp(path, above, strlen(above));
 }
 
-/* Reading. */
+/* Reading the status. */
 
 enum tone view_tone(const char *status)
 {
@@ -117,7 +117,7 @@ static bool lacks_entries(const struct lyd_node *node)
 
 bool view_status_is_cut(const struct lyd_node *node)
 {
-    /* An agent that does not count notes has no /conditions. */
+    /* An older agent that has no number-of-notes has no /noria-alarms:conditions either. */
     return data_find(node, "number-of-notes") && lacks_entries(node);
 }
 
@@ -154,9 +154,9 @@ void view_status_free(struct view_status *node_status)
     *node_status = (struct view_status){0};
 }
 
-/* Looking up. */
+/* Looking up the status of areas and objects. */
 
-/* Whether two names or paths begin with the same name. */
+/* Return whether two names or paths have the same first component. */
 static bool is_same_area(const char *one, const char *other)
 {
     const size_t length = strcspn(one, VIEW_STEP);
@@ -172,7 +172,8 @@ enum tone view_area_tone(const struct view_status *node_status, const char *area
         return TONE_NONE;
     }
     if (!area ||
-        !data_find(node_status->node, "area")) /* access control may hide the areas alone */
+        !data_find(node_status->node,
+                   "area")) /* Access control may hide the areas but not the overall status. */
         return view_tone(data_text(node_status->node, "status"));
     DATA_FOR(node_status->node, "area", entry)
         if (is_same_area(area, data_text(entry, "name")))
@@ -198,7 +199,10 @@ const char *view_headline(const struct view_status *node_status, enum tone tone)
                                    : "All is well";
 }
 
-/* The place in by_path of the first condition at or below the beginning of a path. */
+/*
+ * Binary search: return the index in by_path of the first condition at or below the path that
+ * consists of the first length bytes of path.
+ */
 static size_t find_first(const struct view_status *node_status, const char *path, size_t length)
 {
     size_t low = 0;
@@ -212,14 +216,17 @@ static size_t find_first(const struct view_status *node_status, const char *path
     return low;
 }
 
-/* The heavier of two conditions. @param other May be NULL. */
+/*
+ * Return the more severe of two conditions, which is the earlier one in the array. other may be
+ * NULL.
+ */
 static const struct view_condition *heavier(const struct view_condition *one,
                                             const struct view_condition *other)
 {
     return other && other < one ? other : one;
 }
 
-/* The heaviest condition of a nature above a path, or NULL. */
+/* Return the most severe condition of this nature on any ancestor of a path, or NULL. */
 static const struct view_condition *find_above(const struct view_status *node_status,
                                                const char *path, const char *nature)
 {

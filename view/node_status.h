@@ -1,8 +1,10 @@
 /*
- * The agent's status as the command and the page read it, and what it says of one object.
+ * Parse the agent's status for the noria command and the status page, and look up the status of
+ * single objects in it.
  *
- * Nothing is judged here: all comes from the agent's conditions. Plain values of one thread, which
- * borrow from the trees that they were made of.
+ * This code makes no judgement of its own: everything comes from the agent's conditions. The
+ * structs are plain values for use by one thread, and point into the data trees that they were made
+ * from.
  */
 #ifndef NORIA_VIEW_NODE_STATUS_H
 #define NORIA_VIEW_NODE_STATUS_H
@@ -10,86 +12,116 @@
 #include <libyang/libyang.h>
 #include <stdbool.h>
 
-/** Separates the names and keys of a view's path. No value of YANG has it. */
+/**
+ * The separator between the names and keys in a path from view_path(). No YANG value can contain
+ * this character.
+ */
 #define VIEW_STEP "\1"
 
-/** How something is drawn, the lightest first. */
+/** The severity that decides how something is displayed, from the least to the most severe. */
 enum tone {
-    TONE_NONE, /**< The status does not tell. */
+    TONE_NONE, /**< The status is unknown. */
     TONE_WELL,
-    TONE_NOTED, /**< Ordered or pending: no fault. */
+    TONE_NOTED, /**< An operator's order or a pending change, which is not a fault. */
     TONE_WARNING,
     TONE_CRITICAL,
 };
 
-/** A reason or a note. Texts are borrowed, and never NULL. */
+/**
+ * One condition in the agent's status: a fault (a "reason") or a note. The const strings point into
+ * the data tree or are static, and are never NULL.
+ */
 struct view_condition {
     enum tone tone;
     bool alarm;
     const char *resource, *area, *kind, *nature, *text;
-    char state[48]; /**< Its word; the kind in words, if the agent names none. */
-    bool worded;    /**< The agent has named the word. */
-    char *path;     /**< The resource as view_path() gives it. Owned. */
+    /** The state to display. If the agent gives none, this is the kind, with spaces for hyphens. */
+    char state[48];
+    bool worded; /**< The agent has supplied state itself. */
+    char *path;  /**< The resource, converted by view_path(). Owned by this struct. */
 };
 
-/** A status. End it with view_status_free(). */
+/** The node's status and its conditions. Free it with view_status_free(). */
 struct view_status {
-    const struct lyd_node *node;       /**< /noria-alarms:verdict, or NULL. */
-    bool whole;                        /**< No condition is cut off or hidden. */
-    struct view_condition *conditions; /**< The heaviest first. */
+    const struct lyd_node *node; /**< /noria-alarms:verdict, or NULL. */
+    bool whole; /**< The list is complete: no condition has been cut off or hidden. */
+    struct view_condition *conditions; /**< Ordered with the most severe first. */
     struct view_condition **by_path;
     size_t count, room;
 };
 
-/** What a status says of one object. */
+/** The status of one object, as derived from the node's conditions. */
 struct view_standing {
-    enum tone tone; /**< Also by faults below it, and by what is unknown or pending above it. */
-    bool known;     /**< The object has no fault that the conditions at hand do not name. */
-    const struct view_condition *own;   /**< What is unknown above, else its heaviest; or NULL. */
-    const struct view_condition *cause; /**< What gives the tone; or NULL. */
+    /**
+     * The object's severity. It includes faults below the object, and unknown or pending conditions
+     * above it.
+     */
+    enum tone tone;
+    bool known; /**< The available conditions are sure to include every fault of the object. */
+    /**
+     * An "unknown" condition above the object, or else the object's most severe condition, or NULL.
+     */
+    const struct view_condition *own;
+    const struct view_condition *cause; /**< The condition that determines tone, or NULL. */
 };
 
 /**
- * Read a status. Each of the containers may be NULL.
- * @param conditions /noria-alarms:conditions, which then stands for the status's own lists.
- * @param alarms /ietf-alarms:alarms, whose active alarms stand in if there is no status.
- * @return false for want of memory.
+ * Fill in a view_status from the agent's data. Each of the three containers may be NULL.
+ * @param conditions /noria-alarms:conditions. If given, it replaces the lists in node, which may be
+ *     truncated.
+ * @param alarms /ietf-alarms:alarms. Its active alarms serve as the conditions if there is no
+ *     status.
+ * @return False if out of memory.
  */
 bool view_status_read(struct view_status *node_status, const struct lyd_node *node,
                       const struct lyd_node *conditions, const struct lyd_node *alarms);
 
-/** Free what a status owns, and empty it. */
+/** Free what a view_status owns, and leave it empty. */
 void view_status_free(struct view_status *node_status);
 
-/** Whether the lists of /noria-alarms:verdict are cut, and /noria-alarms:conditions has more. */
+/**
+ * Return whether the lists in /noria-alarms:verdict are truncated, and the rest can be read from
+ * /noria-alarms:conditions.
+ */
 bool view_status_is_cut(const struct lyd_node *node);
 
-/** The tone of "well", "warning" or "critical"; TONE_NONE for any other text. */
+/**
+ * Return the tone for the status "well", "warning" or "critical", and TONE_NONE for any other text.
+ */
 enum tone view_tone(const char *status);
 
 /**
- * How an area is. Without a status, that is TONE_NONE unless an alarm says worse.
- * @param area The name of a top-level container, or a view's path below it. NULL: the node.
+ * Return the severity of one area of the node. If the agent gives no status, the result is that of
+ * the area's worst alarm, or else TONE_NONE.
+ * @param area The name of a top-level container, or a path from view_path() below one. NULL means
+ *     the whole node.
  */
 enum tone view_area_tone(const struct view_status *node_status, const char *area);
 
-/** How the node is for the reader, who is not told that all is well if alarms are hidden. */
+/**
+ * Return the severity of the whole node. If access control hides the alarms from the reader, return
+ * TONE_NONE rather than TONE_WELL.
+ */
 enum tone view_node_tone(const struct view_status *node_status, const struct lyd_node *alarms);
 
-/** The status in one line. Borrowed or static. @param tone As view_node_tone() gives it. */
+/**
+ * Return a one-line summary of the status. The string points into the data tree, or is static.
+ * @param tone The result of view_node_tone().
+ */
 const char *view_headline(const struct view_status *node_status, enum tone tone);
 
 /**
- * An instance path as its names and keys, each followed by VIEW_STEP. Containers named "status" are
- * left out, so that an object has one path in the configuration and in the state.
- * @return To be freed; NULL for want of memory.
+ * Convert a YANG instance path into its node names and key values, each followed by VIEW_STEP.
+ * Containers named "status" are left out, so that an object has the same path in the configuration
+ * and in the state.
+ * @return The path, which the caller frees, or NULL if out of memory.
  */
 char *view_path(const char *resource);
 
-/** Whether a view's path is another one, or lies below it. */
+/** Return whether path equals above or lies below it. Both are paths from view_path(). */
 bool view_path_is_within(const char *path, const char *above);
 
-/** Look an object up. @param path As view_path() gives it. */
+/** Return the status of the object with this path, which must be in the form of view_path(). */
 struct view_standing view_standing_of(const struct view_status *node_status, const char *path);
 
 #endif

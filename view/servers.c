@@ -1,5 +1,6 @@
 /*
- * The tables of virtual and real servers, whose state comes from the engines ipvs and health.
+ * Describe the tables of virtual servers and real servers. Their state comes from the backends ipvs
+ * and health.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -76,7 +77,10 @@ size_t view_faulty_servers(const struct view_status *node_status, char **names, 
     return count;
 }
 
-/* What an operator said, or what the check that failed has met. */
+/*
+ * Write the WHY cell of a real server: the reason of an operator's order, or else the error of a
+ * failed health check.
+ */
 static void write_why(FILE *out, const struct view_row *row)
 {
     const char *why = data_text(row->object, "order/reason");

@@ -9,7 +9,7 @@
 #include "view/format.h"
 #include "view/template.h"
 
-/* Texts. */
+/* Expanding templates. */
 
 static void write_entries(FILE *out, const struct lyd_node *node, const char *format)
 {
@@ -47,7 +47,7 @@ static void write_value(FILE *out, const struct lyd_node *node, const char *form
         write_entries(out, node, format);
 }
 
-/* @return Whether the row has a state. */
+/* Write the placeholder {*}, the row's state. Return whether the row has a state. */
 static bool write_state(FILE *out, const struct view_row *row)
 {
     const struct view_table *table = row->table;
@@ -56,7 +56,10 @@ static bool write_state(FILE *out, const struct view_row *row)
     const struct view_condition *condition = row->standing.own;
     if (!condition && (table->wording == WORD_OF_PARTS || !*state))
         condition = row->standing.cause;
-    /* An older agent names no word. "down" is better than "real server down" or "volume order". */
+    /*
+     * An older agent gives a condition no state, so its kind is used. Prefer the engine's state
+     * then: "down" reads better than "real server down" or "volume order".
+     */
     if (condition && !condition->worded && *state &&
         (strstr(condition->state, state) ||
          (table->wording == WORD_OF_PARTS && data_find(row->object, "order/kind"))))
@@ -74,7 +77,10 @@ static bool write_state(FILE *out, const struct view_row *row)
     return there;
 }
 
-/* @return Whether the row has a text in the column. */
+/*
+ * Write the placeholder {#HEADING}, the row's text in that column. Return whether there is any
+ * text.
+ */
 static bool write_column(FILE *out, const struct view_row *row, const char *heading)
 {
     const struct view_column *column = row->table->columns;
@@ -143,9 +149,9 @@ char *view_text(const struct view_row *row, const char *template)
     return view_cell(row, &(struct view_column){.text = template});
 }
 
-/* Rows. */
+/* Collecting rows. */
 
-/* One walk from a top-level node to the objects of a table. */
+/* The state of one walk from a top-level node down to the objects of a table. */
 struct walk {
     struct view_rows *rows;
     const struct view_table *table;
@@ -186,7 +192,11 @@ static void add_object(const struct walk *walk, const struct lyd_node *object, c
     }
 }
 
-/* Follow the rest of the table's path. @param above The view's path of the node's parent. */
+/*
+ * Match a node against the remaining steps of the table's path, and add rows for the objects at its
+ * end.
+ * @param above The path of the node's parent, in the form of view_path().
+ */
 static void walk_node(const struct walk *walk, const struct lyd_node *node, const char *steps,
                       const char *above)
 {

@@ -1,17 +1,19 @@
 /*
- * Tables of the node's state, described once as data, for the command and for the status page.
+ * Describe the tables of the node's state once, as data, for both the noria command and the status
+ * page.
  *
- * A description reads nodes by name alone, as the command has replies without a schema. Its texts
- * are templates (template.h) with these leaves:
+ * A description refers to nodes by name alone, because the command reads replies without a schema.
+ * Its texts are templates (template.h) with the placeholders below. A placeholder can be "missing",
+ * which makes the template skip the alternative or the [...] around it.
  *
- *   {a/b}       a leaf below the row's object; {a/b:FORMAT} in a format of table.c, such as "age"
- *   {a/b?}      writes nothing, and is missing if the leaf is
- *   {a/b=VALUE} writes nothing, and is missing unless the leaf has the value; != is the opposite
- *   {#HEADING}  the text of a column
- *   {*}         the row's state: the word of its condition, else the table's `state`
- *   {!}         writes nothing, and is missing unless the status would name a fault of the row
+ *   {a/b}       a leaf below the row's object; {a/b:FORMAT} uses a format of table.c, such as "age"
+ *   {a/b?}      writes nothing; missing if the leaf is absent
+ *   {a/b=VALUE} writes nothing; missing unless the leaf has the value; != is the opposite
+ *   {#HEADING}  the text of the column with this heading
+ *   {*}         the row's state: that of its condition, or else the table's `state`
+ *   {!}         writes nothing; missing unless the status is sure to list any fault of the row
  *
- * Pure functions, apart from the clock; any thread.
+ * The functions are pure, except that they read the clock. Any thread.
  */
 #ifndef NORIA_VIEW_TABLE_H
 #define NORIA_VIEW_TABLE_H
@@ -20,105 +22,146 @@
 
 #include "view/node_status.h"
 
-/** What becomes of a text for which a narrow terminal has no room. */
+/** What happens to a column's text if the terminal is too narrow for the table. */
 enum shrink {
-    SHRINK_NOT,   /**< The column keeps its width. */
-    SHRINK_CUT,   /**< It is cut. */
-    SHRINK_WRAP,  /**< It goes on in the next line. */
-    SHRINK_BELOW, /**< Of the last column: it stands below the row, whole, and can be copied. */
-    SHRINK_SPARE, /**< It is cut before all others, and then left out. */
-    SHRINK_LATE,  /**< It is cut when the others are as narrow as they can be. */
+    SHRINK_NOT,  /**< The column keeps its width. */
+    SHRINK_CUT,  /**< The text is truncated. */
+    SHRINK_WRAP, /**< The text wraps to the next line. */
+    /** Only for the last column: the text goes below the row, unbroken so that it can be copied. */
+    SHRINK_BELOW,
+    SHRINK_SPARE, /**< The column is truncated before all others, and then left out. */
+    /** The text is truncated only after all other columns have reached their minimum. */
+    SHRINK_LATE,
 };
 
 /** The colour of a cell. */
 enum ink {
     INK_PLAIN,
     INK_NAME,
-    INK_STATE,  /**< The row's tone. */
-    INK_STATUS, /**< The tone that its text names: another node's status. */
+    INK_STATE, /**< Colour by the severity of the row's object. */
+    /** Colour by the status that the cell's text names, such as another node's status. */
+    INK_STATUS,
 };
 
-/** How a condition's word and the engine's own state make a row's state. */
+/** How a row's state is built from the state of its condition and from the engine's own state. */
 enum wording {
-    WORD_REPLACES, /**< "quorum lost" */
-    WORD_FOLLOWS,  /**< "backup, handed over": the engine's state is a role, and still matters. */
-    WORD_OF_PARTS, /**< As WORD_REPLACES, also by a fault below: the parts have no rows. */
+    WORD_REPLACES, /**< The condition's state replaces the engine's, as in "quorum lost". */
+    /**
+     * The condition's state follows the engine's, as in "backup, handed over". The engine's state
+     * is a role, which still matters.
+     */
+    WORD_FOLLOWS,
+    /**
+     * Like WORD_REPLACES, but a fault of a part of the object counts too, since the parts have no
+     * rows.
+     */
+    WORD_OF_PARTS,
 };
 
 struct view_row;
 
-/** A column in the terminal. */
+/** A column of a table in the terminal. */
 struct view_column {
     const char *heading;
-    const char *text;                                    /**< A template... */
-    void (*cell)(FILE *out, const struct view_row *row); /**< ... or a function. */
+    const char *text; /**< The cell's template. */
+    /** Alternatively, a function that writes the cell. */
+    void (*cell)(FILE *out, const struct view_row *row);
     enum ink ink;
     enum shrink shrinks;
     bool right;
-    bool once; /**< It is empty in the further rows of one entry of parts[0]. */
+    bool once; /**< Fill the cell only in the first row of each entry of the table's parts[0]. */
 };
 
-/** A table. Each template may be NULL. */
+/** The description of a table. Each of its templates may be NULL. */
 struct view_table {
-    /** The nodes that are its objects, with the keys of lists: "vrrp/instance[name]". */
+    /**
+     * The path of the nodes that the table shows, with the keys of lists: "vrrp/instance[name]".
+     */
     const char *objects;
     /**
-     * Up to two lists in an object. It gets a row for each entry, or pair of entries, which a
-     * template reads as {volume/size}. The page has one row for each entry of the first list.
+     * The names of up to two lists inside each object. The object gets a row for each entry, or for
+     * each pair of entries. A template reads an entry's leaves as in {volume/size}. The status page
+     * has one row for each entry of the first list.
      */
     const char *parts[2];
-    const char *when;  /**< An object has rows only if this template has its leaves. */
-    const char *state; /**< The engine's own state. */
-    const char *well;  /**< A row has the tone "well" only if this template has its leaves. */
+    /** An object gets rows only if no placeholder of this template is missing. */
+    const char *when;
+    const char *state; /**< The template for the engine's own state of an object. */
+    /** A row is shown as well only if no placeholder of this template is missing. */
+    const char *well;
     enum wording wording;
-    const char *more; /**< The table can be long. These words follow "and 3 more". */
-    bool detail;      /**< 'noria status' leaves it out. */
+    /** If set, a long table may be truncated. This text then follows "and 3 more". */
+    const char *more;
+    bool detail; /**< 'noria status' leaves this table out. */
 
-    const struct view_column *columns; /**< In the terminal, ended by one without a heading... */
-    const char *line;                  /**< ... or one line for each row. */
-    const char *name, *about, *why;    /**< On the page, which leaves out a table without a name. */
+    /** The columns in the terminal, ending with one that has no heading. */
+    const struct view_column *columns;
+    const char *line; /**< Alternatively, the template of one line for each row. */
+    /** The templates for the status page, which leaves the table out if name is NULL. */
+    const char *name, *about, *why;
 };
 
-/** The sentence for an event in 'noria log'. In a table, the first row that fits counts. */
+/**
+ * The sentence that 'noria log' prints for an event. In a table of these, the first matching row is
+ * used.
+ */
 struct event_sentence {
-    const char *event;        /**< The notification's name; NULL ends a table. */
-    const char *leaf, *value; /**< The row fits if the leaf has the value ("*": any); or NULL. */
-    const char *text;         /**< A template; {@} is the address with its port. */
+    const char *event; /**< The notification's name; NULL ends a table. */
+    /**
+     * The row matches only if this leaf has this value; "*" matches any value. A NULL leaf always
+     * matches.
+     */
+    const char *leaf, *value;
+    const char *text; /**< A template, in which {@} stands for the address and port. */
 };
 
-/** All that is shown of an engine, which defines it in backends/NAME/status/view.c. */
+/**
+ * Everything that the command and the status page show of one engine. The engine defines it in
+ * backends/NAME/status/view.c.
+ */
 struct view_section {
-    const char *container; /**< The path of its top-level container. */
-    const char *areas[2];  /**< Of the status, which give its status. The second may be NULL. */
-    const char *filter;    /**< A subtree filter for what its tables read. */
-    const struct view_table *tables; /**< Ended by one without objects. */
-    const char *id, *title;          /**< On the page. */
-    const char *command, *summary;   /**< Its command and the line of --help; or NULL. */
-    const char *nothing;             /**< What the command says if there is no row. */
+    const char *container; /**< The path of the engine's top-level container. */
+    /**
+     * The areas of the node's status that determine this section's status. The second may be NULL.
+     */
+    const char *areas[2];
+    const char *filter;              /**< A subtree filter that selects the data for the tables. */
+    const struct view_table *tables; /**< An array that ends with a table whose objects is NULL. */
+    const char *id, *title;          /**< The section's ID and title on the status page. */
+    /** The section's noria command and its line in --help. May be NULL. */
+    const char *command, *summary;
+    const char *nothing; /**< The message that the command prints if there are no rows. */
     const char *witness; /**< A leaf without which `nothing` is not known to be true; or NULL. */
     const struct event_sentence *sentences; /**< May be NULL. */
 };
 
-/** The engines' sections in their order, ended by NULL (backends/registry.cmake). */
+/**
+ * The sections of all engines in display order, ending with NULL. The list comes from
+ * backends/registry.cmake.
+ */
 extern const struct view_section *const view_registry[];
 
-/** The sections that are no single engine's: servers.c and group.c. */
+/** The sections that belong to no single engine. They are defined in servers.c and group.c. */
 extern const struct view_section view_servers, view_group;
 
-/** The real servers of virtual servers. */
+/** The table of the real servers of virtual servers. */
 extern const struct view_table view_real_servers;
 
-/** The view's path of a virtual server, up to its name. */
+/** The prefix of a virtual server's path in the form of view_path(). The name follows it. */
 #define SERVERS_PATH "virtual-servers" VIEW_STEP "virtual-server" VIEW_STEP
 
 /**
- * Find the virtual servers that need a look, where there are too many to read them all.
- * @param[out] names Those of the heaviest faults, each to be freed.
- * @return How many there are.
+ * Find the virtual servers that have faults, for use when there are too many virtual servers to
+ * read them all.
+ * @param[out] names The names of those with the most severe faults. The caller frees each name.
+ * @return The number of names, no more than most.
  */
 size_t view_faulty_servers(const struct view_status *node_status, char **names, size_t most);
 
-/** What the table of virtual servers reads of one, behind its name. */
+/**
+ * The part of a subtree filter that selects what the table shows of a virtual server, apart from
+ * its name.
+ */
 #define FILTER_SERVER                                                                              \
     "<description/><enabled/><order/><address/><port/><protocol/><firewall-mark/><member/>"        \
     "<oper-status/><statistics/><health xmlns=\"urn:noria:yang:noria-health\"><status/></health>"  \
@@ -127,7 +170,7 @@ size_t view_faulty_servers(const struct view_status *node_status, char **names, 
 #define FILTER_SERVERS_BEGIN "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\">"
 #define FILTER_SERVERS_END "</virtual-servers>"
 
-/** A row. It borrows all that it points to. */
+/** One row of a table. It owns nothing that it points to. */
 struct view_row {
     const struct view_table *table;
     const struct lyd_node *object, *parts[2];
@@ -136,24 +179,32 @@ struct view_row {
     size_t place;
 };
 
-/** Rows. Begin with {0}; free the list. */
+/** A list of rows. Initialise it with {0}, and free its member list with free(). */
 struct view_rows {
     struct view_row *list;
     size_t count, room;
     bool failed; /**< Memory has run out. */
 };
 
-/** Add the rows that a table has in a tree. @param top A top-level node; may be NULL. */
+/**
+ * Append the rows that a table has for a data tree.
+ * @param top A top-level node of the tree. May be NULL.
+ */
 void view_rows_add(struct view_rows *rows, const struct view_table *table,
                    const struct lyd_node *top, const struct view_status *node_status);
 
-/** Put the rows that need a look first, and those without a fault in their former order. */
+/**
+ * Sort the rows with faults to the front, the most severe first. The other rows keep their order.
+ */
 void view_rows_sort(struct view_rows *rows);
 
-/** Fill a template in. @param template NULL is "". @return To be freed; NULL: no memory. */
+/**
+ * Expand a template for a row. A NULL template gives an empty string.
+ * @return The text, which the caller frees, or NULL if out of memory.
+ */
 char *view_text(const struct view_row *row, const char *template);
 
-/** The text of a cell. @return As view_text(). */
+/** Return the text of a cell, which the caller frees, or NULL if out of memory. */
 char *view_cell(const struct view_row *row, const struct view_column *column);
 
 #endif

@@ -2,7 +2,9 @@
 
 #include <string.h>
 
-/* Find the next of some marks outside brackets, or the end of the text. */
+/*
+ * Return the next of the characters in marks that is outside brackets, or else the end of the text.
+ */
 static const char *find_mark(const char *at, const char *marks)
 {
     for (int depth = 0; *at && (depth || !strchr(marks, *at)); at++)
@@ -10,7 +12,11 @@ static const char *find_mark(const char *at, const char *marks)
     return at;
 }
 
-/* Write one alternative. @param out NULL: only look. @return Whether all its leaves are there. */
+/*
+ * Write one alternative of a template.
+ * @param out The stream, or NULL to check only whether the alternative can be expanded.
+ * @return Whether none of its leaves is missing.
+ */
 static bool write_alternative(FILE *out, const char *at, template_leaf *leaf, const void *arg)
 {
     for (const char *end = find_mark(at, "|]"); at < end; at++) {

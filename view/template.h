@@ -1,8 +1,9 @@
 /*
- * Templates: text with the values of leaves in it. Pure functions, for any thread.
+ * Expand templates, which are texts with placeholders for the values of leaves. The functions are
+ * pure, and any thread may call them.
  *
- * {NAME} is a leaf. [...] is left out if a leaf in it is missing. Of the alternatives A|B|C, the
- * first one that has all its leaves is written.
+ * {NAME} is replaced by a leaf's value. A part in [...] is left out if a leaf in it is missing. Of
+ * the alternatives A|B|C, the first one with no missing leaf is written.
  */
 #ifndef NORIA_VIEW_TEMPLATE_H
 #define NORIA_VIEW_TEMPLATE_H
@@ -10,13 +11,17 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/** Write the leaf that braces name. @param out NULL: only look. @return Whether it is there. */
+/**
+ * The callback that writes the value of the placeholder {name}.
+ * @param out The stream, or NULL to check only whether the value exists.
+ * @return Whether the value exists.
+ */
 typedef bool template_leaf(FILE *out, const char *name, const void *arg);
 
 /**
- * Write a template.
- * @param out NULL: only look.
- * @return Whether an alternative has all its leaves. If none has, nothing is written.
+ * Expand a template, and write the result.
+ * @param out The stream, or NULL to check only whether the template can be expanded.
+ * @return Whether any alternative has all of its leaves. If none has, nothing is written.
  */
 bool template_write(FILE *out, const char *template, template_leaf *leaf, const void *arg);
 

@@ -1,12 +1,13 @@
 /*
  * Access control: who may do what (RFC 8341, NACM).
  *
- * A request first begins an access: the rules in force, and those of them that are for its user.
- * All that it does is held against that; a commit that changes the rules meanwhile is for the
- * requests after it. An access is a plain value of one thread.
+ * Each request starts by making a struct access, which holds the rules in force and selects those
+ * that apply to the request's user. The whole request is checked against these rules: a commit that
+ * changes the rules meanwhile affects only later requests. A struct access is a plain value that
+ * one thread uses.
  *
- * The session of root over the local socket is the recovery session: it is never controlled, so
- * that nobody is locked out for good.
+ * The session of root over the local socket is the recovery session. Access control never applies
+ * to it, so that nobody is locked out for good.
  */
 #ifndef NORIA_ACCESS_ACCESS_H
 #define NORIA_ACCESS_ACCESS_H
@@ -18,120 +19,150 @@ struct agent;
 struct access_control;
 struct origin;
 
-/** The user of a node that has logged in by a token of the device group. It may only join. */
+/**
+ * The user name given to a node that has logged in with a device group's token. This user may only
+ * join the group.
+ */
 #define ACCESS_INVITED_USER "(invited node)"
 
-/** What was denied since the agent's start (RFC 8341, 3.4). */
+/** Counters of the requests that were denied since the agent started (RFC 8341, 3.4). */
 enum access_counter { DENIED_OPERATIONS, DENIED_DATA_WRITES, DENIED_NOTIFICATIONS, DENIED_COUNT };
 
-/** What holds for a request. */
+/** The access rules that apply to one request. */
 struct access {
-    const char *user;           /**< Borrowed. */
-    bool all;                   /**< Everything is permitted: NACM is off, or for recovery. */
-    struct access_rules *rules; /**< One reference. */
-    const struct rule **own;    /**< The rules for the user's groups, in order. Array owned. */
+    const char *user; /**< Borrowed. */
+    bool all; /**< Everything is permitted, because NACM is off or this is the recovery session. */
+    struct access_rules *rules; /**< All rules; holds one reference. */
+    /** The rules for the user's groups, in order. The struct owns the array. */
+    const struct rule **own;
     size_t own_count;
-    struct access_control *control; /**< Counts what is denied; NULL: nobody does. */
-    unsigned char *known; /**< By unit: rights of which it is known whether the user has them... */
-    unsigned char *covered; /**< ... on all that the unit holds. Both owned. */
+    struct access_control *control; /**< Counts the denials. May be NULL. */
+    /** For each configuration unit, the rights whose bit in 'covered' has been computed. Owned. */
+    unsigned char *known;
+    /** For each configuration unit, the rights that the user has on all of its nodes. Owned. */
+    unsigned char *covered;
 };
 
 /* backend.c */
 
 /**
- * Begin the access of a request by the rules in force. Any thread.
+ * Set up the access checks for one request, using the rules in force. Any thread.
  * @param user Login name; borrowed until access_end().
- * @param recovery It is the recovery session's.
- * @param[out] access To be ended with access_end(), also after a failure.
+ * @param recovery True if the request comes from the recovery session, which may do everything.
+ * @param[out] access Free it with access_end(), even after a failure.
  */
 enum outcome access_begin(struct agent *agent, const char *user, bool recovery,
                           struct access *access, struct error *err);
 
-/** access_begin() for who asks, with the external groups of that session. Any thread. */
+/**
+ * Like access_begin(), but take the user from the request's origin, and include the external groups
+ * of the origin's session. Any thread.
+ */
 enum outcome access_begin_for(struct agent *agent, const struct origin *origin,
                               struct access *access, struct error *err);
 
-/** The groups that the transport reports for a session (RFC 8341, 3.3.2). The session owns it. */
+/**
+ * The groups that the transport reports for a session (RFC 8341, 3.3.2). The session owns this
+ * struct.
+ */
 struct external_groups {
     uint32_t session;
     char **names;                 /**< Ended by NULL. */
-    struct external_groups *next; /**< Access control's. */
+    struct external_groups *next; /**< Private to access control. */
 };
 
-/** Let groups count for their session. Any thread. @param groups Borrowed until they are removed.
+/**
+ * Register the external groups of a session, so that its access checks use them. Any thread.
+ * @param groups Borrowed until access_remove_groups().
  */
 void access_add_groups(struct agent *agent, struct external_groups *groups);
 
-/** Let them count no more. Any thread. */
+/** Unregister groups that access_add_groups() has registered. Any thread. */
 void access_remove_groups(struct agent *agent, struct external_groups *groups);
 
-/** Count a denial, and log it. @param what What was denied; no secrets. Any thread. */
+/**
+ * Count a denial, and log it. Any thread.
+ * @param what Describes what was denied. It must contain no secrets.
+ */
 void access_denied(const struct access *access, enum access_counter counter, const char *what);
 
 /* access.c */
 
-/** access_begin() for given rules; unit_count is the schema's. */
+/**
+ * Like access_begin(), but use the given rules. unit_count is the number of units in the schema.
+ */
 enum outcome access_begin_with(struct access_rules *rules, size_t unit_count, const char *user,
                                bool recovery, struct access *access, struct error *err);
 
-/** Pick the rules of an access anew, for a user who is also in some external groups. */
+/** Select the user's rules again, this time including the rules for the given external groups. */
 enum outcome access_take_groups(struct access *access, char *const *external, struct error *err);
 
 /** Free what an access owns, and empty it. */
 void access_end(struct access *access);
 
 /**
- * Whether an operation (or an action, in its data) may be executed. Does not count. Stricter than
- * RFC 8341: exec-default permits no operation with an effect, but locks, commits and copies to a
- * user who may write something.
+ * Whether the user may execute an rpc or an action. An action is passed within its data tree. A
+ * denial is not counted.
+ *
+ * This is stricter than RFC 8341: exec-default alone does not permit operations that have an
+ * effect. As an exception, it permits locks, commits and copies to a user who may write something.
  */
 bool access_executes(const struct access *access, const struct lyd_node *operation);
 
-/** The same without exec-default: a rule has to permit it. */
+/**
+ * Whether a rule explicitly permits the user to execute an operation. Unlike access_executes(),
+ * this ignores exec-default.
+ */
 bool access_executes_by_rule(const struct access *access, const struct lyd_node *operation);
 
-/** Whether a notification (in its data, if it is of a node) may be received. Does not count. */
+/**
+ * Whether the user may receive a notification. A notification that belongs to a data node is passed
+ * within its data tree. A denial is not counted.
+ */
 bool access_receives(const struct access *access, const struct lyd_node *notification);
 
 /**
- * Whether there is a right to a node. What is above it is not looked at: a node can be read if this
- * is true of it and of all that are above it.
- * @param node In its tree up to the top.
+ * Whether the user has a right on one node. The rights on its ancestors are not checked: a node is
+ * readable only if this function returns true for the node and for all its ancestors.
+ * @param node Must be linked to its ancestors, up to the top level.
  */
 bool access_allows(const struct access *access, const struct lyd_node *node,
                    enum access_right right);
 
-/** Whether a node can be read: itself, and all above it. */
+/** Whether the user may read a node and all its ancestors. */
 bool access_reads(const struct access *access, const struct lyd_node *node);
 
 /**
- * Whether there is a right to all that a unit holds or will hold; if not, its nodes are to be asked
- * about one by one. It is found out once for each unit.
+ * Whether the user has a right on every node that a configuration unit holds or could hold. If not,
+ * the caller must check the nodes one by one. The result is cached for each unit.
  */
 bool access_covers(struct access *access, const struct unit *unit, enum access_right right);
 
 /**
- * Remove what cannot be read from a tree. An entry of a list whose key cannot be read is removed
- * whole.
- * @return Whether the top is left; if not, the tree is freed.
+ * Remove from a tree all nodes that the user may not read. A list entry whose key is unreadable is
+ * removed entirely.
+ * @return true if the top node remains; false if the whole tree has been freed.
  */
 bool access_prune(const struct access *access, struct lyd_node *top);
 
 /* changes.c */
 
 /**
- * Whether a user may change a configuration in this way: each node that is created, changed or
- * deleted is looked at, and no other one (RFC 8341, 3.2.5 to 3.2.8). Defaults that are in use are
- * no nodes here; what goes because another case of its choice comes needs no right.
- * @return REFUSED (access-denied), counted; the error names nothing that the user cannot read.
+ * Check that the user may change the configuration from 'before' to 'after'. Only the nodes that
+ * are created, changed or deleted are checked (RFC 8341, 3.2.5 to 3.2.8). Implicit default values
+ * do not count as nodes. No right is needed for a node that disappears because another case of its
+ * choice is created.
+ * @return REFUSED (access-denied), and the denial is counted. The error names nothing that the user
+ *     cannot read.
  */
 enum outcome access_check_changes(struct access *access, const struct snapshot *before,
                                   const struct snapshot *after, struct error *err);
 
 /**
- * Whether a user may change the member rows (member_rows.h) that differ: each takes the right to
- * write all of the unit that it names. Else a right to rows would be a right to every hook.
- * @return REFUSED (access-denied), counted.
+ * Check that the user may change the member rows (per-member settings, member_rows.h) that differ
+ * between two snapshots. Changing a row needs the right to write the whole unit that the row refers
+ * to. Otherwise a user who may write rows could set any hook through them.
+ * @return REFUSED (access-denied), and the denial is counted.
  */
 enum outcome access_check_rows(struct access *access, const struct schema *schema,
                                const struct snapshot *before, const struct snapshot *after,
@@ -140,9 +171,10 @@ enum outcome access_check_rows(struct access *access, const struct schema *schem
 /* way_in.c */
 
 /**
- * Whether an administrator can still get in: over SSH, and with the right to change the rules of
- * access. It is asked of those who are not root on the node, for whom there is always a way.
- * @return REFUSED if there was such a way before, and would be none after.
+ * Check that a change does not lock out the administrators: somebody must still be able to log in
+ * over SSH and change the access rules. The check is for users other than the node's root, who can
+ * always get in.
+ * @return REFUSED if such a login was possible before the change, and would be impossible after it.
  */
 enum outcome access_check_way_in(const struct schema *schema, const struct snapshot *before,
                                  const struct snapshot *after, struct error *err);
@@ -150,25 +182,27 @@ enum outcome access_check_way_in(const struct schema *schema, const struct snaps
 /* changes.c */
 
 /**
- * What a user can read of a configuration, as a copy-config takes it (RFC 8341, 3.2.7).
- * @param[out] visible With one reference; the snapshot itself if the user reads all of it.
+ * Make a snapshot of the part of a configuration that the user may read, as the source of a
+ * copy-config (RFC 8341, 3.2.7).
+ * @param[out] visible Gets one reference. It is the input snapshot itself if the user may read all
+ *     of it.
  */
 enum outcome access_visible(struct access *access, const struct snapshot *snapshot,
                             struct snapshot **visible, struct error *err);
 
 /**
- * Whether a user may name the secrets that an edit has: it takes the right to read or to write
- * each, also where the edit changes nothing. Else the answer would confirm a guess.
- * @param edit The edit, first top-level node.
- * @return REFUSED (access-denied), counted.
+ * Check that the user may read or write each secret that appears in an edit, even if the edit does
+ * not change the secret. Otherwise the reply would reveal whether a guessed value is right.
+ * @param edit The first top-level node of the edit.
+ * @return REFUSED (access-denied), and the denial is counted.
  */
 enum outcome access_check_secrets(const struct access *access, const struct lyd_node *edit,
                                   struct error *err);
 
 /**
- * An edit was refused because of what exists or does not: say that access is denied instead, to
- * those who may neither see nor make the difference.
- * @param edit The edit, first top-level node.
+ * Replace a data-exists or data-missing error with access-denied if the user may neither read the
+ * node nor create or delete it as the edit asks. This hides whether the node exists.
+ * @param edit The first top-level node of the refused edit.
  */
 void access_hide_presence(const struct access *access, const struct lyd_node *edit,
                           struct error *err);

@@ -8,7 +8,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 
-/* A hash that no password has: what is computed for users without one. */
+/* A dummy hash that matches no password. It is computed for users who have no password. */
 #define NO_PASSWORD "$6$rounds=5000$zIvUpT4s0iYqf1Tt$"
 
 const struct entry *login_find_user(const struct schema *schema, const struct snapshot *running,
@@ -17,7 +17,10 @@ const struct entry *login_find_user(const struct schema *schema, const struct sn
     return lookup_entry(schema, running, "/noria-agent:netconf-server/user", user);
 }
 
-/* The method that another user's password is hashed by, so that the time tells nothing. */
+/*
+ * Return any configured user's password hash, or a dummy. Hashing with its method makes a login
+ * attempt for an unknown user take as long as for a real one.
+ */
 static const char *some_hash(struct agent *agent, const struct snapshot *running)
 {
     const struct unit *unit = schema_unit_find(agent->schema, "/noria-agent:netconf-server/user");
@@ -30,7 +33,7 @@ static const char *some_hash(struct agent *agent, const struct snapshot *running
     return NO_PASSWORD;
 }
 
-/* Whether two strings are equal, in a time that does not say how far they are. */
+/* Compare two strings in a time that does not reveal where they differ. */
 static bool same_secret(const char *a, const char *b)
 {
     size_t length = strlen(a);
@@ -51,7 +54,7 @@ bool login_password(struct agent *agent, const char *user, const char *password,
     const char *hash = entry ? leaf_value(entry->node, "password") : NULL;
     const char *computed =
         work ? crypt_r(password, hash ? hash : some_hash(agent, running), work) : NULL;
-    /* What crypt(3) cannot do yields "*0" or "*1", which is no hash. */
+    /* On failure, crypt(3) returns "*0" or "*1", which is not a hash. */
     bool right = computed && computed[0] != '*' && hash && same_secret(computed, hash);
     if (work)
         explicit_bzero(work, sizeof(*work));

@@ -1,8 +1,8 @@
 /*
- * Logins: the users of the running configuration, and nobody else, by their passwords.
+ * Password logins. Only the users in the running configuration can log in this way.
  *
  * Any thread. An attempt for a user that does not exist takes the same steps, and the same time, as
- * one for a user that does.
+ * an attempt for a user that does.
  */
 #ifndef NORIA_ACCESS_LOGIN_H
 #define NORIA_ACCESS_LOGIN_H
@@ -11,13 +11,17 @@
 
 struct agent;
 
-/** A user by the login name, /noria-agent:netconf-server/user. Borrowed; NULL: there is none. */
+/**
+ * Find the entry of /noria-agent:netconf-server/user with the given login name. Return a borrowed
+ * pointer, or NULL if there is no such user.
+ */
 const struct entry *login_find_user(const struct schema *schema, const struct snapshot *running,
                                     const char *user);
 
 /**
- * Whether a password is the user's. Takes as long as the password's hash was made to take.
- * @param[out] entry The user that it was held against, with one reference, or NULL; may be NULL.
+ * Check a user's password. The call is as slow as the password's hash method is designed to be.
+ * @param[out] entry Gets a reference to the user's entry, or NULL if there is no such user. May be
+ *     NULL.
  */
 bool login_password(struct agent *agent, const char *user, const char *password,
                     struct entry **entry);

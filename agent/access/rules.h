@@ -1,8 +1,8 @@
 /*
- * Rules: /ietf-netconf-acm:nacm in the form in which requests are held against it.
+ * The NACM rules (/ietf-netconf-acm:nacm), compiled into the form that access checks use.
  *
- * Made from a valid entry; immutable and counted by reference from then on, so that any thread may
- * read them for as long as it holds a reference.
+ * They are built from a valid configuration entry. From then on they are immutable and
+ * reference-counted, so any thread may read them while it holds a reference.
  */
 #ifndef NORIA_ACCESS_RULES_H
 #define NORIA_ACCESS_RULES_H
@@ -21,73 +21,81 @@ enum access_right {
 
 /** A predicate of a rule's path. */
 struct rule_predicate {
-    const struct lysc_node *key; /**< A key of a list, or a leaf-list, whose value is meant. */
-    char *value;                 /**< Canonical. NULL: the name of the user. Owned. */
+    const struct lysc_node *key; /**< The list key or leaf-list whose value is compared. */
+    char *value; /**< The canonical value to match; NULL stands for the user's name. Owned. */
 };
 
 /** One rule. */
 struct rule {
     bool any_module;
-    const struct lys_module *module; /**< NULL: the agent has no such module, nothing matches. */
+    /** NULL if the agent lacks the rule's module; the rule then matches nothing. */
+    const struct lys_module *module;
     enum rule_type { RULE_ANY, RULE_OPERATION, RULE_NOTIFICATION, RULE_DATA } type;
-    char *name;                        /**< Of an operation or a notification; NULL: any. Owned. */
-    const struct lysc_node *where;     /**< For RULE_DATA; NULL: everything. */
-    struct rule_predicate *predicates; /**< Of where and what is above it. Owned. */
+    char *name; /**< The name of the operation or notification; NULL matches any. Owned. */
+    /** For RULE_DATA: the schema node that the rule covers; NULL means all data. */
+    const struct lysc_node *where;
+    /** The predicates on the node 'where' and on its ancestors. Owned. */
+    struct rule_predicate *predicates;
     size_t predicate_count, predicate_room;
-    unsigned int rights; /**< Of enum access_right. */
+    unsigned int rights; /**< Bit mask of enum access_right. */
     bool permit;
 };
 
 /** A list of rules for some groups. */
 struct rule_list {
     bool any_group;
-    char **groups; /**< Owned, as their names are. */
+    char **groups; /**< The array and its strings are owned. */
     size_t group_count;
-    struct rule *rules; /**< In the order of the user. Owned. */
+    struct rule *rules; /**< In the configured order. Owned. */
     size_t rule_count;
 };
 
 /** A group of users. */
 struct rule_group {
     char *name;   /**< Owned. */
-    char **users; /**< Owned, as their names are. */
+    char **users; /**< The array and its strings are owned. */
     size_t user_count;
 };
 
-/** All rules, and what holds where none matches. Read its members; change none. */
+/**
+ * All rules, and the defaults that apply where no rule matches. Users of the struct may read its
+ * members, but must not change them.
+ */
 struct access_rules {
     atomic_uint refs;
     bool enabled;
-    bool read_default; /**< Whether it is permitted; as those that follow. */
+    bool read_default; /**< For this default and the next two, true means permit. */
     bool write_default;
     bool exec_default;
-    bool external_groups;      /**< Groups that a transport reports count, too. */
+    bool external_groups;      /**< Also use the groups that the transport reports. */
     struct rule_group *groups; /**< Owned. */
     size_t group_count;
-    struct rule_list *lists; /**< In the order of the user. Owned. */
+    struct rule_list *lists; /**< In the configured order. Owned. */
     size_t list_count;
 };
 
 /**
- * Make rules of the container /ietf-netconf-acm:nacm.
- * @param nacm Valid, with its defaults.
- * @param[out] rules With one reference.
- * @return REFUSED with the path of the rule of which the agent can make no sense.
+ * Compile the container /ietf-netconf-acm:nacm into rules.
+ * @param nacm The validated container, with its defaults filled in.
+ * @param[out] rules Gets the rules, with one reference.
+ * @return REFUSED if the agent cannot interpret a rule; the error has that rule's path.
  */
 enum outcome access_rules_new(const struct lyd_node *nacm, struct access_rules **rules,
                               struct error *err);
 
-/** One more reference. @return The rules. */
+/** Take another reference to the rules, and return them. */
 struct access_rules *access_rules_ref(struct access_rules *rules);
 
-/** Give a reference back; NULL is legal. */
+/** Release a reference. The argument may be NULL. */
 void access_rules_unref(struct access_rules *rules);
 
 /**
- * Compile the path of a rule (rule_path.c): a node-instance-identifier with names of modules as
- * prefixes, as libyang has it in its canonical form.
- * @param rule Gets where, and predicates; they are its own, also after a failure.
- * @param at The leaf, for the error's path.
+ * Compile the path of a rule (rule_path.c).
+ * @param rule Its members 'where' and 'predicates' are set. The rule owns them, even after a
+ *     failure.
+ * @param path A node-instance-identifier in libyang's canonical form, with module names as
+ *     prefixes.
+ * @param at The leaf that holds the path; an error points to it.
  */
 enum outcome rule_compile_path(struct rule *rule, const char *path, const struct lyd_node *at,
                                struct error *err);

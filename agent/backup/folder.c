@@ -1,5 +1,5 @@
 /*
- * The files of a backup in the state folder.
+ * Collects the files of a backup from the state folder, and puts them back for a restore.
  */
 #include "agent/backup/folder.h"
 
@@ -23,15 +23,21 @@
 
 #define DECIDED "restore"
 
-/* In DECIDED: the former files have all been moved away. */
+/* This marker inside DECIDED exists once all the previous files have been moved away. */
 #define HALF_DONE "restore/half-done"
 
-/* The former files of the last restore. They are removed with the folder of this restore. */
+/*
+ * The files that the previous restore had saved move here, so that they are removed with the folder
+ * of the current restore.
+ */
 #define OUTDATED BACKUP_STAGED "/outdated"
 
 #define FILE_MAX (1 << 30)
 
-/* A fold of the journal renames files; then they are read again, so often at most. */
+/*
+ * The maximum number of attempts to read the files. Compacting the journal renames files, and all
+ * files must then be read again.
+ */
 #define TRIES 10
 
 static int open_folder(int parent, const char *name)
@@ -39,7 +45,7 @@ static int open_folder(int parent, const char *name)
     return openat(parent, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-/* Close a descriptor, and leave errno as it is. @return The second argument. */
+/* Close a descriptor without changing errno, and return 'result' unchanged. */
 static bool closing(int fd, bool result)
 {
     const int reason = errno;
@@ -56,8 +62,10 @@ static bool sync_folder(int parent, const char *name)
 }
 
 /*
- * Call a function with the path of each name in a folder, until one fails. A folder that does not
- * exist is empty. @param folder "" is the state folder itself. @return false with errno.
+ * Call a function with the path of each entry in a folder, and stop at the first failure. A missing
+ * folder counts as empty.
+ * @param folder Relative to the state folder; "" is the state folder itself.
+ * @return false on failure, with errno set.
  */
 static bool each_name(int state, const char *folder,
                       bool (*each)(int state, const char *path, void *arg), void *arg)
@@ -95,13 +103,13 @@ static enum outcome fail_in(const char *what, const char *state_dir, struct erro
                 state_folder_strerror(errno), file_advice(errno));
 }
 
-/* Collecting. */
+/* Collecting the files for a backup. */
 
-/* One look through the folder. */
+/* The result of one scan of the state folder. */
 struct pass {
-    struct backup *backup; /* gets the files; NULL: they are not read */
-    uint64_t sum;          /* of their names and inodes */
-    bool unconfirmed;      /* a confirmed commit was pending when a file had been read */
+    struct backup *backup; /* receives the files; if NULL, they are not read */
+    uint64_t sum;          /* checksum of the files' names and inodes */
+    bool unconfirmed;      /* a commit was unconfirmed right after a file was read */
 };
 
 static bool look_at(int state, const char *path, void *arg)
@@ -125,7 +133,10 @@ static bool look_at(int state, const char *path, void *arg)
     return !pass->backup || (data && backup_add(pass->backup, path, data, size));
 }
 
-/* Whether a file of the configuration could not be restored. A commit may be appended just now. */
+/*
+ * Whether a snapshot or journal file is too damaged to restore. An incomplete last record in a
+ * journal is not damage, because a commit may be appending it right now.
+ */
 static bool is_damaged(const struct backup_file *file)
 {
     const unsigned char *data = (const unsigned char *)file->data;
@@ -172,9 +183,11 @@ enum outcome backup_collect(const char *state_dir, struct backup *backup, struct
     return DONE;
 }
 
-/* Staging. */
+/* Unpacking a backup into the staging folder. */
 
-/* Make a file that does not exist, with its folder. @return false with errno. */
+/*
+ * Create a new file, and its parent folder if necessary. @return false on failure, with errno set.
+ */
 static bool write_file(int folder, const struct backup_file *file)
 {
     char inner[BACKUP_NAME_SIZE] = ".";
@@ -229,7 +242,10 @@ void backup_take_keys_back(const char *state_dir, const struct backup *lent)
     closing(state, true);
 }
 
-/* @return false with errno: the folder has its old name. */
+/*
+ * Rename the staging folder to DECIDED, durably. On failure, return false with errno set; the
+ * folder then still has its old name.
+ */
 static bool rename_staged(int state)
 {
     if (renameat(state, BACKUP_STAGED, state, DECIDED))
@@ -238,7 +254,7 @@ static bool rename_staged(int state)
         return true;
     const int reason = errno;
     if (renameat(state, DECIDED, state, BACKUP_STAGED))
-        return true; /* the next start restores, so the restore has to go on */
+        return true; /* the rename cannot be undone, so the next start will restore: carry on */
     fsync(state);
     errno = reason;
     return false;
@@ -257,9 +273,12 @@ enum outcome backup_decide(const char *state_dir, struct error *err)
     return outcome;
 }
 
-/* Exchanging. */
+/* Swapping the restored files in at start-up. */
 
-/* With the files of a backup go those that are true only of them. */
+/*
+ * Whether a restore replaces a file or folder. Besides the files of a backup, it replaces the files
+ * that are only valid together with them.
+ */
 static bool is_exchanged(const char *name)
 {
     return backup_holds(name) || backup_holds_folder(name) || !strcmp(name, ACKNOWLEDGED_FILE) ||
@@ -289,7 +308,10 @@ static bool exchange(int state)
             fsync(state) || mkdirat(state, HALF_DONE, 0700) || !sync_folder(state, DECIDED))
             return false;
     }
-    /* In one step: without its mark, what is left of the folder would be another restore. */
+    /*
+     * Remove DECIDED atomically, by renaming it first. If a crash left the folder without its
+     * HALF_DONE marker, the next start would take it for a new restore.
+     */
     return each_name(state, DECIDED, move_in, NULL) && remove_all(state, BACKUP_STAGED, NULL) &&
            !fsync(state) && !renameat(state, DECIDED, state, BACKUP_STAGED) && !fsync(state) &&
            remove_all(state, BACKUP_STAGED, NULL);
@@ -308,7 +330,7 @@ enum outcome backup_exchange(const char *state_dir, bool *done, struct error *er
     const bool decided = state >= 0 && !faccessat(state, DECIDED, F_OK, 0);
     const int lock =
         decided ? openat(state, STATE_FOLDER_LOCK, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
-    /* If another agent has the folder, the start says so. */
+    /* If another agent has locked the folder, do nothing: the start will report that error. */
     exchanged = *done = lock >= 0 && !flock(lock, LOCK_EX | LOCK_NB);
     const bool good = closing(state, closing(lock, !*done || exchange(state)));
     return good ? DONE : fail_in("put the files of a restore in place", state_dir, err);

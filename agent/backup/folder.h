@@ -1,11 +1,12 @@
 /*
- * The files of a backup in the state folder.
+ * Collects the files of a backup from the state folder, and puts them back for a restore.
  *
- * A restore unpacks them into 'restore.new', where the agent can try them. Renaming that folder to
- * 'restore' decides the restore. The next start exchanges the files before it reads any, and keeps
- * the former ones in 'before-restore'; after a crash it goes on where it was.
+ * A restore unpacks the files into 'restore.new', where the agent can test them. Renaming that
+ * folder to 'restore' makes the restore final ("decides" it). The next start swaps the files in
+ * before it reads any, and keeps the previous files in 'before-restore'. After a crash, the swap
+ * resumes where it stopped.
  *
- * Any thread, but one restore at a time.
+ * Any thread, but only one restore at a time.
  */
 #ifndef NORIA_BACKUP_FOLDER_H
 #define NORIA_BACKUP_FOLDER_H
@@ -15,25 +16,27 @@
 #define BACKUP_STAGED "restore.new"
 #define BACKUP_FORMER "before-restore"
 
-/** The refusal of a backup or a restore during a confirmed commit. */
+/** The error message for a backup or restore that is requested while a commit is unconfirmed. */
 #define BACKUP_UNCONFIRMED "A commit waits to be confirmed: confirm it or cancel it first."
 
 /**
- * Read the files of a state folder as they were at one moment, while the agent works in it.
- * @return REFUSED during a confirmed commit, which a restore would make permanent.
+ * Read a consistent set of the state folder's files into a backup, even while the agent writes to
+ * the folder.
+ * @return REFUSED while a commit is unconfirmed, because a restore would make that commit
+ *     permanent.
  */
 enum outcome backup_collect(const char *state_dir, struct backup *backup, struct error *err);
 
-/** Unpack a backup into BACKUP_STAGED; durable on return. */
+/** Unpack a backup into the folder BACKUP_STAGED. The files are on stable storage on return. */
 enum outcome backup_stage(const char *state_dir, const struct backup *backup, struct error *err);
 
 /** Remove BACKUP_STAGED. */
 void backup_unstage(const char *state_dir);
 
 /**
- * Give the state folder those files of 'host-keys' that it lacks, as a commit of the backup's
- * configuration needs them.
- * @param[in,out] lent Gets their names.
+ * Copy the backup's 'host-keys' files that the state folder lacks into that folder. A commit of the
+ * backup's configuration needs them.
+ * @param[in,out] lent Gets the names of the copied files.
  */
 enum outcome backup_lend_keys(const char *state_dir, const struct backup *backup,
                               struct backup *lent, struct error *err);
@@ -41,19 +44,28 @@ enum outcome backup_lend_keys(const char *state_dir, const struct backup *backup
 /** Remove what backup_lend_keys() has added. */
 void backup_take_keys_back(const char *state_dir, const struct backup *lent);
 
-/** Decide that the next start uses the staged files. A failure changes nothing. */
+/**
+ * Make the restore final, so that the next start uses the staged files. A failure changes nothing.
+ */
 enum outcome backup_decide(const char *state_dir, struct error *err);
 
 /**
- * Exchange the files, if a restore was decided and no agent uses the folder. Before the start.
- * @param[out] done Whether there was one.
+ * Swap in the files of a backup, if backup_decide() has made a restore final and no agent uses the
+ * folder. Call it before the agent starts.
+ * @param[out] done Whether there were files to swap in.
  */
 enum outcome backup_exchange(const char *state_dir, bool *done, struct error *err);
 
-/** Whether this life of the agent has begun with such an exchange. Core thread. */
+/**
+ * Whether backup_exchange() restored a backup's files at the start of this run of the agent. Core
+ * thread.
+ */
 bool backup_was_exchanged(void);
 
-/** Have the next backup_exchange() bring the former files back. @return false with errno. */
+/**
+ * Make the next backup_exchange() bring back the files from before the restore. @return false on
+ * failure, with errno set.
+ */
 bool backup_undo_exchange(const char *state_dir);
 
 #endif

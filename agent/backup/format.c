@@ -1,5 +1,5 @@
 /*
- * The file of a backup.
+ * Writes and parses backup files.
  */
 #include "agent/backup/format.h"
 
@@ -84,7 +84,7 @@ enum outcome backup_write(const struct backup *backup, char **data, size_t *size
     return *data ? DONE : fail_memory(err);
 }
 
-/* A line of two words of printable ASCII. @return false: it is none. */
+/* Parse a line that has two words of printable ASCII. Return false if the line is malformed. */
 static bool read_line(const char **at, const char *end, char words[2][BACKUP_NAME_SIZE])
 {
     for (int i = 0; i < 2; i++) {

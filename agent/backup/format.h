@@ -1,11 +1,12 @@
 /*
- * The file of a backup: the line "noria backup 1", then one record (base/record.h) with
+ * The format of a backup file. It has the line "noria backup 1", then one record (base/record.h)
+ * that contains:
  *
  *     TIME HOST
  *     NAME SIZE
  *     the file's bytes, and so on for each file
  *
- * TIME is in seconds since 1970, NAME a path in the state folder. Pure functions; any thread.
+ * TIME is in seconds since 1970. NAME is a path in the state folder. Pure functions; any thread.
  */
 #ifndef NORIA_BACKUP_FORMAT_H
 #define NORIA_BACKUP_FORMAT_H
@@ -18,7 +19,7 @@
 
 #define BACKUP_FIRST_LINE "noria backup 1\n"
 
-/** Room for a name, and for that of the host. */
+/** The buffer size for a file name, and for the host name. */
 #define BACKUP_NAME_SIZE 128
 
 /** A file of the state folder. */
@@ -28,7 +29,7 @@ struct backup_file {
     size_t size;
 };
 
-/** What a backup holds. Zero-initialise it; end it with backup_clear(). */
+/** The contents of a backup. Zero-initialise the struct, and free it with backup_clear(). */
 struct backup {
     int64_t time;
     char host[BACKUP_NAME_SIZE];
@@ -37,25 +38,33 @@ struct backup {
 };
 
 /**
- * Whether a backup holds a file: configuration and its history, host keys, SNMP's engine, the
- * device group. Not what describes the machine or the moment: disks, orders, alarms, metrics.
+ * Whether a file of the state folder belongs in a backup. A backup holds the configuration and its
+ * history, the host keys, the SNMP engine's state and the device group. It omits files that
+ * describe this machine or the current moment: disks, orders, alarms and metrics.
  */
 bool backup_holds(const char *name);
 
 /** Whether a name in the state folder is one of the folders whose files a backup holds. */
 bool backup_holds_folder(const char *name);
 
-/** Add a file. @param data Taken, also if this fails. @return false for want of memory. */
+/**
+ * Add a file to a backup.
+ * @param data The function takes ownership, even if it fails.
+ * @return false if out of memory.
+ */
 bool backup_add(struct backup *backup, const char *name, char *data, size_t size);
 
-/** A file of a backup, or NULL. */
+/** Return the backup's file with the given name, or NULL if there is none. */
 struct backup_file *backup_find(const struct backup *backup, const char *name);
 
-/** Write a backup. @param[out] data To be freed. */
+/** Serialise a backup. @param[out] data The caller frees it. */
 enum outcome backup_write(const struct backup *backup, char **data, size_t *size,
                           struct error *err);
 
-/** Read a backup. @return REFUSED: it is none, is damaged, or is of a newer version. */
+/**
+ * Parse a backup file. @return REFUSED if the data are not a backup, are damaged, or come from a
+ * newer version.
+ */
 enum outcome backup_read(const char *data, size_t size, struct backup *backup, struct error *err);
 
 /** Wipe and free the files. */

@@ -1,5 +1,5 @@
 /*
- * A restore, while the agent runs.
+ * Restores a backup while the agent runs.
  */
 #include "agent/backup/restore.h"
 
@@ -28,16 +28,22 @@
 #define MEMBERSHIP "group/members"
 #define MEMBERSHIP_SIZE_MAX ((size_t)1 << 20)
 
-/* RFC 3414, 2.2.2: an engine with this many boots takes no authenticated request any more. */
+/*
+ * An SNMP engine whose boot counter reaches this value accepts no more authenticated requests (RFC
+ * 3414, 2.2.2).
+ */
 #define BOOTS_MAX 2147483647
 
-/* Of the process, as they outlive the agent's end: a restore is under way, decided, ending the
- * agent. */
+/*
+ * The progress of a restore: under way, made final, and stopping the agent. These flags are global
+ * because they must outlive the agent, which stops and starts again.
+ */
 static atomic_bool busy, decided, wants_start;
 
 /*
- * Managers drop answers with fewer boots than they have seen (RFC 3414, 3.2), and the node may have
- * booted since the backup: allow for 1,000 boots, and for one more in each minute since.
+ * Raise the SNMP boot counter in the backup. Managers drop replies with a lower counter than they
+ * have already seen (RFC 3414, 3.2), and the node may have booted since the backup. Add 1,000, plus
+ * one for each minute since the backup.
  */
 static bool raise_boots(struct backup *backup)
 {
@@ -83,7 +89,10 @@ static bool state_has(const struct agent *agent, const char *name)
     return !access(path, F_OK);
 }
 
-/* @param[out] name "" if the file is damaged, or its node is leaving the group. */
+/*
+ * Read the node's own member name from a membership file.
+ * @param[out] name Is "" if the file is damaged, or if the node is leaving the group.
+ */
 static void read_member_name(const char *data, size_t size, char name[GROUP_NAME_SIZE])
 {
     struct membership membership;
@@ -96,7 +105,10 @@ static void read_member_name(const char *data, size_t size, char name[GROUP_NAME
     explicit_bzero(&membership, sizeof(membership));
 }
 
-/* Members and key may have changed since the backup: a node that is a member knows them better. */
+/*
+ * If this node is in a device group, replace the backup's membership file with the node's current
+ * one. The members and the key may have changed since the backup.
+ */
 static enum outcome keep_membership(const struct agent *agent, struct backup *backup,
                                     struct error *err)
 {
@@ -145,14 +157,20 @@ enum outcome restore_begin(struct restore *restore, struct agent *agent, const c
     return outcome == DONE ? read_configuration(restore, err) : outcome;
 }
 
-/* As a rollback, so that no data are destroyed because the backup does not know them yet. */
+/*
+ * Commit the backup's configuration. The commit is marked as a rollback, so that backends do not
+ * destroy data that were created after the backup.
+ */
 static enum outcome commit(struct restore *restore, const struct origin *origin,
                            struct lyd_node *config, struct backup *lent, struct error *err)
 {
     const char *state_dir = restore->agent->options.state_dir;
     struct origin marked = *origin;
     struct lyd_node *host_mibs = NULL;
-    /* They can begin once in a process, and this one may go on after the restore. */
+    /*
+     * Leave host-mibs out. The host MIBs can be started only once in a process, and this process
+     * may keep running after the restore.
+     */
     if (config && !lyd_find_path(config, "/noria-agent:snmp-agent/host-mibs", 0, &host_mibs))
         lyd_free_tree(host_mibs);
     marked.comment = "restore of a backup";
@@ -178,7 +196,10 @@ static uint64_t running_revision(struct agent *agent)
     return revision;
 }
 
-/* Roll the commit back if the restore cannot be decided, and say what running holds then. */
+/*
+ * Commit the configuration, then make the restore final. If the second step fails, roll the commit
+ * back, and say in the error which configuration is running.
+ */
 static enum outcome commit_and_decide(struct restore *restore, const struct origin *origin,
                                       struct lyd_node *config, struct error *err)
 {
@@ -208,7 +229,7 @@ static enum outcome commit_and_decide(struct restore *restore, const struct orig
     return outcome;
 }
 
-/* By the modules alone, as a start does. */
+/* Validate the backup's configuration against the YANG modules only, as a start does. */
 static enum outcome validate(const struct restore *restore, struct error *err)
 {
     struct snapshot *empty = NULL, *valid = NULL;
@@ -221,7 +242,10 @@ static enum outcome validate(const struct restore *restore, struct error *err)
     return outcome;
 }
 
-/* On the core thread: the others have their signals blocked. */
+/*
+ * Stop the agent for a restart. This runs on the core thread, because the other threads block
+ * signals.
+ */
 static void end_agent(void *arg)
 {
     wants_start = true;
@@ -248,7 +272,8 @@ enum outcome restore_finish(struct restore *restore, const struct origin *origin
     log_notice(AREA_AGENT, "%s restores a backup of %s: the agent starts anew", origin->user,
                restore->backup.host);
     decided = true;
-    agent_post(agent, end_agent, NULL); /* if it is ending already, its next start restores */
+    /* if the agent is already stopping, its next start does the restore */
+    agent_post(agent, end_agent, NULL);
     return DONE;
 }
 

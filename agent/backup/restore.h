@@ -1,11 +1,12 @@
 /*
- * A restore, while the agent runs.
+ * Restores a backup while the agent runs.
  *
- * The backup's configuration is committed first, so that engines follow it with their guards, and a
- * refusal changes nothing. Then the agent starts anew with the backup's files (folder.h), as the
- * engine ID, host keys, row numbers and history are read only at the start. Services go on.
+ * The backup's configuration is committed first, so that the backends apply it with their usual
+ * safety checks, and a refusal changes nothing. Then the agent restarts with the backup's files
+ * (folder.h), because it reads the engine ID, host keys, row numbers and history only at start-up.
+ * Services keep running.
  *
- * Any thread but the core's.
+ * Any thread except the core thread.
  */
 #ifndef NORIA_BACKUP_RESTORE_H
 #define NORIA_BACKUP_RESTORE_H
@@ -14,14 +15,15 @@
 #include "agent/core/agent.h"
 #include "agent/core/origin.h"
 
-/** A backup that is being looked at. Zero-initialise it; end it with restore_end(). */
+/** The state of one restore. Zero-initialise it, and free it with restore_end(). */
 struct restore {
-    struct agent *agent;       /**< NULL: it has not begun. */
+    struct agent *agent;       /**< NULL until the restore has begun. */
     struct backup backup;      /**< The files. */
-    struct snapshot *snapshot; /**< The backup's running configuration. One reference. */
+    struct snapshot *snapshot; /**< The backup's running configuration; holds one reference. */
     /**
-     * The node or the backup is of a device group. A commit would change the other members, too,
-     * so there is none; the group brings the shared configuration up to date afterwards.
+     * True if the node or the backup belongs to a device group. The restore then makes no commit,
+     * because a commit would also change the other members. The group updates the shared
+     * configuration afterwards.
      */
     bool in_group;
 };
@@ -34,18 +36,26 @@ enum outcome restore_begin(struct restore *restore, struct agent *agent, const c
                            size_t size, struct error *err);
 
 /**
- * Commit the configuration, and have the agent start anew with the backup's files. Running stays
- * locked for the asker's session, so that no later commit is lost.
+ * Commit the backup's configuration, and make the agent restart with the backup's files. The
+ * running datastore stays locked by the requesting session, so that no later commit can be made and
+ * then lost.
  * @param config The backup's configuration, as for datastore_replace().
- * @param commits false: only validate it. Engines then meet it as at any start.
+ * @param commits If false, only validate the configuration. The backends then apply it as at any
+ *     start.
  */
 enum outcome restore_finish(struct restore *restore, const struct origin *origin,
                             struct lyd_node *config, bool commits, struct error *err);
 
-/** Free what it owns, and remove the unpacked files unless the restore is decided. */
+/**
+ * Free what the restore owns. Also remove the unpacked files, unless the restore has been made
+ * final.
+ */
 void restore_end(struct restore *restore);
 
-/** Whether the agent has ended for a restore, and is to start again. True once for each restore. */
+/**
+ * Whether the agent has stopped for a restore and must start again. Returns true only once for each
+ * restore.
+ */
 bool restore_wants_start(void);
 
 #endif

@@ -1,8 +1,9 @@
 /*
- * The agent: the one context that holds everything, and what everything asks of it.
+ * struct agent, the single context that holds all parts of the agent, and the functions on it that
+ * all parts use.
  *
- * The core thread runs the loop, the transactions and the backends. Workers (NETCONF, SNMP) have
- * threads of their own; they read snapshots and submit transactions.
+ * The core thread runs the event loop, the transactions and the backends. Workers (NETCONF, SNMP)
+ * have threads of their own; they read snapshots and submit transactions.
  */
 #ifndef NORIA_AGENT_H
 #define NORIA_AGENT_H
@@ -31,34 +32,41 @@ struct group;
 struct replica;
 struct services;
 
-/** What the command line says. Strings belong to the caller and outlive the agent. */
+/** The command-line options. The strings belong to the caller and outlive the agent. */
 struct agent_options {
-    const char *config;    /**< Configuration to begin with where nothing is stored yet. */
-    const char *state_dir; /**< Journal, host keys. */
-    const char *run_dir;   /**< Local socket. */
-    const char *yang_dirs; /**< Folders with YANG modules, with colons between them. */
-    bool null_backend;     /**< Offer the null backend, too (tests). */
+    const char *config;    /**< The initial configuration file, used if nothing is stored yet. */
+    const char *state_dir; /**< Holds the journal and the host keys. */
+    const char *run_dir;   /**< Holds the local socket. */
+    const char *yang_dirs; /**< Colon-separated folders with YANG modules. */
+    bool null_backend;     /**< Also offer the null backend, for tests. */
     bool from_startup;     /**< Begin with the startup datastore as running. */
-    bool null_stand_ins;   /**< Null backends in place of those that need a kernel (tests). */
-    bool check;            /**< Validate the configuration and end. */
-    bool adopt;            /**< Print what engines hold as configuration and end. */
+    /** For tests: replace the backends that need a kernel with null backends. */
+    bool null_stand_ins;
+    bool check; /**< Validate the configuration and exit. */
+    bool adopt; /**< Print the engines' current state as configuration, and exit. */
 };
 
-/** How many signals it minds: SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2. */
+/** The number of signals that the agent handles: SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2. */
 #define AGENT_SIGNALS 5
 
-/** The one context. */
+/** The agent's single context, which holds all its parts. */
 struct agent {
     struct agent_options options;
     uv_loop_t loop;
     struct schema *schema;
-    struct backend *backends; /**< As in backend_registry. */
+    struct backend *backends; /**< In the order of backend_registry. */
     size_t backend_count;
-    /** Tells of a backend that is up or down, and why (else NULL); may be NULL. Core thread. */
+    /**
+     * Called when a backend goes up or down; 'reason' says why it is down, and is NULL otherwise.
+     * The callback may be NULL. Core thread.
+     */
     void (*backend_changed)(struct backend *backend, bool up, const char *reason);
-    struct backend **owners; /**< Who claims each unit, by its rank; NULL: the agent itself. */
-    bool *concerned;         /**< By unit, then backend: see agent_concerns(). */
-    int run_lock;            /**< Held while the run folder is ours, or -1. */
+    /**
+     * The backend that claims each unit, indexed by the unit's rank. NULL means the agent itself.
+     */
+    struct backend **owners;
+    bool *concerned; /**< The table behind agent_concerns(), indexed by unit and then by backend. */
+    int run_lock;    /**< The descriptor that locks the run folder, or -1. */
     struct journal *journal;
     struct transactions *transactions;
     struct candidate *candidate;
@@ -66,47 +74,56 @@ struct agent {
     struct confirmed *confirmed; /**< The commit that waits for its confirmation. */
     struct netconf_server *netconf;
     struct snmp_agent *snmp;
-    struct events *events;         /**< What happened, for those who want to know. */
-    struct alarms *alarms;         /**< What is wrong now. */
-    struct conditions *conditions; /**< What the judges say; the alarms follow from it. */
-    struct metrics *metrics;       /**< Serves metrics by HTTP. */
-    struct sampler *sampler;       /**< The last values of all metrics. */
-    struct steering *steering;     /**< Check results and orders on real servers. */
-    struct group *group;       /**< The members of the device group, and the ring between them. */
-    struct replica *replica;   /**< Keeps the configuration alike on those members. */
-    struct services *services; /**< Who serves, and who is ready (agent/readiness). */
-    struct precedence precedence; /**< Of NETCONF over SNMP. */
-    int64_t started;              /**< Nanoseconds since 1970 UTC. */
-    uv_mutex_t running_lock;      /**< Guards the two pointers that follow. */
+    struct events *events; /**< Delivers events to their subscribers. */
+    struct alarms *alarms; /**< The active alarms. */
+    /** The conditions that the judges have found. The alarms are derived from them. */
+    struct conditions *conditions;
+    struct metrics *metrics;   /**< Serves metrics by HTTP. */
+    struct sampler *sampler;   /**< The last values of all metrics. */
+    struct steering *steering; /**< Check results and orders on real servers. */
+    struct group *group; /**< The device group's members, and the messaging ring between them. */
+    struct replica *replica; /**< Keeps the configuration in sync across the device group. */
+    /** Which member runs each service, and which members are ready to (agent/readiness). */
+    struct services *services;
+    struct precedence precedence; /**< Lets NETCONF requests go before SNMP requests. */
+    int64_t started;              /**< The start time, in nanoseconds since 1970 UTC. */
+    uv_mutex_t running_lock;      /**< Protects 'running' and 'configured'. */
     struct snapshot *running;     /**< See agent_running(). */
     struct snapshot *configured;  /**< See agent_configured(). */
-    struct calls calls;           /**< For the core thread. */
-    bool ending;                  /**< The end has begun. Core thread. */
-    bool failed;                  /**< It has begun because the agent cannot go on. Core thread. */
-    bool started_up;              /**< Loop, handles and mutexes are there. */
-    bool ready;                   /**< All has started. Core thread. */
+    struct calls calls;           /**< Calls queued for the core thread. */
+    bool ending;                  /**< Shutdown has begun. Core thread. */
+    bool failed;                  /**< The shutdown was caused by a fatal error. Core thread. */
+    bool started_up;              /**< The loop, handles and mutexes are initialised. */
+    bool ready;                   /**< All parts have started. Core thread. */
     uv_signal_t signals[AGENT_SIGNALS];
-    uv_timer_t idle_timer; /**< While ending: waits for the last transaction. */
-    uv_poll_t root_end;    /**< Sees the end of noria-root. */
+    uv_timer_t idle_timer; /**< During shutdown, waits for the last transaction to finish. */
+    uv_poll_t root_end;    /**< Detects that noria-root has exited. */
 };
 
-/** Whether a backend claims or follows a unit. Any thread. */
+/**
+ * Whether a backend takes part in changes of a configuration unit, because its backend_ops lists
+ * the unit's container in 'claims' or 'follows'. Any thread.
+ */
 bool agent_concerns(const struct agent *agent, const struct backend *backend,
                     const struct unit *unit);
 
 /**
- * The configuration that this node's engines hold: running, with this member's own values and
- * without the entries of other members (agent/transaction/effective.h). Any thread.
- * @return One reference more, to be given back.
+ * Return the configuration that is in effect on this node. It is the running datastore with this
+ * member's own values applied, and without the entries meant for other members
+ * (agent/transaction/effective.h). Any thread.
+ * @return A new reference, which the caller must release.
  */
 struct snapshot *agent_running(struct agent *agent);
 
-/** The running datastore, as it was typed. Any thread. @return One reference more. */
+/**
+ * Return the running datastore as clients wrote it, without applying per-member values. Any thread.
+ * @return A new reference, which the caller must release.
+ */
 struct snapshot *agent_configured(struct agent *agent);
 
 /**
- * Run a function on the core thread, soon. Any thread.
- * @return Whether it will be run; false once the agent is ending.
+ * Queue a function to run on the core thread. Any thread.
+ * @return true if the function will run; false once the agent is shutting down.
  */
 bool agent_post(struct agent *agent, void (*function)(void *arg), void *arg);
 

@@ -1,22 +1,23 @@
 /*
- * The one interface between the agent and the engines that it manages.
+ * The only interface between the agent and the engines that it manages.
  *
- * A backend is a folder below backends/, its YANG module and a name in backends/registry.cmake. Its
- * tables, notifications and the like are data that it names in its struct backend_ops. It knows
- * neither NETCONF nor SNMP nor any other backend.
+ * A backend consists of a folder below backends/, a YANG module, and a name in
+ * backends/registry.cmake. It lists its tables, notifications and the like as data in its struct
+ * backend_ops. It knows nothing of NETCONF, SNMP or other backends.
  *
- * A transaction calls, on the core thread: prepare in every backend that it touches; then apply in
- * all; or, after a failure, revert in those that applied, in reverse order; and release, always, in
- * all that prepared. Each of prepare, apply and revert ends with step_done(), at once or later from
- * the event loop: a step that takes time must not block the thread.
+ * A transaction calls the backends on the core thread. It first calls prepare in every backend that
+ * it touches, then apply in all of them. After a failure it calls revert in those that have
+ * applied, in reverse order. Finally it always calls release in all that have prepared. Each of
+ * prepare, apply and revert ends by calling step_done(), at once or later from the event loop: a
+ * slow step must not block the thread.
  *
- * While one transaction waits between apply and release for stable storage, later ones are prepared
- * and applied on top of it. If they are taken back, it is the newest first: what is to be reverted
- * is always what was applied last.
+ * While one transaction waits for stable storage, between apply and release, later transactions are
+ * prepared and applied on top of it. They are rolled back newest first, so revert always undoes the
+ * change that was applied last.
  *
- * An undo that fails is told. An apply that cannot undo its own half-done work ends FAILED with
- * TAG_ROLLBACK_FAILED, and a revert that fails ends FAILED. The client then gets rollback-failed,
- * and the core raises the alarm of that name.
+ * A failed undo is reported. An apply that cannot undo its own partial work ends FAILED with
+ * TAG_ROLLBACK_FAILED, and a revert that fails ends FAILED. The client then gets the error
+ * rollback-failed, and the core raises the alarm of that name.
  */
 #ifndef NORIA_BACKEND_H
 #define NORIA_BACKEND_H
@@ -40,219 +41,300 @@ struct snmp_table;
 struct yang_module;
 struct origin;
 
-/** The error-app-tag of a late change that waits for a person's word. */
+/**
+ * The error-app-tag for a change from the group that this member applies late and that could
+ * destroy data. An operator must accept the change first.
+ */
 #define STEP_NEEDS_CONSENT "needs-consent"
 
 /** One step (prepare, apply or revert) of one backend in one transaction. */
 struct backend_step {
     struct backend *backend;
-    const struct change_set *changes; /**< Only those of the units that the backend claims. */
-    void *plan;                       /**< The backend's own; kept from prepare to release. */
-    struct error error;               /**< To be filled before step_done(REFUSED or FAILED). */
+    /** Only the changes in the units that the backend claims or follows. */
+    const struct change_set *changes;
+    void *plan;         /**< Private to the backend; kept from prepare to release. */
+    struct error error; /**< Fill this in before step_done(REFUSED or FAILED). */
     /**
-     * The transaction goes back to an earlier configuration: a confirmed commit is taken back, or
-     * a person has asked for an old revision. The backend destroys no data, and refuses nothing by
-     * guards that are meant for people. Where the engine cannot follow, the configuration goes back
-     * all the same: apply fills the error and ends with DONE, which is told as rollback-failed.
+     * True if the transaction returns to an earlier configuration: an unconfirmed commit is rolled
+     * back, or an operator has asked for an old revision. The backend then destroys no data, and
+     * skips the checks that protect against operators' mistakes. If the engine cannot follow, the
+     * configuration is rolled back anyway: apply fills in the error and ends with DONE, which is
+     * reported as rollback-failed.
      */
     bool rollback;
-    bool ends_unconfirmed; /**< The rollback is that of a confirmed commit. */
-    /** No data are destroyed: in a rollback, also in one that was edited before its commit. */
-    bool keeps_data;
-    bool unconfirmed; /**< A confirmed commit: it may be taken back later. */
+    bool ends_unconfirmed; /**< The transaction rolls back an unconfirmed commit. */
     /**
-     * Where nodes share the engine's state (sharing.h), members apply one after the other. These
-     * say that another member has applied the change, and that another will. Set from apply on.
+     * The backend must destroy no data. Set for every rollback, including one that was edited
+     * before its commit.
+     */
+    bool keeps_data;
+    bool unconfirmed; /**< This is a confirmed commit, so it may be rolled back later. */
+    /**
+     * If the members of a group share the engine's state (sharing.h), they apply a change one after
+     * the other. peer_before says that another member has already applied it, and peer_after that
+     * another will. Both are valid from apply onwards.
      */
     bool peer_before, peer_after;
-    /** What a rollback has left as it is: lines that apply may put here. Freed by the core. */
+    /**
+     * In a rollback, apply may store lines of text here that say what it has left unchanged. The
+     * core frees the string.
+     */
     char *notes;
-    void (*done)(struct backend_step *step, enum outcome outcome); /**< The transaction's. */
-    void *transaction;                                             /**< The transaction's. */
+    /** Private to the transaction. */
+    void (*done)(struct backend_step *step, enum outcome outcome);
+    void *transaction; /**< Private to the transaction. */
 };
 
 /**
- * Say that a step has ended; the step must not be touched afterwards. Core thread.
- * @param outcome REFUSED only from prepare: what the engine will not take, the asker's fault.
+ * Report that a step has ended. Do not touch the step afterwards. Core thread.
+ * @param outcome Only prepare may pass REFUSED, which means that the engine cannot accept the
+ *     change and the client is at fault.
  */
 static inline void step_done(struct backend_step *step, enum outcome outcome)
 {
     step->done(step, outcome);
 }
 
-/** What a reader wants to know the state of. */
+/** A request for the operational state of some configuration entries. */
 struct state_request {
     const struct snapshot *running;
     size_t count;
     const struct entry *const *entries; /**< Entries of units that the backend claims, in order. */
     /**
-     * For each entry a private copy of its node (the list instance, or the container), into which
-     * the state is to be put beside the configuration. Nodes stay the reader's.
+     * For each entry, a private copy of its node (the list instance or the container). The backend
+     * adds the state to this copy, beside the configuration. The reader keeps ownership of the
+     * nodes.
      */
     struct lyd_node **nodes;
-    const struct entry_choice *choices; /**< What is asked for, by the units' rank. */
+    /** Which entries the reader wants from each unit, indexed by the unit's rank. */
+    const struct entry_choice *choices;
 };
 
 /**
- * One call of an operation (an rpc or an action of a YANG module) that a backend carries out.
+ * One call of an operation (a YANG rpc or action) that a backend carries out.
  *
- * The input is valid, and has its defaults; input that refers to configuration is not looked up
- * (use leafrefs with require-instance false). The node of an action is in running, if it is
- * configuration; that of state is for the backend to look for (refuse with TAG_DATA_MISSING).
- * The asker may have gone before the call ends, which the backend need not know. Calls that have
- * not ended when the backend is stopped are ended by its stop(), with FAILED.
+ * The input is valid and has its defaults filled in. References from the input to the configuration
+ * are not resolved, so use leafrefs with require-instance false. If an action belongs to a
+ * configuration node, that node exists in running. If it belongs to a state node, the backend must
+ * look for the node, and refuse with TAG_DATA_MISSING if there is none.
+ *
+ * The client may disconnect before the call ends; the backend need not handle that. The backend's
+ * stop() must end all pending calls with FAILED.
  */
 struct backend_call {
     struct backend *backend;
-    const struct snapshot *running; /**< As it was when the call came; later commits may differ. */
+    /** The running configuration when the call arrived; later commits do not show here. */
+    const struct snapshot *running;
     const struct origin *origin;
-    const struct lyd_node *request; /**< The rpc's or action's node with its input, in its tree. */
-    /** A node of the same operation, into which the output is put (lyd_new_*() for output). */
+    /** The rpc or action node with its input, linked to its ancestors. */
+    const struct lyd_node *request;
+    /**
+     * A second node of the operation, to which the backend adds the output (lyd_new_*() for
+     * output).
+     */
     struct lyd_node *reply;
-    struct error error; /**< To be filled before call_done(REFUSED or FAILED). */
-    void (*done)(struct backend_call *call, enum outcome outcome); /**< The caller's. */
+    struct error error; /**< Fill this in before call_done(REFUSED or FAILED). */
+    void (*done)(struct backend_call *call, enum outcome outcome); /**< Private to the caller. */
 };
 
-/** Say that a call has ended; it must not be touched afterwards. The thread that it runs on. */
+/**
+ * Report that a call has ended, on the thread that runs the call. Do not touch the call afterwards.
+ */
 static inline void call_done(struct backend_call *call, enum outcome outcome)
 {
     call->done(call, outcome);
 }
 
-/** An operation that a backend carries out. Access is checked before, also to an action's node. */
+/**
+ * An rpc or action that a backend carries out. The agent checks access rights before the call,
+ * including those on an action's node.
+ */
 struct backend_operation {
-    /** "/module:rpc", or "/module:container/list/action"; a prefix only where modules change. */
+    /**
+     * The schema path, "/module:rpc" or "/module:container/list/action". A step has a prefix only
+     * where the module changes.
+     */
     const char *path;
-    /** Ends with call_done(), at once or, on the core thread, later from the event loop. */
+    /**
+     * Run the operation, and end it with call_done(). On the core thread, call_done() may also come
+     * later from the event loop.
+     */
     void (*run)(struct backend *backend, struct backend_call *call);
-    /** It reads much: runs on the asker's thread, as operational() does, and ends at once. */
+    /**
+     * True if the operation only reads, and reads much. It then runs on the client's thread, as
+     * operational() does, and must end before run() returns.
+     */
     bool reads;
 };
 
-/** What a backend can do. A pointer may be NULL where "may be NULL" is said. */
+/**
+ * The callbacks and static data of a backend. A pointer may be NULL only if its comment says so.
+ */
 struct backend_ops {
-    const char *name;    /**< "ipvs". */
-    const char *summary; /**< For --help and the log: what engine it manages. */
-    /** Paths of top-level containers, ended by NULL; none if it follows others' alone. */
+    const char *name;    /**< For example "ipvs". */
+    const char *summary; /**< Says which engine the backend manages, for --help and the log. */
+    /**
+     * Paths of the top-level containers that the backend owns, ended by NULL. The list is empty if
+     * the backend only follows the containers of others.
+     */
     const char *const *claims;
     /**
-     * Paths of containers that others claim and whose changes and state concern this backend, too:
-     * it takes part in their transactions and reads as if it claimed them. Ended by NULL; may be
-     * NULL.
+     * Paths of containers that others claim, but whose changes and state also concern this backend.
+     * It takes part in their transactions and state reads as if it had claimed them. Ended by NULL;
+     * may be NULL.
      */
     const char *const *follows;
-    /** Operations that it carries out, ended by one without a path; may be NULL. */
+    /** The backend's rpcs and actions, ended by an element without a path. May be NULL. */
     const struct backend_operation *operations;
 
     /*
-     * What the backend brings for other parts of the agent, as data. They find it by
+     * The following members are static data for other parts of the agent, which find them through
      * backend_known(). Each may be NULL.
      */
-    const struct yang_module *modules;      /**< Its YANG modules, ended by one without a name. */
-    struct log_area *log_area;              /**< Which -d turns on. */
-    const struct snmp_table *const *tables; /**< Its tables in MIBs, ended by NULL. */
-    /** Its notifications in NORIA-MIB, ended by one without a module. */
+    /** The backend's YANG modules, ended by an element without a name. */
+    const struct yang_module *modules;
+    struct log_area *log_area;              /**< The log area that the option -d turns on. */
+    const struct snmp_table *const *tables; /**< The backend's MIB tables, ended by NULL. */
+    /** The backend's notifications in NORIA-MIB, ended by an element without a module. */
     const struct snmp_notification *notifications;
-    /** Those that other MIBs have for its events, ended by one without a module. */
-    const struct snmp_foreign_notification *foreign_notifications;
-    const struct mail_topic *mail_topics;       /**< What e-mail tells, ended by one of no kind. */
-    const struct metric_source *const *metrics; /**< Its figures, ended by NULL (metric.h). */
-    /** Which of its units a device group shares (sharing.h), ended by one without a path. */
-    const struct sharing_rule *sharing;
-    const struct condition_table *conditions; /**< The kinds of its judge (judgement.h). */
     /**
-     * Schema paths of the lists and presence containers whose instances its judge covers, outer
-     * ones first, ended by NULL. Each instance is unknown until a judgement has seen it.
+     * The notifications that other MIBs define for the backend's events, ended by an element
+     * without a module.
+     */
+    const struct snmp_foreign_notification *foreign_notifications;
+    /** The backend's e-mail topics, ended by an element without a kind. */
+    const struct mail_topic *mail_topics;
+    /** The backend's metric sources (metric.h), ended by NULL. */
+    const struct metric_source *const *metrics;
+    /**
+     * Rules that say which of the backend's units a device group shares (sharing.h), ended by an
+     * element without a path.
+     */
+    const struct sharing_rule *sharing;
+    /** The kinds of conditions that the backend's judge can report (judgement.h). */
+    const struct condition_table *conditions;
+    /**
+     * Schema paths of the lists and presence containers whose instances the backend's judge
+     * assesses, outer ones first, ended by NULL. An instance has the status unknown until a
+     * judgement includes it.
      */
     const char *const *objects;
-    bool for_tests; /**< It is there only with --with-null-backend. */
-    /** It calls backend_report_restored(); else its next commit, or a start, ends that alarm. */
+    bool for_tests; /**< The backend is available only with --with-null-backend. */
+    /**
+     * True if the backend clears its rollback-failed alarm itself, with backend_report_restored().
+     * Otherwise its next commit or the agent's next start clears the alarm.
+     */
     bool reports_restored;
 
     /**
-     * Begin work and bring the engine to what the running configuration says. An engine that is
-     * missing is no error: backend_report_down() says so and the agent goes on. Core thread.
-     * @return FAILED ends the agent's start.
+     * Start the backend, and bring the engine in line with the running configuration. A missing
+     * engine is not an error: report it with backend_report_down(), and the agent carries on. Core
+     * thread.
+     * @return FAILED aborts the agent's start.
      */
     enum outcome (*start)(struct backend *backend, const struct snapshot *running,
                           struct error *err);
 
-    /** Plan the change; may refuse or fail; changes nothing. Core thread. */
+    /** Plan the change, without changing anything. This step may refuse or fail. Core thread. */
     void (*prepare)(struct backend *backend, struct backend_step *step);
 
-    /** Carry the plan out. What was done half must be undone before it fails. Core thread. */
+    /**
+     * Carry out the plan. On failure, undo any partial work before ending the step. Core thread.
+     */
     void (*apply)(struct backend *backend, struct backend_step *step);
 
-    /** Take back what apply did. Core thread. */
+    /** Roll back what apply did. Core thread. */
     void (*revert)(struct backend *backend, struct backend_step *step);
 
     /** Free a plan. Core thread. May be NULL if plans own nothing. */
     void (*release)(struct backend *backend, void *plan);
 
     /**
-     * Add the state of entries to their nodes. Any thread, several at a time, also while a
-     * transaction runs: it must not touch what the core thread changes. May be NULL.
+     * Add the operational state of the requested entries to their nodes. Any thread. Several calls
+     * can run at once, even during a transaction, so do not touch data that the core thread
+     * changes. May be NULL.
      */
     enum outcome (*operational)(struct backend *backend, const struct state_request *request,
                                 struct error *err);
 
     /**
-     * Observe and judge for one status, where that costs too much to do all the time. Such
-     * conditions have no delay and no alarm, and none of them is published, too (conditions.h).
-     * Any thread, as operational(). May be NULL.
-     * @param judgement Has the backend's table. Its objects are nodes of running, and each covers
-     *        all objects in it.
+     * Observe the engine and judge it on demand, each time the node's status is read. Use this
+     * where continuous observation costs too much. The resulting conditions have no delay and no
+     * alarm, and the backend must not also publish them (conditions.h). Any thread, as for
+     * operational(). May be NULL.
+     * @param judgement Already has the backend's table of conditions. The objects added to it are
+     *     nodes of running, and each of them covers all objects inside it.
      */
     void (*judge)(struct backend *backend, const struct snapshot *running,
                   struct judgement *judgement);
 
     /**
-     * Turn what the engine holds into configuration, without an agent at work (noriad --adopt).
-     * Reads only. May be NULL.
-     * @param[out] tree Siblings; NULL if it holds nothing. To be freed.
+     * Convert the engine's current state into configuration, without a running agent (noriad
+     * --adopt). This changes nothing in the engine. May be NULL.
+     * @param[out] tree Gets a list of sibling nodes, or NULL if the engine holds nothing. The
+     *     caller frees it.
      */
     enum outcome (*adopt)(const struct schema *schema, struct lyd_node **tree, struct error *err);
 
     /**
-     * End work; services that the engine gives go on. Called once, on the core thread, after the
-     * last transaction. Handles that it closes are freed while the loop runs out. May be NULL.
+     * Stop the backend; the engine's services keep running. Called once, on the core thread, after
+     * the last transaction. Handles that the backend closes are freed during the last passes of the
+     * event loop. May be NULL.
      */
     void (*stop)(struct backend *backend);
 };
 
-/** A backend at work. */
+/** The run-time state of a backend. */
 struct backend {
     const struct backend_ops *ops;
-    void *data;      /**< The backend's own. */
-    uv_loop_t *loop; /**< The core thread's. */
+    void *data;      /**< Private to the backend. */
+    uv_loop_t *loop; /**< The core thread's event loop. */
     const struct schema *schema;
-    struct agent *agent; /**< For steering, alarms and events; else the agent's own alone. */
-    bool started;        /**< start() succeeded. */
-    /** Its start, or the end of its last commit, by milliseconds_now(); INT64_MAX in a commit. */
+    /**
+     * A backend may use this only for steering, alarms and events. The agent's own parts may use
+     * all of it.
+     */
+    struct agent *agent;
+    bool started; /**< start() succeeded. */
+    /**
+     * When the backend started or finished its last commit, as given by milliseconds_now(). It is
+     * INT64_MAX during a commit.
+     */
     _Atomic int64_t changed;
-    uv_mutex_t lock; /**< Guards what follows. */
+    uv_mutex_t lock; /**< Protects the members below. */
     bool up;
-    char *reason;        /**< Why it is down, or NULL. Owned. */
-    int64_t last_change; /**< Of up, in nanoseconds since 1970 UTC. */
+    char *reason;        /**< Why the engine is down, or NULL. Owned. */
+    int64_t last_change; /**< When 'up' last changed, in nanoseconds since 1970 UTC. */
 };
 
-/** Report that the engine works; logs if that is new. Core thread. */
+/** Report that the engine works. This is logged only if it is a change. Core thread. */
 void backend_report_up(struct backend *backend);
 
-/** Raise rollback-failed for what is found later, unless it is active. Core thread. */
+/**
+ * Raise the alarm rollback-failed, unless it is already active. Use this for a failed undo that is
+ * found after its transaction has ended. Core thread.
+ */
 void backend_report_not_restored(struct backend *backend, const char *text);
 
-/** Report that the engine holds the configuration again: clears rollback-failed. Core thread. */
+/**
+ * Report that the engine matches the configuration again, which clears the alarm rollback-failed.
+ * Core thread.
+ */
 void backend_report_restored(struct backend *backend);
 
-/** The start() of a backend without an engine: it is up. */
+/** A ready-made start() for a backend without an engine. It only reports the backend as up. */
 enum outcome backend_start_at_once(struct backend *backend, const struct snapshot *running,
                                    struct error *err);
 
-/** The prepare(), apply() and revert() of a backend that a change has nothing to do for. */
+/**
+ * A ready-made prepare(), apply() or revert() for a backend that has nothing to do in that step.
+ */
 void backend_step_nothing(struct backend *backend, struct backend_step *step);
 
-/** Report that the engine is missing or does not obey; logs if that is new. Core thread. */
+/**
+ * Report that the engine is missing or does not obey. This is logged only if it is a change. Core
+ * thread.
+ */
 void backend_report_down(struct backend *backend, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
@@ -263,29 +345,33 @@ extern const struct backend_ops *const agent_parts[];
 /** The engines of this build, ended by NULL (backends/registry.cmake). */
 extern const struct backend_ops *const backend_registry[];
 
-/** The parts and then the engines of this build, by number; NULL behind the last. Any thread. */
+/**
+ * Return the backend with the given index, counting the agent's own parts first and then the
+ * engines of this build. Return NULL past the last one. Any thread.
+ */
 const struct backend_ops *backend_known(size_t number);
 
 /**
- * Null backends that take the place of those with the same claims where the agent is told so
- * (--with-null-backend=all, for tests without a kernel), ended by NULL (backends/null).
+ * Null backends for tests without a kernel, ended by NULL (backends/null). With
+ * --with-null-backend=all, each replaces the real backend that claims the same containers.
  */
 extern const struct backend_ops *const backend_stand_ins[];
 
 /**
- * Add a state leaf below a node: name is the leaf's, or a path of existing or new containers
- * ("statistics/connections"). Leaves of the node's own module only. Any thread, own nodes only.
- * A value that does not fit the leaf is left out, and logged.
- * @return FAILED for want of memory alone.
+ * Add a state leaf below a node. The leaf must belong to the node's module. A value that is invalid
+ * for the leaf is logged and left out. Any thread, but only on nodes that the thread owns.
+ * @param name The leaf's name, or a path to it through existing or new containers, such as
+ *     "statistics/connections".
+ * @return FAILED only if out of memory.
  */
 enum outcome state_add(struct lyd_node *node, const char *name, const char *value,
                        struct error *err);
 
-/** state_add() for a number; the leaf is of an integer type. */
+/** Like state_add(), for a leaf of an integer type. */
 enum outcome state_add_number(struct lyd_node *node, const char *name, uint64_t value,
                               struct error *err);
 
-/** state_add() for a time, in nanoseconds since 1970 UTC. */
+/** Like state_add(), for a time given in nanoseconds since 1970 UTC. */
 enum outcome state_add_time(struct lyd_node *node, const char *name, int64_t nanoseconds,
                             struct error *err);
 

@@ -1,5 +1,6 @@
 /*
- * The backends at work: which there are, and who of them claims what.
+ * Creates, starts and stops the backends, and records which backend claims which part of the
+ * configuration.
  */
 #ifndef NORIA_BACKENDS_H
 #define NORIA_BACKENDS_H
@@ -8,26 +9,32 @@
 
 /**
  * Load the YANG modules of the core and of all backends.
- * @param folders Where to look for them, ended by NULL.
- * @param with_tests Also those of backends for tests.
+ * @param folders The folders to search, ended by NULL.
+ * @param with_tests Also load the modules of the backends that exist only for tests.
  * @param[out] schema To be freed with schema_free().
  */
 enum outcome backends_load_schema(const char *const *folders, bool with_tests,
                                   struct schema **schema, struct error *err);
 
-/** Make the log areas of all backends known. Before the first thread is started. */
+/** Register the log areas of all backends. Call this before the first thread is started. */
 void backends_add_log_areas(void);
 
-/** Make a backend of each that has something to do here, with its claims; none begins yet. */
+/**
+ * Create a struct backend for each backend whose YANG module is loaded, and record what it claims.
+ * This starts no backend.
+ */
 enum outcome backends_make(struct agent *agent, struct error *err);
 
-/** Have all begin with the running configuration. Core thread. */
+/** Start all backends with the running configuration. Core thread. */
 enum outcome backends_start(struct agent *agent, struct error *err);
 
-/** Have those that began end, the last one first. Core thread, with its loop still to run. */
+/**
+ * Stop the backends that were started, in reverse order. Core thread. The event loop must still run
+ * afterwards.
+ */
 void backends_stop(struct agent *agent);
 
-/** Free them. */
+/** Free all backends. */
 void backends_free(struct agent *agent);
 
 #endif

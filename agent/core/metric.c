@@ -1,5 +1,5 @@
 /*
- * Tables of metrics' values.
+ * Tables of metric values.
  */
 #include "agent/core/metric.h"
 

@@ -1,12 +1,12 @@
 /*
- * Metrics: figures of this node and of what the agent manages, declared once as data.
+ * Metrics of this node and of what the agent manages. Each metric is declared once, as data.
  *
- * A backend names its sources in its struct backend_ops. A source is a kind of resource with some
- * metrics; it gives the values of all its resources by one call, so that nobody asks the kernel
- * object by object. NETCONF's state and OpenMetrics are made of the same declarations
- * (agent/metrics).
+ * A backend lists its metric sources in its struct backend_ops. A source describes one kind of
+ * resource and its metrics. It returns the values of all its resources in one call, so that nobody
+ * queries the kernel object by object. The NETCONF state and the OpenMetrics output are generated
+ * from the same declarations (agent/metrics).
  *
- * A table belongs to one thread.
+ * A struct metric_table belongs to one thread.
  */
 #ifndef NORIA_METRIC_H
 #define NORIA_METRIC_H
@@ -21,38 +21,42 @@
 struct backend;
 struct snapshot;
 
-/** What a metric's values are. */
+/** The type of a metric. */
 enum metric_kind {
-    METRIC_COUNTER, /**< It only grows, until whoever counts begins anew. */
+    METRIC_COUNTER, /**< Only grows, until the counting program restarts from zero. */
     METRIC_GAUGE,
-    /* Parts of a histogram, METRIC_HISTOGRAM(): */
-    METRIC_QUANTILE, /**< A gauge, for all but OpenMetrics. */
-    METRIC_BUCKET,   /**< Values so far up to a bound. With the sum, for OpenMetrics alone. */
-    METRIC_SUM,      /**< Of the values so far. */
+    /* The remaining kinds are the parts of a histogram; see METRIC_HISTOGRAM(). */
+    METRIC_QUANTILE, /**< A gauge that all outputs except OpenMetrics show. */
+    /** The cumulative count of values up to a bound. Only OpenMetrics shows buckets and the sum. */
+    METRIC_BUCKET,
+    METRIC_SUM, /**< The sum of all recorded values. */
 };
 
 /** A metric. */
 struct metric {
-    const char *name; /**< Lower case with hyphens; with the unit at its end, if it has one. */
-    const char *unit; /**< "bytes", "seconds", "ratio"; NULL: it counts things. */
+    const char *name; /**< Lower case with hyphens. It ends with the unit, if there is one. */
+    const char *unit; /**< "bytes", "seconds" or "ratio"; NULL for a plain count. */
     enum metric_kind kind;
-    const char *description; /**< A sentence. */
-    /** A rate of another metric, which wires leave out whose readers make rates themselves. */
+    const char *description; /**< One sentence that describes the metric. */
+    /**
+     * True if this is the rate of another metric. It is left out of protocols whose clients compute
+     * rates themselves.
+     */
     bool rate;
 };
 
-/** Buckets of a histogram. */
+/** The number of buckets in a histogram. */
 #define METRIC_BUCKETS 11
 
-/** Up to which value each bucket goes, in seconds; the last one has INFINITY. */
+/** The upper bound of each bucket, in seconds. The last bound is INFINITY. */
 extern const double metric_bounds[METRIC_BUCKETS];
 
 /**
- * The entries of a histogram of seconds in a list of metrics. OpenMetrics has it as such; NETCONF,
- * SNMP and the history have its quantiles, NAME-median-seconds and NAME-p99-seconds.
- * metric_set_histogram() sets the values.
- * @param NAME Without a unit.
- * @param WHAT What is measured, a sentence without its point.
+ * Expands to the struct metric elements that declare a histogram of durations. OpenMetrics shows a
+ * real histogram. NETCONF, SNMP and the history show two quantiles instead, NAME-median-seconds and
+ * NAME-p99-seconds. metric_set_histogram() sets the values.
+ * @param NAME The metric's name, without a unit.
+ * @param WHAT What is measured, as a sentence without its full stop.
  */
 #define METRIC_HISTOGRAM(NAME, WHAT)                                                               \
     METRIC_PART(NAME "-median", METRIC_QUANTILE, WHAT ": the median of the last ones."),           \
@@ -65,100 +69,121 @@ extern const double metric_bounds[METRIC_BUCKETS];
 #define METRIC_BUCKET_OF(NAME, WHAT) METRIC_PART(NAME, METRIC_BUCKET, WHAT ".")
 #define METRIC_PART(NAME, KIND, TEXT) {NAME "-seconds", "seconds", KIND, TEXT, false}
 
-/** Values of a histogram so far. {0}: none. */
+/** The values recorded in a histogram. {0} is an empty histogram. */
 struct histogram {
-    uint64_t counts[METRIC_BUCKETS]; /**< Of each bucket alone. */
-    double sum;                      /**< Seconds. */
+    uint64_t counts[METRIC_BUCKETS]; /**< The count in each bucket; not cumulative. */
+    double sum;                      /**< In seconds. */
 };
 
-/** Labels and metrics that a source can have at most. */
+/** The maximum numbers of labels and of metrics in one source. */
 #define METRIC_LABELS_MAX 4
 #define METRICS_MAX 24
 
-/** The value that is not there. */
+/** Marks a missing value. */
 #define METRIC_ABSENT ((double)NAN)
 
-/** The values of a source's resources. */
+/** The metric values of one source, with one row for each resource. */
 struct metric_table {
-    /** Values may be no older (uv_hrtime()); 0: as old as what readers of the state share. */
+    /**
+     * The values must have been read at or after this time (uv_hrtime()). 0 accepts the cached
+     * values that readers of the operational state share.
+     */
     uint64_t since;
     const struct metric_source *source;
-    size_t width; /**< How many metrics the source has. */
-    size_t count; /**< How many resources. */
+    size_t width; /**< The number of metrics in the source. */
+    size_t count; /**< The number of rows (resources). */
     size_t room;
-    double *values; /**< A row of so many for each resource. Owned. */
-    char *labels;   /**< Labels' values of all rows, each ended by a zero. Owned. */
+    double *values; /**< 'width' values for each resource. Owned. */
+    char *labels;   /**< The label values of all rows, each NUL-terminated. Owned. */
     size_t labels_length, labels_room;
     bool failed; /**< Memory has run out. */
-    /** Resources were left out that are not missing: the source says so of those that have no first
-     * value yet, and it holds where the source could not be read. */
+    /**
+     * True if some resources may exist but have no row. A source sets this for resources that have
+     * no first value yet. It is also set if the source could not be read.
+     */
     bool partial;
 };
 
-/** Where values come from. */
+/** A source of metric values for one kind of resource. */
 struct metric_source {
-    const char *resource;         /**< Kind of resource, the beginning of its metrics' names. */
-    const char *const *labels;    /**< What tells resources apart, ended by NULL; none: only one. */
-    const struct metric *metrics; /**< Ended by one without a name. */
-    /** A reading goes through all virtual servers: for those alone who ask for metrics. */
+    const char *resource; /**< The kind of resource; it is the prefix of the metrics' names. */
+    /**
+     * The names of the labels that identify a resource, ended by NULL. The list is empty if there
+     * is only one resource.
+     */
+    const char *const *labels;
+    const struct metric *metrics; /**< Ended by an element without a name. */
+    /**
+     * True if reading walks all virtual servers, so the source is read only for clients that ask
+     * for metrics.
+     */
     bool costly;
-    /** OpenMetrics has it under the names that another program gives, without "noria_" before them.
-     * NETCONF, SNMP and the history leave it out, since other sources have the same values. */
+    /**
+     * True if the metrics have another program's names, which OpenMetrics shows without the prefix
+     * "noria_". NETCONF, SNMP and the history leave the source out, since other sources have the
+     * same values.
+     */
     bool foreign;
-    /** Of each metric, the value at which the kernel begins from 0 again, or 0; NULL: of none. */
+    /**
+     * For each metric, the value at which the kernel's counter wraps to 0, or 0 if it does not
+     * wrap. NULL if no metric wraps.
+     */
     const double *wraps;
     /**
-     * Add a row for each resource. Any thread, several at a time, also while a transaction runs.
-     * What is not there has no rows; it is no failure.
+     * Add a row for each resource. A missing resource simply has no row; it is not a failure. Any
+     * thread. Several calls can run at once, even during a transaction.
      */
     enum outcome (*read)(struct backend *backend, const struct snapshot *running,
                          struct metric_table *table, struct error *err);
 };
 
-/** A whole number as a value; beyond 2^53 it is rounded. */
+/** Convert an integer to a metric value. Integers beyond 2^53 are rounded. */
 static inline double metric_whole(uint64_t value)
 {
     return (double)value;
 }
 
-/** Whether a value is a whole number that is exact. */
+/** Whether a value is a non-negative integer that a double represents exactly. */
 static inline bool metric_is_whole(double value)
 {
     return value >= 0 && value < (double)(UINT64_C(1) << 53) && value == floor(value);
 }
 
-/** Whether others than OpenMetrics have a metric: it is no part of a histogram, and our own. */
+/**
+ * Whether a metric also appears outside OpenMetrics. Histogram buckets and sums do not, nor do the
+ * metrics of a foreign source.
+ */
 static inline bool metric_is_common(const struct metric_source *source, const struct metric *metric)
 {
     return metric->kind < METRIC_BUCKET && !source->foreign;
 }
 
-/** Take a value in. */
+/** Record one value in a histogram. */
 void histogram_note(struct histogram *histogram, double seconds);
 
 /**
- * Set the values of a histogram in a row.
- * @param row From its first entry on.
- * @param median,p99 Quantiles of the last values, or METRIC_ABSENT.
+ * Write the values of a histogram into a table row.
+ * @param row Points to the histogram's first value within the row.
+ * @param median,p99 Quantiles of the most recent values, or METRIC_ABSENT.
  */
 void metric_set_histogram(double *row, const struct histogram *histogram, double median,
                           double p99);
 
 /**
- * Add a resource.
- * @param labels As many values as the source has labels; copied, as YANG strings: names of
- *        interfaces and folders may be any bytes.
- * @return Its values, in the order of the source's metrics, all absent: to be set before the next
- *         row is added. NULL for want of memory, which the table notes.
+ * Add a row for a resource.
+ * @param labels One value for each label of the source. The values are copied and made valid YANG
+ *     strings, because names of interfaces and folders can contain any bytes.
+ * @return The row's values, in the order of the source's metrics and all METRIC_ABSENT. Set them
+ *     before adding the next row. NULL if out of memory, which is also recorded in table->failed.
  */
 double *metric_table_add(struct metric_table *table, const char *const *labels);
 
 /**
- * Read a source. What it cannot read is left out, with a warning in the log, so that the others are
- * shown all the same.
- * @param[in,out] table Empty but for the member since. To be ended with metric_table_free(), also
- *        after a failure.
- * @return FAILED for want of memory.
+ * Read a source into a table. Values that cannot be read are left out with a warning in the log, so
+ * that the other values are still shown.
+ * @param[in,out] table Must be empty except for its member 'since'. Free it with
+ *     metric_table_free(), even after a failure.
+ * @return FAILED if out of memory.
  */
 enum outcome metric_table_read(struct backend *backend, const struct metric_source *source,
                                const struct snapshot *running, struct metric_table *table,

@@ -10,19 +10,20 @@
 
 struct agent;
 
-/** The state of some entries. */
+/** The operational state of a set of configuration entries. */
 struct operational {
-    struct snapshot *running; /**< The snapshot that was read. One reference. */
+    struct snapshot *running; /**< The snapshot that was read; holds one reference. */
     size_t count;
-    const struct entry **entries; /**< Borrowed from running. Array owned. */
-    struct lyd_node **trees;      /**< For each its top-level container. Owned. */
-    struct lyd_node **nodes; /**< For each its node (list instance or container) in its tree. */
+    /** The array is owned; the entries are borrowed from 'running'. */
+    const struct entry **entries;
+    struct lyd_node **trees; /**< For each entry, its top-level container. Owned. */
+    struct lyd_node **nodes; /**< For each entry, its list instance or container within its tree. */
 };
 
 /**
- * Read the state of entries of one snapshot.
- * @param choices What is asked for, by the units' rank.
- * @param[out] state To be ended with operational_free().
+ * Read the operational state of the chosen entries, all from one snapshot.
+ * @param choices Which entries to read from each unit, indexed by the unit's rank.
+ * @param[out] state Free it with operational_free().
  */
 enum outcome operational_read(struct agent *agent, const struct entry_choice *choices,
                               struct operational *state, struct error *err);
@@ -34,7 +35,7 @@ enum outcome operational_read(struct agent *agent, const struct entry_choice *ch
 enum outcome operational_read_bare(struct agent *agent, const struct entry_choice *choices,
                                    struct operational *state, struct error *err);
 
-/** Free the tree of one entry before the others. */
+/** Free the tree of one entry early, before operational_free() frees the rest. */
 void operational_drop(struct operational *state, size_t index);
 
 /** Free what a state owns, and empty it. */

@@ -7,24 +7,28 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** Whether a change of running goes back to an earlier configuration. */
+/** Whether, and how, a change of running returns to an earlier configuration. */
 enum rollback_kind {
     ROLLBACK_NONE,
-    ROLLBACK_EDITED,   /**< To an old revision that was edited since: guards hold, data stay. */
-    ROLLBACK_REVISION, /**< To an old revision as it was. */
-    ROLLBACK_TRIAL,    /**< A confirmed commit is taken back. */
+    /** An old revision with further edits: the safety checks apply, and no data are destroyed. */
+    ROLLBACK_EDITED,
+    ROLLBACK_REVISION, /**< An old revision, unchanged. */
+    ROLLBACK_TRIAL,    /**< The rollback of an unconfirmed commit. */
 };
 
-/** Who asks. */
+/** The user and the session that a request comes from. */
 struct origin {
     const char *user;     /**< Login name. */
     const char *protocol; /**< "netconf", "snmp", "local". */
-    uint32_t session;     /**< NETCONF session-id; 0 for those that have none. */
+    uint32_t session;     /**< The NETCONF session-id, or 0 if there is none. */
     const char *host;     /**< Address of the client, or NULL if it is this node. */
-    bool recovery;        /**< The recovery session (RFC 8341), or the agent itself: access control
-                             does not concern it. */
-    const char *comment;  /**< What a change is for, or NULL. */
-    enum rollback_kind rollback; /**< Set by agent/transaction alone. */
+    /**
+     * True for the recovery session (RFC 8341) and for the agent itself. Access control does not
+     * apply to them.
+     */
+    bool recovery;
+    const char *comment;         /**< The comment that explains a change, or NULL. */
+    enum rollback_kind rollback; /**< Set only by the agent itself, never by a client. */
 };
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * Precedence: who reads by SNMP lets requests by NETCONF go first, as a commit among them is waited
- * for, while a walk is many thousand answers of which none is urgent.
+ * Gives NETCONF requests priority over SNMP reads. A NETCONF request may be a commit that somebody
+ * is waiting for, while an SNMP walk is many thousands of replies of which none is urgent.
  *
- * Nobody is held up for long: who yields waits some milliseconds at most, and then goes on for as
- * long before it waits again.
+ * Nobody is delayed for long. The thread that yields waits a few milliseconds at most, and then
+ * runs for the same time before it waits again.
  */
 #ifndef NORIA_PRECEDENCE_H
 #define NORIA_PRECEDENCE_H
@@ -12,24 +12,28 @@
 #include <stdbool.h>
 #include <uv.h>
 
-/** Who is at work, and who waits for them. */
+/** Tracks the priority requests in progress, and the thread that waits for them. */
 struct precedence {
-    atomic_uint first;   /**< Requests at work that go first. */
-    atomic_bool waiting; /**< Somebody yields. */
+    atomic_uint first;   /**< The number of priority requests in progress. */
+    atomic_bool waiting; /**< A thread is waiting in precedence_yield(). */
     uv_mutex_t lock;
-    uv_cond_t done;    /**< None is at work any more. */
-    uint64_t go_until; /**< By uv_hrtime(): no waiting before. Of the one thread that yields. */
+    uv_cond_t done; /**< Signalled when the last priority request ends. */
+    /**
+     * The yielding thread does not wait again before this time (uv_hrtime()). Only that thread uses
+     * it.
+     */
+    uint64_t go_until;
 };
 
-/** Before and after everything else. */
+/** Initialise the struct before any other use, and destroy it after the last use. */
 void precedence_init(struct precedence *precedence);
 void precedence_destroy(struct precedence *precedence);
 
-/** A request that goes first is at work until precedence_end(). Any thread. */
+/** Mark a priority request as in progress, until precedence_end(). Any thread. */
 void precedence_begin(struct precedence *precedence);
 void precedence_end(struct precedence *precedence);
 
-/** Let requests that go first have the machine for a moment. One thread alone. */
+/** Wait briefly while priority requests are in progress. Only one thread may call this function. */
 void precedence_yield(struct precedence *precedence);
 
 #endif

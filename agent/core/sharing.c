@@ -23,7 +23,7 @@ enum outcome sharing_init(struct sharing *sharing, const struct schema *schema, 
     if (!sharing->rules)
         return fail_memory(err);
     for (size_t i = 0; (ops = backend_known(i)); i++) {
-        /* The module of a backend for tests may not be loaded. */
+        /* A backend that exists only for tests may not have its module loaded. */
         if (!ops->sharing || !schema_unit_find(schema, ops->claims[0]))
             continue;
         for (const struct sharing_rule *rule = ops->sharing; rule->path; rule++) {
@@ -83,7 +83,7 @@ bool sharing_concerns(const struct sharing *sharing, const struct schema *schema
                 return true;
         return !count;
     }
-    if (strcmp(rule->path, entry->unit->path) != 0) /* the rule is the container's */
+    if (strcmp(rule->path, entry->unit->path) != 0) /* the rule is inherited from the container */
         entry = snapshot_find(snapshot, schema_unit_find(schema, rule->path), "");
     CHILDREN(entry ? entry->node : NULL, among, instance) {
         if (names_node(instance, node))

@@ -1,8 +1,9 @@
 /*
- * Sharing: which entries the members of a device group have in common.
+ * Rules that say which configuration entries the members of a device group share.
  *
- * A backend names the exceptions in its struct backend_ops. A unit without a rule is shared, and
- * all members' engines get it. Constant once it is made; any thread.
+ * By default a unit is shared, and the engines of all members apply it. A backend lists the
+ * exceptions in its struct backend_ops. A struct sharing is constant once it is initialised, so any
+ * thread may read it.
  */
 #ifndef NORIA_CORE_SHARING_H
 #define NORIA_CORE_SHARING_H
@@ -11,49 +12,64 @@
 
 /** How the entries of a unit are shared. */
 struct sharing_rule {
-    /** Of a unit. That of a container also holds for its lists that have no rule of their own. */
+    /**
+     * The path of the unit. The rule of a container also covers those of its lists that have no
+     * rule of their own.
+     */
     const char *path;
-    bool local; /**< Each member has entries of its own, which never travel. */
+    bool local; /**< Each member has its own entries, which are never replicated. */
     /** Whether one entry is shared, where that depends on its content. May be NULL. */
     bool (*is_shared)(const struct entry *entry);
     /**
-     * A list whose keys name the only nodes whose engines get an entry: its name within the unit of
-     * the rule, or the path of a unit in the same container. NULL, or an empty list: all members.
+     * Names a YANG list whose keys are node names: only those nodes apply an entry to their
+     * engines. Give either the list's name within the rule's unit, or the path of a unit in the
+     * same container. If this is NULL or the list is empty, all members apply the entry.
      */
     const char *among;
     /**
-     * The nodes share the engine's state, so members apply one after the other (peer_before and
-     * peer_after of a step). A bit that no other engine has (tests/unit/sharing.c). Members
-     * exchange it, so it never changes.
+     * Non-zero if the nodes share the engine's state, so that members must apply a change one after
+     * the other (see peer_before and peer_after in struct backend_step). The value is a bit that no
+     * other engine uses (tests/unit/sharing.c). Members send it to each other, so it must never
+     * change.
      */
     uint32_t common;
-    /** Whether a change destroys data, so that no member may be away. May be NULL. */
+    /** Whether a change destroys data. No member may be absent for such a change. May be NULL. */
     bool (*destroys)(const struct change *change);
     /**
-     * Why an entry, as one member has it, can be so on no second member; or NULL. A static string.
-     * The function may be NULL.
+     * If one member's version of an entry must not be identical on any other member, return the
+     * reason as a static string. Otherwise return NULL. The callback may be NULL.
      */
     const char *(*exclusive)(const struct entry *entry);
 };
 
 /** The rules of all units. */
 struct sharing {
-    const struct sharing_rule **rules; /**< By the units' rank; none is NULL. Owned. */
+    /** Indexed by the unit's rank; no element is NULL. Owned. */
+    const struct sharing_rule **rules;
 };
 
-/** Find the rules. @return FAILED if one names no unit. End them with sharing_clear(). */
+/**
+ * Collect the sharing rules of all backends. Free them with sharing_clear(). @return FAILED if a
+ * rule's path is not a unit.
+ */
 enum outcome sharing_init(struct sharing *sharing, const struct schema *schema, struct error *err);
 
-/** Free what they own. */
+/** Free what sharing_init() has allocated. */
 void sharing_clear(struct sharing *sharing);
 
-/** The entry if it is shared, else NULL. It may be NULL. */
+/** Return the entry if the group shares it, and NULL otherwise. The entry may be NULL. */
 const struct entry *sharing_shared(const struct sharing *sharing, const struct entry *entry);
 
-/** Whether two names are those of one node: equal, or one is the other without its domain. */
+/**
+ * Whether two host names mean the same node: they are equal, or one is the other without its
+ * domain.
+ */
 bool sharing_same_node(const char *one, const char *other);
 
-/** Whether a node's engines get an entry of a snapshot, by the rule's list of nodes. */
+/**
+ * Whether a node must apply an entry to its engines, according to the list of nodes that the
+ * entry's rule names in 'among'.
+ */
 bool sharing_concerns(const struct sharing *sharing, const struct schema *schema,
                       const struct snapshot *snapshot, const struct entry *entry, const char *node);
 

@@ -1,8 +1,8 @@
 /*
- * Writing state: many leaves, of which each may fail for want of memory.
+ * Helpers that write many leaves of operational state without an error check after each.
  *
- * The first fault stays in the writer, and nothing more is written then, so that only its end is
- * looked at. Nodes that are NULL after a fault are legal.
+ * Any write can run out of memory. The writer keeps the first error and ignores all later writes,
+ * so the caller checks the outcome only at the end. After an error it is safe to pass a NULL node.
  *
  *     struct state_writer writer = {.err = err};
  *     struct lyd_node *row = state_write_row(&writer, status, "node", name, NULL);
@@ -14,37 +14,37 @@
 
 #include "agent/core/backend.h"
 
-/** One reading. Belongs to its thread. */
+/** Holds the first error of a series of writes. It belongs to one thread. */
 struct state_writer {
     enum outcome outcome;
     struct error *err; /**< Borrowed. */
 };
 
-/** state_add(); without a value, nothing is written. */
+/** Add a leaf with state_add(). If the value is NULL, nothing is written. */
 void state_write(struct state_writer *writer, struct lyd_node *node, const char *name,
                  const char *value);
 
-/** state_add() of "true" or "false". */
+/** Add a leaf with the value "true" or "false". */
 void state_write_flag(struct state_writer *writer, struct lyd_node *node, const char *name,
                       bool value);
 
-/** state_add_number(). */
+/** Add an integer leaf with state_add_number(). */
 void state_write_number(struct state_writer *writer, struct lyd_node *node, const char *name,
                         uint64_t value);
 
-/** state_add_time(); 0: nothing is written. */
+/** Add a time leaf with state_add_time(). If the time is 0, nothing is written. */
 void state_write_time(struct state_writer *writer, struct lyd_node *node, const char *name,
                       int64_t nanoseconds);
 
 /**
  * Add a row to a list.
- * @param key,second The values of its keys, or NULL if it has fewer.
- * @return The row; NULL after a fault.
+ * @param key,second The values of the list's keys. Pass NULL for a key that the list does not have.
+ * @return The row, or NULL after an error.
  */
 struct lyd_node *state_write_row(struct state_writer *writer, struct lyd_node *parent,
                                  const char *list, const char *key, const char *second);
 
-/** Add a container. @return NULL after a fault. */
+/** Add a container. @return The container, or NULL after an error. */
 struct lyd_node *state_write_container(struct state_writer *writer, struct lyd_node *parent,
                                        const char *name);
 

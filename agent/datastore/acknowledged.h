@@ -1,14 +1,16 @@
 /*
- * The file 'acknowledged' of the state folder: the last revision whose commit was acknowledged.
+ * The file 'acknowledged' in the state folder holds the last revision whose commit was acknowledged
+ * to a client.
  *
- * A record at the end of the journal that cannot be read may have been cut short by a crash, or may
- * be damaged. In the first case nobody was told that its commit is safe; in the second somebody
- * was, and must be told that it is not. This file tells the two apart, and it is a file of its own
- * so that what damages the one hardly damages the other.
+ * An unreadable record at the end of the journal was either cut short by a crash, or damaged later.
+ * In the first case no client was told that the commit is safe. In the second case a client was, so
+ * the loss must be reported. This file tells the two cases apart. It is separate from the journal,
+ * so that damage to one is unlikely to affect the other.
  *
- * It is written after the journal is on stable storage and before the commit is acknowledged, but
- * it is not waited for: it outlives the agent at once, and the machine when the kernel has written
- * it, within half a minute or so. It never says more than is true.
+ * The file is written after the journal is on stable storage and before the commit is acknowledged,
+ * but it is not synced. It therefore survives a crash of the agent at once, and a crash of the
+ * machine once the kernel has written it back, within about half a minute. Its revision may be too
+ * old, but is never too new.
  *
  * One thread at a time.
  */
@@ -20,11 +22,17 @@
 
 #define ACKNOWLEDGED_FILE "acknowledged"
 
-/** Read the file. @param[out] revision 0 if it is not known. @return false if the file is damaged.
+/**
+ * Read the last acknowledged revision from the file.
+ * @param[out] revision Is 0 if the revision is not known.
+ * @return false if the file is damaged.
  */
 bool acknowledged_read(int folder, uint64_t *revision);
 
-/** Note a revision. @return false with errno: what the file says may be too old, or nothing. */
+/**
+ * Write a revision to the file. @return false on failure, with errno set; the file may then hold an
+ * older revision, or none.
+ */
 bool acknowledged_write(int fd, uint64_t revision);
 
 #endif

@@ -8,7 +8,10 @@ static void take_one(void *arg, struct commit_summary *commit)
 {
     struct attachments *attachments = arg;
     free(commit->note);
-    /* A journal may still have commits that the whole configuration before it covers. */
+    /*
+     * Skip old commits: a journal can still hold commits that the preceding full snapshot already
+     * includes.
+     */
     if (commit->revision <= attachments->revision)
         return;
     attachments->revision = commit->revision;

@@ -1,6 +1,8 @@
 /*
- * Attachments: texts that mean nothing to the journal, and are stored or lost together with their
- * commit. A device group keeps its log in them. A plain value of one thread; {0} is empty.
+ * An attachment is a text that the journal stores with a commit but does not interpret. It is
+ * stored or lost together with its commit. A device group keeps its log in attachments.
+ *
+ * A struct attachments is a plain value that one thread uses; {0} is empty.
  */
 #ifndef NORIA_DATASTORE_ATTACHMENTS_H
 #define NORIA_DATASTORE_ATTACHMENTS_H
@@ -12,20 +14,25 @@
 /** The attachments of the commits that were read. */
 struct attachments {
     struct text all;
-    size_t last;       /**< Where that of the last commit begins. */
-    uint64_t revision; /**< Of the last commit. */
+    size_t last;       /**< The offset in 'all' of the last commit's attachment. */
+    uint64_t revision; /**< The revision of the last commit. */
 };
 
-/** Add those of a record's commits (commit_record.h). @return false for want of memory. */
+/**
+ * Append the attachments of the commits in a journal record (commit_record.h). @return false if out
+ * of memory.
+ */
 bool attachments_take(struct attachments *attachments, const char *payload, size_t length);
 
-/** All attachments in their order; "" without any. Borrowed. */
+/**
+ * Return all attachments concatenated in order, or "" if there are none. The string is borrowed.
+ */
 const char *attachments_all(const struct attachments *attachments);
 
-/** That of the last commit; "" if it has none. Borrowed. */
+/** Return the last commit's attachment, or "" if it has none. The string is borrowed. */
 const char *attachments_last(const struct attachments *attachments);
 
-/** Free them, and empty the value. */
+/** Free the attachments, and empty the struct. */
 void attachments_clear(struct attachments *attachments);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * The bulk of a large configuration. The pointer 'priv' of a top-level node leads to its part.
+ * Cuts the repetitive list instances out of a large XML configuration (bulk.h). In the parsed tree,
+ * the 'priv' pointer of a top-level node points to that node's struct part.
  */
 #include "agent/datastore/bulk.h"
 
@@ -31,17 +32,17 @@ struct bulk {
     struct text rest;
 };
 
-/* A text that is being cut. */
+/* The state of bulk_cut() while it scans a text. */
 struct cutter {
     const struct schema *schema;
     struct bulk *bulk;
-    const char *kept; /* what is before this has gone into the rest, or was cut */
+    const char *kept; /* the text before this point has been cut out or copied to bulk->rest */
     const char *end;
     struct text alone; /* the instance at hand, in its container */
     bool failed;
 };
 
-/* The next start tag or end tag, past comments and the like; NULL: there is none. */
+/* Return the next start or end tag, skipping comments and the like, or NULL if there is none. */
 static const char *next_tag(const char *at, const char *end)
 {
     while ((at = memchr(at, '<', (size_t)(end - at))) && end - at > 1) {
@@ -52,7 +53,7 @@ static const char *next_tag(const char *at, const char *end)
     return NULL;
 }
 
-/* Behind the element that begins at a start tag, or the end of the text. */
+/* Return the position after the element whose start tag is at 'at', or the end of the text. */
 static const char *behind_element(const char *at, const char *end)
 {
     size_t depth = 0;
@@ -65,7 +66,7 @@ static const char *behind_element(const char *at, const char *end)
     return at ? at : end;
 }
 
-/* Whether a start tag has a name without a prefix. */
+/* Whether a start tag has the given name, without a prefix. */
 static bool has_name(const char *tag, const char *name)
 {
     const size_t length = strlen(name);
@@ -73,7 +74,7 @@ static bool has_name(const char *tag, const char *name)
            strchr(" \t\r\n>", tag[1 + length]);
 }
 
-/* Whether a start tag makes a namespace the default one. */
+/* Whether a start tag declares the given namespace as its default namespace. */
 static bool declares(const char *at, const char *behind, const char *namespace)
 {
     while (at < behind && (at += strcspn(at, "'\">")) < behind && *at != '>') {
@@ -158,7 +159,11 @@ static void take(struct cutter *cutter, struct part *part, struct entry *entry, 
     cutter->kept = behind;
 }
 
-/* @param at Behind the start tag of a top-level container. @return Behind its end tag. */
+/*
+ * Cut the instances that match a pattern out of one top-level container.
+ * @param at The position after the container's start tag.
+ * @return The position after its end tag.
+ */
 static const char *cut_container(struct cutter *cutter, struct part *part, const char *at)
 {
     size_t misses = 0;
@@ -175,7 +180,10 @@ static const char *cut_container(struct cutter *cutter, struct part *part, const
     return at && !cutter->failed ? xml_behind_other(at, cutter->end) : cutter->end;
 }
 
-/* A new part for the top-level container that a start tag opens; NULL: it opens none. */
+/*
+ * Add a part for the top-level container that a start tag opens. Return NULL if the tag opens no
+ * such container.
+ */
 static struct part *add_part(struct cutter *cutter, const char *tag, const char *behind)
 {
     struct bulk *bulk = cutter->bulk;
@@ -192,7 +200,7 @@ static struct part *add_part(struct cutter *cutter, const char *tag, const char 
     return NULL;
 }
 
-/* Go over the top-level elements. */
+/* Run cut_container() on each top-level container. */
 static void cut_all(struct cutter *cutter, const char *at)
 {
     while (!cutter->failed && (at = next_tag(at, cutter->end)) && at[1] != '/') {
@@ -203,7 +211,10 @@ static void cut_all(struct cutter *cutter, const char *at)
     }
 }
 
-/* Where the top-level elements begin. */
+/*
+ * Return the position where the top-level containers begin, skipping any <rpc> and <config>
+ * wrappers.
+ */
 static const char *find_content(const char *xml, const char *end)
 {
     const char *at = next_tag(xml, end);

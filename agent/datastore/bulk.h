@@ -17,27 +17,33 @@
 struct bulk;
 
 /**
- * Cut the bulk out of a text.
- * @param xml Ended by a zero byte. The top-level containers are its outermost elements, or the
- *        children of its first element <config>.
- * @return To be freed with bulk_free(). NULL if there is nothing to cut, or for want of memory.
+ * Cut the repetitive list instances out of an XML text, and turn them into entries.
+ * @param xml A NUL-terminated text. The top-level containers are its outermost elements, or the
+ *     children of its first <config> element.
+ * @return The result, to be freed with bulk_free(). NULL if there is nothing to cut, or if out of
+ *     memory.
  */
 struct bulk *bulk_cut(const struct schema *schema, const char *xml, size_t length);
 
-/** The text without the bulk. Belongs to the bulk. */
+/** Return the text that remains after bulk_cut(). The struct bulk owns the string. */
 const char *bulk_rest(const struct bulk *bulk);
 
 /**
- * Attach the entries to what libyang has made of the rest. The tree is of no use without the bulk.
- * @param config The first top-level node.
- * @return false if the tree lacks a container or has it twice: the whole text has to be parsed.
+ * Attach the cut-out entries to the tree that libyang has parsed from bulk_rest(). The tree is
+ * usable only while the struct bulk exists.
+ * @param config The first top-level node of the tree.
+ * @return false if the tree lacks a container or has it twice. The caller must then parse the whole
+ *     text.
  */
 bool bulk_attach(struct bulk *bulk, struct lyd_node *config);
 
-/** The entries that are attached to a top-level node of an edit. @return How many. */
+/**
+ * Get the entries that bulk_attach() has attached to a top-level node of an edit. @return Their
+ * number.
+ */
 size_t bulk_entries(const struct lyd_node *top, struct entry *const **entries);
 
-/** NULL is legal. */
+/** Free the result of bulk_cut(). The argument may be NULL. */
 void bulk_free(struct bulk *bulk);
 
 #endif

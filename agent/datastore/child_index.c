@@ -21,7 +21,7 @@ struct child_index {
     const struct lyd_node **firsts; /* the first child of each name; owned */
     size_t first_count, first_room;
     struct hash_table table;
-    struct indexed_child children[]; /* in their order */
+    struct indexed_child children[]; /* in the order of the tree */
 };
 
 /* What child_with_keys() looks for. */

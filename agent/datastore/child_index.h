@@ -1,9 +1,9 @@
 /*
- * Indexes of the nodes of an entry that have many children.
+ * Lookup indexes for those nodes of an entry that have many children.
  *
  * An entry's tree has none of libyang's hash tables (plain.h), so libyang searches it child by
- * child. An index takes their place. It is made with the entry and is constant from then on: any
- * thread may read it. A copy of the tree has no index.
+ * child. An index replaces those tables. It is built with the entry and is constant from then on,
+ * so any thread may read it. A copy of the tree has no index.
  */
 #ifndef NORIA_DATASTORE_CHILD_INDEX_H
 #define NORIA_DATASTORE_CHILD_INDEX_H
@@ -11,7 +11,7 @@
 #include <libyang/libyang.h>
 #include <stdbool.h>
 
-/** A node with at least so many children gets an index. */
+/** A node with at least this many children gets an index. */
 #define CHILD_INDEX_FROM 128
 
 struct child_index;
@@ -25,17 +25,27 @@ bool child_indexes_make(struct lyd_node *tree);
 /** Whether any node of a tree has an index. */
 bool child_indexes_exist(const struct lyd_node *tree);
 
-/** Free the indexes of a tree, right before the tree itself. NULL is legal. */
+/**
+ * Free the indexes of a tree. Call this right before freeing the tree itself. The tree may be NULL.
+ */
 void child_indexes_free(struct lyd_node *tree);
 
-/** The index of a node of any tree; NULL if it has none, or if the node is NULL. Borrowed. */
+/**
+ * Return a node's index, borrowed, or NULL if it has none. The node may be of any tree, or NULL.
+ */
 const struct child_index *child_index_of(const struct lyd_node *parent);
 
-/** The first child with a name, or NULL. @param name Need not end after its length. */
+/**
+ * Return the first child with the given name, or NULL. @param name Has 'length' bytes, and need not
+ * be NUL-terminated.
+ */
 const struct lyd_node *child_index_first(const struct child_index *index, const char *name,
                                          size_t length);
 
-/** The child that stands for a node of another tree, as by edit_twin(); or NULL. */
+/**
+ * Return the child that corresponds to a node of another tree, as edit_twin() does, or NULL if
+ * there is none.
+ */
 const struct lyd_node *child_index_twin(const struct child_index *index,
                                         const struct lyd_node *node);
 
@@ -47,7 +57,7 @@ const struct lyd_node *child_index_twin(const struct child_index *index,
  */
 const struct lyd_node *child_with_keys(const struct lyd_node *first, const char *const *keys);
 
-/** Whether a node comes before one of its siblings, by the index if there is one. */
+/** Whether a node comes before the given sibling. This uses the parent's index if there is one. */
 bool child_precedes(const struct lyd_node *node, const struct lyd_node *sibling);
 
 #endif

@@ -1,19 +1,19 @@
 /*
- * Commits in records (base/record.h): how they are written down, and read back.
+ * Writes commits into journal records (base/record.h), and reads them back.
  *
- * A payload of lines holds a commit, or several that became durable together, one after the other:
- * so they are there or not as a whole.
+ * The payload of a record consists of lines. It holds one commit, or several that became durable
+ * together, so that they are stored all or not at all. The lines are:
  *
  *     commit REVISION NANOSECONDS
- *     schema FINGERPRINT                          of the modules under which all of it was valid
- *     del LENGTH <unit path> LENGTH <note>        who made it: an entry that there cannot be, which
- *                                                   earlier versions pass over
- *     del LENGTH <unit path> LENGTH <with ...>    its attachment (attachments.h), likewise
- *     last NUMBER LENGTH <unit path>              highest number that was ever given in a unit
- *     put NUMBER LAST-ROW LENGTH <unit path>      an entry as it is from now on
- *     row NUMBER LENGTH <path>                      the number of one of its rows
- *     data LENGTH <XML>                             its top-level container
- *     del LENGTH <unit path> LENGTH <key>         an entry that is gone
+ *     schema FINGERPRINT                        the modules under which the commit was valid
+ *     del LENGTH <unit path> LENGTH <note>      who made the commit, written as the deletion of
+ *                                                 an impossible entry so that old versions skip it
+ *     del LENGTH <unit path> LENGTH <with ...>  its attachment (attachments.h), in the same way
+ *     last NUMBER LENGTH <unit path>            the highest number ever assigned in a unit
+ *     put NUMBER LAST-ROW LENGTH <unit path>    a new or changed entry
+ *     row NUMBER LENGTH <path>                    the number of one of the entry's rows
+ *     data LENGTH <XML>                           the entry's top-level container
+ *     del LENGTH <unit path> LENGTH <key>       a deleted entry
  *
  * Pure functions; any thread.
  */
@@ -26,58 +26,68 @@
 #include "agent/datastore/snapshot.h"
 #include "base/record.h"
 
-/** Where the numbers of units stand: the highest that was ever given, by rank. */
+/**
+ * The highest entry number ever assigned in a unit. Arrays of this type are indexed by the unit's
+ * rank.
+ */
 typedef uint32_t record_numbers;
 
-/** Write a commit as a payload, or as the next part of one. @return false for want of memory. */
+/**
+ * Write a commit to a record's payload, after any commits already there. @return false if out of
+ * memory.
+ */
 bool commit_record_write(FILE *stream, const struct schema *schema,
                          const struct change_set *changes);
 
-/** Write the payload that holds a whole snapshot. @return false for want of memory. */
+/** Write a payload that holds a whole snapshot. @return false if out of memory. */
 bool commit_record_write_all(FILE *stream, const struct schema *schema,
                              const struct snapshot *snapshot, const record_numbers *numbers);
 
 /** Add an attachment, which may be NULL, to the commit that was written last. */
 void commit_record_attach(FILE *stream, const struct schema *schema, const char *attachment);
 
-/** A commit as a payload tells of it. */
+/** The metadata of one commit, as read from a payload. */
 struct commit_summary {
     uint64_t revision;
-    int64_t committed; /**< As of a snapshot. */
-    char *note;        /**< USER, PROTOCOL, HOST and COMMENT with tabs between them; NULL: it has
-                            none. The receiver's. */
-    char *attachment;  /**< Or NULL. Borrowed for the call. */
+    int64_t committed; /**< The commit time, in nanoseconds since 1970 UTC. */
+    /**
+     * USER, PROTOCOL, HOST and COMMENT, separated by tabs; NULL if the commit has no note. The
+     * callback must free it.
+     */
+    char *note;
+    char *attachment; /**< May be NULL. Valid only during the callback. */
 };
 
 /**
- * Tell of all commits that a payload holds, in their order.
- * @param told Takes the note.
- * @return false if there is something that is not understood, or for want of memory.
+ * Call a function for each commit in a payload, in order.
+ * @param told The callback. It takes ownership of summary->note.
+ * @return false if the payload cannot be parsed, or if out of memory.
  */
 bool commit_record_list(const char *payload, size_t length,
                         void (*told)(void *arg, struct commit_summary *summary), void *arg);
 
 /**
- * Whether a payload that cannot be replayed is of a version with other modules.
- * @return What to do about it, to follow a message; "" if it is of this version.
+ * Return advice to append to the error message for a payload that cannot be replayed.
+ * @return What to do if the payload was written with other YANG modules, and "" otherwise.
  */
 const char *commit_record_advice(const struct schema *schema, const char *payload, size_t length);
 
 /**
- * Make the snapshot that follows from a record. Commits that the base has already are passed over.
- * What was valid under the same modules is not validated again. Of the rest, entries with rules
- * that reach beyond them are not validated yet in what comes of it.
- * @param[in,out] numbers Raised to what the record says.
- * @param[in,out] foreign What is not understood is noted there, and is not in the snapshot: whoever
- *        uses the last one looks whether some is left.
- * @param[out] next With one reference; base again if nothing in the record is newer than it.
+ * Apply the commits of a record to a base snapshot, giving a new snapshot. Commits that the base
+ * already includes are skipped. Entries that were valid under the same modules are not validated
+ * again. Other entries are validated, except those with constraints that refer to other entries,
+ * which are still unvalidated in the result.
+ * @param[in,out] numbers Each is raised to the number in the record.
+ * @param[in,out] foreign Collects the entries that this version does not understand, which are left
+ *     out of the snapshot. After the last record, the caller must check whether any remain.
+ * @param[out] next Gets one reference. It is 'base' again if the record has nothing newer.
  */
 enum outcome commit_record_replay(const struct schema *schema, const struct snapshot *base,
                                   const char *payload, size_t length, record_numbers *numbers,
                                   struct foreign *foreign, struct snapshot **next,
                                   struct error *err);
 
-/** commit_record_replay() of the commits up to a revision. */
+/** Like commit_record_replay(), but apply only the commits up to the given revision. */
 enum outcome commit_record_replay_to(const struct schema *schema, const struct snapshot *base,
                                      const char *payload, size_t length, uint64_t revision,
                                      record_numbers *numbers, struct foreign *foreign,

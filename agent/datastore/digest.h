@@ -1,21 +1,21 @@
 /*
- * Digests: a short text that tells one configuration from every other.
+ * A digest is a short text that identifies a configuration.
  *
- * What an entry comes to is worked out once and kept with it, so that a snapshot costs what has
- * changed, and a little for each entry.
+ * The hash of each entry is computed once and cached in the entry. The digest of a snapshot
+ * therefore costs the hashing of the changed entries, plus a little for each entry.
  */
 #ifndef NORIA_DATASTORE_DIGEST_H
 #define NORIA_DATASTORE_DIGEST_H
 
 #include "agent/datastore/snapshot.h"
 
-/** Room for a digest as text, with its ending zero. */
+/** The buffer size for a digest as text, including the terminating NUL. */
 #define DIGEST_TEXT_SIZE 65
 
 /**
- * SHA-256 of a configuration, as hexadecimal digits. It depends on what is configured alone: not on
- * the way to it, nor on the numbers of rows. Any thread.
- * @return FAILED for want of memory, or if libcrypto has no SHA-256.
+ * Compute the SHA-256 of a configuration, as hexadecimal digits. The digest depends only on what is
+ * configured, not on the edits that led there or on row numbers. Any thread.
+ * @return FAILED if out of memory, or if libcrypto has no SHA-256.
  */
 enum outcome snapshot_digest(const struct snapshot *snapshot, char text[DIGEST_TEXT_SIZE],
                              struct error *err);

@@ -9,24 +9,27 @@
 #include "agent/datastore/snapshot.h"
 
 /**
- * Read a document, of a file as xml_file_read() takes it.
- * @param octets Ended by a zero byte that is not counted.
- * @param[out] owner What holds the data; to be freed with lyd_free_all().
- * @param[out] config First top-level node, as edit_snapshot() wants it; NULL is an empty document.
+ * Parse a <config> document from a file's contents, in any encoding that xml_file_read() accepts.
+ * @param octets The contents, followed by a NUL byte that 'size' does not count.
+ * @param[out] owner The tree that holds the data; free it with lyd_free_all().
+ * @param[out] config The first top-level node, as edit_snapshot() needs it; NULL for an empty
+ *     document.
  */
 enum outcome document_read(const struct schema *schema, const char *octets, size_t size,
                            struct lyd_node **owner, struct lyd_node **config, struct error *err);
 
-/** What was read of a configuration file. */
+/** A parsed configuration file. */
 struct document {
-    struct lyd_node *config; /**< First top-level node, for edit_snapshot(); NULL: it is empty. */
-    struct lyd_node *owner;  /**< What holds it. Owned. */
-    struct bulk *bulk;       /**< What is attached to it (bulk.h), or NULL. Owned. */
+    /** The first top-level node, for edit_snapshot(); NULL if the file is empty. */
+    struct lyd_node *config;
+    struct lyd_node *owner; /**< The tree that holds 'config'. Owned. */
+    struct bulk *bulk;      /**< The entries attached to 'config' (bulk.h), or NULL. Owned. */
 };
 
 /**
- * The same, also of containers without <config> around them, as a configuration file has them.
- * @param[out] document To be ended with document_clear().
+ * Like document_read(), but also accept top-level containers without <config> around them, as in a
+ * configuration file.
+ * @param[out] document Free it with document_clear().
  */
 enum outcome document_read_bare(const struct schema *schema, const char *octets, size_t size,
                                 struct document *document, struct error *err);
@@ -34,7 +37,7 @@ enum outcome document_read_bare(const struct schema *schema, const char *octets,
 /** Free what a document owns, and empty it. */
 void document_clear(struct document *document);
 
-/** Write a document. @param[out] xml To be freed. */
+/** Serialise a snapshot as a <config> document. @param[out] xml The caller frees it. */
 enum outcome document_write(const struct schema *schema, const struct snapshot *snapshot,
                             char **xml, size_t *size, struct error *err);
 

@@ -9,53 +9,63 @@
 
 #include "agent/datastore/snapshot.h"
 
-/** The operations of RFC 6241, 7.2, and those that a node inherits. */
+/** The edit operations of RFC 6241, 7.2, including the default operations that a node inherits. */
 enum edit_operation { EDIT_MERGE, EDIT_REPLACE, EDIT_CREATE, EDIT_DELETE, EDIT_REMOVE, EDIT_NONE };
 
 /**
- * Make an edit.
- * @param base What is edited.
- * @param edit First top-level node of the <config>, as libyang parses it with LYD_PARSE_ONLY |
- *        LYD_PARSE_OPAQ; NULL is an empty edit.
- * @param operation What nodes do that carry no operation: EDIT_MERGE, EDIT_NONE, or EDIT_REPLACE,
- *        which replaces the whole configuration.
- * @param[out] result The edited snapshot, with one reference; entries that did not change are
- * shared.
- * @return REFUSED with the path of the element that is wrong; nothing is edited then.
+ * Apply an edit to a snapshot, giving a new snapshot.
+ * @param base The snapshot to edit.
+ * @param edit The first top-level node of the <config>, as libyang parses it with LYD_PARSE_ONLY |
+ *     LYD_PARSE_OPAQ. NULL is an empty edit.
+ * @param operation The default for nodes without an operation attribute: EDIT_MERGE, EDIT_NONE, or
+ *     EDIT_REPLACE, which replaces the whole configuration.
+ * @param[out] result The edited snapshot, with one reference. It shares the unchanged entries with
+ *     'base'.
+ * @return REFUSED with the path of the offending element; nothing is edited then.
  */
 enum outcome edit_snapshot(const struct schema *schema, const struct snapshot *base,
                            const struct lyd_node *edit, enum edit_operation operation,
                            struct snapshot **result, struct error *err);
 
 /**
- * The operation of a node of an edit.
- * @param inherited For a node that carries none.
+ * Return the operation of a node of an edit.
+ * @param inherited The result for a node without an operation attribute.
  */
 enum edit_operation edit_operation_of(const struct lyd_node *node, enum edit_operation inherited);
 
 /**
- * Edit the children of a node (edit_tree.c).
- * @param target Node to be changed, of a tree of the caller's own.
- * @param edit Node of the edit with the same schema.
- * @param skip Whether a child of edit is dealt with elsewhere; may be NULL.
+ * Apply the children of an edit node to the children of a target node (edit_tree.c).
+ * @param target The node to change, in a tree that the caller owns.
+ * @param edit The node of the edit that has the same schema node.
+ * @param skip Returns true for a child of 'edit' that is handled elsewhere. May be NULL.
  */
 enum outcome edit_children(struct lyd_node *target, const struct lyd_node *edit,
                            enum edit_operation operation,
                            bool (*skip)(const struct lyd_node *child, void *arg), void *arg,
                            struct error *err);
 
-/** Say what is wrong with an element that libyang could not make data of. @return REFUSED. */
+/**
+ * Fill in the error for an element that libyang could not parse as data (an opaque node). @return
+ * REFUSED.
+ */
 enum outcome edit_refuse_opaque(const struct lyd_node *node, struct error *err);
 
-/** refuse() with the path of a node of the edit and its name as the bad-element. @return REFUSED.
+/**
+ * Like refuse(), but take the error's path and its bad-element from a node of the edit. @return
+ * REFUSED.
  */
 enum outcome edit_refuse(const struct lyd_node *node, enum error_tag tag, struct error *err,
                          const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/** Whether a node exists as RFC 6243's explicit mode sees it: defaults alone do not count. */
+/**
+ * Whether a node exists in the sense of RFC 6243's explicit mode: a node that is only a default
+ * does not.
+ */
 bool edit_exists(const struct lyd_node *node);
 
-/** Free all below a node that does not exist as edit_exists() sees it. NULL is legal. */
+/**
+ * Free all descendants of a node that are only defaults (see edit_exists()). The node may be NULL.
+ */
 void edit_drop_defaults(struct lyd_node *parent);
 
 /* edit_order.c */
@@ -64,23 +74,25 @@ void edit_drop_defaults(struct lyd_node *parent);
 const char *edit_attribute(const struct lyd_node *node, const char *module, const char *name);
 
 /**
- * Refuse an attribute of edits that has no namespace: libyang drops it, and what was to be deleted
- * would be merged.
+ * Refuse an edit attribute that has no namespace. libyang would drop the attribute, so a node that
+ * should be deleted would be merged instead.
  * @param name "operation" or "insert".
  * @return REFUSED (unknown-attribute).
  */
 enum outcome edit_refuse_bare(const char *name, struct error *err);
 
 /**
- * Refuse attributes that give a node its place where the order is not the user's (8.3.1).
- * @param edit A node of the edit with a schema.
+ * Refuse the attributes insert, key and value where they do not apply, as on a list that is not
+ * user-ordered (RFC 7950, 8.3.1).
+ * @param edit A node of the edit that has a schema node.
  * @return DONE, or REFUSED (unknown-attribute).
  */
 enum outcome edit_check_order(const struct lyd_node *edit, struct error *err);
 
 /**
- * Put an instance of a list whose order is the user's where the edit wants it.
- * @param node A new one, or one that is there and stays if the edit says nothing of its place.
+ * Place an instance of a user-ordered list at the position that the edit asks for.
+ * @param node A new instance, or an existing one. An existing instance stays in place if the edit
+ *     gives no position.
  */
 enum outcome edit_insert_ordered(struct lyd_node *target, struct lyd_node *node,
                                  const struct lyd_node *edit, struct error *err);
@@ -88,13 +100,16 @@ enum outcome edit_insert_ordered(struct lyd_node *target, struct lyd_node *node,
 /* edit_tree.c */
 
 /**
- * The child of a parent that stands for a node of another tree: the same instance of a list or
- * leaf-list, or the node of that name, whatever its value. NULL if there is none, or parent is
- * NULL.
+ * Return the child of 'parent' that corresponds to a node of another tree. For a list or leaf-list
+ * this is the same instance; otherwise it is the node with the same name, whatever its value.
+ * Return NULL if there is none, or if 'parent' is NULL.
  */
 struct lyd_node *edit_twin(const struct lyd_node *node, const struct lyd_node *parent);
 
-/** Whether two children of one node cannot be there together: cases of one choice. */
+/**
+ * Whether two sibling schema nodes exclude each other, because they are in different cases of one
+ * choice.
+ */
 bool edit_excludes(const struct lysc_node *schema, const struct lysc_node *other);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Edits of lists whose order is the user's (RFC 7950, 7.7.9 and 7.8.6).
+ * Edits of user-ordered lists (RFC 7950, 7.7.9 and 7.8.6).
  */
 #include "agent/datastore/edit_order.h"
 
@@ -19,7 +19,7 @@ const char *edit_attribute(const struct lyd_node *node, const char *module, cons
     return NULL;
 }
 
-/* The attribute that says where insert="before|after" is. */
+/* Return the name of the attribute that identifies the sibling for insert="before" or "after". */
 static const char *anchor_attribute(const struct lyd_node *edit)
 {
     return edit->schema->nodetype == LYS_LIST ? "key" : "value";

@@ -1,9 +1,10 @@
 /*
- * An entry: one instance of a unit, its validated data, and the numbers of its rows.
+ * An entry is one piece of the configuration: one instance of a unit, such as one virtual server.
+ * It holds the validated data and the numbers of its rows.
  *
- * Entries are immutable once made and counted by reference, so that snapshots and threads share
- * them. The last entry_unref() may happen on any thread. The tree of a virtual server lacks most
- * defaults (schema/defaults.h): child_node() and leaf_value() find them all the same.
+ * Entries are immutable and reference-counted, so snapshots and threads can share them. The last
+ * entry_unref() may happen on any thread. The tree of a virtual server omits most defaults
+ * (schema/defaults.h), but child_node() and leaf_value() still find them.
  */
 #ifndef NORIA_DATASTORE_ENTRY_H
 #define NORIA_DATASTORE_ENTRY_H
@@ -14,45 +15,60 @@
 #include "agent/schema/schema.h"
 
 /**
- * The number of one instance of a list inside an entry, as a real server's: of lists right below
- * it, and of those further down that have a leaf 'number' of state.
+ * The number of one list instance (a row) inside an entry, such as a real server. The lists
+ * directly below the entry have row numbers, and so do deeper lists that have a state leaf
+ * 'number'.
  */
 struct row_number {
-    char *path;      /**< Path from the entry on, "/real-server[address='10.0.0.1'][port='80']". */
+    /** Relative to the entry, such as "/real-server[address='10.0.0.1'][port='80']". */
+    char *path;
     uint32_t number; /**< Unique within the entry and never re-used there. */
 };
 
-/** One instance of a unit. Read its members; change none. */
+/**
+ * One instance of a configuration unit. Users of the struct may read its members, but must not
+ * change them.
+ */
 struct entry {
     atomic_uint refs;
     const struct unit *unit;
-    char *key;             /**< Key predicates, "[name='web']"; "" for a container. Owned. */
-    struct lyd_node *tree; /**< The top-level container, with this entry alone in it. Owned. */
-    struct lyd_node *node; /**< The list instance in it; tree itself for a container. */
-    /** Unique among the entries of the unit, never re-used; 0: none until it is committed. */
+    char *key;             /**< Key predicates such as "[name='web']"; "" for a container. Owned. */
+    struct lyd_node *tree; /**< The top-level container, holding only this entry. Owned. */
+    /** The list instance within 'tree', or 'tree' itself for a container. */
+    struct lyd_node *node;
+    /** Unique among the unit's entries, and never re-used. It is 0 until the entry is committed. */
     _Atomic uint32_t number;
-    uint32_t last_row;       /**< Highest row number that was ever given here. */
-    struct row_number *rows; /**< By path. Owned, in one block with the paths. */
+    uint32_t last_row; /**< The highest row number ever assigned in this entry. */
+    /** Sorted by path. Owned; one allocation holds the array and the paths. */
+    struct row_number *rows;
     size_t row_count;
-    _Atomic(char *) text;            /**< The node as XML, made when first asked for. Owned. */
-    _Atomic(unsigned char *) digest; /**< Of the text, made when first asked for. Owned. */
-    bool valid; /**< Validated, with its defaults; else a candidate's work in progress. */
+    _Atomic(char *) text;            /**< The node as XML, generated on first use. Owned. */
+    _Atomic(unsigned char *) digest; /**< The hash of 'text', computed on first use. Owned. */
+    /** True if validated, with defaults added; false for unfinished work in a candidate. */
+    bool valid;
 };
 
-/** A unit's instance in the tree of an entry, or in a copy of that; NULL if it has none. */
+/**
+ * Return the unit's instance in an entry's tree or in a copy of that tree, or NULL if there is
+ * none.
+ */
 struct lyd_node *entry_instance_in(const struct unit *unit, struct lyd_node *tree);
 
 /**
  * Make an entry from a tree.
- * @param unit Its unit.
- * @param tree The top-level container with just this instance in it; taken, also on failure.
- * @param previous The entry that it replaces, whose numbers it keeps, or NULL.
- * @param[out] entry With one reference.
+ * @param unit The entry's unit.
+ * @param tree The top-level container, holding only this instance. The function takes ownership,
+ *     even on failure.
+ * @param previous The entry that the new entry replaces and takes its numbers from, or NULL.
+ * @param[out] entry Gets the new entry, with one reference.
  */
 enum outcome entry_new(const struct unit *unit, struct lyd_node *tree, const struct entry *previous,
                        struct entry **entry, struct error *err);
 
-/** entry_new() of a tree that is known to be valid, with its defaults; gives numbers to rows. */
+/**
+ * Like entry_new(), for a tree that is known to be valid and has its defaults. It also assigns row
+ * numbers.
+ */
 enum outcome entry_new_valid(const struct unit *unit, struct lyd_node *tree,
                              const struct entry *previous, struct entry **entry, struct error *err);
 
@@ -66,16 +82,16 @@ enum outcome entry_new_checked(const struct schema *schema, const struct unit *u
                                struct entry **entry, struct error *err);
 
 /**
- * entry_new_valid() of a tree that was valid when it was stored without its defaults: they are put
- * back, and nothing is checked.
+ * Like entry_new_valid(), for a tree that was valid when it was stored without its defaults. The
+ * defaults are added again, and nothing is checked.
  */
 enum outcome entry_restore(const struct unit *unit, struct lyd_node *tree,
                            const struct entry *previous, struct entry **entry, struct error *err);
 
 /**
- * A validated twin of an entry: defaults added, every rule inside the entry checked, and row
- * numbers given to the rows that have none.
- * @param[out] valid With one reference; the entry itself, referenced again, if it is valid already.
+ * Make a validated copy of an entry: add the defaults, check every constraint within the entry, and
+ * number the rows that have no number yet.
+ * @param[out] valid Gets one reference. It is the input entry itself if that is already valid.
  */
 enum outcome entry_validate(const struct schema *schema, struct entry *entry, struct entry **valid,
                             struct error *err);
@@ -88,61 +104,77 @@ enum outcome entry_validate_taken(const struct schema *schema, struct entry *ent
                                   struct entry **valid, struct error *err);
 
 /**
- * entry_validate() of an entry that refers to others.
- * @param company A copy of the entry's tree with the others beside it; taken. NULL: there are none.
+ * Like entry_validate(), for an entry that refers to other entries.
+ * @param company A copy of the entry's tree, with the entries that it refers to added; NULL if
+ *     there are none. The function takes ownership.
  */
 enum outcome entry_validate_with(const struct schema *schema, struct entry *entry,
                                  struct lyd_node *company, struct entry **valid, struct error *err);
 
 /**
- * Replace a valid entry by a twin where it could not follow another one as it is: it comes from an
- * older state (a rollback, the startup datastore) that does not know the row numbers given since,
- * or was made without knowing of the other one, whose numbers the twin has.
- * @param[in,out] entry One reference.
- * @param previous May be NULL.
+ * Make a valid entry continue the numbering of the entry that it replaces, swapping it for a copy
+ * if necessary. There are two such cases:
+ * - The entry comes from an older state (a rollback, the startup datastore), so it does not know
+ *   the row numbers assigned since.
+ * - The entry was made without knowledge of the previous entry. The copy then takes over the
+ *   previous entry's numbers.
+ * @param[in,out] entry Holds one reference.
+ * @param previous The entry that is replaced. May be NULL.
  */
 enum outcome entry_continue(struct entry **entry, const struct entry *previous, struct error *err);
 
 /**
- * A copy of the entry's tree that libyang may change and search, with the shared defaults as nodes.
- * @param[out] tree To be freed; NULL on failure.
- * @param[out] node The entry's node in it; may be NULL.
- * @return false for want of memory.
+ * Copy the entry's tree, so that libyang may change and search it. The copy has real nodes for the
+ * shared defaults (schema/defaults.h).
+ * @param[out] tree The copy, which the caller frees; NULL on failure.
+ * @param[out] node Gets the entry's node within the copy. May be NULL.
+ * @return false if out of memory.
  */
 bool entry_copy(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node);
 
-/** entry_copy() without the shared defaults. */
+/** Like entry_copy(), but do not add the shared defaults. */
 bool entry_copy_as_stored(const struct entry *entry, struct lyd_node **tree,
                           struct lyd_node **node);
 
-/** One more reference. @return The entry. */
+/** Take another reference to an entry, and return the entry. */
 struct entry *entry_ref(const struct entry *entry);
 
-/** Give a reference back; NULL is legal. */
+/** Release a reference. The argument may be NULL. */
 void entry_unref(struct entry *entry);
 
-/** Whether two entries hold the same configuration (numbers do not count). */
+/** Whether two entries hold the same configuration. Entry and row numbers are ignored. */
 bool entry_same(const struct entry *a, const struct entry *b);
 
-/** The number of a row of a list inside the entry; 0 if it has none. node may be of a copy. */
+/**
+ * Return the row number of a list instance inside the entry, or 0 if it has none. The node may
+ * belong to a copy of the entry's tree.
+ */
 uint32_t entry_row_number(const struct entry *entry, const struct lyd_node *node);
 
 /**
- * The node as XML without white space, explicit values only (RFC 6243, explicit mode).
- * @return Belongs to the entry; NULL for want of memory.
+ * Return the entry's node as XML, without white space and with explicit values only (RFC 6243,
+ * explicit mode).
+ * @return A string that the entry owns, or NULL if out of memory.
  */
 const char *entry_text(const struct entry *entry);
 
 /**
- * The first child of a node with a name of the schema, or else the shared default of that name.
- * @return NULL if there is none, or node is NULL.
+ * Return a node's first child with the given schema name, or else the shared default with that
+ * name.
+ * @return NULL if there is neither, or if the node is NULL.
  */
 const struct lyd_node *child_node(const struct lyd_node *node, const char *name);
 
-/** The value of a leaf below a node by its path ("weight", "tunnel/type"), or NULL if absent. */
+/**
+ * Return the value of the leaf at a relative path such as "weight" or "tunnel/type", or NULL if the
+ * leaf is absent.
+ */
 const char *leaf_value(const struct lyd_node *node, const char *path);
 
-/** Whether a leaf, by a path as of leaf_value(), has a value. The node may be NULL. */
+/**
+ * Whether the leaf at a relative path (as for leaf_value()) has the given value. The node may be
+ * NULL.
+ */
 bool leaf_is(const struct lyd_node *node, const char *path, const char *value);
 
 /** The next sibling with the same name, or NULL. */
@@ -154,15 +186,18 @@ static inline const struct lyd_node *next_of_name(const struct lyd_node *node)
     return node;
 }
 
-/** For loops over the children of a node, which may be NULL, that have a name. */
+/** Loop over the children of PARENT that are named NAME. PARENT may be NULL. */
 #define CHILDREN(PARENT, NAME, CHILD)                                                              \
     for (const struct lyd_node *CHILD = child_node(PARENT, NAME); CHILD;                           \
          CHILD = next_of_name(CHILD))
 
-/** A copy of what leaf_value() says, to be freed. @return Whether there was memory. */
+/** Copy the result of leaf_value(). The caller frees the copy. @return false if out of memory. */
 bool leaf_copy(const struct lyd_node *node, const char *path, char **copy);
 
-/** Key predicates of a list instance, "[name='web']"; "" for others. @return To be freed. */
+/**
+ * Return the key predicates of a list instance, such as "[name='web']", or "" for any other node.
+ * The caller frees the string.
+ */
 char *entry_key_of(const struct lyd_node *node);
 
 #endif

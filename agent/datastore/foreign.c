@@ -43,14 +43,14 @@ enum outcome foreign_note(struct foreign *foreign, const char *path, uint32_t nu
     return DONE;
 }
 
-/* Whether the leaves that an instance begins with are those of a key. */
+/* Whether the first leaves of a list instance match the given key predicates. */
 static bool begins_with(const struct lyd_node *instance, const char *key)
 {
     const struct lyd_node *leaf = lyd_child(instance);
     for (; *key && leaf; leaf = leaf->next) {
         const char *name = LYD_NAME(leaf), *value = lyd_get_value(leaf);
         size_t name_length = strlen(name), length = value ? strlen(value) : 0;
-        /* [name='value'] */
+        /* Match one predicate of the form [name='value']. */
         if (*key != '[' || strncmp(key + 1, name, name_length) != 0 ||
             strncmp(key + 1 + name_length, "=", 1) != 0 || !value ||
             strncmp(key + name_length + 3, value, length) != 0 ||

@@ -1,11 +1,12 @@
 /*
- * Stored entries that this version does not understand: a later one has written them.
+ * Tracks "foreign" entries: stored entries that a later version has written and that this version
+ * does not understand.
  *
- * They are in the way only as long as they are a part of the configuration. So who reads the
- * journal notes them here, forgets those that a later record replaces or deletes, and refuses what
- * is left.
+ * They are a problem only while they are part of the configuration. The reader of the journal
+ * therefore records them here, drops those that a later record replaces or deletes, and refuses the
+ * configuration if any remain.
  *
- * One reader owns it; zero-initialise it ({0}) and end it with foreign_clear().
+ * A struct foreign belongs to one reader. Zero-initialise it, and free it with foreign_clear().
  */
 #ifndef NORIA_DATASTORE_FOREIGN_H
 #define NORIA_DATASTORE_FOREIGN_H
@@ -17,33 +18,39 @@
 
 #include "base/outcome.h"
 
-/** Such an entry. Texts are owned. */
+/** A stored entry that this version does not understand. It owns its strings. */
 struct foreign_entry {
-    char *path;      /**< Of its unit. */
+    char *path;      /**< The path of the entry's unit. */
     uint32_t number; /**< Unique in the unit. */
-    char *xml;       /**< Its top-level container. */
-    char *reason;    /**< Why it is not understood, for people. */
-    bool placed;     /**< The reason also says in which file it is. For the reader of files. */
+    char *xml;       /**< The entry's top-level container. */
+    char *reason;    /**< A message that says why the entry is not understood. */
+    bool placed; /**< Set by the journal's reader once it has added the file's name to 'reason'. */
 };
 
-/** All of them, in the order in which they were read. */
+/** The entries that are not understood, in the order in which they were read. */
 struct foreign {
     struct foreign_entry *entries;
     size_t count, room;
 };
 
-/** Note one, in place of what was noted of it before. Copies all texts. */
+/**
+ * Record an entry that is not understood, replacing any earlier version of it. All strings are
+ * copied.
+ */
 enum outcome foreign_note(struct foreign *foreign, const char *path, uint32_t number,
                           const char *xml, const char *reason, struct error *err);
 
-/** One is understood from here on: a later record replaces it. */
+/** Forget a recorded entry, because a later journal record has replaced it. */
 void foreign_replaced(struct foreign *foreign, const char *path, uint32_t number);
 
-/** One is deleted. @param key As of an entry: "[name='web']", or "" for a container. */
+/**
+ * Forget a recorded entry, because a later journal record has deleted it.
+ * @param key The entry's key, such as "[name='web']", or "" for a container.
+ */
 void foreign_deleted(struct foreign *foreign, const struct ly_ctx *ctx, const char *path,
                      const char *key);
 
-/** Whether a top-level container holds nothing, so that nothing is lost without it. */
+/** Whether the XML of a top-level container is empty, so that dropping it loses nothing. */
 bool foreign_is_empty(const char *xml);
 
 /** Free all entries. */

@@ -1,5 +1,5 @@
 /*
- * The last revisions of running.
+ * Lists and reads earlier revisions of the running configuration.
  */
 #include "agent/datastore/history.h"
 
@@ -22,7 +22,7 @@
 #define KEPT_JOURNAL "history."
 #define KEPT_RUNNING "history-running."
 
-/* How often to look again where a fold has moved a file meanwhile. */
+/* The maximum number of attempts to read the files, which a concurrent compaction can rename. */
 #define ATTEMPTS 10
 
 /* To read and check a file of this size takes a millisecond. */
@@ -31,14 +31,14 @@
 /* Of so many large files the revisions are remembered. */
 #define MEMOS 4
 
-/* A file of the journal, or one that was put aside. */
+/* A snapshot or journal file, either current or archived. */
 struct part {
     char name[64];
-    uint64_t revision; /* what it holds, or begins after */
+    uint64_t revision; /* the snapshot's revision, or the revision that the journal follows */
     off_t size;
     struct timespec changed;
-    bool whole; /* it holds a whole configuration */
-    bool kept;  /* it was put aside */
+    bool whole; /* true for a full snapshot, false for a journal */
+    bool kept;  /* the file is archived */
 };
 
 struct parts {
@@ -47,7 +47,10 @@ struct parts {
     int folder;
 };
 
-/* What the start of a whole configuration says; revision 0 if there is none. */
+/*
+ * Read the revision and the time from the start of a snapshot file. The revision is 0 if they
+ * cannot be read.
+ */
 static struct commit_summary look_at_whole(int folder, const char *name)
 {
     char data[RECORD_HEADER_SIZE + 64] = {0};
@@ -71,7 +74,7 @@ static bool begins(const char *name, const char *prefix, uint64_t *revision)
     return true;
 }
 
-/* @return false for want of memory. */
+/* Add a file to the list if it is a snapshot or a journal. Return false if out of memory. */
 static bool add_part(struct parts *parts, const char *name)
 {
     struct part part = {0};
@@ -96,7 +99,7 @@ static bool add_part(struct parts *parts, const char *name)
     return true;
 }
 
-/* By revision; a whole one before the journal that follows it. */
+/* Order files by revision, with a snapshot before the journal that follows it. */
 static int compare_parts(const void *a, const void *b)
 {
     const struct part *x = a, *y = b;
@@ -112,7 +115,10 @@ static void parts_free(struct parts *parts)
         close(parts->folder);
 }
 
-/* Find all files, in order; to be ended with parts_free(), also after a failure. */
+/*
+ * List all snapshot and journal files, in order. Free the list with parts_free(), even after a
+ * failure.
+ */
 static enum outcome parts_find(const char *folder, struct parts *parts, struct error *err)
 {
     *parts = (struct parts){.folder = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
@@ -131,8 +137,9 @@ static enum outcome parts_find(const char *folder, struct parts *parts, struct e
 }
 
 /*
- * The place of the last whole configuration up to a revision. Where the first journal begins with
- * the agent's first start, there was nothing before it: its own place. @return count if none is.
+ * Return the index of the last full snapshot at or before a revision. A journal that begins with
+ * the agent's very first start also counts, since nothing precedes it. Return parts->count if there
+ * is no such file.
  */
 static size_t find_base(const struct parts *parts, uint64_t revision)
 {
@@ -143,7 +150,7 @@ static size_t find_base(const struct parts *parts, uint64_t revision)
     return found;
 }
 
-/* Call a function for each whole record of a file, until it returns false. */
+/* Call a function for each intact record of a file, until the function returns false. */
 static enum outcome each_record(const struct parts *parts, const struct part *part,
                                 bool (*function)(void *arg, const char *payload, size_t length),
                                 void *arg, struct error *err)
@@ -158,7 +165,7 @@ static enum outcome each_record(const struct parts *parts, const struct part *pa
     for (; more && record_check((const unsigned char *)data + at, size - at, &length);
          at += RECORD_HEADER_SIZE + length)
         more = function(arg, data + at + RECORD_HEADER_SIZE, length);
-    /* Only the journal may end in a record that is being written. */
+    /* Only a current journal may end in an incomplete record, which is still being written. */
     const bool damaged = more && (part->kept || part->whole) && (at < size || !size);
     free(data);
     if (damaged)
@@ -169,7 +176,10 @@ static enum outcome each_record(const struct parts *parts, const struct part *pa
     return DONE;
 }
 
-/* Run something on the files as they are; a fold may move one, so that it has to begin anew. */
+/*
+ * Call a function with the current list of files. Retry if a compaction has renamed a file
+ * meanwhile.
+ */
 static enum outcome with_parts(const char *folder,
                                enum outcome (*function)(const struct parts *parts, void *arg,
                                                         struct error *err),
@@ -193,12 +203,12 @@ static enum outcome with_parts(const char *folder,
     return outcome;
 }
 
-/* The list. */
+/* Listing the revisions. */
 
 struct listing {
-    uint64_t oldest, newest; /* revisions that can be read */
+    uint64_t oldest, newest; /* the range of revisions that can be read */
     struct revision_list *list;
-    struct revision_list *part; /* what one file has */
+    struct revision_list *part; /* the revisions of the current file */
 };
 
 static void revision_clear(struct revision *revision)
@@ -221,7 +231,7 @@ void history_free(struct revision_list *list)
     free(list);
 }
 
-/* Cut the note into its words. */
+/* Split a revision's note into its tab-separated fields. */
 static void read_note(struct revision *revision)
 {
     const char **words[] = {&revision->user, &revision->protocol, &revision->host,
@@ -233,7 +243,7 @@ static void read_note(struct revision *revision)
     }
 }
 
-/* Of a file the last ones are kept. */
+/* Add a commit to the current file's list, which keeps only the newest HISTORY_REVISIONS. */
 static void on_summary(void *arg, struct commit_summary *summary)
 {
     struct listing *listing = arg;
@@ -259,11 +269,14 @@ static bool list_record(void *arg, const char *payload, size_t length)
     return commit_record_list(payload, length, on_summary, arg);
 }
 
-/* Put what a file has before what is there, as far as there is room. */
+/* Prepend the current file's revisions to the result, as far as there is room. */
 static void put_before(struct listing *listing)
 {
     struct revision_list *list = listing->list, *part = listing->part;
-    /* The journals before and after a fold, and the file that it has made, may have the same. */
+    /*
+     * Drop duplicates: the journals on both sides of a compaction, and its snapshot, can hold the
+     * same revision.
+     */
     while (part->count && list->count &&
            part->revisions[part->count - 1].number >= list->revisions[0].number)
         revision_clear(&part->revisions[--part->count]);
@@ -362,7 +375,10 @@ static bool list_large(const struct parts *parts, const struct part *part, struc
     return known;
 }
 
-/* A damaged file does not hide the other revisions. */
+/*
+ * List the revisions of one file. Damage is only logged, so that it does not hide the other
+ * revisions.
+ */
 static enum outcome list_part(const struct parts *parts, const struct part *part,
                               struct listing *listing, struct error *err)
 {
@@ -392,7 +408,7 @@ static enum outcome list_parts(const struct parts *parts, void *arg, struct erro
         const struct part *part = &parts->parts[i];
         if (listing->list->count == HISTORY_REVISIONS)
             break;
-        if (part->whole && i != base) /* its revision is a journal's, too */
+        if (part->whole && i != base) /* a journal also has this snapshot's revision */
             continue;
         if (part->whole) {
             struct commit_summary summary = look_at_whole(parts->folder, part->name);
@@ -423,7 +439,7 @@ enum outcome history_list(const char *folder, uint64_t newest, struct revision_l
     return outcome;
 }
 
-/* A revision. */
+/* Reading one revision. */
 
 struct replay {
     const struct schema *schema;
@@ -471,7 +487,10 @@ static enum outcome replay_parts(const struct parts *parts, void *arg, struct er
             continue;
         if (replay->reached->revision && replay->reached->revision >= replay->number)
             break;
-        /* Somebody has removed what was before it. The first one may begin at 1 (journal.c). */
+        /*
+         * Stop at a gap: somebody has removed the file before this one. The first journal may begin
+         * at revision 1, which is no gap (journal.c).
+         */
         if (i != base && part->revision > 1 && part->revision > replay->reached->revision)
             break;
         outcome = each_record(parts, part, replay_record, replay, err);
@@ -507,7 +526,7 @@ enum outcome history_read(const struct schema *schema, const char *folder, uint6
     return outcome;
 }
 
-/* What the journal leaves. */
+/* Archiving the files that a compaction leaves behind. */
 
 void history_keep_running(int folder)
 {
@@ -529,7 +548,10 @@ bool history_keep_journal(int folder, const char *name)
     return !renameat(folder, name, folder, kept) || !unlinkat(folder, name, 0);
 }
 
-/* The first file that is needed: a whole one, or the first of all. */
+/*
+ * Return the index of the oldest file that the history still needs. This is a full snapshot, or the
+ * very first file.
+ */
 static size_t first_needed(const struct parts *parts, uint64_t newest)
 {
     uint64_t oldest = newest > HISTORY_REVISIONS ? newest - HISTORY_REVISIONS : 0;
@@ -540,7 +562,7 @@ static size_t first_needed(const struct parts *parts, uint64_t newest)
         size += part->kept ? part->size : 0;
         if (!part->kept || !(part->whole || !i))
             continue;
-        /* What the last fold has left stays in any case. */
+        /* The files of the latest compaction are always kept, whatever their size. */
         if (found++ && size > HISTORY_SIZE)
             break;
         needed = i;

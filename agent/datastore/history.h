@@ -1,34 +1,41 @@
 /*
- * The last revisions of running, as the journal has left them.
+ * Reads earlier revisions of the running configuration from the files that the journal leaves
+ * behind.
  *
- * A commit writes nothing for them. When the journal is folded, the old 'running' and the journals
- * that the new one covers are not removed but renamed, to 'history-running.N' and 'history.N'. A
- * revision is read as running is at a start: a whole configuration, and the commits after it. So
- * there are as many as the journals hold, and HISTORY_REVISIONS at least, unless what is put aside
- * is larger than HISTORY_SIZE; then there are those since the last but one fold.
+ * A commit writes nothing extra for the history. When the journal is compacted (folded), the old
+ * file 'running' and the journals that the new file covers are archived as 'history-running.N' and
+ * 'history.N' instead of being removed. A revision is read just as running is at a start: a full
+ * snapshot, then the commits after it.
  *
- * Stateless; any thread, also while commits are stored and the journal is folded.
+ * The history therefore has all revisions that these journals hold, and at least HISTORY_REVISIONS.
+ * The exception is an archive larger than HISTORY_SIZE: then it has the revisions since the last
+ * compaction but one.
+ *
+ * Stateless; any thread, even while commits are being stored and the journal is being compacted.
  */
 #ifndef NORIA_DATASTORE_HISTORY_H
 #define NORIA_DATASTORE_HISTORY_H
 
 #include "agent/datastore/snapshot.h"
 
-/** How many revisions are told of. */
+/** The maximum number of revisions that history_list() returns. */
 #define HISTORY_REVISIONS 50
 
-/** Octets of what is put aside, beyond what the last fold has. */
+/**
+ * The size limit of the archived files, in bytes. The files of the latest compaction are kept even
+ * if they exceed it.
+ */
 #define HISTORY_SIZE (64LL << 20)
 
-/** The files of the journal. */
+/** The names of the journal's files. */
 #define RUNNING_FILE "running"
 #define JOURNAL_PREFIX "journal."
 
-/** What is known of a revision. */
+/** The metadata of a revision. */
 struct revision {
     uint64_t number;
     int64_t committed; /**< Nanoseconds since 1970 UTC. */
-    char *note;        /**< Owned; the texts that follow are in it, or "". */
+    char *note;        /**< Owned. The four strings below point into it, or are "". */
     const char *user, *protocol, *host, *comment;
 };
 
@@ -40,32 +47,42 @@ struct revision_list {
 
 /**
  * List the last revisions.
- * @param newest The running one; later ones are on their way and not listed.
+ * @param newest The running revision. Later revisions are still being committed, and are not
+ *     listed.
  * @param[out] list To be freed with history_free().
  */
 enum outcome history_list(const char *folder, uint64_t newest, struct revision_list **list,
                           struct error *err);
 
-/** Free a list; NULL is legal. */
+/** Free a list. The argument may be NULL. */
 void history_free(struct revision_list *list);
 
 /**
- * Read a revision.
- * @param[out] snapshot With one reference; to be validated (transaction_validate()).
- * @return REFUSED (data-missing) if it is not there.
+ * Read the configuration of one revision.
+ * @param[out] snapshot Gets one reference. The caller must validate it with transaction_validate().
+ * @return REFUSED (data-missing) if the history does not have the revision.
  */
 enum outcome history_read(const struct schema *schema, const char *folder, uint64_t number,
                           struct snapshot **snapshot, struct error *err);
 
-/* For the journal, when it folds. What cannot be kept is left out, and said in the log. */
+/*
+ * The journal calls the following functions when it compacts itself. A file that cannot be archived
+ * is left out, and this is logged.
+ */
 
-/** Keep the present file of running, before another one takes its place. */
+/** Archive the current file 'running', before a new file replaces it. */
 void history_keep_running(int folder);
 
-/** Take a journal away that running covers, and keep it here. @return false with errno. */
+/**
+ * Move a journal that the file 'running' now covers into the archive. @return false on failure,
+ * with errno set.
+ */
 bool history_keep_journal(int folder, const char *name);
 
-/** Remove what is not needed any more. @param newest The revision that running was folded at. */
+/**
+ * Remove the archived files that are not needed any more. @param newest The revision of the latest
+ * compaction.
+ */
 void history_trim(const char *folder, uint64_t newest);
 
 #endif

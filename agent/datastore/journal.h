@@ -1,15 +1,17 @@
 /*
- * The journal: where running is kept so that nothing acknowledged is lost.
+ * The journal stores the running configuration so that no acknowledged commit is lost.
  *
- * In the state folder: 'running', the configuration as it was at some revision, and 'journal.N',
- * the commits that follow revision N, in checksummed records. Both are made of the same records.
- * When a journal has grown, running is written anew (temporary file, fsync, rename, fsync of the
- * folder), and what it covers is put aside for the history (history.h).
+ * The state folder has the file 'running', a full snapshot of some revision, and the files
+ * 'journal.N' with the commits that follow revision N. Both kinds of file consist of the same
+ * checksummed records. When a journal has grown long, it is compacted ("folded"): 'running' is
+ * rewritten (temporary file, fsync, rename, fsync of the folder), and the files that it covers are
+ * archived for the history (history.h).
  *
- * A start and a rollback must work on a disk that takes no writes. So their writes are deferred:
- * they wait in memory for journal_flush(), and no later commit is stored before them.
+ * A start and a rollback must work even if the disk accepts no writes. Their writes are therefore
+ * deferred: they wait in memory for journal_flush(), and no later commit is stored before them.
  *
- * One thread at a time, which may be a helper thread; journal_fold() alone may run beside others.
+ * One thread at a time, which may be a helper thread. Only journal_fold() may run concurrently with
+ * other calls.
  */
 #ifndef NORIA_DATASTORE_JOURNAL_H
 #define NORIA_DATASTORE_JOURNAL_H
@@ -19,7 +21,9 @@
 
 struct journal;
 
-/** The message of a commit that is not stored; its arguments are the folder and the cause. */
+/**
+ * The error message for a commit that cannot be stored. Its arguments are the folder and the cause.
+ */
 #define JOURNAL_NOT_STORED "Cannot store the configuration in %s: %s. Nothing was changed."
 
 /**
@@ -30,31 +34,31 @@ enum outcome journal_open(const struct schema *schema, const char *folder, struc
                           struct error *err);
 
 /**
- * Read back what is stored. A record that was being written when the agent or the machine went down
- * was never acknowledged and is dropped. Where the last commits were acknowledged (acknowledged.h)
- * and cannot be read, an error is logged, what was in their place is kept in 'lost.N', and the rest
- * is given. Any other damage is an error that names file and offset. Repairs that cannot be written
- * are deferred.
- * @param[out] running With one reference; NULL if nothing was ever stored.
+ * Load the stored configuration. A record that was being written when the agent or the machine went
+ * down was never acknowledged, and is dropped. If the last commits were acknowledged
+ * (acknowledged.h) but cannot be read, an error is logged, their remains are saved in 'lost.N', and
+ * the configuration is loaded without them. Any other damage is an error that names the file and
+ * offset. Repairs that cannot be written are deferred.
+ * @param[out] running Gets one reference; NULL if nothing was ever stored.
  */
 enum outcome journal_load(struct journal *journal, struct snapshot **running, struct error *err);
 
 /**
- * The file that is kept since acknowledged commits were lost, by this start or by an earlier one,
- * so long as nobody has removed it; NULL if there is none. Belongs to the journal.
+ * Return the name of the file 'lost.N' that shows a loss of acknowledged commits, or NULL if there
+ * is none. This start or an earlier one may have made the file; it counts until somebody removes
+ * it. The journal owns the string.
  */
 const char *journal_loss(const struct journal *journal);
 
 /** The attachments of the commits that journal_load() has read. They belong to the journal. */
 struct attachments *journal_attachments(struct journal *journal);
 
-/** Give numbers to entries that have none. */
+/** Assign numbers to the changed entries that have none yet. */
 void journal_number(struct journal *journal, const struct change_set *changes);
 
 /**
- * Append commits, each of which follows the one before, and wait until they are on stable storage.
- * They are one record, so that no crash lets a part of them survive. On failure nothing was
- * appended.
+ * Append consecutive commits, and wait until they are on stable storage. They form one record, so a
+ * crash keeps either all of them or none. On failure nothing is appended.
  * @param count At least one.
  */
 enum outcome journal_append(struct journal *journal, const struct change_set *const *commits,
@@ -67,53 +71,64 @@ enum outcome journal_append(struct journal *journal, const struct change_set *co
 enum outcome journal_reserve(struct journal *journal, const struct change_set *commit,
                              size_t attachment, struct error *err);
 
-/** Defer a commit that the next start would make again. @return FAILED for want of memory. */
+/**
+ * Queue a commit in memory, for journal_flush() to write later. Use this only for a commit that the
+ * next start would repeat if it were lost. @return FAILED if out of memory.
+ */
 enum outcome journal_defer(struct journal *journal, const struct change_set *commit,
                            struct error *err);
 
-/** Defer the removal of the rollback point (stored.h), until after the deferred commits. */
+/**
+ * Queue the removal of the file that an unconfirmed commit rolls back to (stored.h). It is removed
+ * after the deferred commits have been written.
+ */
 void journal_end_trial(struct journal *journal);
 
-/** Whether writes are deferred. */
+/** Whether any deferred writes are pending. */
 bool journal_has_deferred(const struct journal *journal);
 
-/** Write all that is deferred. After a failure, the rest stays deferred. */
+/** Carry out all deferred writes. After a failure, the remaining writes stay deferred. */
 enum outcome journal_flush(struct journal *journal, struct error *err);
 
-/** How much is stored, in octets. */
+/** The sizes of the stored files, in bytes. */
 struct journal_sizes {
-    uint64_t journal; /**< The commits since running was last written as a whole. */
-    uint64_t running; /**< That. */
+    uint64_t journal; /**< The commits since the last full snapshot. */
+    uint64_t running; /**< The last full snapshot (the file 'running'). */
 };
 
-/** What the journal has grown to. Any thread. */
+/** Get the current sizes of the journal's files. Any thread. */
 void journal_sizes(const struct journal *journal, struct journal_sizes *sizes);
 
-/** Whether the journal has grown so much that it should be folded. */
+/** Whether the journal has grown so much that it should be compacted with journal_fold(). */
 bool journal_is_long(const struct journal *journal);
 
-/** Begin a new journal after a revision, so that the ones before it can be folded. */
+/** Start a new journal file after a revision, so that the earlier files can be compacted. */
 enum outcome journal_rotate(struct journal *journal, uint64_t revision, struct error *err);
 
-/** What journal_fold() needs to know of the journal, taken while nothing is appended. */
+/** The input of journal_fold(), captured while nothing is being appended. */
 struct journal_fold_job {
     struct journal *journal;
-    struct snapshot *snapshot; /**< At whose revision the journal was rotated. One reference. */
-    uint32_t *numbers;         /**< Highest numbers given, by the units' rank. Owned. */
-    char *attachment;          /**< Stands for all attachments so far; or NULL. Owned. */
+    /** The revision at which the journal was rotated; holds one reference. */
+    struct snapshot *snapshot;
+    /** The highest entry numbers assigned, indexed by the unit's rank. Owned. */
+    uint32_t *numbers;
+    char *attachment; /**< One attachment that replaces all earlier ones, or NULL. Owned. */
 };
 
-/** Prepare a fold. @param[out] job To be ended with journal_fold_end(). */
+/** Prepare a compaction of the journal. @param[out] job Free it with journal_fold_end(). */
 enum outcome journal_fold_begin(struct journal *journal, const struct snapshot *snapshot,
                                 struct journal_fold_job *job, struct error *err);
 
-/** Write the snapshot and drop the journals that it covers. May run beside journal_append(). */
+/**
+ * Compact the journal: write the full snapshot, and drop the journal files that it covers. This may
+ * run concurrently with journal_append().
+ */
 enum outcome journal_fold(struct journal_fold_job *job, struct error *err);
 
 /** Free what the job owns. */
 void journal_fold_end(struct journal_fold_job *job);
 
-/** Close and unlock; NULL is legal. */
+/** Close the journal and unlock the state folder. The argument may be NULL. */
 void journal_close(struct journal *journal);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * The inside of the journal, for journal.c and journal_write.c.
+ * The journal's private definitions, for journal.c and journal_write.c.
  */
 #ifndef NORIA_DATASTORE_JOURNAL_INTERNAL_H
 #define NORIA_DATASTORE_JOURNAL_INTERNAL_H
@@ -11,16 +11,17 @@
 #include "agent/datastore/journal.h"
 #include "base/text.h"
 
-/** The files that keep the remains of lost commits. */
+/** The name prefix of the files that hold the remains of lost commits. */
 #define LOST_PREFIX "lost."
 
-/** Writes that wait for the disk, in their order. */
+/** The writes that are still pending, in the order in which they will be made. */
 struct journal_deferred {
-    bool loss;              /**< The file of a loss is to be made. */
-    struct text remains;    /**< Its content. */
-    struct text commits;    /**< One record; its header is filled last. */
-    uint64_t before, after; /**< The revisions around those commits. */
-    bool ends_unconfirmed;  /**< The rollback point is to be removed. */
+    bool loss;           /**< The file 'lost.N' must still be written. */
+    struct text remains; /**< The contents of the file 'lost.N'. */
+    struct text commits; /**< The deferred commits as one record, whose header is filled in last. */
+    uint64_t before, after; /**< The revisions before and after the deferred commits. */
+    /** The file that an unconfirmed commit rolls back to must be removed. */
+    bool ends_unconfirmed;
 };
 
 /** A journal. */
@@ -29,17 +30,18 @@ struct journal {
     char *folder;
     int folder_fd;
     int lock_fd;
-    int acknowledged_fd;       /**< -1 until the file agrees with what the start has read. */
-    uint64_t acknowledged;     /**< The last acknowledged revision at the start. */
-    char name[NAME_MAX + 1];   /**< The file that is appended to; "" before the first commit. */
-    int fd;                    /**< Of that file; -1 until it is needed. */
-    atomic_llong size;         /**< Of its whole records. */
-    bool uncut;                /**< An incomplete record follows them. */
-    char *loss;                /**< The file that is kept of lost commits, or NULL. */
-    atomic_llong running_size; /**< Of the whole configuration that the file follows. */
+    /** The file 'acknowledged'; -1 until it has been updated to match what the start has read. */
+    int acknowledged_fd;
+    uint64_t acknowledged;   /**< The last acknowledged revision at the start. */
+    char name[NAME_MAX + 1]; /**< The file that is appended to; "" before the first commit. */
+    int fd;            /**< The descriptor of the current journal file; -1 until it is needed. */
+    atomic_llong size; /**< The size of the file's complete records. */
+    bool uncut;        /**< The file ends in an incomplete record that must be truncated. */
+    char *loss;        /**< The name of the file with the remains of lost commits, or NULL. */
+    atomic_llong running_size; /**< The size of the full snapshot that the journal file follows. */
     struct journal_deferred deferred;
     record_numbers *numbers;
-    struct foreign foreign; /**< While the journal is read. */
+    struct foreign foreign; /**< The entries that are not understood; used only during loading. */
     struct attachments attachments;
 };
 

@@ -1,5 +1,6 @@
 /*
- * The journal: appending, and deferred writes. The static functions return false with errno.
+ * Appends to the journal, and carries out its deferred writes. On failure, the static functions
+ * return false with errno set.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -16,10 +17,10 @@
 #include "base/log.h"
 #include "base/state_folder.h"
 
-/* The name of all these writes, for the alarm. */
+/* The name by which the alarm about failed writes refers to the journal. */
 #define WRITE_NAME "journal"
 
-/* Covers a record's framing, and the numbers that its entries get later. */
+/* Extra space to reserve for a record's framing, and for the numbers that its entries get later. */
 #define RESERVE_PER_CHANGE 16
 #define RESERVE_SLACK 4096
 
@@ -55,7 +56,10 @@ static bool start_file(struct journal *journal, uint64_t revision)
     return true;
 }
 
-/* Open the last file, and cut an incomplete record off it: no other record may follow that. */
+/*
+ * Open the last journal file, and truncate any incomplete record at its end. Nothing may be
+ * appended after an incomplete record.
+ */
 static bool continue_file(struct journal *journal)
 {
     if (journal->fd < 0)
@@ -65,7 +69,10 @@ static bool continue_file(struct journal *journal)
     return journal->fd >= 0 && !journal->uncut;
 }
 
-/* The cut is durable before the failure is told: else a crash might bring the commits back. */
+/*
+ * Truncate the journal after a failed append. The truncation is synced before the failure is
+ * reported, because otherwise a crash could bring the failed commits back.
+ */
 static void cut_back(struct journal *journal)
 {
     const int reason = errno;
@@ -78,7 +85,7 @@ static void cut_back(struct journal *journal)
     errno = reason;
 }
 
-/* Append the record of the commits between two revisions. */
+/* Append and sync one record, whose commits lead from the revision 'before' to 'after'. */
 static bool append_record(struct journal *journal, const char *data, size_t size, uint64_t before,
                           uint64_t after)
 {
@@ -97,7 +104,10 @@ static bool append_record(struct journal *journal, const char *data, size_t size
 
 /* Deferred writes. */
 
-/* An interrupted start may have kept the remains already, and have cut them off the journal. */
+/*
+ * Save the remains of lost commits, unless their file exists. An interrupted start may already have
+ * saved them and truncated the journal.
+ */
 static bool keep_remains(struct journal *journal)
 {
     struct text *remains = &journal->deferred.remains;
@@ -224,7 +234,10 @@ enum outcome journal_append(struct journal *journal, const struct change_set *co
     return outcome;
 }
 
-/* The file's size stays, so a reader finds nothing behind the last record. */
+/*
+ * Preallocate disk space for an append. The file's size does not change, so a reader finds nothing
+ * after the last record.
+ */
 static bool allocate(struct journal *journal, uint64_t revision, size_t size)
 {
     if (!*journal->name && !start_file(journal, revision))

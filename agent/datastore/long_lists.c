@@ -5,7 +5,9 @@
 #include "agent/datastore/child_index.h"
 #include "agent/datastore/edit.h"
 
-/* Whether an expression may look at instances of a list other than its own. */
+/*
+ * Whether an XPath expression might refer to instances of the list other than the current instance.
+ */
 static bool may_name(const struct lyxp_expr *expression, const char *list)
 {
     const char *text = lyxp_get_expr(expression);
@@ -50,9 +52,9 @@ static bool is_independent(const struct lysc_node *schema)
 }
 
 /*
- * Find the instances that have rules and are independent. If one is there twice, none is found:
- * libyang has to see both.
- * @param[out] others How many other children the node has.
+ * Collect the instances of independent lists that have 'must' constraints. If any instance is a
+ * duplicate, collect none, because libyang must see both copies to report it.
+ * @param[out] others The number of the node's other children.
  */
 static LY_ERR find_instances(const struct lyd_node *node, struct ly_set *instances,
                              uint32_t *others)
@@ -97,7 +99,10 @@ LY_ERR long_lists_validate(struct lyd_node **tree, struct lyd_node *node)
     struct ly_set instances = {0};
     uint32_t others = 0;
     LY_ERR error = find_instances(node, &instances, &others);
-    /* The other children are validated with each batch, so they must not outnumber it. */
+    /*
+     * The other children are validated again with each batch, so make the batch larger than their
+     * number.
+     */
     const uint32_t batch = CHILD_INDEX_FROM + others;
     take_out(&instances, 0, instances.count);
     for (uint32_t first = 0; !error && first <= instances.count; first += batch) {

@@ -1,9 +1,9 @@
 /*
- * Validation of an entry with long lists, such as a virtual server with 5,000 real servers.
+ * Fast validation of an entry with long lists, such as a virtual server with 5,000 real servers.
  *
- * A list or leaf-list right below an entry is independent if no rule counts, compares or names its
- * instances. Whether one instance is valid then does not depend on the others, so libyang need not
- * see them all at once. Pure functions; any thread.
+ * A list or leaf-list directly below an entry is "independent" if no YANG constraint counts,
+ * compares or refers to its instances. The validity of one instance then does not depend on the
+ * others, so libyang need not see them all at once. Pure functions; any thread.
  */
 #ifndef NORIA_DATASTORE_LONG_LISTS_H
 #define NORIA_DATASTORE_LONG_LISTS_H
@@ -11,9 +11,9 @@
 #include "agent/datastore/entry.h"
 
 /**
- * lyd_validate_module() with some instances of independent lists at a time: a rule of one instance
- * may have libyang pass over all its siblings.
- * @param[in,out] tree After a failure it has what is wrong, but may lack other instances.
+ * Like lyd_validate_module(), but validate the instances of independent lists in batches. This is
+ * faster, because a constraint of one instance can make libyang scan all its siblings.
+ * @param[in,out] tree After a failure it still has the invalid node, but may lack other instances.
  * @param node An entry's node in the tree.
  */
 LY_ERR long_lists_validate(struct lyd_node **tree, struct lyd_node *node);

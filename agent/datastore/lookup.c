@@ -6,7 +6,7 @@
 
 #include "agent/datastore/child_index.h"
 
-/* An entry with a longer key is searched for in the whole list. */
+/* The buffer size for a key. An entry with a longer key is found by scanning the whole list. */
 #define KEY_SIZE 320
 
 struct entry_list lookup_list(const struct schema *schema, const struct snapshot *snapshot,

@@ -9,7 +9,10 @@
 
 /* Paths. */
 
-/* The end of the predicates that begin at a place of a path; NULL if one is not closed. */
+/*
+ * Return the position after the key predicates that begin at 'at', or NULL if a predicate is not
+ * closed.
+ */
 static const char *skip_predicates(const char *at)
 {
     while (at && *at == '[') {
@@ -62,7 +65,7 @@ static struct lyd_node *node_at(const struct lyd_node *tree, const char *path)
     return NULL;
 }
 
-/* Whether a tree has the innermost list entry of a path. */
+/* Whether a tree contains the innermost list entry that a path goes through. */
 static bool has_list_entry(const struct lyd_node *tree, const char *path)
 {
     const char *end = strrchr(path, ']');
@@ -105,7 +108,7 @@ bool member_rows_exist(const struct schema *schema, const struct snapshot *snaps
     return values || placements;
 }
 
-/* The first index of a range whose key does not come before a text. */
+/* Return the first index in [low, high) whose entry's key does not sort before 'text'. */
 static size_t lower_bound(const struct snapshot *snapshot, size_t low, size_t high,
                           const char *text)
 {
@@ -125,7 +128,10 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
                               void *arg)
 {
     enum outcome outcome = DONE;
-    /* Each list, with each kind of quote that a key may have. */
+    /*
+     * Four passes: each of the two lists of rows, with each of the two quote characters that a key
+     * may use.
+     */
     for (size_t turn = 0; turn < 4 && outcome == DONE; turn++) {
         size_t count,
             first = range_of(schema, snapshot, turn < 2 ? MEMBER_VALUES : PLACEMENTS, &count);
@@ -151,7 +157,9 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
     return outcome;
 }
 
-/* @param member NULL for a placement. */
+/*
+ * Find a member's value row for a path. If 'member' is NULL, find the path's placement row instead.
+ */
 static const struct entry *find_row(const struct schema *schema, const struct snapshot *snapshot,
                                     const char *path, const char *member)
 {
@@ -172,7 +180,7 @@ bool member_has_value(const struct schema *schema, const struct snapshot *snapsh
     return find_row(schema, snapshot, path, member);
 }
 
-/* Applying them. */
+/* Applying rows. */
 
 static bool is_placement(const struct entry *row)
 {
@@ -199,7 +207,7 @@ struct overlay {
     const struct schema *schema;
     const struct entry *entry;
     const char *member;
-    struct lyd_node *tree; /* a copy, once a row has changed it */
+    struct lyd_node *tree; /* a copy of the entry's tree, made when a row first changes it */
     bool elsewhere;
     struct error *err;
 };
@@ -212,7 +220,10 @@ static enum outcome apply_row(const struct entry *row, void *arg)
         return DONE;
     if (!overlay->tree && !entry_copy_as_stored(overlay->entry, &overlay->tree, NULL))
         return fail_memory(overlay->err);
-    /* A merge by an earlier version may have left a row whose node the other side has deleted. */
+    /*
+     * Skip a row whose target is gone. A merge by an earlier version can leave such a row, if the
+     * other side deleted the target.
+     */
     if (!has_list_entry(overlay->tree, path))
         return DONE;
     struct lyd_node *node = node_at(overlay->tree, path);
@@ -239,14 +250,17 @@ enum outcome member_rows_apply(const struct schema *schema, const struct snapsho
     return outcome == FAILED ? fail_memory(err) : outcome;
 }
 
-/* Checking them. */
+/* Checking rows. */
 
-/* Whether the node of a row, or the list entry with its leaf, is there. */
+/*
+ * Whether a row's target exists. For a member value, only the list entry around the leaf must
+ * exist.
+ */
 static bool has_target(const struct entry *row, const struct entry *entry)
 {
     const char *path = leaf_value(row->node, "path");
     struct lyd_node *tree = NULL;
-    /* libyang searches by hash tables, which only a copy has. */
+    /* Search in a copy: libyang searches by hash tables, which the entry's own tree lacks. */
     if (!entry || !entry_copy_as_stored(entry, &tree, NULL))
         return entry;
     const bool has =
@@ -284,7 +298,7 @@ static enum outcome check_row(const struct schema *schema, const struct snapshot
 }
 
 struct orphans {
-    const struct entry *entry; /* as it is now; NULL: it is deleted */
+    const struct entry *entry; /* the entry after the change, or NULL if it is deleted */
     const struct entry **rows;
     size_t count, room;
 };

@@ -4,22 +4,26 @@
 
 #include "agent/datastore/edit.h"
 
-/* One node as the three configurations have it; NULL where it is not set. */
+/* The three versions of one node. A version is NULL if the node is not set there. */
 struct sides {
     const struct lyd_node *base, *ours, *theirs;
 };
 
-/* The merge of one entry. */
+/* The state of the merge of one entry. */
 struct merge {
     const struct entry *entry;
     struct merge_conflict *conflict;
-    const struct merge_judge *judge; /* in place of the conflict */
-    bool failed;                     /* for want of memory */
+    /* if set, it decides each difference, and 'conflict' is not used */
+    const struct merge_judge *judge;
+    bool failed; /* out of memory */
 };
 
 /* Comparing. Defaults do not count. */
 
-/* @param[out] tree NULL if entry is. @return false for want of memory. */
+/*
+ * Copy an entry's tree without its defaults. A NULL entry gives a NULL tree. Return false if out of
+ * memory.
+ */
 static bool copy_entry(const struct entry *entry, struct lyd_node **tree)
 {
     *tree = NULL;
@@ -29,7 +33,9 @@ static bool copy_entry(const struct entry *entry, struct lyd_node **tree)
     return true;
 }
 
-/* From a node on, the next instance of a list that the other parent has, too. */
+/*
+ * Starting at 'node', return the next instance of a list that also exists below the parent 'other'.
+ */
 static const struct lyd_node *next_common(const struct lyd_node *node, const struct lysc_node *list,
                                           const struct lyd_node *other)
 {
@@ -38,7 +44,7 @@ static const struct lyd_node *next_common(const struct lyd_node *node, const str
     return node;
 }
 
-/* Whether the instances of a list that two parents both have are in the same order. */
+/* Whether the list instances that two parents have in common are in the same order in both. */
 static bool same_order(const struct lysc_node *list, const struct lyd_node *one,
                        const struct lyd_node *other)
 {
@@ -51,7 +57,7 @@ static bool same_order(const struct lysc_node *list, const struct lyd_node *one,
     return !a && !b;
 }
 
-/* Whether a node is the first instance of a list that its user orders. */
+/* Whether a node is the first instance of a user-ordered list. */
 static bool begins_ordered_list(const struct lyd_node *node)
 {
     return lysc_is_userordered(node->schema) &&
@@ -69,7 +75,7 @@ static bool same(const struct lyd_node *one, const struct lyd_node *other)
     const struct lyd_node *twin = NULL;
     LY_LIST_FOR(lyd_child(one), child)
     {
-        /* Mostly the order is the same, which spares the search. */
+        /* Try the next sibling first: the order is usually the same, which saves a search. */
         twin = twin && twin->next && !lyd_compare_single(child, twin->next, 0)
                    ? twin->next
                    : edit_twin(child, other);
@@ -111,7 +117,7 @@ bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *o
     return differ;
 }
 
-/* Parts. */
+/* The parts in which two sides differ. */
 
 static const struct lyd_node *first_instance(const struct lysc_node *list,
                                              const struct lyd_node *parent)
@@ -152,7 +158,10 @@ void merge_part_each(const struct merge_part *part,
             merge_part_each(&(struct merge_part){.theirs = child}, function, arg);
 }
 
-/* The first child of a parent that is in another case of a choice than a node, or NULL. */
+/*
+ * Return the first child of 'parent' that conflicts with 'node' by being in another case of the
+ * same choice, or NULL.
+ */
 static const struct lyd_node *find_rival(const struct lyd_node *node, const struct lyd_node *parent)
 {
     const struct lyd_node *child =
@@ -162,7 +171,10 @@ static const struct lyd_node *find_rival(const struct lyd_node *node, const stru
     return child;
 }
 
-/* Whether two versions of a node have two values for a leaf, or two cases of a choice. */
+/*
+ * Whether two versions of a node contradict each other, by different values of a leaf or different
+ * cases of a choice.
+ */
 static bool contradict(const struct lyd_node *one, const struct lyd_node *other)
 {
     if (!(one->schema->nodetype & LYD_NODE_INNER))
@@ -175,7 +187,10 @@ static bool contradict(const struct lyd_node *one, const struct lyd_node *other)
     return false;
 }
 
-/* If the sides have different cases of a choice above a node: the first node of our case. */
+/*
+ * If the node is in a choice of which the two sides have different cases, return the first node of
+ * our case. Otherwise return NULL.
+ */
 static const struct lyd_node *head_of_case(struct sides node, struct sides parents)
 {
     const struct lyd_node *theirs = node.ours ? find_rival(node.ours, parents.theirs) : node.theirs;
@@ -203,7 +218,7 @@ static struct lyd_node *add_copy(struct merge *merge, const struct lyd_node *nod
     return copy;
 }
 
-/* Put an instance before another one, or last if that is NULL. */
+/* Move a list instance before 'next', or to the end if 'next' is NULL. */
 static void move_before(struct merge *merge, struct lyd_node *node, struct lyd_node *next)
 {
     struct lyd_node *parent = lyd_parent(node);
@@ -229,8 +244,10 @@ static bool takes_our_order(struct merge *merge, struct sides parents, const str
     return part.ours_changed;
 }
 
-/* The side that has moved instances gives the order. Each new instance of the other side stays
- * before the one that follows it there. */
+/*
+ * Merge the order of a user-ordered list. The side that has moved instances determines the order.
+ * An instance that only the other side has stays in front of its successor on that side.
+ */
 static void merge_order(struct merge *merge, struct sides parents, const struct lyd_node *first)
 {
     const struct lysc_node *list = first->schema;
@@ -266,7 +283,7 @@ static void merge_orders(struct merge *merge, struct sides parents, struct lyd_n
     }
 }
 
-/* A choice cannot have one case of ours and another of theirs. */
+/* If the result has our case and their case of one choice, keep ours and record a conflict. */
 static void merge_cases(struct merge *merge, const struct lyd_node *ours, struct lyd_node *result)
 {
     const struct lysc_node *done = NULL;
@@ -313,7 +330,7 @@ static void merge_children(struct merge *merge, struct sides parents, struct lyd
     merge_orders(merge, parents, result);
 }
 
-/* A node that at least one of the two sides has. */
+/* Merge one node, which at least one of the two sides has, and add the result below 'parent'. */
 static void merge_node(struct merge *merge, struct sides parents, struct sides node,
                        struct lyd_node *parent)
 {
@@ -348,14 +365,14 @@ static void merge_node(struct merge *merge, struct sides parents, struct sides n
 
 /* Merging snapshots. */
 
-/* What is to be changed of their snapshot. */
+/* The changes that the merge makes to the snapshot 'theirs'. */
 struct edits {
-    struct entry **puts; /* one reference each */
+    struct entry **puts; /* holds a reference to each entry */
     const struct entry **dels;
     size_t put_count, del_count;
 };
 
-/* An entry that both sides have changed. */
+/* Merge an entry that both sides have changed. */
 static enum outcome merge_entry(const struct change *ours, const struct entry *theirs,
                                 struct merge merge, struct edits *edits, struct error *err)
 {

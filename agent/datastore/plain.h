@@ -1,10 +1,10 @@
 /*
- * Trees that many threads read.
+ * Makes libyang trees "plain", that is, free of hash tables, so that many threads can read them.
  *
- * libyang keeps a hash table of a node's children, and its look-ups write into it: they put another
- * function in for a while. So trees that threads share have none; libyang then looks at one child
- * after the other. Beside, the tables take more memory than the nodes of a small entry. So does
- * what libyang 3 keeps of the order of lists.
+ * libyang keeps a hash table of each node's children. Its look-ups write into that table, because
+ * they temporarily swap a function in it. Trees that threads share therefore have no such tables,
+ * and libyang scans the children one by one instead. This also saves memory: the tables are larger
+ * than the nodes of a small entry, and so is libyang 3's data about the order of lists.
  */
 #ifndef NORIA_DATASTORE_PLAIN_H
 #define NORIA_DATASTORE_PLAIN_H
@@ -13,18 +13,20 @@
 #include <stdbool.h>
 
 /**
- * Take the hash table from one node, and the order of the lists below it.
- * @param node Of a tree of this thread's own, whose top is a container or a notification.
- * @return false for want of memory.
+ * Remove one node's hash table, and libyang's data about the order of the lists below the node.
+ * @param node Must be in a tree that only this thread uses, and whose top is a container or a
+ *     notification.
+ * @return false if out of memory.
  */
 bool plain_node(struct lyd_node *node);
 
-/** plain_node() of a node and of all below it. */
+/** Call plain_node() on a node and on all its descendants. */
 bool plain_tree(struct lyd_node *tree);
 
 /**
- * Whether two nodes are equal with all below them, in the same order and with the same defaults.
- * lyd_compare_single() of libyang 3 searches for each instance, which is quadratic in a plain tree.
+ * Whether two subtrees are equal, including their order and their defaults. This replaces libyang
+ * 3's lyd_compare_single(), which searches for each instance and so takes quadratic time in a tree
+ * without hash tables.
  */
 bool plain_same(const struct lyd_node *one, const struct lyd_node *other);
 

@@ -1,26 +1,26 @@
 /*
- * References between entries (leafrefs to keys), kept as an index so that the deletion of an entry
- * finds who still names it without looking at all. Core thread.
+ * An index of the references between entries (leafrefs to keys). When an entry is deleted, the
+ * index finds the entries that still refer to it without scanning all entries. Core thread.
  */
 #ifndef NORIA_DATASTORE_REFERENCES_H
 #define NORIA_DATASTORE_REFERENCES_H
 
 #include "agent/datastore/snapshot.h"
 
-/** Who names which entry. Zero-initialised it is empty. */
+/** Records which entries refer to which. A zero-initialised index is empty. */
 struct reference_index {
     void *root; /**< A tsearch(3) tree. Owned. */
 };
 
 /**
- * Take a change into the index.
- * @return REFUSED (data-missing, instance-required, with the path of the leaf that refers) if an
- *         entry is deleted that another one names; the index is unchanged then.
+ * Update the index for a change set.
+ * @return REFUSED (data-missing, instance-required, with the path of the referring leaf) if the
+ *     change deletes an entry that another entry refers to. The index is unchanged then.
  */
 enum outcome references_apply(struct reference_index *index, const struct schema *schema,
                               const struct change_set *changes, struct error *err);
 
-/** Take a change out of the index again. */
+/** Undo references_apply() for a change set. */
 void references_revert(struct reference_index *index, const struct schema *schema,
                        const struct change_set *changes);
 
@@ -28,10 +28,10 @@ void references_revert(struct reference_index *index, const struct schema *schem
 void references_free(struct reference_index *index);
 
 /**
- * Go through the references of an entry to others.
- * @param function Called with each leaf and the unit and key of the entry that it names; when it
- *        returns false the walk ends. key is valid during the call alone.
- * @return false if the function returned false or memory was short.
+ * Call a function for each reference from an entry to another entry.
+ * @param function Gets the referring leaf, and the unit and key of the target entry. The key is
+ *     valid only during the call. Returning false ends the walk.
+ * @return false if the function returned false, or if out of memory.
  */
 bool references_of(const struct schema *schema, const struct entry *entry,
                    bool (*function)(const struct lyd_node *leaf, const struct unit *target,

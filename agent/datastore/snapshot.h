@@ -1,35 +1,40 @@
 /*
- * A snapshot: the whole configuration at one moment, immutable and counted by reference.
+ * A snapshot is the whole configuration at one moment. It is immutable and reference-counted.
  *
- * It is an array of shared entries in a fixed order (units by rank, then keys), so making the next
- * one copies pointers and nothing else, and a list is always read in the same order. The references
- * to the entries are held by chunks of neighbours that snapshots share, so that the next snapshot
- * counts chunks, and touches no entry that stays.
+ * It is an array of shared entries in a fixed order: units by rank, then keys. Making the next
+ * snapshot therefore copies only pointers, and a list is always read in the same order. The
+ * references to the entries are held by chunks of neighbouring entries, which snapshots share. So
+ * the next snapshot takes one reference for each chunk, and does not touch the unchanged entries.
  */
 #ifndef NORIA_DATASTORE_SNAPSHOT_H
 #define NORIA_DATASTORE_SNAPSHOT_H
 
 #include "agent/datastore/entry.h"
 
-/** The configuration at one moment. Read its members; change none. */
+/**
+ * The configuration at one moment. Users of the struct may read its members, but must not change
+ * them.
+ */
 struct snapshot {
     atomic_uint refs;
-    uint64_t revision;              /**< How many commits made it. */
-    int64_t committed;              /**< When, in nanoseconds since 1970 UTC. */
-    struct snapshot_chunk **chunks; /**< They hold the entries' references. Owned. */
+    uint64_t revision;              /**< The number of commits that have led to this snapshot. */
+    int64_t committed;              /**< The commit time, in nanoseconds since 1970 UTC. */
+    struct snapshot_chunk **chunks; /**< The chunks hold the references to the entries. Owned. */
     size_t chunk_count;
     size_t count;
-    struct entry *entries[]; /**< Those of the chunks, one after the other. */
+    struct entry *entries[]; /**< The entries of all chunks, in order. */
 };
 
 /** One entry that differs between two snapshots. */
 struct change {
     const struct unit *unit;
-    const struct entry *before; /**< NULL: created. Borrowed from the snapshot before. */
-    const struct entry *after;  /**< NULL: deleted. Borrowed from the snapshot after. */
+    /** NULL if the entry was created. Borrowed from the old snapshot. */
+    const struct entry *before;
+    /** NULL if the entry was deleted. Borrowed from the new snapshot. */
+    const struct entry *after;
 };
 
-/** Who made a commit, and what for. Each may be NULL: it is not known. Borrowed. */
+/** Who made a commit, and why. The strings are borrowed; each is NULL if it is not known. */
 struct commit_note {
     const char *user;
     const char *protocol;
@@ -37,53 +42,62 @@ struct commit_note {
     const char *comment;
 };
 
-/** All that differs between two snapshots. */
+/** All differences between two snapshots. */
 struct change_set {
     const struct snapshot *before;
     const struct snapshot *after;
-    struct commit_note note; /**< For the journal. */
+    struct commit_note note; /**< Stored in the journal with the commit. */
     const char *attachment;  /**< Text that is stored with the commit (journal.h), or NULL. */
     size_t count;
     struct change *changes; /**< In the order of the snapshots. Owned. */
 };
 
 /**
- * The snapshot of a configuration that says nothing: each top-level container with its defaults.
- * @param[out] snapshot With one reference.
+ * Make the snapshot of an empty configuration, which has each top-level container with only its
+ * defaults.
+ * @param[out] snapshot Gets the snapshot, with one reference.
  */
 enum outcome snapshot_new_empty(const struct schema *schema, struct snapshot **snapshot,
                                 struct error *err);
 
-/** One more reference. @return The snapshot. */
+/** Take another reference to a snapshot, and return the snapshot. */
 struct snapshot *snapshot_ref(const struct snapshot *snapshot);
 
-/** Give a reference back; the last one frees it. NULL is legal. */
+/** Release a reference; the last one frees the snapshot. The argument may be NULL. */
 void snapshot_unref(struct snapshot *snapshot);
 
-/** The entry of a unit with a key ("" for containers), or NULL. Borrowed. */
+/** Return the unit's entry with the given key ("" for a container), or NULL. Borrowed. */
 const struct entry *snapshot_find(const struct snapshot *snapshot, const struct unit *unit,
                                   const char *key);
 
-/** Which entries of a unit are asked for. */
+/** Selects the entries of a unit that a reader wants. */
 struct entry_choice {
-    bool wanted; /**< Some. */
-    bool all;    /**< Every one; else those with the keys that follow. */
-    char **keys; /**< As entries have them, in their order. Owned by whoever made the choice. */
+    bool wanted; /**< The reader wants at least some of the entries. */
+    bool all;    /**< True for all entries; false for only those listed in 'keys'. */
+    /** Keys as in entry->key, in the order of the entries. The creator of the choice owns them. */
+    char **keys;
     size_t key_count, key_room;
-    /** Of a container: it was named itself, and is not just a part of all there is. */
+    /**
+     * For a container: true if the reader has named it explicitly, instead of asking for
+     * everything.
+     */
     bool named;
-    /** Of a list: the reader does not look at the counters of the lists within its instances. */
+    /**
+     * For a list: true if the reader does not need the counters of the lists nested in its
+     * instances.
+     */
     bool shallow;
     /**
-     * Of a container: the only instance of a list in it that is asked for, "metric[name='up']", so
-     * that state which costs much need not be made for others. NULL: any. Owned as the keys are.
+     * For a container: the only instance of an inner list that the reader wants, such as
+     * "metric[name='up']". Expensive state then need not be generated for the other instances. NULL
+     * means any instance. The creator of the choice owns the string.
      */
     char *within;
 };
 
 /**
- * Call a function for each entry of a unit that is asked for, in the order of the snapshot.
- * @param function Its first outcome but DONE ends it.
+ * Call a function for each entry of a unit that 'choice' selects, in the order of the snapshot.
+ * @param function Any outcome other than DONE ends the walk.
  * @return That outcome, or DONE.
  */
 enum outcome snapshot_each(const struct snapshot *snapshot, const struct unit *unit,
@@ -91,32 +105,40 @@ enum outcome snapshot_each(const struct snapshot *snapshot, const struct unit *u
                            enum outcome (*function)(const struct entry *entry, void *arg),
                            void *arg);
 
-/** The entries of a unit. @return The first one's index; *count is how many follow. */
+/**
+ * Find the entries of a unit. @return The index of the first entry; *count gets the number of
+ * entries.
+ */
 size_t snapshot_range(const struct snapshot *snapshot, const struct unit *unit, size_t *count);
 
-/** Order of entries in a snapshot: as strcmp(). */
+/** Compare two entries by their order in a snapshot. The result is as for strcmp(). */
 int entry_compare(const struct entry *a, const struct entry *b);
 
-/** entry_compare() for an array of pointers to entries, by qsort(3). */
+/** entry_compare() as a qsort(3) callback, for an array of pointers to entries. */
 int entry_compare_pointed(const void *a, const void *b);
 
 /**
- * A snapshot that may be given its revision: the given one if this is the only reference to it,
- * else a copy. @return With one reference more; NULL for want of memory.
+ * Return a snapshot whose revision the caller may set: the given snapshot if the caller has its
+ * only reference, and otherwise a copy.
+ * @return A new reference, or NULL if out of memory.
  */
 struct snapshot *snapshot_own(struct snapshot *snapshot);
 
 /**
- * The next snapshot: the entries of base with those of puts in place of, or beside, them.
- * @param base Where to start from.
- * @param puts Entries, each of which replaces the one of its unit and key or is added; borrowed.
- * @param dels Entries of base to be left out; borrowed.
- * @return With one reference; NULL for want of memory.
+ * Make a new snapshot from 'base' by replacing, adding and removing entries.
+ * @param base The snapshot to start from.
+ * @param puts Each of these entries replaces the entry with the same unit and key, or else is
+ *     added. Borrowed.
+ * @param dels The entries of 'base' to leave out. Borrowed.
+ * @return The snapshot, with one reference, or NULL if out of memory.
  */
 struct snapshot *snapshot_with(const struct snapshot *base, struct entry *const *puts,
                                size_t put_count, const struct entry *const *dels, size_t del_count);
 
-/** What differs, by comparing pointers. @return DONE or FAILED; free with change_set_free(). */
+/**
+ * Find the entries that differ between two snapshots, by comparing pointers. Free the result with
+ * change_set_free(). @return DONE or FAILED.
+ */
 enum outcome change_set_make(const struct snapshot *before, const struct snapshot *after,
                              struct change_set *set, struct error *err);
 

@@ -1,5 +1,5 @@
 /*
- * The XML of an entry, as libyang's printer writes it, for a fifth of the work.
+ * Prints the XML of an entry exactly as libyang's printer does, at a fifth of the cost.
  *
  * Pure functions; any thread.
  */
@@ -9,9 +9,10 @@
 #include <libyang/libyang.h>
 
 /**
- * A node and all below it without white space, explicit values only: what lyd_print_mem() makes
- * with LYD_PRINT_SHRINK; "" where it makes nothing. Nodes are of the schema.
- * @return To be freed; NULL for want of memory.
+ * Print a subtree as XML without white space, with explicit values only. The result equals that of
+ * lyd_print_mem() with LYD_PRINT_SHRINK, and is "" where libyang prints nothing. All nodes must
+ * have a schema node.
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *xml_of(const struct lyd_node *node);
 

@@ -12,7 +12,10 @@
 #include "agent/program/command.h"
 #include "base/file.h"
 
-/* How much of a device's start and of its end has to be zeroes. */
+/*
+ * The numbers of bytes at the start and at the end of a device that must be zero for it to count as
+ * empty.
+ */
 #define HEAD (UINT64_C(64) << 20)
 #define TAIL (UINT64_C(1) << 20)
 
@@ -30,7 +33,10 @@ static void explain(struct command *command, const char *name, const struct prog
         snprintf(command->text, FAULT_SIZE, "%s %s", name, program_ending(result, ending));
 }
 
-/* @param answer Begun with {0}; its output is to be freed. @return The exit status, or -1. */
+/*
+ * Run a program, and return its exit status or -1.
+ * @param answer Initialise it with {0} before the first call. The caller frees its output.
+ */
 static int run(const char *const *arguments, const atomic_bool *hurry, struct command *answer)
 {
     free(answer->output);
@@ -57,7 +63,10 @@ static void add_range(struct target *target, uint64_t offset, uint64_t length)
     snprintf(target->ranges[target->range_count++].length, 24, "%" PRIu64, length);
 }
 
-/* @return NULL, or why the device is of no use. */
+/*
+ * Find a device's number, and the ranges to read or zero. Return NULL on success, or else why the
+ * device is unusable.
+ */
 static const char *find_target(const char *device, struct target *target)
 {
     struct stat status;
@@ -83,7 +92,7 @@ static const char *find_target(const char *device, struct target *target)
 
 struct signature {
     char type[33];
-    bool table; /* of partitions */
+    bool table; /* the signature is a partition table */
 };
 
 static int compare_signatures(const void *one, const void *other)
@@ -91,7 +100,10 @@ static int compare_signatures(const void *one, const void *other)
     return strcmp(((const struct signature *)one)->type, ((const struct signature *)other)->type);
 }
 
-/* Of lines "TYPE USAGE". The protective MBR of a GPT is a part of that table. @return How many. */
+/*
+ * Parse wipefs's lines "TYPE USAGE", and return the number of distinct signatures. The protective
+ * MBR of a GPT counts as part of the GPT.
+ */
 static unsigned read_signatures(char *lines, struct signature found[SIGNATURES_MAX])
 {
     const bool gpt = strstr(lines, "gpt ");
@@ -110,7 +122,9 @@ static unsigned read_signatures(char *lines, struct signature found[SIGNATURES_M
     return count;
 }
 
-/* @return false: it does not fit. */
+/*
+ * Append a word to a text, after 'joint' unless the text is empty. Return false if it does not fit.
+ */
 static bool append(char *text, size_t size, const char *joint, const char *word)
 {
     const size_t length = strlen(text);
@@ -133,9 +147,12 @@ static void name_signatures(const struct signature *found, struct disk_content *
         snprintf(content->name, sizeof(content->name), "several");
 }
 
-/* Judging. */
+/* Inspecting a device. */
 
-/* cmp(1) ends with 0 for equal octets, with 1 for others, and with 2 if it cannot read. */
+/*
+ * Compare a range of the device with zeroes. cmp(1) exits with 0 if the bytes are equal, 1 if they
+ * differ, and 2 if it cannot read.
+ */
 static int compare_range(const char *device, const struct range *range, const atomic_bool *hurry,
                          struct command *answer)
 {
@@ -155,7 +172,10 @@ static enum disk_state read_for_zeroes(const char *device, const struct target *
 
 void disk_judge(const char *device, const atomic_bool *hurry, struct disk_content *content)
 {
-    /* DRBD and other nodes write to a disk past this node's page cache. */
+    /*
+     * Flush the cache first, because writes by DRBD and by other nodes bypass this node's page
+     * cache.
+     */
     const char *const flush[] = {"blockdev", "--flushbufs", device, NULL};
     const char *const list[] = {"wipefs", "--no-act", "--noheadings", "--output", "TYPE,USAGE",
                                 device,   NULL};
@@ -189,8 +209,9 @@ void disk_judge(const char *device, const atomic_bool *hurry, struct disk_conten
 }
 
 /*
- * A hole takes no space on a thin disk. The kernel makes one only where the device promises that it
- * reads as zeroes; elsewhere zeroes are written.
+ * Zero a range. Try to punch a hole first, since a hole takes no space on a thin-provisioned disk.
+ * The kernel makes one only if the device guarantees that it reads as zeroes; otherwise write
+ * zeroes.
  */
 static bool zero_range(const char *device, const struct range *range, const atomic_bool *hurry,
                        struct command *answer)
@@ -202,7 +223,10 @@ static bool zero_range(const char *device, const struct range *range, const atom
     return !run(punch, hurry, answer) || !run(zero, hurry, answer);
 }
 
-/* Without --force, wipefs opens the device exclusively: it fails for users that sysfs hides. */
+/*
+ * Without --force, wipefs opens the device exclusively. So it also fails if the device has a user
+ * that sysfs does not show.
+ */
 bool disk_clear(const char *device, const atomic_bool *hurry, char text[512])
 {
     const char *const wipe[] = {"wipefs", "--all", "--quiet", device, NULL};

@@ -1,9 +1,10 @@
 /*
- * What a block device holds. Whatever formats, wipes or creates something on a device asks here.
+ * Finds out what a block device holds. All code that formats, wipes or creates something on a
+ * device checks here first.
  *
- * Only proof makes a device empty: it has no signature, and its first 64 MiB and its last MiB
- * were read and are zeroes. The functions run programs and wait for them: for threads that may
- * wait, never the core thread.
+ * A device counts as empty only with proof: it has no signature, and its first 64 MiB and its last
+ * MiB were read and are all zeroes. The functions run programs and wait for them, so call them only
+ * on threads that may block, never on the core thread.
  */
 #ifndef NORIA_DISK_CONTENT_H
 #define NORIA_DISK_CONTENT_H
@@ -13,40 +14,44 @@
 
 #include "agent/disk/user.h"
 
-/** What a look at a device has shown. */
+/** The result of inspecting a device. */
 enum disk_state {
-    DISK_UNKNOWN, /**< The look has failed, or nobody has looked. */
+    DISK_UNKNOWN, /**< The inspection has failed, or has not been made. */
     DISK_EMPTY,
     DISK_HOLDS,
 };
 
-/** The name of data without a signature. */
+/** The value of disk_content.name for a device that has data but no signature. */
 #define DISK_NO_SIGNATURE "unknown"
 
 /** What a device holds, and what uses it. A plain value. */
 struct disk_content {
     enum disk_state state;
     /**
-     * The word that permits overwriting it: "ext4", "dos", "ext4-swap" for two signatures,
-     * DISK_NO_SIGNATURE. "" unless the verdict is DISK_HOLDS.
+     * The name of the content, which an operator must give to permit overwriting it. Examples are
+     * "ext4", "dos", "ext4-swap" for two signatures, and DISK_NO_SIGNATURE. It is "" unless the
+     * state is DISK_HOLDS.
      */
     char name[33];
-    /** For a sentence: "ext4", "a dos partition table", "ext4 and swap"; or why the look failed. */
+    /**
+     * A phrase for messages, such as "ext4", "a dos partition table" or "ext4 and swap"; or the
+     * reason why the inspection failed.
+     */
     char text[256];
-    unsigned signatures;       /**< How many different ones there are. */
+    unsigned signatures;       /**< The number of distinct signatures. */
     char user[DISK_USER_SIZE]; /**< See disk_find_user(). An empty device can be in use, too. */
 };
 
 /**
- * Look at a device, past the page cache. Changes nothing on it.
- * @param hurry Once it is true, each program has two more seconds; NULL is legal.
+ * Find out what a device holds, bypassing the page cache. This changes nothing on the device.
+ * @param hurry Once this flag is true, each program gets only two more seconds. May be NULL.
  */
 void disk_judge(const char *device, const atomic_bool *hurry, struct disk_content *content);
 
 /**
- * Erase all signatures of a block device and zero what disk_judge() reads, so that it is empty.
- * The caller has the word for that. A device in use is left alone.
- * @return false with what went wrong.
+ * Make a block device empty: erase all its signatures, and zero the ranges that disk_judge() reads.
+ * The caller must already have the operator's permission. A device in use is left alone.
+ * @return false on failure, with the reason in 'text'.
  */
 bool disk_clear(const char *device, const atomic_bool *hurry, char text[512]);
 

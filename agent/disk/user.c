@@ -21,7 +21,10 @@ static bool is_device(const char *path, dev_t device)
            status.st_rdev == device;
 }
 
-/* Btrfs mounts under a number of its own, so the source of such a mount counts, too. */
+/*
+ * Whether a line of mountinfo is a mount of the device. Btrfs shows a device number of its own
+ * there, so the mount's source path is checked in that case.
+ */
 static bool is_mount_of(const char *line, const struct mount_line *mount, dev_t device)
 {
     char source[256];
@@ -79,7 +82,10 @@ static bool find_direct_user(dev_t device, const char *subject, char user[DISK_U
            find_swap(device, subject, user);
 }
 
-/* The number of a partition by its entry in the sysfs folder of its disk; 0: it is none. */
+/*
+ * Return the device number of the partition that an entry in a disk's sysfs folder stands for, or 0
+ * if the entry is not a partition.
+ */
 static dev_t read_partition(DIR *disk, const char *name)
 {
     char path[300];

@@ -1,5 +1,5 @@
 /*
- * What uses a block device now. Read from /proc and /sys alone: any thread.
+ * Finds out what is using a block device. This reads only /proc and /sys. Any thread.
  */
 #ifndef NORIA_DISK_USER_H
 #define NORIA_DISK_USER_H
@@ -10,13 +10,15 @@
 #define DISK_USER_SIZE 128
 
 /**
- * Find a mount, a swap area or another device on a device or on one of its partitions.
- * @param[out] user "it is mounted at /srv", "dm-3 is built on it"; "" if there is none.
- * @return Whether there is one. Mounts that cannot be read count as one.
+ * Find a user of a device or of one of its partitions: a mount, a swap area, or another device
+ * built on it.
+ * @param[out] user A phrase such as "it is mounted at /srv" or "dm-3 is built on it"; "" if the
+ *     device is unused.
+ * @return true if the device is in use, and also if the mount table cannot be read.
  */
 bool disk_find_user(dev_t device, char user[DISK_USER_SIZE]);
 
-/** disk_find_user() for the devices that are built on it alone. */
+/** Like disk_find_user(), but look only for other devices that are built on this device. */
 bool disk_find_holder(dev_t device, char user[DISK_USER_SIZE]);
 
 #endif

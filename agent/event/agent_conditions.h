@@ -1,6 +1,6 @@
 /*
- * The conditions of the agent's own parts. Such a part learns of one fault at a time, from the
- * result of its work, so it says when a fault begins and when it is over. Any thread.
+ * The conditions (faults) of the agent's own parts. These parts learn of one fault at a time, from
+ * the result of their work, so they report when each fault begins and when it ends. Any thread.
  */
 #ifndef NORIA_EVENT_AGENT_CONDITIONS_H
 #define NORIA_EVENT_AGENT_CONDITIONS_H
@@ -17,10 +17,13 @@ struct agent;
     "The engine has stopped answering, so the state that is shown is old. Check whether its "      \
     "programs hang."
 
-/** The topic of AGENT_STALLED. The watchdog publishes all stalls at once. */
+/**
+ * The topic (condition_kind.topic) of AGENT_STALLED. It is separate because the watchdog publishes
+ * all stalls in one judgement.
+ */
 #define AGENT_TOPIC_STALLS 1
 
-/** The rows of agent_conditions. */
+/** The kinds of the agent's own conditions, as indexes into the table agent_conditions. */
 enum agent_kind {
     AGENT_STARTING,
     AGENT_NOT_OBSERVED,
@@ -37,18 +40,21 @@ enum agent_kind {
     AGENT_THRESHOLD_CROSSED,
 };
 
-/** Their table. */
+/** The table that describes each kind in enum agent_kind. */
 extern const struct condition_table agent_conditions;
 
-/** A row of the table. */
+/** Return a kind's row in the table agent_conditions. */
 const struct condition_kind *agent_kind(enum agent_kind kind);
 
-/** A fault begins, or has another text. @param qualifier May be NULL. */
+/** Report that a fault has begun, or update its text. @param qualifier May be NULL. */
 void agent_fault_begins(struct agent *agent, enum agent_kind kind, const char *resource,
                         const char *qualifier, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 
-/** A fault is over, if there was one. @param why NULL: the kind's own text. */
+/**
+ * Report that a fault is over. Nothing happens if there was none. @param why The text with which
+ * the alarm clears, or NULL for the kind's default text.
+ */
 void agent_fault_ends(struct agent *agent, enum agent_kind kind, const char *resource,
                       const char *qualifier, const char *why);
 

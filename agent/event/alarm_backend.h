@@ -1,5 +1,5 @@
 /*
- * The alarms' place among the backends: their configuration, their state and their operations.
+ * The backend that provides the alarms' configuration, operational state and operations.
  */
 #ifndef NORIA_EVENT_ALARM_BACKEND_H
 #define NORIA_EVENT_ALARM_BACKEND_H

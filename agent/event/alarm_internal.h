@@ -1,5 +1,5 @@
 /*
- * The inside of alarms, for the files that make them up.
+ * Private definitions that the source files of the alarm service share.
  */
 #ifndef NORIA_EVENT_ALARM_INTERNAL_H
 #define NORIA_EVENT_ALARM_INTERNAL_H
@@ -11,23 +11,23 @@
 #include "agent/event/alarm_list.h"
 #include "base/state_file.h"
 
-/** Cleared alarms that are kept at most; then the oldest are purged. */
+/** The maximum number of cleared alarms to keep. Beyond it, the oldest are purged. */
 #define ALARM_CLEARED_MAX 4096
 
-/** What an operator says of one alarm is kept so many times. */
+/** The maximum number of operator actions that are kept for one alarm. */
 #define ALARM_ACTIONS_MAX 32
 
-/** Which changes are told (RFC 8632, notify-status-changes). */
+/** Which changes of an alarm send a notification (RFC 8632, notify-status-changes). */
 enum alarm_notify { ALARM_NOTIFY_ALL, ALARM_NOTIFY_RAISE_AND_CLEAR, ALARM_NOTIFY_LEVEL };
 
-/** The configuration (RFC 8632, control). */
+/** The configuration of the alarm service (RFC 8632, container control). */
 struct alarm_control {
-    size_t history; /**< Changes that are kept of each alarm. */
+    size_t history; /**< How many status changes are kept for each alarm. */
     enum alarm_notify notify;
-    enum alarm_severity level; /**< For ALARM_NOTIFY_LEVEL. */
+    enum alarm_severity level; /**< The severity threshold for ALARM_NOTIFY_LEVEL. */
 };
 
-/** The service. */
+/** The state of the alarm service. */
 struct alarms {
     struct agent *agent;
     uv_mutex_t lock; /**< Guards the next five. */
@@ -39,79 +39,103 @@ struct alarms {
     struct alarm_list renamed;
     int64_t renamed_until; /**< By milliseconds_now(). */
     struct alarm_control control;
-    int64_t last_changed;    /**< Of the list, or 0. */
-    atomic_bool changed;     /**< The core thread has yet to have that stored. */
+    int64_t last_changed;    /**< When the list last changed, or 0. */
+    atomic_bool changed;     /**< The list has changed, and the core thread has yet to store it. */
     struct state_file *file; /**< Core thread. */
 };
 
 /* alarms.c */
 
-/** Take a configuration over. Core thread. */
+/** Apply a new configuration to the alarm service. Core thread. */
 void alarms_set_control(struct alarms *alarms, const struct alarm_control *control);
 
-/** Clear those active ones of which a function says so. */
+/** Clear each active alarm for which over() returns true. */
 void alarms_clear_those(struct alarms *alarms,
                         bool (*over)(const struct alarm *alarm, const void *arg), const void *arg,
                         const char *text);
 
-/** Note what an operator says of an alarm, and tell it. @return REFUSED if there is no such one. */
+/**
+ * Record an operator's action on an alarm, and send a notification. @return REFUSED if there is no
+ * such alarm.
+ */
 enum outcome alarms_act(struct alarms *alarms, const struct alarm_id *id,
                         const struct alarm_action *action, struct error *err);
 
-/** Remove alarms of which a function says so. @return How many. Core thread. */
+/**
+ * Remove each alarm for which unwanted() returns true, and return how many were removed. Core
+ * thread.
+ */
 size_t alarms_purge(struct alarms *alarms, bool (*unwanted)(const struct alarm *alarm, void *arg),
                     void *arg);
 
-/** Leave only the latest change of those of which a function says so. @return How many changed. */
+/**
+ * Drop all but the latest status change of each alarm for which wanted() returns true. @return The
+ * number of alarms that were shortened.
+ */
 size_t alarms_compress(struct alarms *alarms, bool (*wanted)(const struct alarm *alarm, void *arg),
                        void *arg);
 
 /* alarm_tree.c */
 
-/** Room for a type with its module's name. */
+/** The buffer size for an alarm type, including its module's name. */
 #define ALARM_TYPE_SIZE 130
 
-/** An alarm's type as an identityref, "noria-alarms:drift". */
+/** Write an alarm type as an identityref, such as "noria-alarms:drift". */
 void alarm_type_name(const char *type, char name[ALARM_TYPE_SIZE]);
 
-/** An alarm's type from an identityref; a part of it, or NULL for NULL. */
+/**
+ * Convert an identityref to an alarm type by skipping any prefix "noria-alarms:". The result points
+ * into 'name'; NULL gives NULL.
+ */
 const char *alarm_type_of(const char *name);
 
-/** The name of a severity, "major", or "cleared". A static string. */
+/** Return the name of a severity, such as "major" or "cleared", as a static string. */
 const char *alarm_severity_name(int severity);
 
-/** The severity of a name; 0 if there is none. */
+/** Return the severity with the given name, or 0 if there is none. */
 int alarm_severity_of(const char *name);
 
-/** The name of an operator's state, "ack". A static string. */
+/** Return the name of an operator state, such as "ack", as a static string. */
 const char *alarm_operator_state_name(enum alarm_operator_state state);
 
-/** Add alarm-list, alarm-inventory and summary to the container alarms. Any thread. */
+/** Add the nodes alarm-list, alarm-inventory and summary to the container 'alarms'. Any thread. */
 enum outcome alarm_tree_add(struct lyd_node *top, struct alarm *const *alarms, size_t count,
                             int64_t last_changed, struct error *err);
 
-/** Add alarm-list alone. */
+/** Like alarm_tree_add(), but add only alarm-list. */
 enum outcome alarm_tree_add_list(struct lyd_node *top, struct alarm *const *alarms, size_t count,
                                  int64_t last_changed, struct error *err);
 
-/** The alarm of a node of the list; NULL if it lacks something or for want of memory. */
+/**
+ * Build an alarm from its node in alarm-list. Return NULL if the node is incomplete, or if out of
+ * memory.
+ */
 struct alarm *alarm_tree_read(const struct lyd_node *node);
 
-/** The notification of a change of an alarm, its last one. To be freed; NULL for want of memory. */
+/**
+ * Build the notification for an alarm's latest status change. The caller frees it. Return NULL if
+ * out of memory.
+ */
 struct lyd_node *alarm_tree_notification(const struct ly_ctx *ctx, const struct alarm *alarm);
 
-/** The notification of an operator's action, an alarm's last one, in its tree (its top). */
+/**
+ * Build the notification for the latest operator action on an alarm. Return the top of the data
+ * tree that contains the notification.
+ */
 struct lyd_node *alarm_tree_action(const struct ly_ctx *ctx, const struct alarm *alarm);
 
 /* alarm_store.c */
 
-/** Read what is stored, and be ready to store. Core thread. @return false for want of memory. */
+/**
+ * Load the stored alarms, and prepare for storing changes. Core thread. @return false if out of
+ * memory.
+ */
 bool alarm_store_open(struct alarms *alarms);
 
-/** Store soon. Any thread. */
+/** Schedule the alarm list to be stored. Any thread. */
 void alarm_store_later(struct alarms *alarms);
 
-/** Store what is not yet, and end. Core thread. */
+/** Store any unsaved changes, and close the store. Core thread. */
 void alarm_store_close(struct alarms *alarms);
 
 #endif

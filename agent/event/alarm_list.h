@@ -1,8 +1,9 @@
 /*
- * The list of alarms: immutable versions of each, counted by reference, found by their identity.
+ * The list of alarms, indexed by their identity. Each alarm is held as an immutable,
+ * reference-counted version.
  *
- * A change makes a new version and puts it in the place of the old one, so that readers keep what
- * they have taken. A list is used by one thread at a time; versions by any.
+ * A change makes a new version that replaces the old one in the list, so readers can keep using the
+ * version that they hold. Only one thread at a time may use a list; any thread may use a version.
  */
 #ifndef NORIA_EVENT_ALARM_LIST_H
 #define NORIA_EVENT_ALARM_LIST_H
@@ -15,39 +16,44 @@
 #include "agent/event/alarms.h"
 #include "base/hash_table.h"
 
-/** The severity of a change that clears (RFC 8632, severity-with-clear). */
+/** The severity value of a status change that clears the alarm (RFC 8632, severity-with-clear). */
 #define ALARM_CLEARED 1
 
-/** What an operator may say of an alarm (RFC 8632, writable-operator-state). */
+/** The states that an operator can set on an alarm (RFC 8632, writable-operator-state). */
 enum alarm_operator_state { ALARM_NONE = 1, ALARM_ACK = 2, ALARM_CLOSED = 3 };
 
 /** One entry of an alarm's history. */
 struct alarm_change {
-    int64_t time; /**< Whole milliseconds, in nanoseconds since 1970 UTC. */
+    int64_t time; /**< Nanoseconds since 1970 UTC, in whole milliseconds. */
     int severity; /**< enum alarm_severity or ALARM_CLEARED. */
     char *text;   /**< Owned. */
 };
 
-/** What an operator has said. */
+/** An operator's action on an alarm, such as acknowledging it. */
 struct alarm_action {
     int64_t time;
     enum alarm_operator_state state;
     char *who;  /**< Login name. Owned. */
-    char *text; /**< Or NULL. Owned. */
+    char *text; /**< May be NULL. Owned. */
 };
 
-/** A version of an alarm. Read its members; change none. */
+/** One version of an alarm. Users of the struct may read its members, but must not change them. */
 struct alarm {
-    struct hash_link link; /**< The list's. */
-    size_t place;          /**< In the list's array; the list's. */
+    struct hash_link link; /**< Private to the alarm list. */
+    size_t place;          /**< The index in the list's array. Private to the alarm list. */
     atomic_uint refs;
-    uint32_t number; /**< Of this alarm in all its versions; 0: the list has yet to give it. */
+    /** The alarm's number, equal in all its versions; 0 until the list assigns it. */
+    uint32_t number;
     char *resource, *type, *qualifier; /**< Owned; the qualifier may be empty. */
     struct alarm_impact impact;        /**< Owned. */
     int64_t created, raised;
     bool cleared;
-    bool recalled; /**< Stored, and not spoken of since the start. With the service's lock. */
-    enum alarm_severity severity; /**< The last one that was not "cleared". */
+    /**
+     * Loaded from storage, and not raised again since the agent started. The alarm service's lock
+     * protects this flag.
+     */
+    bool recalled;
+    enum alarm_severity severity; /**< The latest severity other than "cleared". */
     struct alarm_change *changes; /**< Oldest first, at least one. Owned. */
     size_t change_count;
     struct alarm_action *actions; /**< Oldest first. Owned. */
@@ -56,48 +62,61 @@ struct alarm {
 
 /** All alarms; zero-initialise before use. */
 struct alarm_list {
-    struct alarm **alarms; /**< In the order of their first raise. One reference each. */
+    /** In the order in which they were first raised. Holds a reference to each. */
+    struct alarm **alarms;
     size_t count, room;
-    uint32_t last_number; /**< The highest that was ever given, or is stored. */
-    size_t cleared;       /**< How many of them are. */
+    uint32_t last_number; /**< The highest alarm number ever assigned or loaded from storage. */
+    size_t cleared;       /**< The number of cleared alarms in the list. */
     struct hash_table table;
 };
 
 /**
- * Begin a version: a copy of another one, or a new alarm that nothing has happened to yet.
- * @param limit Keep at most so many of the latest changes and actions.
- * @return With one reference; NULL for want of memory.
+ * Begin a new version of an alarm. alarm_copy() copies an existing version, and alarm_new() makes a
+ * new alarm with an empty history.
+ * @param limit Keep at most this many of the latest changes, and of the latest actions.
+ * @return The version, with one reference, or NULL if out of memory.
  */
 struct alarm *alarm_copy(const struct alarm *from, size_t limit);
 struct alarm *alarm_new(const struct alarm_id *id, int64_t now);
 
-/** Add to the history of a version that is being made. @return false for want of memory. */
+/** Append to the history of a version that is still being built. @return false if out of memory. */
 bool alarm_add_change(struct alarm *alarm, int64_t time, int severity, const char *text);
 bool alarm_add_action(struct alarm *alarm, const struct alarm_action *action);
 
-/** Set the resources that it stands for, in a version that is being made. The same. */
+/**
+ * Set the impacted resources of a version that is still being built. @return false if out of
+ * memory.
+ */
 bool alarm_set_impact(struct alarm *alarm, const struct alarm_impact *impact);
 
-/** The last change. */
+/** Return an alarm's latest status change. */
 const struct alarm_change *alarm_last(const struct alarm *alarm);
 
-/** A time for the next change: now, and later than the last one. */
+/**
+ * Return the timestamp for an alarm's next change. This is 'now', adjusted to be later than the
+ * previous change.
+ */
 int64_t alarm_time(const struct alarm *alarm, int64_t now);
 
-/** One more reference. @return The alarm. */
+/** Take another reference to an alarm, and return the alarm. */
 struct alarm *alarm_ref(struct alarm *alarm);
 
-/** Give a reference back; NULL is legal. */
+/** Release a reference. The argument may be NULL. */
 void alarm_unref(struct alarm *alarm);
 
-/** The place of an alarm in the list, or NULL. Until the list changes. */
+/**
+ * Return the list's slot that holds an alarm, or NULL if there is none. The pointer is valid until
+ * the list changes.
+ */
 struct alarm **alarm_list_find(const struct alarm_list *list, const struct alarm_id *id);
 
-/** Put a version into the list, in the place of the former one; taken. @return false for want of
- * memory. */
+/**
+ * Put a version of an alarm into the list, replacing the previous version. The list takes over the
+ * reference. @return false if out of memory.
+ */
 bool alarm_list_put(struct alarm_list *list, struct alarm *alarm);
 
-/** Remove those of which a function says so. @return How many. */
+/** Remove each alarm for which unwanted() returns true, and return how many were removed. */
 size_t alarm_list_remove(struct alarm_list *list,
                          bool (*unwanted)(const struct alarm *alarm, void *arg), void *arg);
 

@@ -1,5 +1,6 @@
 /*
- * What operators do with alarms (RFC 8632, 4.4 and 4.6). All run on the core thread.
+ * The operations that operators can call on alarms (RFC 8632, 4.4 and 4.6). All run on the core
+ * thread.
  */
 #ifndef NORIA_EVENT_ALARM_OPERATIONS_H
 #define NORIA_EVENT_ALARM_OPERATIONS_H

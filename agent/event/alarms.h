@@ -1,12 +1,12 @@
 /*
- * Alarms: what is wrong now, as RFC 8632 (ietf-alarms) has it.
+ * Alarms say what is currently wrong, following RFC 8632 (ietf-alarms).
  *
  * An alarm is identified by its resource, its type and its qualifier. Only agent/event raises and
- * clears alarms; all other code publishes conditions (conditions.h). A repeated call changes
- * nothing. A change enters the alarm's history, and is sent as an alarm-notification. Alarms that
- * were active when the agent ended are still in the list when it starts.
+ * clears alarms; all other code publishes conditions (conditions.h). Repeating a call changes
+ * nothing. Each change is added to the alarm's history, and is sent as an alarm-notification.
+ * Alarms that were active when the agent stopped are still in the list after its next start.
  *
- * Any thread. Without the service (unit tests) nothing happens.
+ * Any thread. If the alarm service is not running, as in unit tests, the calls do nothing.
  */
 #ifndef NORIA_EVENT_ALARMS_H
 #define NORIA_EVENT_ALARMS_H
@@ -22,20 +22,21 @@ struct agent;
 struct alarm;
 struct alarms;
 
-/** What tells an alarm from the others. Strings are borrowed for the call. */
+/** The identity of an alarm. The strings are borrowed for the duration of the call. */
 struct alarm_id {
-    const char *resource; /**< Instance path with prefixes by module name, or other text. */
+    const char *resource; /**< An instance path with module names as prefixes, or any other text. */
     /**
-     * Name of an identity derived from noria-alarms:noria-alarm: "drift" of noria-alarms itself, or
-     * "noria-volume:split-brain" of an engine's own module.
+     * The name of an identity derived from noria-alarms:noria-alarm. It has no prefix if
+     * noria-alarms defines it ("drift"), and has one if an engine's module does
+     * ("noria-volume:split-brain").
      */
     const char *type;
-    const char *qualifier; /**< Or NULL for none. */
+    const char *qualifier; /**< NULL if the alarm has no qualifier. */
 };
 
 /**
  * Raise an alarm, or change its severity or text.
- * @param impact The resources that suffer from its cause, or NULL.
+ * @param impact The resources that the alarm's cause affects, or NULL.
  */
 void alarm_raise(struct agent *agent, const struct alarm_id *id, enum alarm_severity severity,
                  const struct alarm_impact *impact, const char *text);
@@ -43,7 +44,10 @@ void alarm_raise(struct agent *agent, const struct alarm_id *id, enum alarm_seve
 /** Clear an alarm; nothing happens if it is not active. @param text Why it is over, or NULL. */
 void alarm_clear(struct agent *agent, const struct alarm_id *id, const char *text);
 
-/** alarm_clear(), only of an alarm that was stored, and not raised since the start. */
+/**
+ * Like alarm_clear(), but only if the alarm was loaded from storage and has not been raised again
+ * since the agent started.
+ */
 void alarm_clear_unconfirmed(struct agent *agent, const struct alarm_id *id, const char *text);
 
 /**
@@ -54,26 +58,29 @@ void alarm_clear_unconfirmed(struct agent *agent, const struct alarm_id *id, con
 void alarms_rename(struct agent *agent, const char *from, const char *to, const char *name);
 
 /**
- * Whether an alarm is active, perhaps since before the start.
- * @param resource Only if the alarm's impact has this resource; NULL: in any case.
+ * Whether an alarm is active. It may have been raised before the agent's last start.
+ * @param resource If not NULL, this must also be one of the alarm's impacted resources.
  */
 bool alarm_is_active(struct agent *agent, const struct alarm_id *id, const char *resource);
 
 /**
- * References to all alarms at one moment (alarm_list.h).
- * @param[out] count How many.
- * @param[out] last_changed When the list changed last, in nanoseconds since 1970 UTC.
- * @return To be freed with alarms_give_back(); NULL for want of memory.
+ * Take a reference to every alarm (alarm_list.h), as the list is at this moment.
+ * @param[out] count The number of alarms.
+ * @param[out] last_changed When the list last changed, in nanoseconds since 1970 UTC.
+ * @return An array to be freed with alarms_give_back(), or NULL if out of memory.
  */
 struct alarm **alarms_take(struct alarms *alarms, size_t *count, int64_t *last_changed);
 
-/** Free what alarms_take() gave; NULL is legal. */
+/** Release the array that alarms_take() has returned. It may be NULL. */
 void alarms_give_back(struct alarm **taken, size_t count);
 
-/** Begin, with the list that was stored. Sets agent->alarms. Core thread. */
+/** Start the alarm service with the stored list of alarms, and set agent->alarms. Core thread. */
 enum outcome alarms_start(struct agent *agent, struct error *err);
 
-/** Store the list, and end. After all who raise. */
+/**
+ * Store the list of alarms, and stop the service. Call it after all parts that raise alarms have
+ * stopped.
+ */
 void alarms_stop(struct agent *agent);
 
 #endif

@@ -14,18 +14,18 @@
 
 /* An alarm that was active when the agent started. */
 struct left_alarm {
-    struct alarm *alarm; /* one reference */
-    bool judged;         /* a judge has confirmed or cleared it since */
+    struct alarm *alarm; /* holds one reference */
+    bool judged;         /* a judge has confirmed or cleared the alarm since the start */
 };
 
 struct conditions {
     struct agent *agent;
     uv_timer_t timer;
-    uv_async_t wake; /* has the core thread set the timer */
-    uv_mutex_t lock; /* guards what follows, and keeps the changes of alarms in order */
+    uv_async_t wake; /* asks the core thread to set the timer */
+    uv_mutex_t lock; /* protects the members below, and keeps the changes of alarms in order */
     struct hash_table published;
     int64_t next;            /* when the timer is to run, or NEVER */
-    struct left_alarm *left; /* by resource */
+    struct left_alarm *left; /* the alarms that were active at the start, sorted by resource */
     size_t left_count;
 };
 
@@ -43,7 +43,7 @@ static bool has_scope(const void *thing, const void *key)
            !strcmp(own->path, scope->path) && !strcmp(own->qualifier, scope->qualifier);
 }
 
-/* Alarms. All with the lock. */
+/* Raising and clearing alarms. These functions are called with the lock held. */
 
 static struct alarm_id id_of(const struct condition *condition)
 {
@@ -72,9 +72,10 @@ static int64_t raise_stale(struct agent *agent, const struct published *publishe
 }
 
 /*
- * Raise the alarms whose delay is over.
- * @param since Only those that have become due since then; INT64_MIN: all, with their present text.
- * @return When the next one is due.
+ * Raise the alarms of a published judgement whose delay is over, and return when the next alarm is
+ * due.
+ * @param since Skip the alarms that became due before this time. INT64_MIN raises them all, which
+ *     also updates their texts.
  */
 static int64_t raise_due(struct agent *agent, const struct published *published, int64_t since,
                          int64_t now)
@@ -98,7 +99,11 @@ static int64_t raise_due(struct agent *agent, const struct published *published,
     return next;
 }
 
-/* @param now NULL: none is left. @param over NULL: the text of each kind. */
+/*
+ * Clear the alarms of the conditions that are in 'before' but not in 'now'.
+ * @param now NULL if no condition is left.
+ * @param over The text with which the alarms clear, or NULL for each kind's default text.
+ */
 static void clear_over(struct agent *agent, const struct published *before,
                        const struct published *now, const char *over)
 {
@@ -110,7 +115,7 @@ static void clear_over(struct agent *agent, const struct published *before,
     }
 }
 
-/* Alarms of an earlier run. */
+/* Alarms left over from an earlier run of the agent. */
 
 static int compare_left(const void *a, const void *b)
 {
@@ -132,7 +137,7 @@ static bool find_left(struct conditions *conditions)
     return conditions->left;
 }
 
-/* The first one whose resource begins with a path, or sorts behind it. */
+/* Return the index of the first left-over alarm whose resource does not sort before 'path'. */
 static size_t first_left(const struct conditions *conditions, const char *path)
 {
     size_t low = 0, high = conditions->left_count;
@@ -155,8 +160,10 @@ static const struct condition_kind *find_kind(const struct condition_table *tabl
 }
 
 /*
- * Clear those of a table, at or below a path, that no judge has confirmed.
- * @param now Only of its topic, and not those that it has or holds. NULL: all.
+ * Clear a table's alarms from an earlier run, at or below a path, that no judge has confirmed.
+ * @param now The newly published judgement, or NULL to clear all these alarms. With a judgement,
+ *     only alarms of its topic are cleared, and not those whose condition it has or keeps
+ *     (judgement_hold()).
  */
 static void clear_left(struct conditions *conditions, const struct condition_table *table,
                        const char *path, const struct published *now, const char *over)
@@ -262,7 +269,7 @@ static void publish(struct agent *agent, const struct scope *scope, struct judge
     struct published *after = published_new(scope, judgement, before, now);
     if (after)
         update_alarms(conditions, before, after, over, now);
-    else /* without a judgement, its objects are unknown */
+    else /* the scope has no judgement now, so its objects count as unknown */
         log_error(AREA_EVENT, "the conditions of %s are lost: out of memory", scope->path);
     if (before)
         drop(conditions, before);

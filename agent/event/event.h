@@ -1,12 +1,14 @@
 /*
- * Events: what happened, as YANG notifications, told to those who subscribed and kept for a while.
+ * Events report what has happened, as YANG notifications. They are delivered to subscribers, and
+ * kept for a while for replay.
  *
- * Any part of the agent emits; the wires (NETCONF, SNMP) subscribe. No protocol is known here. An
- * event is immutable and counted by reference. It is handed to every subscriber at once, through a
- * bounded queue of each: who does not keep up loses events and is told how many, and holds nobody
- * up. A helper thread writes it to the replay log, and has that stored at most about once a second.
+ * Any part of the agent can emit an event, and the protocol servers (NETCONF, SNMP) subscribe. This
+ * code knows no protocol. An event is immutable and reference-counted. It is put into every
+ * subscriber's bounded queue at once. A subscriber that does not keep up loses events and learns
+ * how many, but delays nobody else. A helper thread writes the events to the replay log, and syncs
+ * the log at most about once a second.
  *
- * Events are no transactions: those of the last second may be lost when the power goes.
+ * Events are not transactional: a power failure may lose those of the last second.
  */
 #ifndef NORIA_EVENT_EVENT_H
 #define NORIA_EVENT_EVENT_H
@@ -23,21 +25,23 @@ struct events;
 struct event_subscriber;
 struct event_replay;
 
-/** Events that wait for one subscriber at most, and their XML in bytes. */
+/**
+ * The limits of one subscriber's queue: the number of events, and the size of their XML in bytes.
+ */
 #define EVENT_QUEUE_MAX 4096
 #define EVENT_QUEUE_BYTES ((size_t)2 << 20)
 
-/** An event. Read its members; change none. */
+/** An event. Users of the struct may read its members, but must not change them. */
 struct event {
     atomic_uint refs;
-    uint64_t number; /**< Rises from one event to the next, over restarts, too. */
-    int64_t time;    /**< Whole milliseconds, in nanoseconds since 1970 UTC. */
+    uint64_t number; /**< Increases with each event, even across restarts. */
+    int64_t time;    /**< Nanoseconds since 1970 UTC, in whole milliseconds. */
     struct lyd_node
-        *tree; /**< The notification's node, or what it is in (RFC 7950, 7.16). Owned. */
+        *tree; /**< The notification, or the data tree around it (RFC 7950, 7.16). Owned. */
     const struct lyd_node *node; /**< The notification's node. */
     char *xml;                   /**< The tree as text. Owned. */
-    size_t length;               /**< Of the text. */
-    struct event *next;          /**< The helper thread's. */
+    size_t length;               /**< The length of 'xml'. */
+    struct event *next;          /**< Private to the thread that writes the replay log. */
 };
 
 /**
@@ -46,63 +50,68 @@ struct event {
  */
 enum outcome events_start(struct agent *agent, struct error *err);
 
-/** Write what is left, and end. After all who emit and all subscribers. */
+/**
+ * Write the remaining events to the replay log, and stop the event service. Call it after all
+ * emitters and subscribers have stopped.
+ */
 void events_stop(struct agent *agent);
 
 /**
- * Emit an event. Any thread; takes no longer than printing the tree and queueing it.
- * @param notification The top of the notification's tree: its node, or, if it is one of a node in
- *        the data, the top of that; taken. NULL is legal: then, or without the service (unit
- *        tests), nothing happens.
+ * Emit an event. Any thread. The call only prints the tree and queues it.
+ * @param notification The top of the notification's tree: the notification itself, or, if it
+ *     belongs to a data node, the top of that data tree. The function takes ownership. Nothing
+ *     happens if it is NULL, or if the event service is not running (unit tests).
  */
 void event_emit(struct agent *agent, struct lyd_node *notification);
 
-/** One more reference. @return The event. */
+/** Take another reference to an event, and return the event. */
 struct event *event_ref(struct event *event);
 
-/** Give a reference back; NULL is legal. */
+/** Release a reference. The argument may be NULL. */
 void event_unref(struct event *event);
 
 /**
- * Subscribe to all events from now on.
- * @param name Of the subscriber, for the log; copied.
- * @param wake An eventfd(2) that is written to when there is something to take.
- * @return To be ended with event_unsubscribe(); NULL for want of memory.
+ * Subscribe to all future events.
+ * @param name The subscriber's name, for the log. It is copied.
+ * @param wake An eventfd(2) that is written to when event_take() has something to return.
+ * @return The subscription, to be ended with event_unsubscribe(), or NULL if out of memory.
  */
 struct event_subscriber *event_subscribe(struct agent *agent, const char *name, int wake);
 
-/** End a subscription; NULL is legal. */
+/** End a subscription. The argument may be NULL. */
 void event_unsubscribe(struct event_subscriber *subscriber);
 
 /**
- * Take what is next. The subscriber's thread.
- * @param[out] event With one reference, or NULL: then *lost events are missing here.
- * @param[out] lost How many, or 0.
- * @return false if there is nothing.
+ * Take the next item from a subscriber's queue: an event, or a count of lost events. Call it on the
+ * subscriber's thread.
+ * @param[out] event Gets a reference to the event, or NULL if events were lost at this point.
+ * @param[out] lost The number of events lost at this point, or 0.
+ * @return false if the queue is empty.
  */
 bool event_take(struct event_subscriber *subscriber, struct event **event, uint64_t *lost);
 
 /**
- * Begin to read past events: all that were emitted before the subscription, which has those after.
- * May wait a moment for the helper thread.
- * @return To be freed; NULL for want of memory.
+ * Start replaying the events that were emitted before a subscription began. The subscription itself
+ * delivers all later events. This may wait briefly for the thread that writes the replay log.
+ * @return The replay, to be freed with event_replay_free(), or NULL if out of memory.
  */
 struct event_replay *event_replay_new(const struct event_subscriber *subscriber);
 
 /**
- * The next past event.
- * @param[out] event With one reference, or NULL: then *lost events are missing here.
- * @param[out] lost How many could not be read, or 0.
+ * Read the next event of a replay.
+ * @param[out] event Gets a reference to the event, or NULL if events are missing at this point.
+ * @param[out] lost The number of events that could not be read at this point, or 0.
  * @return false at the end.
  */
 bool event_replay_next(struct event_replay *replay, struct event **event, uint64_t *lost);
 
-/** End reading; NULL is legal. */
+/** Free a replay. The argument may be NULL. */
 void event_replay_free(struct event_replay *replay);
 
 /**
- * The streams of events, as nc-notifications has them in the operational state (RFC 5277, 3.2.5.1).
- * @return A tree to be freed; NULL for want of memory.
+ * Build the list of event streams for the operational state of nc-notifications (RFC 5277,
+ * 3.2.5.1).
+ * @return A tree that the caller frees, or NULL if out of memory.
  */
 struct lyd_node *event_streams(struct agent *agent);
 

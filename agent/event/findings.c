@@ -12,18 +12,21 @@
 #include "base/array.h"
 #include "base/milliseconds.h"
 
-/* Weights below those of alarms, which are their severities. An alarm is likelier to name the cause
- * than a warning without one, and a fault likelier than what is unknown. */
+/*
+ * The sort weights of findings. An alarm weighs WEIGHT_ALARM plus its severity. The order puts the
+ * likely cause first: an alarm before a warning without an alarm, and a fault before an unknown
+ * state.
+ */
 enum { WEIGHT_ORDERED, WEIGHT_PENDING, WEIGHT_UNKNOWN, WEIGHT_FAULT, WEIGHT_ALARM };
 
-/* The finding of an active alarm, by the alarm's identity. */
+/* A hash table element that maps an active alarm's identity to its finding. */
 struct alarm_finding {
     struct hash_link link;
     const struct alarm *alarm;
     size_t finding;
 };
 
-/* One collection in the making. */
+/* The working state while findings are being collected. */
 struct collector {
     struct findings *findings;
     struct hash_table alarms;
@@ -36,7 +39,9 @@ enum node_status findings_status(const struct findings *findings)
 
 /* Areas. */
 
-/* The conditions of a backend belong to the area of its engine, though their resource is the agent.
+/*
+ * Return the path that determines a finding's area. A condition about a backend belongs to the area
+ * of its engine, although its resource is below the agent's container.
  */
 static const char *path_of_area(const struct agent *agent, const struct finding *finding,
                                 const char *qualifier)
@@ -52,7 +57,7 @@ static const char *path_of_area(const struct agent *agent, const struct finding 
     return finding->resource;
 }
 
-/* @return The place of the area that has the top-level container of a path. */
+/* Return the index of the area for a path's top-level container, adding the area if it is new. */
 static size_t find_area(struct findings *findings, const char *path)
 {
     const char *colon = *path == '/' ? strchr(path, ':') : NULL;
@@ -90,7 +95,7 @@ static bool is_alarm_of(const void *thing, const void *key)
            !strcmp(alarm->qualifier, condition->qualifier ? condition->qualifier : "");
 }
 
-/* @param index Room for each alarm. */
+/* Add a finding for each active alarm. @param index An array with one element for each alarm. */
 static void add_alarms(struct collector *collector, struct alarm_finding *index)
 {
     struct findings *findings = collector->findings;
@@ -116,7 +121,9 @@ static void add_alarms(struct collector *collector, struct alarm_finding *index)
 
 /* Conditions. */
 
-/* A condition with an active alarm is one finding with it. @return Whether it has one. */
+/*
+ * If a condition has an active alarm, merge the condition into the alarm's finding and return true.
+ */
 static bool join_alarm(struct collector *collector, const struct condition *condition)
 {
     const struct condition_kind *kind = condition->kind;
@@ -137,7 +144,7 @@ static bool join_alarm(struct collector *collector, const struct condition *cond
     return true;
 }
 
-/* @param waits Its delay is not over. */
+/* Add the finding for a condition. @param waits True if the condition's delay is not over yet. */
 static void add_condition(struct collector *collector, const struct condition *condition,
                           bool waits)
 {
@@ -190,7 +197,7 @@ static void add_judgement(struct collector *collector, const struct judgement *j
         add_condition(collector, &judgement->conditions[i], false);
 }
 
-/* The whole. */
+/* Collecting and sorting all findings. */
 
 static int compare_findings(const void *a, const void *b)
 {
@@ -213,7 +220,10 @@ static void sum_up(struct findings *findings)
     }
 }
 
-/* The judges come first, so that the alarms are not older than what they say. */
+/*
+ * Fetch the inputs. The judges run first, so that the alarms are at least as recent as the
+ * judgements.
+ */
 static bool gather(struct findings *findings, const struct snapshot *running)
 {
     struct agent *agent = findings->agent;

@@ -1,8 +1,8 @@
 /*
- * Findings: all conditions and active alarms at the moment when somebody asks, the heaviest first.
- * The node's status is made of them.
+ * Findings are all conditions and active alarms, collected at the moment of a query and sorted with
+ * the most serious first. The node's status is derived from them.
  *
- * A collection belongs to the thread that makes it.
+ * A struct findings belongs to the thread that collects it.
  */
 #ifndef NORIA_EVENT_FINDINGS_H
 #define NORIA_EVENT_FINDINGS_H
@@ -10,30 +10,37 @@
 #include "agent/core/backend.h"
 #include "agent/event/judgement.h"
 
-/** The format of a backend's path, and the room for it. */
+/** The printf format of a backend's instance path, and the buffer size for that path. */
 #define BACKEND_PATH "/noria-agent:agent/backend[name='%s']"
 #define BACKEND_PATH_SIZE 128
 
-/** Top-level containers that can have a status. */
+/** The maximum number of areas, which are the top-level containers that have a status. */
 #define FINDINGS_AREAS 32
 
-/** How the node is. The values are those of noria-alarms:verdict-status. */
+/** The overall status of the node. The values are those of noria-alarms:verdict-status. */
 enum node_status { NODE_WELL, NODE_WARNING, NODE_CRITICAL };
 
-/** A condition, or an active alarm without one. Its texts belong to the collection. */
+/**
+ * A condition, or an active alarm that has no condition. Its strings belong to the struct findings.
+ */
 struct finding {
-    enum node_status status;      /**< NODE_WELL if it is ordered or pending. */
-    enum condition_nature nature; /**< As it counts now. */
-    unsigned weight;              /**< Orders the findings. */
-    size_t place;                 /**< Orders those of equal weight. */
-    bool alarm;                   /**< It has an active alarm. */
-    size_t area;                  /**< Its place in the areas of the collection. */
+    /** NODE_WELL if the nature is CONDITION_ORDERED or CONDITION_PENDING. */
+    enum node_status status;
+    /** The effective nature, which can differ from the kind's during its delay. */
+    enum condition_nature nature;
+    unsigned weight; /**< The sort key; a higher weight comes first. */
+    size_t place;    /**< Breaks ties between findings of equal weight. */
+    bool alarm;      /**< The finding has an active alarm. */
+    size_t area;     /**< The index into findings->areas. */
     const char *resource, *text;
-    const char *kind;  /**< Without the name of a module. */
-    const char *state; /**< Or NULL. */
+    const char *kind;  /**< The name of the condition or alarm type, without a module prefix. */
+    const char *state; /**< The object's state in a word or two, or NULL. */
 };
 
-/** What is configured below one top-level container, and the worst status of its findings. */
+/**
+ * An area is all that is configured below one top-level container. Its status is the worst status
+ * among its findings.
+ */
 struct finding_area {
     char name[48];
     enum node_status status;
@@ -41,35 +48,38 @@ struct finding_area {
 
 /** All findings. */
 struct findings {
-    struct finding *list; /**< The reasons, and behind them those that are no fault. */
+    /** The reasons for a bad status come first, then the findings that are not faults. */
+    struct finding *list;
     size_t count, room;
-    size_t reason_count; /**< Those whose status is not well. */
-    size_t unchecked;    /**< Real servers without a health check. They are no reason. */
+    size_t reason_count; /**< The number of findings whose status is not NODE_WELL. */
+    /** The number of real servers without a health check. They do not affect the status. */
+    size_t unchecked;
     struct finding_area areas[FINDINGS_AREAS];
     size_t area_count;
 
-    /* What they are made of. */
+    /* The inputs from which the findings are made. */
     struct agent *agent;
-    int64_t now; /**< By milliseconds_now(). */
+    int64_t now; /**< The time of the collection, from milliseconds_now(). */
     struct alarm **alarms;
     size_t alarm_count;
     struct published **published;
     size_t published_count;
-    struct judgement *asked; /**< What backend_ops.judge has said, for each backend. */
-    struct judgement own;    /**< What the core finds (unobserved.h). */
-    bool failed;             /**< Memory has run out. */
+    struct judgement *asked; /**< The result of backend_ops.judge for each backend. */
+    /** The core's conditions for objects that no judge covers (unobserved.h). */
+    struct judgement own;
+    bool failed; /**< Memory has run out. */
 };
 
 /**
- * Collect them. Any thread that may read the operational state.
- * @return To be freed with findings_free(); NULL for want of memory.
+ * Collect the current findings. Any thread that may read the operational state.
+ * @return The findings, to be freed with findings_free(), or NULL if out of memory.
  */
 struct findings *findings_collect(struct agent *agent, const struct snapshot *running);
 
-/** Free a collection; NULL is legal. */
+/** Free the result of findings_collect(). The argument may be NULL. */
 void findings_free(struct findings *findings);
 
-/** The status of the node: that of the heaviest finding. */
+/** Return the node's status, which is the status of the most serious finding. */
 enum node_status findings_status(const struct findings *findings);
 
 #endif

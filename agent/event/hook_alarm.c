@@ -7,7 +7,9 @@
 #include "agent/event/alarm_text.h"
 #include "agent/event/alarms.h"
 
-/* The hook has run once and cannot be observed again: only the alarm remembers, until it is purged.
+/*
+ * Hooks raise this alarm directly, without a condition. A finished hook cannot be observed again,
+ * so only the alarm records the failure, until it is purged.
  */
 #define KIND agent_kind(AGENT_HOOK_FAILED)
 

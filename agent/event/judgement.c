@@ -34,7 +34,10 @@ static void condition_free(struct condition *condition)
     free((char *)condition->impact.names);
 }
 
-/* Takes what the condition owns. A text that is NULL means that memory has run out. */
+/*
+ * Append a condition, and take ownership of its strings. A NULL resource or text means that an
+ * allocation has failed.
+ */
 static struct condition *append(struct judgement *judgement, struct condition condition)
 {
     if (condition.resource && condition.text &&
@@ -60,7 +63,7 @@ static char *format_text(const char *advice, const char *format, va_list argumen
     return whole;
 }
 
-/* Takes the resource. */
+/* Add a condition, and take ownership of the string 'resource'. */
 static struct condition *add(struct judgement *judgement, int number, char *resource,
                              const char *format, va_list arguments)
 {
@@ -125,7 +128,7 @@ struct condition *judgement_add_copy(struct judgement *judgement, const struct c
     return added;
 }
 
-/* Holds. */
+/* Keeping conditions of the previous judgement. */
 
 void judgement_hold(struct judgement *judgement, int kind, const char *resource)
 {

@@ -1,11 +1,13 @@
 /*
- * A judgement: what a judge says of configured objects, as a list of conditions.
+ * A judgement is an assessment of configured objects, as a list of conditions.
  *
- * A judge is a pure function from the configuration and an observation to a judgement. An engine
- * has it in its judge.c. The judge names every object that the observation covers, and adds a
- * condition for each thing that is not simply well. An object that no judge names is unknown.
+ * A judge is a pure function that turns the configuration and an observation into a judgement. Each
+ * engine has its judge in its judge.c. The judge lists every object that the observation covers,
+ * and adds a condition for anything that is not normal. An object that no judge lists has the
+ * status unknown.
  *
- * A judgement is a plain value of the thread that makes it. conditions.h publishes it.
+ * A judgement is a plain value that belongs to the thread that makes it. Publish it with the
+ * functions in conditions.h.
  */
 #ifndef NORIA_EVENT_JUDGEMENT_H
 #define NORIA_EVENT_JUDGEMENT_H
@@ -16,7 +18,7 @@
 
 struct lyd_node;
 
-/** How bad it is (RFC 8632, severity). */
+/** The severity of an alarm (RFC 8632, severity). */
 enum alarm_severity {
     ALARM_INDETERMINATE = 2,
     ALARM_WARNING = 3,
@@ -25,36 +27,44 @@ enum alarm_severity {
     ALARM_CRITICAL = 6,
 };
 
-/** Resources that one alarm stands for. */
+/** The resources that one alarm affects. */
 struct alarm_impact {
-    const char *names; /**< One after another, each ended by a zero. */
-    size_t length;     /**< With those zeros. */
+    const char *names; /**< The resources' names, concatenated and each NUL-terminated. */
+    size_t length;     /**< The total size in bytes, including the NULs. */
 };
 
 /** What a condition means for the node's status. The values are those of condition-nature. */
 enum condition_nature {
-    CONDITION_FAULT,   /**< A warning, or critical. */
-    CONDITION_UNKNOWN, /**< The same. It also holds for all objects below its resource. */
-    CONDITION_ORDERED, /**< An operator wants it so. It is shown, and is no fault. */
-    CONDITION_PENDING, /**< A start or a change is under way. It is shown, and is no fault. */
+    CONDITION_FAULT, /**< Makes the node's status warning or critical. */
+    /** Counts like a fault, and also applies to all objects below its resource. */
+    CONDITION_UNKNOWN,
+    CONDITION_ORDERED, /**< An operator has ordered this state. It is shown, but is not a fault. */
+    CONDITION_PENDING, /**< A start or a change is under way. It is shown, but is not a fault. */
 };
 
-/** How a condition counts until its delay is over. */
+/** How a condition affects the node's status until its delay is over. */
 enum condition_wait {
-    WAIT_AS_IT_IS, /**< By its nature. Only its alarm waits. */
-    WAIT_PENDING,  /**< As pending: a start or a move on a healthy node has it, too. */
-    WAIT_HIDDEN,   /**< Not at all: it matters only when it lasts. */
+    WAIT_AS_IT_IS, /**< The condition counts by its nature at once; only its alarm is delayed. */
+    /** The condition counts as pending, because it also occurs during a normal start or move. */
+    WAIT_PENDING,
+    WAIT_HIDDEN, /**< The condition is hidden, because it matters only if it lasts. */
 };
 
-/** Whether a node is fit for a service (agent/readiness). Of the first three, the last is worst. */
+/**
+ * Whether a node can take on a service (agent/readiness). The first three values go from best to
+ * worst.
+ */
 enum readiness {
     READINESS_READY,
-    READINESS_NOT_YET, /**< It gets ready by itself. */
+    READINESS_NOT_YET, /**< The node will become ready without intervention. */
     READINESS_NOT,
     READINESS_UNKNOWN, /**< Nothing has judged the service. No condition has this value. */
 };
 
-/** What a node can serve. A service has the name of its instance, virtual server or resource. */
+/**
+ * The kinds of service that a node can run. A service is named after its VRRP instance, virtual
+ * server or replicated resource.
+ */
 enum service_kind {
     SERVICE_INSTANCE, /**< A VRRP instance, with the virtual servers and volumes that follow it. */
     SERVICE_ROUTE,    /**< A virtual server with "announce". */
@@ -63,32 +73,45 @@ enum service_kind {
     SERVICE_KINDS,
 };
 
-/** A kind of service in condition_kind.services. */
+/** The bit for a kind of service in the mask condition_kind.services. */
 #define SERVICE_BIT(KIND) (1U << (KIND))
 
 /** A kind of condition: a row of a judge's table. */
 struct condition_kind {
     /**
-     * Written whole, so that a search finds it. With an alarm, it is the alarm's identity: "drift"
-     * of noria-alarms, or "noria-volume:volume-split-brain" of another module.
+     * The kind's name. Write it out in full in the source, so that a search finds it. For a kind
+     * with an alarm, it is also the alarm's identity: "drift" for one in noria-alarms, or
+     * "noria-volume:volume-split-brain" for one in another module.
      */
     const char *name;
-    const char *state; /**< The object's state in a word or two, for tables: "quorum lost". */
+    /** The object's state in a word or two, such as "quorum lost", for tables. */
+    const char *state;
     enum condition_nature nature;
-    enum alarm_severity severity; /**< Of a fault, and of what is unknown. */
+    enum alarm_severity severity; /**< Used only for CONDITION_FAULT and CONDITION_UNKNOWN. */
     bool alarm;                   /**< The core raises an alarm when the delay is over. */
-    unsigned delay;               /**< Seconds. An alarm from before a restart does not wait. */
+    /** In seconds. It does not apply to an alarm that was active before a restart. */
+    unsigned delay;
     enum condition_wait wait;
-    const char *advice; /**< What to do; it follows the text. May be NULL. */
-    const char *over;   /**< The text with which the alarm clears. May be NULL. */
-    /** Separates kinds that come from different observations of one resource; mostly 0. */
+    /** What the operator should do; it is appended to the condition's text. May be NULL. */
+    const char *advice;
+    const char *over; /**< The text with which the alarm clears. May be NULL. */
+    /**
+     * Separates kinds that come from different observations of one resource, so that they can be
+     * published separately. Usually 0.
+     */
     unsigned topic;
-    /** What it makes of the services that need its resource. NOT is NOT_YET during the delay. */
+    /**
+     * The condition's effect on the services that need its resource. During the delay,
+     * READINESS_NOT counts as READINESS_NOT_YET.
+     */
     enum readiness readiness;
-    unsigned services; /**< Only of these kinds, by SERVICE_BIT(); 0: of all. */
+    /**
+     * The kinds of service that 'readiness' applies to, as a mask of SERVICE_BIT(). 0 means all.
+     */
+    unsigned services;
 };
 
-/** All kinds of one judge, numbered by an enum of its own. */
+/** All kinds of conditions that one judge can report, indexed by that judge's own enum. */
 struct condition_table {
     const struct condition_kind *kinds;
     size_t count;
@@ -97,97 +120,113 @@ struct condition_table {
 /** The initialiser of a table, from an array of kinds. */
 #define CONDITION_TABLE(KINDS) {KINDS, sizeof(KINDS) / sizeof(*(KINDS))}
 
-/** One thing that is not simply well. The judge may change the four members behind its kind. */
+/**
+ * One abnormal fact about an object. The judge may change the members severity, delay, readiness
+ * and outage.
+ */
 struct condition {
     const struct condition_kind *kind;
     enum alarm_severity severity;
     unsigned delay;
     enum readiness readiness;
-    bool outage;    /**< The object does not serve: critical, whatever the alarm's severity is. */
-    char *resource; /**< Instance path with prefixes by module name. Owned, as the next three. */
+    /** The object is out of service. This is critical, whatever the alarm's severity. */
+    bool outage;
+    /** An instance path with module names as prefixes. Owned, as are the next three members. */
+    char *resource;
     char *qualifier;
-    char *text; /**< With the advice. */
+    char *text; /**< The message, including the kind's advice. */
     struct alarm_impact impact;
-    /* Set when it is published. */
-    int64_t since; /**< By milliseconds_now(). */
-    bool held;     /**< It is from an earlier judgement (judgement_hold()). */
+    /* The members below are set when the judgement is published. */
+    int64_t since; /**< When the condition began, from milliseconds_now(). */
+    bool held;     /**< Carried over from an earlier judgement by judgement_hold(). */
 };
 
-/** Earlier conditions that a judgement leaves as they are. */
+/** Selects conditions of the previous judgement that a new judgement keeps unchanged. */
 struct judgement_hold {
-    const struct condition_kind *kind; /**< NULL: of every kind. */
-    char *resource;                    /**< Those at or below it. Owned. */
+    const struct condition_kind *kind; /**< NULL selects every kind. */
+    char *resource;                    /**< Selects the conditions at or below this path. Owned. */
 };
 
-/** A judgement. Begin with {.table = &TABLE}; end with judgement_free() or conditions_publish(). */
+/**
+ * A judgement. Initialise it with {.table = &TABLE}, and end it with judgement_free() or
+ * conditions_publish().
+ */
 struct judgement {
     const struct condition_table *table;
-    unsigned topic; /**< The topic of all its conditions. */
+    unsigned topic; /**< The condition_kind.topic that all its conditions have. */
     /**
-     * When the observation is too old, by milliseconds_now(); all of the judgement's scope is
-     * unknown from then on. 0: the observation does not age, as it is the agent's own.
+     * The time at which the observation becomes stale, from milliseconds_now(). The judgement's
+     * whole scope is unknown from then on. 0 means never, which suits the agent's observations of
+     * itself.
      */
     int64_t fresh_until;
-    const char *over; /**< The text with which alarms clear; NULL: that of each kind. Static. */
-    size_t unchecked; /**< Real servers without a health check. Only of backend_ops.judge. */
+    /** A static text with which alarms clear, or NULL for each kind's default text. */
+    const char *over;
+    /** The number of real servers without a health check. Only backend_ops.judge sets it. */
+    size_t unchecked;
 
-    struct condition *conditions; /**< In the order of their importance. */
+    struct condition *conditions; /**< The most important come first. */
     size_t count, room;
-    const struct lyd_node **objects; /**< Those that were observed. Borrowed. */
+    /** The configuration nodes that the observation covers. Borrowed. */
+    const struct lyd_node **objects;
     size_t object_count, object_room;
     struct judgement_hold *holds;
     size_t hold_count, hold_room;
     bool failed;            /**< Memory has run out. */
-    struct condition spare; /**< What the judge gets then. */
+    struct condition spare; /**< The dummy that judgement_add() returns if out of memory. */
 };
 
 /** The kind for judgement_hold() that stands for all kinds. */
 #define EVERY_KIND (-1)
 
 /**
- * Say that the observation covers an object. The object is well unless it gets a condition.
+ * Record that the observation covers an object. The object counts as healthy unless it gets a
+ * condition.
  * @param object A node of the configuration, in a list that backend_ops.objects names.
  */
 void judgement_saw(struct judgement *judgement, const struct lyd_node *object);
 
 /**
- * Add a condition. A second one with the same kind, resource and qualifier is ignored.
- * @param kind Its number in the table.
- * @param format A sentence for a person, which says the cause.
- * @return Never NULL; valid until the next condition is added.
+ * Add a condition. A second condition with the same kind, resource and qualifier is ignored.
+ * @param kind The kind's index in the judgement's table.
+ * @param format A sentence that tells the operator the cause.
+ * @return The condition, never NULL. The pointer is valid until the next condition is added.
  */
 struct condition *judgement_add(struct judgement *judgement, int kind, const char *resource,
                                 const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/** judgement_add() whose resource is a node of the configuration. */
+/** Like judgement_add(), but use the path of a configuration node as the resource. */
 struct condition *judgement_add_for(struct judgement *judgement, int kind,
                                     const struct lyd_node *object, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
-/** Give the last condition a qualifier, which tells it from others of its kind and resource. */
+/**
+ * Set the qualifier of the condition that was added last. A qualifier distinguishes conditions with
+ * the same kind and resource.
+ */
 void judgement_qualify(struct judgement *judgement, const char *qualifier);
 
-/** Give the last condition the resources that it stands for. They are copied. */
+/** Set the impacted resources of the condition that was added last. They are copied. */
 void judgement_set_impact(struct judgement *judgement, const struct alarm_impact *impact);
 
 /**
- * Say that the observation tells nothing of a kind, at or below a resource. Such conditions of the
- * previous judgement stay, with their alarms.
- * @param kind Its number in the table, or EVERY_KIND.
+ * Record that the observation gives no information about a kind of condition, at or below a
+ * resource. The previous judgement's conditions of that kind are kept there, with their alarms.
+ * @param kind The kind's index in the judgement's table, or EVERY_KIND.
  */
 void judgement_hold(struct judgement *judgement, int kind, const char *resource);
 
-/** Whether a judgement holds a kind of condition of a resource. */
+/** Whether a call of judgement_hold() on this judgement covers the given kind and resource. */
 bool judgement_holds(const struct judgement *judgement, const struct condition_kind *kind,
                      const char *resource);
 
-/** Add a copy of a condition of another judgement. @return As judgement_add(). */
+/** Add a copy of a condition from another judgement. @return The copy, as for judgement_add(). */
 struct condition *judgement_add_copy(struct judgement *judgement, const struct condition *other);
 
 /** Free what a judgement owns. It keeps its table and topic, and can be filled again. */
 void judgement_free(struct judgement *judgement);
 
-/** Whether an instance path is another one, or lies below it. */
+/** Whether the instance path 'resource' equals the path 'above', or lies below it. */
 bool resource_is_within(const char *resource, const char *above);
 
 #endif

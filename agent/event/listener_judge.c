@@ -16,8 +16,9 @@ static const struct condition_kind kinds[] = {
 const struct condition_table listener_conditions = CONDITION_TABLE(kinds);
 
 /*
- * A socket stays open when the node loses its address. A trial bind asks the kernel whether the
- * address is still there, and honours ip_nonlocal_bind.
+ * Check that the node still has an address, by binding a temporary socket to it. This is needed
+ * because a listening socket stays open when the node loses its address. The bind honours
+ * ip_nonlocal_bind.
  * @return 0, or an errno.
  */
 static int try_address(const char *text)
@@ -38,7 +39,10 @@ static int try_address(const char *text)
     return error;
 }
 
-/* The core names a part that is still starting. */
+/*
+ * Whether a server has reported itself down. A server that is still starting does not count,
+ * because the core reports that case.
+ */
 static bool is_down(struct backend *part)
 {
     uv_mutex_lock(&part->lock);

@@ -1,8 +1,9 @@
 /*
  * The judge of the agent's listeners: NETCONF, SNMP and HTTP.
  *
- * A part is up only while all its sockets are open and its child program takes messages. While the
- * part is down, the judge names none of its listeners, so they are unknown with the part's reason.
+ * Each of these servers is up only while all its sockets are open and its child program accepts
+ * messages. While a server is down, the judge lists none of its listeners. They then have the
+ * status unknown, with the reason why the server is down.
  *
  * Called from backend_ops.judge, on any thread.
  */
@@ -14,8 +15,8 @@
 
 /** What the configuration asks of a listener. */
 enum listener_use {
-    LISTENER_UNUSED,    /**< Its protocol is turned off. */
-    LISTENER_BOUND,     /**< The node has to have its address. */
+    LISTENER_UNUSED,    /**< The listener's protocol is turned off. */
+    LISTENER_BOUND,     /**< This node must have the listener's address. */
     LISTENER_FREE_BIND, /**< Another node may hold the address (IP_FREEBIND). */
 };
 

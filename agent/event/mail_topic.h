@@ -1,8 +1,9 @@
 /*
- * Topics of e-mail: which events and alarms are told, to whom, and in which words. Data.
+ * E-mail topics, as data. They say which events and alarms are sent by e-mail, to whom, and in
+ * which words.
  *
- * Whoever tells an event names its topic in its struct backend_ops. What has no words of its own is
- * told by its name and its leaves.
+ * A backend that emits an event lists the topic in its struct backend_ops. An event without wording
+ * of its own is described by its name and its leaves.
  */
 #ifndef NORIA_EVENT_MAIL_TOPIC_H
 #define NORIA_EVENT_MAIL_TOPIC_H
@@ -10,7 +11,7 @@
 #include <libyang/libyang.h>
 #include <stdio.h>
 
-/** What may be told of: bits. */
+/** The categories of e-mail that a recipient can ask for, as bits. */
 enum mail_kind {
     MAIL_REAL_SERVER = 1 << 0,
     MAIL_QUORUM = 1 << 1,
@@ -21,15 +22,18 @@ enum mail_kind {
     MAIL_SELF_TEST = 1 << 6,
 };
 
-/** A topic: an event, or an alarm whose reminders are sent to those who ask for the kind. */
+/**
+ * A topic assigns an event or an alarm type to a category. Reminders of such an alarm go to the
+ * recipients who ask for that category.
+ */
 struct mail_topic {
     enum mail_kind kind; /**< 0 ends a list. */
-    const char *module;  /**< Of the event; NULL: it is an alarm. */
-    const char *event;   /**< Name of the YANG notification; NULL: each one of the module. */
+    const char *module;  /**< The event's YANG module, or NULL if the topic is an alarm. */
+    const char *event;   /**< The name of the YANG notification; NULL matches all in the module. */
     const char *alarm;   /**< The alarm's type. */
     /**
-     * Writes the event as part of a sentence, or NULL.
-     * @param about Description of the virtual server that it is of, or NULL.
+     * Write the event as part of a sentence. The callback may be NULL.
+     * @param about The description of the virtual server that the event concerns, or NULL.
      */
     void (*put)(FILE *stream, const struct lyd_node *event, const char *about);
 };
@@ -37,7 +41,9 @@ struct mail_topic {
 /** The topic of an event, or NULL. */
 const struct mail_topic *mail_topic_of_event(const struct lyd_node *event);
 
-/** Kinds that an alarm's type belongs to, as bits: MAIL_ALARM is always among them. */
+/**
+ * Return the mask of enum mail_kind that an alarm type belongs to. It always includes MAIL_ALARM.
+ */
 unsigned mail_kinds_of_alarm(const char *type);
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * The agent's own events: each is declared here once, as a function that makes its YANG
- * notification and emits it (event.h). A wire that has another form for one, as an SNMP trap,
- * subscribes and looks at the node's name.
+ * The agent's own events. Each is declared here once, as a function that builds its YANG
+ * notification and emits it (event.h). A protocol that has another form for an event, such as an
+ * SNMP trap, subscribes and recognises the event by the name of its node.
  *
- * Any thread. An agent without events (unit tests) emits nothing.
+ * Any thread. If the event service is not running, as in unit tests, nothing is emitted.
  */
 #ifndef NORIA_EVENT_NOTICES_H
 #define NORIA_EVENT_NOTICES_H
@@ -12,7 +12,10 @@
 #include "agent/datastore/snapshot.h"
 #include "agent/event/event.h"
 
-/** Edits that one netconf-config-change names; the others are named by their container. */
+/**
+ * The maximum number of edits that one netconf-config-change lists individually. Further edits are
+ * represented by their container.
+ */
 #define NOTICE_EDITS_MAX 200
 
 /** What happens to a confirmed commit (RFC 6241, 8.4). */
@@ -24,71 +27,79 @@ enum confirmed_commit {
     CONFIRMED_COMMIT_COMPLETE,
 };
 
-/* RFC 6470: */
+/* The events of RFC 6470. */
 
 /**
- * A datastore has changed: netconf-config-change.
- * @param origin NULL: the agent itself did it.
+ * Emit netconf-config-change, which reports that a datastore has changed.
+ * @param origin NULL if the agent itself made the change.
  * @param datastore "running" or "startup".
  */
 void event_config_change(struct agent *agent, const struct origin *origin, const char *datastore,
                          const struct change_set *changes);
 
-/** netconf-session-start. */
+/** Emit the notification netconf-session-start. */
 void event_session_start(struct agent *agent, const struct origin *origin);
 
 /**
- * netconf-session-end.
- * @param reason As the module has it: "closed", "killed", "dropped", "timeout", "bad-hello",
- *        "other".
- * @param killed_by Session that killed it, or 0.
+ * Emit the notification netconf-session-end.
+ * @param reason One of the module's values: "closed", "killed", "dropped", "timeout", "bad-hello"
+ *     or "other".
+ * @param killed_by The session that has killed this session, or 0.
  */
 void event_session_end(struct agent *agent, const struct origin *origin, const char *reason,
                        uint32_t killed_by);
 
 /**
- * netconf-confirmed-commit.
- * @param origin Who did it; not looked at for CONFIRMED_COMMIT_TIMEOUT.
+ * Emit the notification netconf-confirmed-commit.
+ * @param origin Who caused the event. Ignored for CONFIRMED_COMMIT_TIMEOUT.
  * @param timeout Seconds until the timeout, for START and EXTEND.
  */
 void event_confirmed_commit(struct agent *agent, enum confirmed_commit kind,
                             const struct origin *origin, uint32_t timeout);
 
-/** A capability that is not as it was. */
+/** A capability that was added, deleted or modified. */
 struct capability_change {
     const char *kind; /**< "added-capability", "deleted-capability" or "modified-capability". */
-    const char *capability; /**< Its URI, of a modified one the new one. */
+    const char *capability; /**< The capability's URI; if it was modified, the new URI. */
 };
 
-/** netconf-capability-change, by the server itself. */
+/** Emit netconf-capability-change, with the server itself as the cause. */
 void event_capability_change(struct agent *agent, const struct capability_change *changes,
                              size_t count);
 
-/* noria-agent: */
+/* The events of the module noria-agent. */
 
-/** backend-status-change. @param reason Why it is down, or NULL. */
+/** Emit the notification backend-status-change. @param reason Why the backend is down, or NULL. */
 void event_backend_status(struct agent *agent, const char *name, bool up, const char *reason);
 
-/** self-test. */
+/** Emit the notification self-test. */
 void event_self_test(struct agent *agent, const char *message);
 
-/* For one subscriber alone, so not emitted. To be freed; NULL for want of memory. */
+/*
+ * The following notifications are for a single subscriber, so they are returned instead of emitted.
+ * The caller frees the result, which is NULL if out of memory.
+ */
 
-/** events-lost. */
+/** Build the notification events-lost. */
 struct lyd_node *notice_events_lost(const struct ly_ctx *ctx, uint64_t count);
 
-/** replayComplete and notificationComplete of nc-notifications (RFC 5277, 3.3 and 3.4). */
+/**
+ * Build replayComplete or notificationComplete of nc-notifications, as 'name' says (RFC 5277, 3.3
+ * and 3.4).
+ */
 struct lyd_node *notice_complete(const struct ly_ctx *ctx, const char *name);
 
 /* change.c */
 
-/** Add to a netconf-config-change what was changed. @return false for want of memory. */
+/**
+ * Add the list of edits to a netconf-config-change notification. @return false if out of memory.
+ */
 bool notice_add_edits(struct lyd_node *notification, const struct change_set *changes);
 
 /**
- * A copy of a netconf-config-change without the values and the comment, for a user who cannot read
- * the whole configuration. Any thread.
- * @return To be freed; NULL for want of memory.
+ * Copy a netconf-config-change without its values and its comment, for a user who cannot read the
+ * whole configuration. Any thread.
+ * @return A tree that the caller frees, or NULL if out of memory.
  */
 struct lyd_node *notice_without_values(const struct lyd_node *notification);
 

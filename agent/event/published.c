@@ -19,7 +19,10 @@ static int compare_found(const void *a, const void *b)
                               *(const struct condition *const *)b);
 }
 
-/* Of equal conditions, the one that the judge has added first comes first. */
+/*
+ * Sort conditions by identity. Among duplicates, the condition that the judge added first comes
+ * first.
+ */
 static int compare_sorted(const void *a, const void *b)
 {
     const struct condition *left = *(const struct condition *const *)a,
@@ -56,7 +59,10 @@ static bool sort_conditions(struct published *published)
     return true;
 }
 
-/* The nodes are borrowed from a configuration that may go, so their paths are kept. */
+/*
+ * Store the paths of the judgement's objects. The nodes themselves are borrowed from a
+ * configuration that may be freed.
+ */
 static bool keep_objects(struct published *published)
 {
     struct judgement *judgement = &published->judgement;

@@ -1,13 +1,14 @@
 /*
- * The replay log: past events, for those who ask for them later.
+ * The replay log stores past events for clients that ask for them later.
  *
- * Segment files "events.NUMBER" in a folder of its own, each a row of records (as those of the
- * journal: base/record.h) with an event in each. The log is bounded: when it has grown
- * too long, the oldest segment goes. Events are no transactions: what was not yet on stable
- * storage when the power went is lost, and damage costs the rest of its segment, not the start.
+ * The log is a folder of segment files "events.NUMBER". Each is a sequence of records with one
+ * event each, in the journal's record format (base/record.h). The log is bounded: when it has grown
+ * too long, the oldest segment is removed. Events are not transactional. A power failure loses what
+ * was not yet on stable storage. Damage loses the rest of its segment, but does not prevent the
+ * agent's start.
  *
- * One thread writes (append, write, sync); readers may read at the same time, on any thread, what
- * has been written before they began.
+ * One thread writes (append, write, sync). Readers on any thread may at the same time read what was
+ * written before they began.
  */
 #ifndef NORIA_EVENT_REPLAY_H
 #define NORIA_EVENT_REPLAY_H
@@ -18,30 +19,30 @@
 
 #include "base/outcome.h"
 
-/** How long a log may grow. */
+/** The size limits of a replay log. */
 struct replay_limits {
-    size_t bytes;  /**< Of all segments together. */
-    size_t events; /**< In all segments together. */
+    size_t bytes;  /**< The total size of all segments. */
+    size_t events; /**< The total number of events in all segments. */
 };
 
 /** An event as it is stored. */
 struct replay_record {
     uint64_t number; /**< Rises from one event to the next. */
     int64_t time;    /**< Nanoseconds since 1970 UTC. */
-    const char *xml; /**< The notification's element; ends with a zero byte. */
+    const char *xml; /**< The notification's XML element, NUL-terminated. */
 };
 
 struct replay;
 struct replay_reader;
 
 /**
- * Open a log; it is made if it is not there. What was cut short at its end is dropped.
- * @param[out] replay To be ended with replay_close().
+ * Open a replay log, creating it if necessary. An incomplete record at its end is dropped.
+ * @param[out] replay Close it with replay_close().
  */
 enum outcome replay_open(const char *folder, const struct replay_limits *limits,
                          struct replay **replay, struct error *err);
 
-/** Close it, without a sync; NULL is legal. */
+/** Close a replay log without syncing it. The argument may be NULL. */
 void replay_close(struct replay *replay);
 
 /** The number of the last event that is stored; 0 if there is none. */
@@ -50,22 +51,29 @@ uint64_t replay_last(const struct replay *replay);
 /** When the log was made, in nanoseconds since 1970 UTC. Any thread. */
 int64_t replay_created(const struct replay *replay);
 
-/** The time of the last event that was dropped, likewise; 0: none was. Any thread. */
+/**
+ * Return the time of the last event that has aged out of the log, in nanoseconds since 1970 UTC, or
+ * 0 if none has. Any thread.
+ */
 int64_t replay_aged(const struct replay *replay);
 
-/** Add an event to what replay_write() is to write. @return false for want of memory. */
+/** Buffer an event for the next replay_write(). @return false if out of memory. */
 bool replay_append(struct replay *replay, const struct replay_record *record);
 
 /**
- * Write what was appended: from now on readers see it, and it outlives the process.
- * @return FAILED with the reason; what was appended is dropped.
+ * Write the buffered events to the file. Readers then see them, and they survive a crash of the
+ * process.
+ * @return FAILED with the reason; the buffered events are then dropped.
  */
 enum outcome replay_write(struct replay *replay, struct error *err);
 
-/** Bring what was written to stable storage. */
+/** Sync the written events to stable storage. */
 enum outcome replay_sync(struct replay *replay, struct error *err);
 
-/** Begin to read at the oldest event. @return To be freed; NULL for want of memory. */
+/**
+ * Start reading at the oldest event. @return A reader for replay_reader_free(), or NULL if out of
+ * memory.
+ */
 struct replay_reader *replay_reader_new(const struct replay *replay);
 
 /**
@@ -74,10 +82,10 @@ struct replay_reader *replay_reader_new(const struct replay *replay);
  */
 bool replay_next(struct replay_reader *reader, struct replay_record *record);
 
-/** Whether reading has ended before the end of the log: events are missing. */
+/** Whether reading has stopped before the end of the log, so that events are missing. */
 bool replay_failed(const struct replay_reader *reader);
 
-/** End reading; NULL is legal. */
+/** Free a reader. The argument may be NULL. */
 void replay_reader_free(struct replay_reader *reader);
 
 #endif

@@ -9,7 +9,10 @@
 #include "agent/event/published.h"
 #include "base/stall.h"
 
-/* A part may take so long to come up. SNMP needs over ten seconds on a busy node. */
+/*
+ * The time that a part of the agent may take to come up. SNMP needs over ten seconds on a busy
+ * node.
+ */
 #define START_MS 30000
 
 /* A set of paths, which are borrowed. */
@@ -18,22 +21,25 @@ struct paths {
     bool failed;
 };
 
-/* A set of nodes by their addresses, with open addressing. It may hold every virtual server. */
+/*
+ * An open-addressing hash set of node pointers. It can be large enough to hold every virtual
+ * server.
+ */
 struct nodes {
     const void **slots;
     size_t mask;
 };
 
-/* One walk through the objects. */
+/* The state of one walk through the configured objects. */
 struct walk {
     struct findings *findings;
     const struct snapshot *running;
-    struct paths covered; /* by a published judgement */
-    struct paths unknown; /* with all that is below them */
-    bool stalled;         /* the core thread stands still, so no judgement is fresh */
-    /* Of the backend whose objects are walked: */
-    struct nodes seen;              /* by backend_ops.judge, with all that is in them */
-    const struct lysc_node **lists; /* of backend_ops.objects, ended by NULL */
+    struct paths covered; /* objects that a published judgement covers */
+    struct paths unknown; /* resources that are unknown, with all below them */
+    bool stalled;         /* the core thread is stalled, so no judgement is fresh */
+    /* The members below concern the backend whose objects are being walked. */
+    struct nodes seen; /* nodes that backend_ops.judge has covered, with all their descendants */
+    const struct lysc_node **lists; /* the schema nodes of backend_ops.objects, ended by NULL */
     bool starting;
     char text[600]; /* why an object has no judgement */
 };
@@ -95,7 +101,10 @@ static void note_published(struct walk *walk, const struct published *published)
     paths_add(&walk->unknown, published->scope.path);
 }
 
-/* Whether a path, or one above it, is unknown. @param path Is put back as it was. */
+/*
+ * Whether a path or one of its ancestors is unknown. @param path Is modified temporarily, and
+ * restored.
+ */
 static bool is_unknown(const struct walk *walk, char *path)
 {
     bool found = false;
@@ -123,7 +132,9 @@ static void check_object(struct walk *walk, const struct lyd_node *object)
     free(path);
 }
 
-/* The ancestor of a schema node, or the node itself, that is a child of another one; or NULL. */
+/*
+ * Return the child of 'from' that is 'target' or an ancestor of 'target', or NULL if there is none.
+ */
 static const struct lysc_node *step_towards(const struct lysc_node *from,
                                             const struct lysc_node *target)
 {
@@ -156,7 +167,10 @@ static const struct unit *unit_of(const struct schema *schema, const struct lysc
     return unit ? unit : schema_unit_of_top(schema, top);
 }
 
-/* Each entry is walked once, however many of the lists it holds. */
+/*
+ * Check the objects in all entries that can hold one of walk->lists. Each entry is walked only
+ * once, even if it holds several of the lists.
+ */
 static void check_entries(struct walk *walk, const struct schema *schema)
 {
     for (const struct lysc_node **list = walk->lists; *list; list++) {
@@ -172,7 +186,10 @@ static void check_entries(struct walk *walk, const struct schema *schema)
     }
 }
 
-/* The schema nodes of a backend's objects, ended by NULL. @return To be freed; or NULL. */
+/*
+ * Return the schema nodes of backend_ops.objects, as a NULL-terminated array that the caller frees.
+ * Return NULL if out of memory.
+ */
 static const struct lysc_node **find_lists(const struct backend *backend)
 {
     const char *const *paths = backend->ops->objects;

@@ -14,15 +14,18 @@
 #include "base/path_name.h"
 #include "base/yang_string.h"
 
-#define SUMMARY_MOST 255 /* what an SnmpAdminString holds */
-#define LISTED_MOST 200  /* reasons, and notes */
+#define SUMMARY_MOST 255 /* the maximum length of an SnmpAdminString */
+#define LISTED_MOST 200  /* the most reasons, and the most notes, that are listed */
 
 static const char *const status_names[] = {"well", "warning", "critical"};
 static const char *const nature_names[] = {"fault", "unknown", "ordered", "pending"};
 
 /* The summary. */
 
-/* The agent and its group serve no clients: a conflict is critical while all services run. */
+/*
+ * Whether a finding concerns a service to clients. Findings about the agent and its group do not: a
+ * conflict in the group is critical although all services run.
+ */
 static bool is_about_service(const struct findings *findings, const struct finding *finding)
 {
     const char *area = findings->areas[finding->area].name;
@@ -30,7 +33,7 @@ static bool is_about_service(const struct findings *findings, const struct findi
            strcmp(area, "group-sync") != 0;
 }
 
-/* The first reason that says that something does not serve, or NULL. */
+/* Return the first critical finding that means an outage of a service, or NULL. */
 static const struct finding *find_outage(const struct findings *findings)
 {
     for (size_t i = 0; i < findings->count && findings->list[i].status == NODE_CRITICAL; i++)
@@ -39,7 +42,10 @@ static const struct finding *find_outage(const struct findings *findings)
     return NULL;
 }
 
-/* The agent's minor alarms, such as mail-failed, do not say that anything is down. */
+/*
+ * Whether a finding is one of the agent's minor alarms, such as mail-failed. These do not mean that
+ * anything is down.
+ */
 static bool is_minor(const struct finding *finding)
 {
     for (size_t i = 0; i < agent_conditions.count; i++) {
@@ -51,7 +57,7 @@ static bool is_minor(const struct finding *finding)
     return false;
 }
 
-/* The finding that the summary names if all serves, or NULL. */
+/* Return the finding that the summary names if there is no outage, or NULL. */
 static const struct finding *find_first(const struct findings *findings)
 {
     for (size_t i = 0; i < findings->reason_count; i++)
@@ -88,7 +94,7 @@ static __attribute__((format(printf, 2, 3))) void add_words(struct summary *summ
     va_end(arguments);
 }
 
-/* "web (quorum-lost)" */
+/* Append a resource's name and a detail, such as "web (quorum-lost)". */
 static void add_named(struct summary *summary, const struct finding *finding, const char *detail)
 {
     char *name = path_name(finding->resource, false);
@@ -96,7 +102,10 @@ static void add_named(struct summary *summary, const struct finding *finding, co
     free(name);
 }
 
-/* "; ordered: web (handed over by root)", from the first words of the first order's text. */
+/*
+ * Append the operators' orders, such as "; ordered: web (handed over by root)". The detail is the
+ * first clause of the first order's text.
+ */
 static void add_orders(struct summary *summary, const struct findings *findings)
 {
     const char *text = findings->list->text;
@@ -135,7 +144,7 @@ static void add_summary(struct state_writer *writer, struct lyd_node *top,
 
 /* The lists. */
 
-/* Add some findings as the entries of a list. */
+/* Add 'count' findings, starting at index 'first', as entries of a YANG list. */
 static void add_rows(struct state_writer *writer, struct lyd_node *top, const char *list,
                      const struct findings *findings, size_t first, size_t count)
 {

@@ -1,5 +1,5 @@
 /*
- * The device group as a part of the agent: its start, its settings and its end.
+ * The device group as a part of the agent: its start, its settings and its shutdown.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +20,10 @@ void group_set_server(struct group *group, const struct group_server *server)
         group->server = server;
 }
 
-/* Settings follow running within a second: nothing of them can fail. */
+/*
+ * Read the group's settings from running. A timer does this every second, outside any transaction,
+ * because applying them cannot fail.
+ */
 static void read_settings(struct group *group, const struct snapshot *running)
 {
     const struct entry *entry =
@@ -66,7 +69,10 @@ static void load(struct group *group)
     struct error err = {0};
     char fault[sizeof(group->fault)];
     const char *folder = group->agent->options.state_dir;
-    /* A leave ends the group in the journal before it removes the file. */
+    /*
+     * A missing file is an error if the journal says that this node is a member. Leaving a group
+     * cannot cause this, because it updates the journal before it removes the file.
+     */
     if (membership_load(folder, &group->membership, &err) == DONE && !group->membership.self &&
         transactions_view(group->agent->transactions)->grouped)
         fail(&err, TAG_OPERATION_FAILED, NULL,

@@ -1,5 +1,6 @@
 /*
- * The configuration of the private corosync. It has no quorum provider: the agent counts.
+ * Generates the configuration of the group's private corosync. It has no quorum provider, because
+ * the agent counts the members itself.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,13 +9,19 @@
 #include "agent/group/internal.h"
 #include "agent/group/membership.h"
 
-/* With 8 members, a token of 1000 ms broke the ring under load, and one of 3500 ms did not. */
+/*
+ * Return the default token timeout for a group size. With 8 members, a timeout of 1000 ms broke the
+ * ring under load, and 3500 ms did not.
+ */
 static unsigned token_ms(size_t members)
 {
     return members <= 3 ? 1000 : 1000 + 500 * (unsigned)(members - 3);
 }
 
-/* corosync.conf(5) allows a consensus below the token for two nodes only. */
+/*
+ * Return the consensus timeout. corosync.conf(5) allows it to be below the token timeout only with
+ * two nodes.
+ */
 static unsigned consensus_ms(size_t members, unsigned token)
 {
     return members <= 2 ? token * 3 / 10 : token * 6 / 5;
@@ -44,7 +51,10 @@ static void print_totem(FILE *out, const struct membership *membership, unsigned
             " crypto_cipher: aes256\n crypto_hash: sha256\n keyfile: " RING_KEY_FILE "\n"
             " token: %u\n token_coefficient: 0\n consensus: %u\n",
             token, consensus);
-    /* Quick pings, also with a long token: a link counts as up after two answers. */
+    /*
+     * Ping often even if the token timeout is long, because a link counts as up only after two
+     * replies.
+     */
     for (size_t link = 0; link < roster->links; link++)
         fprintf(out,
                 " interface {\n  linknumber: %zu\n  mcastport: %zu\n  knet_ping_interval: 200\n"

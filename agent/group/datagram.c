@@ -6,7 +6,10 @@
 
 #include "agent/group/internal.h"
 
-/* An HMAC's key may be the plain hash of a long key, so the hash is hashed again. */
+/*
+ * Hash the key twice. HMAC replaces a long key with its plain hash, so a single hash would expose
+ * part of the effective HMAC key.
+ */
 uint64_t group_datagram_cookie(const struct group *group)
 {
     const char *key = group->membership.key.text;

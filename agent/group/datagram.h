@@ -1,8 +1,8 @@
 /*
- * Datagrams for a member whose agent does not take part in the ring.
+ * Sends datagrams to a member whose agent is not in the corosync ring.
  *
- * They go to the ring's UDP ports, so that a firewall needs no further rule. corosync drops them;
- * the receiver reads them from a raw socket. They are not encrypted. Core thread.
+ * They go to the ring's UDP ports, so that a firewall needs no extra rule. corosync drops them; the
+ * receiver reads them from a raw socket. They are not encrypted. Core thread.
  */
 #ifndef NORIA_GROUP_DATAGRAM_H
 #define NORIA_GROUP_DATAGRAM_H
@@ -12,10 +12,16 @@
 
 struct group;
 
-/** Eight octets that mark the group's datagrams. They are part of a hash of the ring's key. */
+/**
+ * Return the eight bytes that mark this group's datagrams. They are taken from a hash of the ring's
+ * key.
+ */
 uint64_t group_datagram_cookie(const struct group *group);
 
-/** Send a datagram over each link, without waiting. A failure counts as a lost packet. */
+/**
+ * Send a datagram to a member over each link, without blocking. A failure is treated as a lost
+ * packet.
+ */
 void group_send_datagram(const struct group *group, uint32_t member, const void *data, size_t size);
 
 #endif

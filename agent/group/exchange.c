@@ -1,5 +1,6 @@
 /*
- * The channel RING_MEMBERS: members send their rosters at each change, and merge what they get.
+ * The ring channel RING_MEMBERS. At each change, members send their roster (the list of members),
+ * and merge the rosters that they receive. The message is:
  *
  *     {"roster": ROSTER, "serial": N}
  */
@@ -8,7 +9,10 @@
 #include "agent/group/internal.h"
 #include "base/milliseconds.h"
 
-/* How long a change waits for a ring that delivers nothing; it reaches the others later then. */
+/*
+ * How long a roster change waits for the ring to deliver it. After this timeout it takes effect
+ * locally, and reaches the other members later.
+ */
 #define ANNOUNCE_MS 10000
 
 static bool send_roster(struct group *group, const struct roster *roster)
@@ -29,7 +33,10 @@ static void log_changes(const struct roster *before, const struct roster *after)
                        after->members[i].addresses[0]);
 }
 
-/* Different rosters break the ring, so a change of them may have ended the breaks. */
+/*
+ * Reset the record of ring failures. Differing rosters break the ring, so a roster change may have
+ * removed the cause.
+ */
 static void forget_breaks(struct group *group)
 {
     group->stability = (struct group_stability){.size = group->stability.size};
@@ -61,7 +68,10 @@ void group_take_roster(struct group *group, uint32_t sender, const struct roster
     if (peer->other_roster && !differs)
         forget_breaks(group);
     peer->other_roster = differs;
-    /* Over the ring, a member that is removed learns that, too. */
+    /*
+     * Send the news over the ring if possible, so that a removed member also learns of its removal.
+     * Otherwise merge it directly.
+     */
     if (has_news && (group_present_count(group) == 1 || !send_roster(group, &ours)))
         merge(group, roster);
 }

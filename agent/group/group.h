@@ -1,8 +1,8 @@
 /*
- * The device group: its members, and the steps by which a node becomes one or stops being one.
+ * The device group: its members, and the steps by which a node joins or leaves.
  *
- * agent->group is set from the start of the part until its stop, also on a node that is in no
- * group. Core thread, where nothing else is said.
+ * agent->group is set from the start of group_backend until its stop, even on a node that is in no
+ * group. All functions are for the core thread, unless their comment says otherwise.
  */
 #ifndef NORIA_GROUP_GROUP_H
 #define NORIA_GROUP_GROUP_H
@@ -13,7 +13,7 @@
 #include "base/log.h"
 #include "base/text.h"
 
-/** The part that keeps members and ring (agent/parts.c). */
+/** The part of the agent that manages the members and the corosync ring (agent/parts.c). */
 extern const struct backend_ops group_backend;
 
 /** The log area "group". */
@@ -25,29 +25,38 @@ extern struct log_area log_area_group;
 
 /** A member. */
 struct group_member {
-    uint32_t id; /**< Never 0, and never used again. */
+    uint32_t id; /**< Never 0, and never reused. */
     char name[GROUP_NAME_SIZE];
-    bool present; /**< In the ring now. The node itself always is. */
-};
-
-/** All members, by rising id. Any thread. @return How many; 0: the node is in no group. */
-size_t group_members(const struct group *group, struct group_member members[GROUP_MEMBERS_MAX]);
-
-/** The name under which this node has joined, also before the start. @return false: it has none. */
-bool group_stored_name(const char *state_dir, char name[GROUP_NAME_SIZE]);
-
-/** A setting that gives a member the address of another one. All is borrowed for a call. */
-struct group_foreign_address {
-    const struct lyd_node *leaf;
-    const char *owner, *member;
-    const char
-        *instead; /**< The member's address on the same link; NULL: the address is on no link. */
+    bool present; /**< The member is in the ring now. Always true for this node. */
 };
 
 /**
- * During the step GROUP_ENTER: call a function for each such setting that this node would get.
- * @param for_all Also for those that the other members would get.
- * @return FAILED for want of memory.
+ * Get all members, in ascending order of id. Any thread. @return The number of members, or 0 if the
+ * node is in no group.
+ */
+size_t group_members(const struct group *group, struct group_member members[GROUP_MEMBERS_MAX]);
+
+/**
+ * Read from the state folder the name under which this node has joined. This also works before the
+ * agent starts. @return false if the node is not a member.
+ */
+bool group_stored_name(const char *state_dir, char name[GROUP_NAME_SIZE]);
+
+/**
+ * A setting that would make 'member' use an address that belongs to another member, 'owner'. The
+ * pointers are valid only during the callback.
+ */
+struct group_foreign_address {
+    const struct lyd_node *leaf;
+    const char *owner, *member;
+    const char *instead; /**< The member's own address on that link, or NULL if it is on no link. */
+};
+
+/**
+ * Call a function for each setting that would make this node use another member's address. Use it
+ * during the step GROUP_ENTER.
+ * @param for_all Also report such settings for the other members.
+ * @return FAILED if out of memory.
  */
 enum outcome
 group_find_foreign_addresses(const struct group *group, const struct snapshot *snapshot,
@@ -59,141 +68,183 @@ group_find_foreign_addresses(const struct group *group, const struct snapshot *s
 enum outcome group_check_own_settings(const struct group *group, const struct change_set *changes,
                                       struct error *err);
 
-/** A member whose last summary is so old has missed four, and hangs. */
+/** A member whose last status summary is this old has missed four summaries, and counts as hung. */
 #define GROUP_SILENT_SECONDS 20
 
-/** Whether a member is in the ring, and its agent has stopped answering. */
+/** Whether a member is still in the ring, but its agent has stopped answering. */
 bool group_member_hangs(struct group *group, uint32_t member);
 
-/** Say whether a member's heartbeats have stopped. Its status is then unknown. Core thread. */
+/** Record whether a member's heartbeats have stopped. If so, its status is unknown. Core thread. */
 void group_set_stalled(struct group *group, uint32_t member, bool stalled);
 
-/** Say whether commits pass a member over, as it does not answer. Core thread. */
+/** Record whether commits skip a member because it does not answer. Core thread. */
 void group_set_passed_over(struct group *group, uint32_t member, bool passed_over);
 
-/** The time in which the ring drops a dead member. @return 0: the node is in no group. */
+/** Return how long the ring takes to drop a dead member, or 0 if the node is in no group. */
 unsigned group_member_down_ms(const struct group *group);
 
-/** The node's own id. Any thread. @return 0: the node is in no group. */
+/** Return this node's member id, or 0 if the node is in no group. Any thread. */
 uint32_t group_self(const struct group *group);
 
 /** Whether the stored membership is lost or damaged. No member is listed then. Core thread. */
 bool group_is_unreadable(const struct group *group);
 
 /**
- * Say how a member's configuration compares with this node's, for the view of the group.
- * @param state "level", "joining", "behind", "held" or "conflict". Copied.
- * @param reason For a person, or NULL. Copied.
+ * Record how a member's configuration compares with this node's, for display in the group's state.
+ * @param state "level" (which means in sync), "joining", "behind", "held" or "conflict". Copied.
+ * @param reason An explanation for the operator, or NULL. Copied.
  */
 void group_set_sync_state(struct group *group, uint32_t member, const char *state,
                           const char *reason);
 
-/** What another member has last said of its maintenance. It holds while the member is away. */
+/**
+ * Whether another member is in maintenance, as it last reported. The value is kept while the member
+ * is absent.
+ */
 enum group_duty { GROUP_DUTY_UNKNOWN, GROUP_IN_SERVICE, GROUP_IN_MAINTENANCE };
 
-/** Note what a member has said. */
+/** Record a member's report of whether it is in maintenance. */
 void group_set_duty(struct group *group, uint32_t member, enum group_duty duty);
 
-/** What a member has said since this agent's start. Any thread. @param group May be NULL. */
+/**
+ * Return the maintenance state that a member has reported since this agent started. Any thread.
+ * @param group May be NULL.
+ */
 enum group_duty group_duty_of(struct group *group, const char *member);
 
-/** Roles that the view of the group shows. */
+/** The roles that members report to each other, and that the group's state shows. */
 enum group_role {
-    GROUP_MASTER,  /**< Of a VRRP instance. Two members that hold it for one name are an alarm. */
-    GROUP_PRIMARY, /**< Of a replicated resource. */
-    GROUP_STANDBY, /**< Of a VRRP instance whose master the node hears. */
-    GROUP_RIVAL,   /**< Of a bound address that the node holds, and a neighbour answers for. */
+    /** The node is master of a VRRP instance. Two masters of one instance raise an alarm. */
+    GROUP_MASTER,
+    GROUP_PRIMARY, /**< The node is primary for a replicated resource. */
+    GROUP_STANDBY, /**< The node is a backup of a VRRP instance, and hears its master. */
+    GROUP_RIVAL,   /**< The node holds a bound address for which a neighbour also answers. */
 };
 
-/** Say whether the node holds a role, also before there is a group. @param group May be NULL. */
+/**
+ * Record whether this node holds a role. This also works before there is a group. @param group May
+ * be NULL.
+ */
 void group_set_role(struct group *group, enum group_role role, const char *name, bool holds);
 
-/** Whether another member has said lately that it holds a role. */
+/** Whether another member has recently reported that it holds a role. */
 bool group_member_holds(struct group *group, uint32_t member, enum group_role role,
                         const char *name);
 
-/** Whether another member has lately told a status that is well, or only a warning. */
+/** Whether another member has recently reported the status "well" or "warning". */
 bool group_member_works(struct group *group, uint32_t member);
 
-/** Read the state of backends no more, and wait for a reading under way. Before backends stop. */
+/**
+ * Stop reading the backends' state for this node's status summary, and wait for any read in
+ * progress. Call it before the backends stop.
+ */
 void group_end_summaries(struct agent *agent);
 
-/** What a change of membership asks of the configuration. */
+/** The steps in which a change of membership must act on the configuration. */
 enum group_step_kind {
-    /** The node founds a group. It is the only member by now; the ring starts afterwards. */
+    /**
+     * The node founds a group. At this step it is already the only member; the ring starts
+     * afterwards.
+     */
     GROUP_FOUND,
-    /** A node asks to join: fill `configuration`. That node is no member yet. */
+    /**
+     * Another node asks to join, and is not a member yet. The handler exports the group's
+     * configuration into `configuration`.
+     */
     GROUP_EXPORT,
     /**
-     * The node enters a group, whose export is in `configuration`. Unless it is a dry run, the node
-     * is a member by now, and is present afterwards. A failure ends the membership again.
+     * This node enters a group, whose exported configuration is in `configuration`. Unless this is
+     * a dry run, the node is already a member, and becomes present in the ring after the step. A
+     * failure cancels the membership.
      */
     GROUP_ENTER,
     /**
-     * The node leaves. A dry run comes first if a person asks here, and may refuse. In the real
-     * step the ring has ended, and the node is still listed. It is tried again until it is DONE,
-     * also after a restart.
+     * This node leaves the group. If an operator has asked for that on this node, a dry run comes
+     * first, and may refuse. In the real step the ring has stopped, but the node is still listed as
+     * a member. The step is retried until it is DONE, even after a restart.
      */
     GROUP_LEAVE,
 };
 
-/** Whose configuration holds where a node that joins differs from the group. */
+/** Whose configuration is kept where a joining node differs from the group. */
 enum group_take { GROUP_TAKE_BOTH, GROUP_TAKE_GROUP, GROUP_TAKE_NODE };
 
-/** One such step. */
+/** One step of a change of membership, as passed to the handler of group_on_step(). */
 struct group_step {
     enum group_step_kind kind;
-    const struct origin *origin; /**< Who asks; NULL: another member has removed this one. */
-    bool dry_run;                /**< Change nothing. */
-    enum group_take take;        /**< Of GROUP_ENTER. */
-    const char *name;            /**< Of the node that founds, joins or leaves. */
-    char *configuration;         /**< From malloc(); freed by the group. NULL: there is none. */
-    size_t size;                 /**< Of configuration. */
-    struct text lines;           /**< For the person, each ended by a line feed. */
-    struct error error;          /**< To be filled before done(REFUSED or FAILED). */
-    /** To be called once, at once or later from the loop, at the latest in the part's stop(). */
+    /** Who has asked; NULL if another member has removed this node. */
+    const struct origin *origin;
+    bool dry_run;         /**< Change nothing. */
+    enum group_take take; /**< Used only for GROUP_ENTER. */
+    const char *name;     /**< The name of the node that founds, joins or leaves. */
+    /** Allocated with malloc(), and freed by the group's code. May be NULL. */
+    char *configuration;
+    size_t size;        /**< The size of 'configuration'. */
+    struct text lines;  /**< Output for the operator; each line ends in a line feed. */
+    struct error error; /**< Fill this in before done(REFUSED or FAILED). */
+    /**
+     * The handler must call this exactly once: at once, or later from the event loop, but no later
+     * than in its part's stop().
+     */
     void (*done)(struct group_step *step, enum outcome outcome);
 };
 
-/** Name the function that carries out such steps. @param run NULL: steps do nothing. */
+/**
+ * Register the handler that carries out each struct group_step. @param run If NULL, the steps do
+ * nothing.
+ */
 void group_on_step(struct group *group, void (*run)(void *arg, struct group_step *step), void *arg);
 
 /** Where an invited node reaches the NETCONF server. */
 struct group_door {
-    char
-        address[GROUP_ADDRESS_SIZE]; /**< In: the address that is preferred. Out: the listener's. */
+    char address[GROUP_ADDRESS_SIZE]; /**< On input the preferred address; on output the listener's.
+                                       */
     uint16_t port;
-    const char *algorithm; /**< Of the host key: "ed25519", "ecdsa" or "rsa". A static string. */
+    /** The host key's algorithm: "ed25519", "ecdsa" or "rsa". A static string. */
+    const char *algorithm;
     unsigned char fingerprint[32]; /**< SHA-256 of the host key. */
 };
 
-/** What a member answers in place of its hello if it lacks the user of a forwarded session. */
+/** A member sends this instead of its hello if it does not know the user of a forwarded session. */
 #define GROUP_UNKNOWN_USER "<unknown-user/>"
 
-/** What the group needs of the NETCONF server, which is on a higher floor. */
+/**
+ * Callbacks into the NETCONF server. The group's code is in a lower layer, so it cannot call the
+ * server directly.
+ */
 struct group_server {
-    /** @return false: no listener can be reached from another node. */
+    /**
+     * Fill in where another node can reach the NETCONF server. @return false if no listener is
+     * reachable from another node.
+     */
     bool (*door)(struct agent *agent, struct group_door *door);
     /**
-     * Serve a session that another member forwards.
-     * @param socket A stream of its bytes. Taken.
-     * @param recovery It is root's there, and so is not under access control.
+     * Serve a NETCONF session that another member forwards.
+     * @param socket A stream socket that carries the session. The callback takes ownership.
+     * @param recovery True if it is root's session on the other member, so that access control does
+     *     not apply.
      */
     void (*serve)(struct agent *agent, int socket, const char *user, const char *host,
                   bool recovery);
 };
 
-/** Make the NETCONF server known. @param server Borrowed; NULL: the server has ended. */
+/**
+ * Register the NETCONF server's callbacks. @param server Borrowed; NULL when the server has
+ * stopped.
+ */
 void group_set_server(struct group *group, const struct group_server *server);
 
 /**
- * Open a NETCONF session of a user on another member. Any thread.
- * @return A stream socket, to be closed; it ends at once if the member does not take the session.
- *         -1 for want of resources.
+ * Open a NETCONF session on another member, on behalf of a user. Any thread.
+ * @return A stream socket that the caller closes, or -1 if out of resources. The stream ends at
+ *     once if the member does not accept the session.
  */
 int group_open_tunnel(struct agent *agent, uint32_t member, const char *user, bool recovery);
 
-/** Whether it is certain that no interface of the node has an address. Any thread. */
+/**
+ * Return true only if it is certain that none of the node's interfaces has the given address. Any
+ * thread.
+ */
 bool group_lacks_address(const char *address);
 
 /** Whether a password is that of an invitation, even a used or expired one. Any thread. */

@@ -1,5 +1,6 @@
 /*
- * Whether this node is the member that its state folder describes, or a copy of that machine.
+ * Checks whether this node is the member that its state folder describes, or a clone of that
+ * machine.
  */
 #include <fcntl.h>
 #include <limits.h>
@@ -12,10 +13,15 @@
 #include "base/file.h"
 #include "base/state_folder.h"
 
-/* A hypervisor gives a clone another one. /etc/machine-id is copied with the disk. */
+/*
+ * A hypervisor gives a clone a new product UUID. /etc/machine-id would not do, because it is copied
+ * with the disk.
+ */
 #define MACHINE_UUID "/sys/class/dmi/id/product_uuid"
 
-/* The member's id and a checksum of that UUID. It is in no backup, which may go to a new machine.
+/*
+ * This file holds the member's id and a checksum of MACHINE_UUID. Backups omit it, because a backup
+ * may be restored on a new machine.
  */
 #define MACHINE_FILE "group-machine"
 
@@ -24,7 +30,10 @@ static bool write_file(int folder, const char *data, size_t size)
     return file_replace(folder, MACHINE_FILE, MACHINE_FILE ".new", data, size);
 }
 
-/* Note the machine if none is known yet. */
+/*
+ * Whether the machine's UUID differs from the stored one. If none is stored for this member yet,
+ * store it.
+ */
 static bool is_other_machine(const struct group *group)
 {
     const char *folder = group->agent->options.state_dir;
@@ -47,7 +56,10 @@ static bool is_other_machine(const struct group *group)
     return false;
 }
 
-/* corosync would not notice: with ip_nonlocal_bind, it sends from the original's address. */
+/*
+ * Whether the node has none of the member's addresses. corosync would not notice this: with
+ * ip_nonlocal_bind, a clone sends from the original's address.
+ */
 static bool lacks_all_addresses(const struct roster_member *self, size_t links)
 {
     for (size_t link = 0; link < links; link++)

@@ -1,5 +1,6 @@
 /*
- * The rpc invite: it founds the group if there is none, and gives a token.
+ * The rpc invite. It founds the group if there is none, and returns a token with which another node
+ * can join.
  */
 #include <openssl/crypto.h>
 #include <openssl/sha.h>
@@ -16,7 +17,7 @@
 
 #define DEFAULT_PORT 5415
 
-/* An expired token is remembered for so long, to tell its user what is wrong with it. */
+/* How long an expired token is remembered, so that its user can be told that it has expired. */
 #define REMEMBERED (86400 * GROUP_SECOND)
 
 /* Invitations. */
@@ -50,7 +51,7 @@ bool group_is_invited(const struct group *group, const char *user, const char *p
     return invited;
 }
 
-/* The oldest one makes room. */
+/* Add an invitation. If the array is full, drop the oldest. */
 static void add_invitation(struct membership *membership, const char *password, int64_t given,
                            int64_t expires)
 {
@@ -62,7 +63,7 @@ static void add_invitation(struct membership *membership, const char *password, 
     hash_password(password, invitation->hash);
 }
 
-/* What invite and join share. */
+/* Helpers that the rpcs invite and join share. */
 
 enum outcome group_check_room(const struct group *group, struct error *err)
 {
@@ -75,7 +76,10 @@ enum outcome group_check_room(const struct group *group, struct error *err)
     if (*group->fault)
         return refuse(err, TAG_OPERATION_FAILED, NULL, "The group's ring is down. %s",
                       group->fault);
-    /* It would come back without the new member in its list, and keep breaking the ring. */
+    /*
+     * An absent member would return without the new member in its roster, and would keep breaking
+     * the ring.
+     */
     if (group_away_names(group, away))
         return refuse(err, TAG_IN_USE, NULL,
                       "A node can join only while all members are present. Away: %s. Wait for "
@@ -145,7 +149,10 @@ static enum outcome give_token(struct group *group)
     char text[GROUP_TOKEN_SIZE], password[GROUP_PASSWORD_SIZE], time[CLOCK_TEXT_SIZE];
     if (find_door(group, &door) != DONE)
         return REFUSED;
-    /* The second letter tells the algorithms apart. */
+    /*
+     * The token identifies the host key's algorithm by the second letter of its name, which is
+     * unique.
+     */
     struct group_token token = {.port = door.port, .algorithm = door.algorithm[1]};
     memcpy(token.address, door.address, sizeof(token.address));
     memcpy(token.fingerprint, door.fingerprint, sizeof(token.fingerprint));

@@ -1,6 +1,6 @@
 /*
- * A join has two halves, and the command noria carries the answer from one to the other: the rpc
- * join on the inviter admits a node, and the rpc enter on that node makes it a member.
+ * A join has two halves. The rpc join on the inviting member admits the new node, and the rpc enter
+ * on the new node makes it a member. The command noria passes the reply of the first to the second.
  */
 #include <arpa/inet.h>
 #include <openssl/evp.h>
@@ -14,7 +14,7 @@
 #include "agent/group/token.h"
 #include "base/clock.h"
 
-/* The inviter. The task's next membership is the joiner's. */
+/* The inviting member's side. Here task.next is the membership that the new node will get. */
 
 static enum outcome check_token(const struct group *group, struct backend_call *call)
 {
@@ -107,8 +107,9 @@ static enum outcome output_binary(struct group *group, const char *name, const c
 }
 
 /*
- * The configuration is copied and parsed several times on its way, so it travels compressed: its
- * size in network order, then zlib's stream.
+ * Add the configuration to the rpc's output. It is compressed, because it is copied and parsed
+ * several times on its way. The format is the uncompressed size in network byte order, then a zlib
+ * stream.
  */
 static enum outcome output_configuration(struct group *group)
 {
@@ -180,9 +181,9 @@ void group_join(struct backend *backend, struct backend_call *call)
     group_task_step(group, GROUP_EXPORT, roster_find(&next->roster, next->self)->name, on_exported);
 }
 
-/* The joiner. */
+/* The joining node's side. */
 
-/* @return NULL: the call has no such leaf. */
+/* Return the value of a binary leaf of the call's input, or NULL if there is no such leaf. */
 static const struct lyd_value_binary *input_binary(const struct backend_call *call,
                                                    const char *name)
 {

@@ -11,13 +11,13 @@
 #define METRICS "/noria-metrics:metrics"
 #define RESOURCES "/noria-volume:volumes/resource"
 
-/* Members that start together have found each other by then. */
+/* Members that start together have found each other within this time. */
 #define MEETING_SECONDS 15
 
-/* A member in maintenance may be away for so long, as for a reboot or a new disk. */
+/* How long a member in maintenance may be absent, for example for a reboot or a new disk. */
 #define MAINTENANCE_SECONDS 3600
 
-/* The largest failure-timeout that is advised. */
+/* The largest failure-timeout that an alarm's advice will suggest. */
 #define TOKEN_MAX_MS 30000
 
 enum {
@@ -53,12 +53,15 @@ static const struct condition_kind kinds[] = {
     [UNSTABLE] = {"noria-device-group:group-unstable", "unstable", .severity = ALARM_MAJOR,
                   .alarm = true},
     [AWAY_IN_MAINTENANCE] = {"member-away-in-maintenance", "maintenance", CONDITION_ORDERED},
-    /* These two last until LONG_AWAY is due. */
+    /* AWAY and SILENT are reported only until the alarm LONG_AWAY is due. */
     [AWAY] = {"member-away", "away", .severity = ALARM_WARNING, .wait = WAIT_PENDING},
     [SILENT] = {"member-silent", "silent", CONDITION_UNKNOWN, ALARM_WARNING, .wait = WAIT_PENDING},
     [LONG_AWAY] = {"noria-device-group:group-member-away", "away", .severity = ALARM_MAJOR,
                    .alarm = true, .wait = WAIT_HIDDEN},
-    /* The links of a member that has just come connect one by one. */
+    /*
+     * This alarm has a delay, because the links of a member that has just arrived connect one by
+     * one.
+     */
     [LINK_DOWN] =
         {"noria-device-group:group-link-down", "link down", .severity = ALARM_MINOR, .alarm = true,
          .delay = 5, .wait = WAIT_HIDDEN,
@@ -76,7 +79,7 @@ static const struct condition_kind kinds[] = {
     [CLOCKS_DIFFER] = {"noria-device-group:group-clocks-differ", "clock off",
                        .severity = ALARM_MINOR, .alarm = true,
                        .advice = "Run NTP on all members, as by 'timedatectl set-ntp true'."},
-    /* An upgrade goes from member to member. */
+    /* This alarm has a long delay, because members are upgraded one after the other. */
     [VERSIONS_DIFFER] =
         {"noria-device-group:group-versions-differ", "other version", .severity = ALARM_MINOR,
          .alarm = true, .delay = 86400, .wait = WAIT_HIDDEN,
@@ -85,11 +88,14 @@ static const struct condition_kind kinds[] = {
                  .alarm = true, .delay = 30, .wait = WAIT_PENDING},
     [BEHIND] = {"noria-device-group:group-member-behind", "behind", .severity = ALARM_MAJOR,
                 .alarm = true, .delay = 20, .wait = WAIT_PENDING},
-    /* The alarms of these two are those of agent/replica. */
+    /* HELD and CONFLICT have no alarm here, because agent/replica raises the alarms for them. */
     [HELD] = {"member-held", "held", .severity = ALARM_WARNING,
               .services = ~SERVICE_BIT(SERVICE_VOLUME)},
     [CONFLICT] = {"member-conflict", "conflict", .severity = ALARM_CRITICAL},
-    /* While a role or an address moves, the members' summaries overlap. */
+    /*
+     * The following alarms have a delay, because two members briefly report a role or an address
+     * while it moves.
+     */
     [TWO_MASTERS] = {"noria-device-group:group-two-masters", "two masters",
                      .severity = ALARM_CRITICAL, .alarm = true, .delay = 5, .wait = WAIT_HIDDEN,
                      .advice = "They do not hear each other's advertisements: let IP protocol 112 "
@@ -116,7 +122,10 @@ struct advice {
     char text[400];
 };
 
-/* The others do not answer a node with an old key or old members, so it cannot know the cause. */
+/*
+ * Return advice for a node that may have been restored from an old backup, or removed. The other
+ * members do not answer a node with an old key or roster, so it cannot know the real cause.
+ */
 static struct advice advice_for_restored(const struct group_observation *seen)
 {
     const struct membership *membership = seen->membership;
@@ -153,9 +162,10 @@ static void judge_away(const struct group_observation *seen, const struct group_
     if (*seen->fault || member->away_seconds <= planned + seen->away_seconds)
         judgement_add(judgement, AWAY, path, "The member %s is not in the ring.", peer->name)
             ->delay = peer->was_present || *seen->fault ? 0 : MEETING_SECONDS;
-    if (!peer->was_present) /* alarms from before the agent's start stay until more is known */
+    /* keep alarms from before the agent's start until the member has been seen */
+    if (!peer->was_present)
         judgement_hold(judgement, LINK_DOWN, path);
-    if (*seen->fault) /* while the ring is down, nothing is known of the others */
+    if (*seen->fault) /* while the ring is down, nothing is known about the other members */
         judgement_hold(judgement, LONG_AWAY, path);
     else
         judgement_add(judgement, LONG_AWAY, path,
@@ -230,8 +240,11 @@ static void judge_name(const struct group_observation *seen, const struct group_
                       seen->host_name, self->name, self->name);
 }
 
-/* A member value or an earlier version can bring such a setting. Its listener does not fail, as it
- * takes any address. */
+/*
+ * Report it if this node serves metrics on another member's address. A per-member value or an
+ * earlier version can cause such a setting. The listener itself does not fail, because it can bind
+ * to any address.
+ */
 static void judge_metrics_address(const struct group_observation *seen, const char *path,
                                   struct judgement *judgement)
 {
@@ -327,9 +340,9 @@ static void judge_member(const struct group_observation *seen,
     judge_summary(member, path, judgement);
 }
 
-/* What only one member may hold. */
+/* Roles and addresses that only one member may hold. */
 
-/* Two members that hold the same thing, in the order of their names. */
+/* Two members that hold the same role or address, sorted by name. */
 struct rivals {
     const char *thing, *first, *second;
 };
@@ -339,7 +352,10 @@ static json_t *held_by(const struct group_seen_member *member, const char *key)
     return json_object_get(member->summary, key);
 }
 
-/* noria-guard may have given up the addresses of an agent that hangs. */
+/*
+ * Like held_by(), but return NULL if the member has missed a summary, since noria-guard may have
+ * released the addresses of a hung agent. The role of primary is not affected.
+ */
 static json_t *surely_held_by(const struct group_seen_member *member, const char *key)
 {
     const bool lasts = !strcmp(key, group_role_keys[GROUP_PRIMARY]);
@@ -353,7 +369,11 @@ static bool allows_two(const struct group_observation *seen, const char *key, co
                      "net-options/allow-two-primaries");
 }
 
-/* @param key Of the summaries. @return Whether there are any; only the first are found. */
+/*
+ * Find the first pair of members that hold the same role or address, and return whether there is
+ * one.
+ * @param key The JSON key under which the summaries list the roles or addresses.
+ */
 static bool find_rivals(const struct group_observation *seen, const char *key,
                         struct rivals *rivals)
 {
@@ -404,7 +424,10 @@ static void judge_rivals(const struct group_observation *seen, struct judgement 
     }
 }
 
-/* A master that a member hears need not be a member, or have an agent that runs. */
+/*
+ * Whether a VRRP instance has a master. It is enough that a member hears one, because the master
+ * may not be a member, or its agent may be down.
+ */
 static bool has_master(const struct group_observation *seen, const char *instance)
 {
     for (const struct group_seen_member *at = seen->members; at < seen->members + seen->count; at++)

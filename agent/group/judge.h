@@ -1,6 +1,7 @@
 /*
- * The judge of the ring and its members. A member is well while it is present, has been heard
- * lately, and has the same shared configuration as the others. Pure; any thread.
+ * The judge of the corosync ring and its members. A member is healthy while it is present, has
+ * reported recently, and has the same shared configuration as the others. Pure functions; any
+ * thread.
  */
 #ifndef NORIA_GROUP_JUDGE_H
 #define NORIA_GROUP_JUDGE_H
@@ -8,35 +9,38 @@
 #include "agent/event/judgement.h"
 #include "agent/group/internal.h"
 
-/** The key of a summary that has the bound addresses which a member holds on shared links. */
+/**
+ * The JSON key under which a member's summary lists the bound addresses that it holds on shared
+ * links.
+ */
 #define GROUP_ADDRESSES "addresses"
 
-/** What is known of a member. */
+/** The observed state of one member. */
 struct group_seen_member {
     const struct group_peer *peer;
-    json_t *summary;       /**< NULL: there is none, or it is too old. */
-    unsigned away_seconds; /**< For how long it has not been in the ring. */
+    json_t *summary; /**< The member's status summary; NULL if there is none, or it is too old. */
+    unsigned away_seconds; /**< How long the member has been absent from the ring. */
 };
 
-/** What is known of the group. All is borrowed. */
+/** The observed state of the group, as input for group_judge(). All pointers are borrowed. */
 struct group_observation {
     const struct schema *schema;
     const struct snapshot *running;
     const struct membership *membership;
     bool up;               /**< The node is in the ring. */
-    const char *fault;     /**< Why it is not, or "". */
+    const char *fault;     /**< Why the node is not in the ring, or "". */
     bool has_met;          /**< Another member has been present since the agent's start. */
-    unsigned away_seconds; /**< away-alarm-delay. */
-    const struct group_stability *unstable; /**< NULL: the ring is stable. */
+    unsigned away_seconds; /**< The setting away-alarm-delay. */
+    const struct group_stability *unstable; /**< NULL if the ring is stable. */
     struct group_seen_member members[GROUP_MEMBERS_MAX + 1];
     size_t count;
     bool too_few;          /**< See group_has_too_few(). */
     unsigned token_ms;     /**< The failure-timeout in use. */
-    const char *host_name; /**< NULL: it is not known. */
+    const char *host_name; /**< NULL if it is not known. */
     bool has_twin;         /**< See group_has_twin(). */
 };
 
-/** The kinds of conditions. */
+/** The kinds of conditions that group_judge() can report. */
 extern const struct condition_table group_conditions;
 
 /** Judge the group. The scope is GROUP_PATH. */

@@ -1,9 +1,9 @@
 /*
- * The change of the ring's key after a removal.
+ * Changes the ring's key after a member has been removed.
  *
- * When all members are present and the removed ones have left the ring, the lowest member offers a
- * key. Each member stores it as its spare and says so. When all have, each swaps its two keys and
- * restarts its ring.
+ * When all members are present and the removed ones have left the ring, the member with the lowest
+ * id offers a new key. Each member stores it as its spare key, and confirms this. When all have
+ * confirmed, each swaps its two keys and restarts its ring. The messages are:
  *
  *     {"offer": KEY}
  *     {"stored": the beginning of that key}
@@ -18,16 +18,22 @@
 #include "agent/group/internal.h"
 #include "base/milliseconds.h"
 
-/* A member that is alone tries the other key after once or twice this time. */
+/*
+ * A member that is alone tries the other key after a random delay of between one and two times this
+ * value.
+ */
 #define ALONE_MS 10000
 
 /* An offer that a member could not store is repeated after this time. */
 #define OFFER_MS 10000
 
-/* So much of a key tells one offer from another. */
+/* This many leading characters of a key identify an offer. */
 #define TAG_LENGTH 8
 
-/* The ring has all members and no other node, and is not about to restart. */
+/*
+ * Whether the key may change now: the ring has all members and no other node, and is not about to
+ * restart.
+ */
 static bool may_change(const struct group *group)
 {
     return group->up && !group_is_leaving(group) && group->in_ring_count == group->peer_count &&
@@ -118,14 +124,20 @@ void group_key_message(struct group *group, uint32_t sender, json_t *message)
 void group_key_tick(struct group *group)
 {
     uint16_t random = 0;
-    /* The answers so far stay: each member forgets them at the same place in the ring's order. */
+    /*
+     * Repeat the offer. Do not discard the confirmations here: every member does that when the
+     * offer arrives, at the same point in the ring's order.
+     */
     if (may_change(group) && milliseconds_now() - group->offered_ms >= OFFER_MS)
         offer_key(group);
     if (!*group->membership.spare.text || !group->up || group->in_ring_count > 1 ||
         group_is_leaving(group)) {
         group->other_key_ms = 0;
     } else if (!group->other_key_ms) {
-        /* Two members that swapped at the same times would never meet. */
+        /*
+         * Randomise the delay: two members that always swapped keys at the same time would never
+         * meet.
+         */
         if (getrandom(&random, sizeof(random), 0) < 0)
             random = (uint16_t)group->membership.self;
         group->other_key_ms = milliseconds_now() + ALONE_MS + random % ALONE_MS;

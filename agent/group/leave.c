@@ -1,6 +1,7 @@
 /*
  * The rpcs leave and remove-member. Both mark a member as removed in the roster. A node that finds
- * itself removed ends its ring, has its configuration made its own, and forgets the group.
+ * itself removed stops its ring, takes the shared configuration over as its own, and forgets the
+ * group.
  */
 #include <stdio.h>
 #include <string.h>
@@ -37,7 +38,10 @@ static void on_left(struct group *group, enum outcome outcome)
     group_task_end(group, outcome);
 }
 
-/* The rpc leave waits here for the end of the ring. */
+/*
+ * Schedule the stop of the ring. The rpc leave then waits until group_finish_leaving() continues
+ * it.
+ */
 static void wait_for_end(struct group *group)
 {
     group_restart_ring(group);

@@ -70,7 +70,10 @@ char *membership_print(const struct membership *membership)
 
 int64_t group_invitation_rest(const struct group_invitation *invitation)
 {
-    /* The age is negative if the clock was set back around a restart. Then it is not known. */
+    /*
+     * A negative age means that the clock was set back around a restart. The real age is then
+     * unknown, so the invitation counts as expired.
+     */
     const int64_t age = clock_since(invitation->given);
     return age < 0 ? age : invitation->expires - invitation->given - age;
 }
@@ -146,7 +149,10 @@ static bool print_text(FILE *stream, const void *text)
     return fputs(text, stream) >= 0;
 }
 
-/* @return false with errno. */
+/*
+ * Replace the membership file, or remove it if 'data' is NULL. Return false on failure, with errno
+ * set.
+ */
 static bool write_file(int state, const char *data, size_t size)
 {
     if (mkdirat(state, GROUP_FOLDER, 0700) ? errno != EEXIST : fsync(state) != 0)
@@ -159,7 +165,7 @@ static bool write_file(int state, const char *data, size_t size)
     int reason = errno;
     close(folder);
     if (!data)
-        unlinkat(state, GROUP_FOLDER, AT_REMOVEDIR); /* unless others keep files there */
+        unlinkat(state, GROUP_FOLDER, AT_REMOVEDIR); /* fails harmlessly if other files remain */
     errno = reason;
     return written;
 }

@@ -1,5 +1,5 @@
 /*
- * Gathers what the judge needs, and publishes its judgement.
+ * Gathers the observations that group_judge() needs, and publishes its judgement.
  */
 #include <arpa/inet.h>
 #include <ifaddrs.h>
@@ -15,10 +15,16 @@
 
 #define CLOCK_LIMIT (2 * GROUP_SECOND)
 
-/* Summaries that were held up look like a clock that is off, but only once. */
+/*
+ * A clock offset must last this long before it counts. A delayed summary also looks like a wrong
+ * clock, but only once.
+ */
 #define CLOCK_MS 4000
 
-/* A summary stays small. Members walk the same configuration, so they tell the same addresses. */
+/*
+ * The maximum number of addresses in a summary, to keep it small. All members walk the same
+ * configuration, so they report the same addresses.
+ */
 #define ADDRESSES_TOLD 500
 
 void group_note_clock(struct group_peer *peer, int64_t offset, int64_t now_ms)
@@ -28,13 +34,17 @@ void group_note_clock(struct group_peer *peer, int64_t offset, int64_t now_ms)
         peer->clock_off_ms = off ? now_ms : 0;
     if (!off || now_ms - peer->clock_off_ms < CLOCK_MS)
         peer->clock_offset = 0;
-    else if (llabs(offset - peer->clock_offset) > CLOCK_LIMIT) /* jitter changes no alarm */
+    /* ignore jitter, so that it does not change the alarm */
+    else if (llabs(offset - peer->clock_offset) > CLOCK_LIMIT)
         peer->clock_offset = offset;
 }
 
 /* Bound addresses. */
 
-/* @return An object whose keys are the addresses on interfaces that answer their neighbours. */
+/*
+ * Return a JSON object whose keys are the node's addresses on interfaces that answer ARP or
+ * neighbour discovery.
+ */
 static json_t *read_answering(void)
 {
     json_t *found = json_object();

@@ -22,7 +22,10 @@ static void find_default_interface(char name[IF_NAMESIZE])
         fclose(routes);
 }
 
-/* @return 0: other nodes cannot use it. */
+/*
+ * Rate an interface's address as a candidate for the node's main address; higher is better. 0 means
+ * that other nodes cannot use it.
+ */
 static int rank_of(const struct ifaddrs *entry, const char *preferred, const void **address)
 {
     const int family = entry->ifa_addr ? entry->ifa_addr->sa_family : AF_UNSPEC;
@@ -40,7 +43,10 @@ static int rank_of(const struct ifaddrs *entry, const char *preferred, const voi
     return IN6_IS_ADDR_LINKLOCAL(ipv6) ? 0 : bonus + 1;
 }
 
-/* Virtual addresses are added later than the node's own, and so are listed behind it. */
+/*
+ * Of equally good addresses the first wins. Virtual addresses are added after the node's own, so
+ * they are listed later.
+ */
 bool group_own_address(char address[GROUP_ADDRESS_SIZE])
 {
     struct ifaddrs *all;
@@ -64,7 +70,7 @@ bool group_lacks_address(const char *address)
 {
     struct ifaddrs *all;
     char text[GROUP_ADDRESS_SIZE];
-    bool found = !strncmp(address, "127.", 4); /* the whole network is local */
+    bool found = !strncmp(address, "127.", 4); /* all of 127.0.0.0/8 is local */
     if (getifaddrs(&all))
         return false;
     for (const struct ifaddrs *entry = all; entry && !found; entry = entry->ifa_next)

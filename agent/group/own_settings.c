@@ -1,6 +1,6 @@
 /*
- * Settings that name an address of the node that uses them. A commit must not give one member's
- * address to another member.
+ * Checks the settings whose value must be an address of the node that uses them. A commit must not
+ * give one member's address to another member.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -8,7 +8,9 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/group/internal.h"
 
-/* A leaf by its module and name, and its parent's name unless that is NULL. */
+/*
+ * Identifies a leaf by its module, its parent's name and its own name. A NULL parent matches any.
+ */
 struct leaf_name {
     const char *module, *parent, *name;
 };
@@ -35,10 +37,10 @@ struct review {
     const struct schema *schema;
     const struct membership *membership;
     const struct snapshot *after;
-    bool for_all; /* and not only for this node */
+    bool for_all; /* check for all members, not only for this node */
     void (*found)(void *arg, const struct group_foreign_address *foreign);
     void *arg;
-    json_t *owners; /* members' names by address; NULL until it is needed */
+    json_t *owners; /* maps addresses to members' names; NULL until it is needed */
 };
 
 static bool is_among(const struct lyd_node *node, const struct leaf_name *names)
@@ -64,7 +66,10 @@ static void drop_moving(json_t *owners, const struct snapshot *snapshot)
     }
 }
 
-/* Of other members, only the addresses in the ring are known. @return NULL: it has no owner. */
+/*
+ * Return the name of the member that owns an address, or NULL if none does. For other members, only
+ * their ring addresses are known.
+ */
 static const char *find_owner(struct review *review, const char *address)
 {
     const struct membership *membership = review->membership;
@@ -80,7 +85,7 @@ static const char *find_owner(struct review *review, const char *address)
     return json_string_value(json_object_get(review->owners, address));
 }
 
-/* @param entry May be NULL. */
+/* Whether an entry has a leaf at the path with the given value. The entry may be NULL. */
 static bool has_value(const struct entry *entry, const char *path, const char *value)
 {
     struct lyd_node *leaf = NULL;
@@ -88,7 +93,7 @@ static bool has_value(const struct entry *entry, const char *path, const char *v
            !strcmp(lyd_get_value(leaf), value);
 }
 
-/* The words by which the command noria names a node. */
+/* Append a data node's path as the words that the command noria uses for it. */
 static void add_words(struct text *words, const struct lyd_node *node)
 {
     if (node->parent)
@@ -102,7 +107,10 @@ static void add_words(struct text *words, const struct lyd_node *node)
     }
 }
 
-/* @param arg An error, which keeps the first refusal. */
+/*
+ * Refuse a setting that uses another member's address. @param arg A struct error, which keeps the
+ * first refusal.
+ */
 static void refuse_leaf(void *arg, const struct group_foreign_address *foreign)
 {
     struct error *err = arg;
@@ -124,7 +132,10 @@ static void refuse_leaf(void *arg, const struct group_foreign_address *foreign)
     free(path);
 }
 
-/* A member's address on the link of another address. @return NULL: that address is on no link. */
+/*
+ * Return the address that 'member' has on the ring link to which 'address' belongs, or NULL if
+ * 'address' is not a ring address.
+ */
 static const char *find_counterpart(const struct roster *roster, const struct roster_member *member,
                                     const char *address)
 {
@@ -162,7 +173,10 @@ static enum outcome check_leaf(struct review *review, const struct entry *before
     return outcome;
 }
 
-/* @param before, after May be NULL. A value that both have is not checked. */
+/*
+ * Check the address settings of one changed entry, skipping values that have not changed. 'before'
+ * and 'after' may each be NULL.
+ */
 static enum outcome check_entry(struct review *review, const struct entry *before,
                                 const struct entry *after, struct error *err)
 {

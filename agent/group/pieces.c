@@ -8,10 +8,10 @@
 
 enum packet_kind { PACKET_WHOLE, PACKET_PIECE };
 
-/* The head of a packet; numbers in network order. */
+/* The header of a packet. Its numbers are in network byte order. */
 struct head {
     uint8_t kind, channel, unused[2];
-    uint32_t index; /* of the piece */
+    uint32_t index; /* the piece's position in the message */
     uint32_t total; /* the size of the message */
 };
 
@@ -21,18 +21,18 @@ struct outgoing {
     size_t size;
 };
 
-/* What one channel sends. */
+/* The send queue of one channel. */
 struct queue {
     struct outgoing *first, *last;
-    z_stream stream; /* of the first message, if that is large */
+    z_stream stream; /* compresses the first message, if it is large */
     bool deflating;
-    uint32_t index; /* of its next piece */
-    bool waiting;   /* for its last piece to come back */
-    size_t ready;   /* the size of the packet; 0: none is made */
+    uint32_t index; /* the index of the first message's next piece */
+    bool waiting;   /* the piece sent last has not come back yet */
+    size_t ready;   /* the size of 'packet', or 0 if none is prepared */
     unsigned char packet[sizeof(struct head) + PIECES_PAYLOAD];
 };
 
-/* A large message that is coming in. */
+/* A large message that is being reassembled. */
 struct assembly {
     struct assembly *next;
     uint32_t sender, index;
@@ -141,7 +141,7 @@ void pieces_sent(struct pieces *pieces)
 
 /* Receiving. */
 
-/* What became of a piece. */
+/* The result of processing one piece. */
 enum progress { DROPPED, TAKEN, COMPLETE, NO_MEMORY };
 
 static void drop_assembly(struct assembly **place)

@@ -1,50 +1,64 @@
 /*
- * Messages as packets of the ring.
+ * Splits the ring's messages into packets, and reassembles them.
  *
- * A small message is one packet. A large one would hold up all members, so it is compressed and cut
- * into pieces, of which one is on its way at a time. It counts as delivered with its last piece. A
- * node that comes in between has missed pieces: then all nodes drop what they have, and the sender,
- * which receives its own pieces too, begins again.
+ * A small message is one packet. A large message would delay all members, so it is compressed and
+ * cut into pieces, of which only one is in flight at a time. The message is delivered when its last
+ * piece arrives. A node that joins meanwhile has missed some pieces. In that case all nodes drop
+ * their partial messages, and the sender, which also receives its own pieces, starts again.
  *
- * No input or output; one thread.
+ * This code does no I/O. It is for one thread.
  */
 #ifndef NORIA_GROUP_PIECES_H
 #define NORIA_GROUP_PIECES_H
 
 #include "agent/group/ring.h"
 
-/** The payload of a packet, at most. */
+/** The maximum payload of a packet. */
 #define PIECES_PAYLOAD 16384
 
-/** One node's messages on their way, in both directions. */
+/** One node's messages in transit, in both directions. */
 struct pieces;
 
-/** Takes a whole message. @param data Borrowed for the call. */
+/** The callback that receives a complete message. @param data Valid only during the call. */
 typedef void pieces_deliver(void *arg, uint32_t sender, enum ring_channel channel, const void *data,
                             size_t size);
 
-/** @param self The node's own id. @return To be freed with pieces_free(); NULL: no memory. */
+/**
+ * Create the state for sending and receiving packets.
+ * @param self This node's id.
+ * @return The state, to be freed with pieces_free(), or NULL if out of memory.
+ */
 struct pieces *pieces_new(uint32_t self, pieces_deliver *deliver, void *arg);
 
-/** NULL is legal. */
+/** Free the state and all unfinished messages. The argument may be NULL. */
 void pieces_free(struct pieces *pieces);
 
-/** Add a message to be sent. @param data From malloc(); taken. @return false for want of memory. */
+/**
+ * Queue a message for sending.
+ * @param data Allocated with malloc(); the function takes ownership.
+ * @return false if out of memory.
+ */
 bool pieces_queue(struct pieces *pieces, enum ring_channel channel, void *data, size_t size);
 
-/** The packet to send now. @return Borrowed until the next call here; NULL: there is none. */
+/**
+ * Return the packet to send now, or NULL if there is none. It is valid until the next call of a
+ * pieces_*() function.
+ */
 const void *pieces_next(struct pieces *pieces, size_t *size);
 
-/** Say that the ring has taken the packet of pieces_next(). */
+/** Report that the ring has accepted the packet from pieces_next(). */
 void pieces_sent(struct pieces *pieces);
 
 /**
- * Take a packet from the ring. One that is not understood is dropped.
- * @return false for want of memory: the node has to leave the ring, as it misses a message.
+ * Process a packet from the ring. A malformed packet is dropped.
+ * @return false if out of memory. The node has then missed a message, and must leave the ring.
  */
 bool pieces_receive(struct pieces *pieces, uint32_t sender, const void *packet, size_t size);
 
-/** Drop the unfinished messages of a node that has left. @param sender 0: of all, as one came. */
+/**
+ * Drop the partly received messages of a node that has left.
+ * @param sender The node's id, or 0 to drop those of all nodes because a node has joined.
+ */
 void pieces_forget(struct pieces *pieces, uint32_t sender);
 
 #endif

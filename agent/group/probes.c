@@ -39,7 +39,10 @@ struct probe {
 
 #define HEAD_SIZE offsetof(struct probe, text)
 
-/* The key is derived from the ring's, so that knet and probes do not share one. */
+/*
+ * Compute a probe's HMAC. Its key is derived from the ring's key, so that knet and the probes do
+ * not use the same key.
+ */
 static bool sign(const struct group *group, const char *text, size_t size, unsigned char *hmac)
 {
     char key[GROUP_KEY_SIZE + 8];
@@ -54,7 +57,11 @@ static json_int_t later_start(const struct group_probed_link *seen)
 
 /* Sending. */
 
-/* @param message Taken. @param padded The size of the text with spaces, or 0. */
+/*
+ * Sign and send one probe.
+ * @param message The function takes ownership.
+ * @param padded The size to which the text is padded with spaces, or 0.
+ */
 static bool send_probe(const struct group *group, int fd, json_t *message, size_t padded)
 {
     struct probe probe = {.mark = htonl(PRIVILEGE_PROBE_MARK)};
@@ -64,12 +71,18 @@ static bool send_probe(const struct group *group, int fd, json_t *message, size_
     json_decref(message);
     if (!length || size > sizeof(probe.text) || !sign(group, probe.text, size, probe.hmac))
         return false;
-    /* A member without a ring refuses each datagram, which would fail the next one. */
+    /*
+     * Clear any pending socket error. A member whose ring is down rejects each datagram, and that
+     * error would make this send fail.
+     */
     getsockopt(fd, SOL_SOCKET, SO_ERROR, &(int){0}, &(socklen_t){sizeof(int)});
     return send(fd, &probe, HEAD_SIZE + size, 0) >= 0;
 }
 
-/* @return Its size with all headers; 0: it was not sent. */
+/*
+ * Send a probe as large as the path's MTU. Return its size including all headers, or 0 if it was
+ * not sent.
+ */
 static int send_large(const struct group *group, int fd, bool is_v6)
 {
     const int headers = (is_v6 ? 40 : 20) + (int)(sizeof(struct udphdr) + HEAD_SIZE);
@@ -156,7 +169,10 @@ void group_take_probe(struct group *group, uint32_t sender, size_t link, const c
     json_decref(message);
 }
 
-/* @return 0: no other member has the address. */
+/*
+ * Return the id of the other member that has a probe's source address on the link, or 0 if there is
+ * none.
+ */
 static uint32_t find_sender(const struct membership *membership, size_t link,
                             const union group_endpoint *from)
 {
@@ -170,7 +186,7 @@ static uint32_t find_sender(const struct membership *membership, size_t link,
     return 0;
 }
 
-/* @return false: nothing waits. */
+/* Read and handle one probe from a link's socket. Return false if none is waiting. */
 static bool receive(struct group *group, size_t link)
 {
     char packet[IP_HEADER_MAX + sizeof(struct udphdr) + sizeof(struct probe)];
@@ -190,7 +206,7 @@ static bool receive(struct group *group, size_t link)
     return true;
 }
 
-/* Each second. */
+/* The work that runs every second. */
 
 static void age(struct group_probed_link *seen)
 {

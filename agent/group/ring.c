@@ -9,7 +9,10 @@
 #include "base/clock.h"
 #include "base/milliseconds.h"
 
-/* A member delivers its own message at once; the others need a moment, or a retransmission. */
+/*
+ * The delay before the ring is restarted. A member receives its own last message at once, but the
+ * others need a moment, or a retransmission.
+ */
 #define LAST_MESSAGES_MS 200
 
 /* Members. */
@@ -162,7 +165,7 @@ static bool is_in_ring(const struct group *group, uint32_t id)
     return false;
 }
 
-/* Lock held. */
+/* Update the presence of each peer from group->in_ring. The caller holds the lock. */
 static void note_presence(struct group *group)
 {
     for (struct group_peer *peer = group->peers; peer < group->peers + group->peer_count; peer++) {
@@ -185,7 +188,10 @@ static int by_id(const void *a, const void *b)
     return (int)((const struct group_peer *)a)->id - (int)((const struct group_peer *)b)->id;
 }
 
-/* Lock held. A node that leaves is listed until it has left. */
+/*
+ * Rebuild group->peers from the roster. If this node is leaving, it stays listed until it has left.
+ * The caller holds the lock.
+ */
 static void list_peers(struct group *group)
 {
     const struct membership *membership = &group->membership;
@@ -232,7 +238,10 @@ enum outcome group_store(struct group *group, const struct membership *membershi
                          struct error *err)
 {
     if (membership_store(group->agent->options.state_dir, membership, err) != DONE) {
-        /* An overdue write may still take effect, so another one has to follow it. */
+        /*
+         * A write that has timed out may still take effect, so write the current membership again
+         * after it.
+         */
         group_keep(group, &group->membership);
         return FAILED;
     }
@@ -300,7 +309,10 @@ static void on_message(void *arg, enum ring_channel channel, uint32_t sender, co
         listener->message(listener->arg, sender, data, size);
 }
 
-/* @param count 0: the ring is down. */
+/*
+ * Record which nodes are in the ring, and notify the listeners. A count of 0 means that the ring is
+ * down.
+ */
 static void set_ring(struct group *group, const uint32_t *ids, size_t count)
 {
     const size_t room = sizeof(group->in_ring) / sizeof(*group->in_ring);
@@ -335,7 +347,10 @@ static void set_links(struct group *group, const uint32_t *pairs, size_t count)
     uv_mutex_unlock(&group->lock);
 }
 
-/* Note which members no link reaches. @return Whether one reaches a member outside the ring. */
+/*
+ * Record the names of the members outside the ring that no link reaches. Return true if a link does
+ * reach a member outside the ring.
+ */
 static bool look_outside(struct group *group, const uint32_t *nodes, size_t count)
 {
     char *lost = group->stability.lost, *end = lost;

@@ -1,10 +1,11 @@
 /*
- * The ring: ordered messages between the members of a device group.
+ * The ring delivers ordered messages between the members of a device group.
  *
- * A message reaches all members that are present, its sender too, whole or not at all. All members
- * see messages and changes of presence in one order. Messages of one sender on one channel keep
- * their order; small messages on other channels may pass a large one. A member that restarts is
- * seen to leave and to come. Messages that are on their way when the ring goes down are lost.
+ * A message reaches all present members, including its sender, either whole or not at all. All
+ * members see messages and changes of presence in the same order. The messages of one sender on one
+ * channel keep their order, but small messages on other channels may overtake a large one. A member
+ * that restarts is seen to leave and then to return. Messages in transit are lost when the ring
+ * goes down.
  *
  * Core thread.
  */
@@ -17,7 +18,7 @@
 
 struct group;
 
-/** The largest message, in octets. */
+/** The maximum size of a message, in bytes. */
 #define RING_MESSAGE_MAX ((size_t)256 << 20)
 
 /** Channels. Their numbers are part of the protocol. */
@@ -36,28 +37,32 @@ enum ring_channel {
 
 /** The receiver of one channel. Its functions may call group_send(). */
 struct ring_listener {
-    /** @param data Borrowed for the call; not aligned, and without an ending zero. */
+    /**
+     * Called for each message on the channel. @param data Valid only during the call; not aligned,
+     * and not NUL-terminated.
+     */
     void (*message)(void *arg, uint32_t sender, const void *data, size_t size);
     /**
-     * Presence or the list of members has changed, or the ring has come up or gone down.
-     * @param present Ids in rising order. The node alone while the ring is down; none once the
-     *        node is in no group any more.
+     * Called when the present members or the roster have changed, or the ring has come up or gone
+     * down.
+     * @param present The ids of the present members, in ascending order. While the ring is down,
+     *     this is only the node itself. It is empty once the node has left the group.
      */
     void (*changed)(void *arg, const uint32_t *present, size_t count);
     void *arg;
 };
 
 /**
- * Set the receiver of a channel, also before there is a group.
- * @param listener Copied; NULL: the channel has no receiver any more.
+ * Set the listener of a channel. This also works before there is a group.
+ * @param listener Copied. NULL removes the channel's listener.
  */
 void group_listen(struct group *group, enum ring_channel channel,
                   const struct ring_listener *listener);
 
 /**
- * Send a message. No listener is called before the return.
+ * Send a message over the ring. No listener is called before this function returns.
  * @param data Copied.
- * @return false: there is no ring now, the message is too large, or memory has run out.
+ * @return false if the ring is down, the message is too large, or memory has run out.
  */
 bool group_send(struct group *group, enum ring_channel channel, const void *data, size_t size);
 

@@ -4,9 +4,12 @@
 
 #define MINUTE 60000
 
-/* After so many breaks in a minute, a node that is left out rests: twice as long each time. */
+/*
+ * After this many breaks in a minute, a node that is cut off stays out of the ring. The pause
+ * doubles each time.
+ */
 #define BREAKS_TO_REST 3
-#define FAILED_MERGES_TO_REST 5 /* in a row, for one of a pair */
+#define FAILED_MERGES_TO_REST 5 /* consecutive failures, for one member of a pair */
 #define REST_MS 30000
 #define REST_MAX_MS 300000
 

@@ -1,36 +1,40 @@
 /*
- * Whether the ring is stable, and when a member has to stay out of it.
+ * Decides whether the corosync ring is stable, and when this member must stay out of it.
  *
- * In a partial partition, the member that is left out breaks the others' ring again and again, and
- * stalls them for seconds each time. So it ends its corosync for a while. A member from an old
- * backup, which does not know all others, does the same harm, and may take itself for half a pair.
+ * In a partial network partition, the member that is cut off keeps breaking the others' ring, which
+ * stalls them for seconds each time. That member therefore stops its corosync for a while (it
+ * "rests"). A member restored from an old backup does the same harm, because it does not know all
+ * other members. It may even believe that it is one of only two.
  *
- * Pure functions; times are those of milliseconds_now().
+ * Pure functions. All times are from milliseconds_now().
  */
 #ifndef NORIA_GROUP_STABILITY_H
 #define NORIA_GROUP_STABILITY_H
 
 #include "agent/group/roster.h"
 
-/** So many breaks within a minute make a ring unstable. */
+/** The ring counts as unstable after this many breaks within a minute. */
 #define GROUP_BREAKS_UNSTABLE 6
 
-/** A plain value; {0}: the ring has not broken. */
+/** The recent history of the ring, as a plain value. {0} means that it has not broken. */
 struct group_stability {
-    int64_t breaks[GROUP_BREAKS_UNSTABLE]; /**< The last ones, newest first. */
-    size_t size;                           /**< Of the last ring; 0: corosync has just started. */
-    unsigned failed_merges;                /**< In a row. */
-    int64_t rest_ms;                       /**< How long the last rest was; 0: there was none. */
-    int64_t rest_end;                      /**< When it ends. */
-    char lost[GROUP_MEMBERS_MAX * (GROUP_NAME_SIZE + 2)]; /**< Members without a link at a break. */
+    int64_t breaks[GROUP_BREAKS_UNSTABLE]; /**< The times of the latest breaks, newest first. */
+    size_t size; /**< The number of nodes in the last ring; 0 if corosync has just started. */
+    unsigned failed_merges; /**< The number of consecutive failed merges of rings. */
+    int64_t rest_ms; /**< How long the node last had to stay out of the ring, or 0 if it has not. */
+    int64_t rest_end; /**< When the node may return to the ring. */
+    /** The names of the members that no link reached at the last break. */
+    char lost[GROUP_MEMBERS_MAX * (GROUP_NAME_SIZE + 2)];
 };
 
 /**
- * Note a new ring. One that has not grown is a break. One of the same size is a merge that has
- * failed, and only that makes a node stay out: knet's links outlast a member that has just gone.
- * @param size How many nodes it has, of so many members.
- * @param reaches_outside A link reaches a member that is not in it.
- * @return Whether the node has to stay out, until rest_end.
+ * Record that corosync has formed a new ring. A ring that has not grown counts as a break. A ring
+ * of unchanged size means that a merge has failed. Only a failed merge makes a node stay out,
+ * because knet's links still appear up just after a member has gone.
+ * @param size The number of nodes in the new ring.
+ * @param members The number of members in the group.
+ * @param reaches_outside True if a link reaches a member that is not in the ring.
+ * @return Whether this node must stay out of the ring until rest_end.
  */
 bool group_note_ring(struct group_stability *stability, size_t size, size_t members,
                      bool reaches_outside, int64_t now);

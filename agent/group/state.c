@@ -37,7 +37,9 @@ static void add_roles(struct state_writer *writer, struct lyd_node *row, const c
     }
 }
 
-/* A value that does not fit its leaf is left out. */
+/*
+ * Add the leaves from a member's status summary. A value that is invalid for its leaf is left out.
+ */
 static void add_summary(struct state_writer *writer, struct lyd_node *row,
                         const struct group_peer *peer)
 {

@@ -1,12 +1,13 @@
 /*
- * The channel RING_SUMMARY: each member tells the others how it is, when that changes and every few
- * seconds, so that any member can show all without asking.
+ * The ring channel RING_SUMMARY. Each member sends a summary of its status to the others, whenever
+ * it changes and every few seconds. Any member can therefore show the whole group without querying
+ * it. A summary looks like this:
  *
  *     {"time": NANOSECONDS, "version": "0.1.0", "verdict": "well", "summary": "All is well",
  *      "alarms": 0, "virtual-servers": 1, "masters": {"web": true}, "primaries": {},
- *      "standbys": {}, "addresses": {"192.0.2.80": true}}
+ *      "standbys": {}, "rivals": {}, "addresses": {"192.0.2.80": true}}
  *
- * Earlier versions do not send the last two.
+ * Earlier versions do not send "standbys" and "addresses".
  */
 #include <stdlib.h>
 #include <string.h>
@@ -18,13 +19,13 @@
 #include "base/milliseconds.h"
 #include "base/processor_time.h"
 
-/* A summary is sent after so many ticks, even if nothing has changed. */
+/* A summary is sent after this many ticks, even if nothing has changed. */
 #define REPEAT_TICKS 5
 
-/* The status of a large node takes long: it gets no more than this part of the time. */
+/* Computing the status of a large node is slow, so it may use at most 1/SHARE of the time. */
 #define SHARE 100
 
-/* A ring that does not deliver the node's own summary for so many ticks is started anew. */
+/* The ring is restarted if it does not deliver this node's own summary for this many ticks. */
 #define STUCK_TICKS 30
 
 const char *const group_role_keys[] = {[GROUP_MASTER] = "masters",
@@ -32,7 +33,7 @@ const char *const group_role_keys[] = {[GROUP_MASTER] = "masters",
                                        [GROUP_STANDBY] = "standbys",
                                        [GROUP_RIVAL] = "rivals"};
 
-/* The node's own status, on a helper thread. */
+/* Computing this node's own status, on a helper thread. */
 
 static json_int_t count_alarms(struct agent *agent)
 {

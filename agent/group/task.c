@@ -1,5 +1,5 @@
 /*
- * Tasks: what the operations that change the membership have in common.
+ * Tasks: the machinery shared by the operations that change the group's membership.
  */
 #include <stddef.h>
 #include <stdlib.h>
@@ -80,7 +80,8 @@ void group_task_check(struct group *group, void (*then)(struct group *group))
     const struct membership *next = &group->task.next;
     const char *name = roster_find(&next->roster, next->self)->name;
     const char *former = transactions_view(group->agent->transactions)->member;
-    if (strcmp(name, former) != 0) { /* the node would get the member values of its former name */
+    /* otherwise the node would get the per-member values of its former name */
+    if (strcmp(name, former) != 0) {
         group_task_end(group,
                        refuse(group_task_error(group), TAG_OPERATION_FAILED, NULL,
                               "The host name was %s at the agent's start, and is %s now. Run "

@@ -7,10 +7,13 @@
 #define NAME "noria"
 #define PREFIX NAME "1-"
 
-/* Base 32 (RFC 4648) in lower case: a double click selects all of it. */
+/*
+ * The digits of base 32 (RFC 4648) in lower case, chosen so that a double click selects the whole
+ * encoded text.
+ */
 static const char digits[] = "abcdefghijklmnopqrstuvwxyz234567";
 
-/* The octets of a token. An IPv4 address leaves the last 12 out. */
+/* The binary form of a token. With an IPv4 address, the last 12 bytes are omitted. */
 struct packed {
     unsigned char sum[4], port[2];
     char algorithm;
@@ -19,7 +22,7 @@ struct packed {
 
 #define SIZE_IPV4 (sizeof(struct packed) - 12)
 
-/* FNV-1a of what follows the sum. */
+/* Return the FNV-1a checksum of the bytes after the member 'sum'. */
 static uint32_t sum_of(const struct packed *packed, size_t size)
 {
     const unsigned char *octets = (const unsigned char *)packed;
@@ -49,7 +52,7 @@ void group_token_write(const struct group_token *token, char text[GROUP_TOKEN_SI
     *at = '\0';
 }
 
-/* @return How many octets there are; 0: the text is no token's. */
+/* Decode a token's base 32 text. Return the number of bytes, or 0 if the text is invalid. */
 static size_t unpack(const char *text, struct packed *packed)
 {
     unsigned char *octets = (unsigned char *)packed;

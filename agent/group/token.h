@@ -1,6 +1,7 @@
 /*
- * The token of an invitation: where the inviter listens, how its host key is recognised, and a
- * password that is good for one join. The agent writes it, the command noria reads it.
+ * The token of an invitation. It says where the inviting member listens and how to recognise its
+ * host key, and holds a password that is valid for one join. The agent writes the token, and the
+ * command noria reads it.
  *
  * Pure functions; any thread.
  */
@@ -9,34 +10,34 @@
 
 #include "agent/group/roster.h"
 
-/** The version of all that members say to each other. */
+/** The version of the protocol between the members. */
 #define GROUP_PROTOCOL 1
 
 /** The login name of an invited node. */
 #define GROUP_TOKEN_USER "noria-join"
 
-#define GROUP_TOKEN_SIZE 128   /**< Room for a token as text. */
-#define GROUP_PASSWORD_SIZE 33 /**< Room for its password as text. */
+#define GROUP_TOKEN_SIZE 128   /**< The buffer size for a token as text. */
+#define GROUP_PASSWORD_SIZE 33 /**< The buffer size for a token's password as text. */
 
-/** What a token says. */
+/** The contents of a token. */
 struct group_token {
     char address[GROUP_ADDRESS_SIZE];
     uint16_t port;
-    char algorithm;                /**< Of the host key: 'd' Ed25519, 'c' ECDSA, 's' RSA. */
+    char algorithm;                /**< The host key's type: 'd' Ed25519, 'c' ECDSA, 's' RSA. */
     unsigned char fingerprint[20]; /**< The beginning of the host key's SHA-256. */
     unsigned char secret[16];
 };
 
-/** What became of reading a token. */
+/** The result of parsing a token. */
 enum group_token_fault { TOKEN_GOOD, TOKEN_MISTYPED, TOKEN_OTHER_VERSION };
 
-/** Write a token: a prefix, then letters and digits, with a checksum. */
+/** Encode a token as text: a prefix, then letters and digits that include a checksum. */
 void group_token_write(const struct group_token *token, char text[GROUP_TOKEN_SIZE]);
 
-/** Read one. */
+/** Parse the text of group_token_write(). */
 enum group_token_fault group_token_read(const char *text, struct group_token *token);
 
-/** The token's secret as a password. */
+/** Write the token's secret as a password in hexadecimal. */
 void group_token_password(const struct group_token *token, char password[GROUP_PASSWORD_SIZE]);
 
 #endif

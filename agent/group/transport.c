@@ -11,18 +11,18 @@
 #include "agent/group/group.h"
 #include "agent/program/child_watch.h"
 
-/* Between an end of noria-group and its next start: doubling from the first to the second. */
+/* The delay before noria-group is restarted. It doubles from AGAIN_MS up to AGAIN_MAX_MS. */
 #define AGAIN_MS 250
 #define AGAIN_MAX_MS 4000
 
-#define GRACE_MS 2500 /* noria-group waits for the end of corosync */
+#define GRACE_MS 2500 /* time for noria-group to wait for corosync's exit */
 #define READ_SIZE 65536
 #define NUMBERS_MAX 128
 
-/* The socket to one process. It is freed while the loop runs on. */
+/* The socket to one noria-group process. It is freed later, by the event loop's close callback. */
 struct connection {
     uv_pipe_t pipe;
-    struct transport *transport; /* NULL: it is closing */
+    struct transport *transport; /* NULL while the connection is closing */
     char *input;
     size_t length, room;
 };
@@ -37,7 +37,7 @@ struct transport {
     uv_timer_t again;
     unsigned again_ms;
     bool held;
-    char fault[400];      /* why noria-group ends, in its own words */
+    char fault[400];      /* the reason for exiting that noria-group has printed */
     char last_error[200]; /* the last error of corosync */
 };
 
@@ -83,7 +83,10 @@ static bool send_body(struct transport *transport, enum ring_frame_kind kind, co
     return send_frame(transport, (struct ring_frame){.kind = kind, .size = (uint32_t)size}, body);
 }
 
-/* A process that lacks its configuration is ended, and so started again. */
+/*
+ * Send the roster and corosync.conf to noria-group. If that fails, stop the process so that it is
+ * restarted.
+ */
 static void send_configuration(struct transport *transport)
 {
     const struct membership *membership = &transport->membership;
@@ -120,7 +123,10 @@ static void disconnect(struct transport *transport)
     uv_close((uv_handle_t *)&connection->pipe, on_closed);
 }
 
-/* Room for all of the frame that has begun. Without memory, libuv reports UV_ENOBUFS. */
+/*
+ * libuv's allocation callback: provide room for the whole frame that is being read. If out of
+ * memory, libuv reports UV_ENOBUFS.
+ */
 static void on_room(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 {
     struct connection *connection = (struct connection *)handle;
@@ -162,7 +168,7 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buffer)
     struct ring_frame frame;
     size_t at = 0;
     if (size < 0) {
-        disconnect(connection->transport); /* noria-group ends with its socket */
+        disconnect(connection->transport); /* noria-group exits when its socket closes */
         return;
     }
     connection->length += (size_t)size;
@@ -204,7 +210,10 @@ static void on_line(void *arg, const char *line)
     log_debug(AREA_GROUP, "corosync: %s", line);
     if (!strncmp(line, RING_FAULT, strlen(RING_FAULT)) && !*transport->fault)
         snprintf(transport->fault, sizeof(transport->fault), "%s", line + strlen(RING_FAULT));
-    /* Without rights it complains of its buffers at each start. */
+    /*
+     * Remember corosync's last error. Skip those about buffers, which an unprivileged corosync
+     * prints at every start.
+     */
     if (text && !strncmp(line, "error", 5) && !strstr(line, "buffer") && !strstr(line, "exiting"))
         snprintf(transport->last_error, sizeof(transport->last_error), "%s", text + 2);
 }
@@ -233,7 +242,10 @@ static void on_end(void *arg, const struct program_result *result)
     start_later(transport, reason);
 }
 
-/* @return Why it has not worked, or NULL. */
+/*
+ * Start noria-group and send it its key and configuration. Return NULL on success, or else the
+ * reason.
+ */
 static const char *launch(struct transport *transport)
 {
     uv_loop_t *loop = transport->again.loop;
@@ -298,7 +310,7 @@ struct transport *transport_start(uv_loop_t *loop, const struct membership *memb
 void transport_hold(struct transport *transport)
 {
     transport->held = true;
-    if (!launch(transport)) /* else the timer tries again, and reports the fault */
+    if (!launch(transport)) /* on failure the timer retries, and reports the fault */
         uv_timer_stop(&transport->again);
 }
 

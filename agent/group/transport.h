@@ -1,8 +1,8 @@
 /*
- * The transport: the agent's side of noria-group. It starts that program, starts it again when it
- * ends, and turns its frames into calls.
+ * The transport is the agent's side of the child program noria-group. It starts the program,
+ * restarts it when it exits, and turns its frames into callbacks.
  *
- * Core thread. No function here calls back before it returns.
+ * Core thread. No function here invokes a callback before it returns.
  */
 #ifndef NORIA_GROUP_TRANSPORT_H
 #define NORIA_GROUP_TRANSPORT_H
@@ -16,55 +16,67 @@
 
 struct transport;
 
-/** Who is told of the ring. */
+/** The callbacks through which the transport reports the ring's events. */
 struct transport_events {
     void (*message)(void *arg, enum ring_channel channel, uint32_t sender, const void *data,
                     size_t size);
-    /** A frame of numbers: RING_FRAME_PRESENT, RING_FRAME_RING or RING_FRAME_LINKS. */
+    /**
+     * Called for a frame whose body is numbers: RING_FRAME_PRESENT, RING_FRAME_RING or
+     * RING_FRAME_LINKS.
+     */
     void (*numbers)(void *arg, enum ring_frame_kind kind, const uint32_t *numbers, size_t count);
-    /** noria-group has ended by itself, and will be started again. @param reason A sentence. */
+    /**
+     * Called when noria-group has exited unexpectedly. It will be restarted. @param reason The
+     * cause, as a sentence.
+     */
     void (*failed)(void *arg, const char *reason);
     void *arg;
 };
 
 /**
- * Start the ring of a member.
- * @param timeout_ms As of membership_corosync_conf().
- * @return To be ended with transport_end(); NULL for want of memory.
+ * Start this member's end of the ring.
+ * @param timeout_ms See membership_corosync_conf().
+ * @return The transport, to be ended with transport_end(), or NULL if out of memory.
  */
 struct transport *transport_start(uv_loop_t *loop, const struct membership *membership,
                                   unsigned timeout_ms, const struct transport_events *events);
 
 /**
- * Start corosync at once, and keep the agent absent until transport_release(). corosync takes a
- * second to find the others, which a node that joins spends on its configuration.
- * To be called right after transport_start().
+ * Start corosync at once, but keep this agent absent from the ring until transport_release().
+ * corosync needs a second to find the other members, and a joining node uses that time to apply its
+ * configuration. Call this right after transport_start().
  */
 void transport_hold(struct transport *transport);
 
-/** End the hold, if there is one. */
+/** End the hold of transport_hold(), if there is one, so that this agent becomes present. */
 void transport_release(struct transport *transport);
 
-/** Follow another list of members or another time-out, without a restart. The key stays. */
+/** Apply a new roster or timeout without restarting the ring. The key does not change. */
 void transport_update(struct transport *transport, const struct membership *membership,
                       unsigned timeout_ms);
 
-/** Send a message. @return false: noria-group does not run, or memory has run out. */
+/** Send a message. @return false if noria-group is not running, or if out of memory. */
 bool transport_send(struct transport *transport, enum ring_channel channel, const void *data,
                     size_t size);
 
-/** End the ring, also from one of its events. No more events come. NULL is legal. */
+/**
+ * Stop the ring. This may be called from one of the transport's callbacks, and no more callbacks
+ * follow. The argument may be NULL.
+ */
 void transport_end(struct transport *transport);
 
 /**
- * Have noria-group find out whether the ring of a membership could start on this node.
- * @return As program_start().
+ * Run noria-group to check whether the ring of a membership could start on this node.
+ * @return See program_start().
  */
 struct program *transport_check(uv_loop_t *loop, const struct membership *membership,
                                 void (*done)(void *arg, const struct program_result *result),
                                 void *arg);
 
-/** What such a check has found. @return REFUSED with the reason if the ring could not start. */
+/**
+ * Interpret the result of transport_check(). @return REFUSED with the reason if the ring could not
+ * start.
+ */
 enum outcome transport_check_result(const struct program_result *result, struct error *err);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * The channel RING_FORWARD: tunnels that carry a NETCONF session to another member. Each end is a
- * stream socket, at which the NETCONF server of that member works.
+ * The ring channel RING_FORWARD, with tunnels that carry a NETCONF session to another member. Each
+ * end of a tunnel is a stream socket, which that member's NETCONF server reads and writes.
  */
 #include <arpa/inet.h>
 #include <stdlib.h>
@@ -14,24 +14,27 @@
 #define READ_SIZE 65536
 #define USER_SIZE 512
 
-/* A tunnel whose end takes nothing is closed when so much waits for it. */
+/* A tunnel is closed if this many bytes are waiting because its local end does not read. */
 #define WAITING_MAX ((size_t)256 << 20)
 
 enum packet_kind { OPEN, OPEN_FOR_ROOT, DATA, CLOSE };
 
-/* The head of a message, in network order. The user's name follows OPEN, bytes follow DATA. */
+/*
+ * The header of a message, in network byte order. After OPEN comes the user's name, and after DATA
+ * come the session's bytes.
+ */
 struct head {
     uint32_t kind, to;
-    uint32_t opener, number; /* which tunnel */
+    uint32_t opener, number; /* together they identify the tunnel */
 };
 
 struct group_tunnel {
-    uv_pipe_t pipe; /* first */
+    uv_pipe_t pipe; /* must be the first member */
     uv_shutdown_t shutdown;
     struct group_tunnel *next;
     struct group *group;
     uint32_t peer, opener, number;
-    struct head head; /* room for it before what is read */
+    struct head head; /* directly precedes 'input', so that both are sent as one message */
     char input[READ_SIZE];
 };
 
@@ -76,7 +79,10 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buffer)
         end(tunnel);
 }
 
-/* @param fd Taken. @return NULL: there is no room for one more. */
+/*
+ * Create a tunnel on the socket 'fd', and take ownership of the socket. Return NULL if there is no
+ * room for another tunnel.
+ */
 static struct group_tunnel *begin(struct group *group, int fd, uint32_t peer, uint32_t opener,
                                   uint32_t number)
 {
@@ -202,7 +208,7 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
         accept_tunnel(group, sender, &head, body, size);
     else if (tunnel && head.kind == DATA && !pass_on(tunnel, body, size))
         end(tunnel);
-    /* What waits is written first; the server then closes its end. */
+    /* Shut down after the queued data have been written. The NETCONF server then closes its end. */
     else if (tunnel && head.kind == CLOSE && uv_is_writable((uv_stream_t *)&tunnel->pipe))
         uv_shutdown(&tunnel->shutdown, (uv_stream_t *)&tunnel->pipe, NULL);
 }

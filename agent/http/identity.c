@@ -14,7 +14,7 @@
 #include "base/file.h"
 #include "base/path_probe.h"
 
-#define FILE_MAX 1048576 /* octets of a certificate with those of its issuers */
+#define FILE_MAX 1048576 /* the maximum bytes of a certificate with its chain */
 #define SECOND INT64_C(1000000000)
 
 bool identity_stamp(const struct identity_files *files, struct identity_stamp *stamp)
@@ -53,7 +53,10 @@ static char *read_text(const char *path, const char *node, const char *name, str
     return text;
 }
 
-/* A key with a password cannot be used: there is nobody to ask. */
+/*
+ * OpenSSL's password callback. It rejects encrypted keys, because there is nobody to ask for the
+ * password.
+ */
 static int no_password(char *password, int size, int writing, void *arg)
 {
     return -1;
@@ -81,7 +84,10 @@ static bool fits(const char *certificate, const char *key)
     return same;
 }
 
-/* @return To be freed, also after a failure. */
+/*
+ * Read the client CA file, and check that it holds a certificate. The caller frees the result, even
+ * after a failure.
+ */
 static char *read_client_ca(const struct identity_files *files, struct error *err)
 {
     char *text = read_text(files->client_ca, files->node, "client-ca", err);

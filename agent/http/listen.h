@@ -1,5 +1,6 @@
 /*
- * The socket of an HTTP server. The agent opens it, as that may need rights. Core thread.
+ * Opens the listening socket of an HTTP server. The agent does this instead of the server's
+ * process, because binding may need privileges. Core thread.
  */
 #ifndef NORIA_HTTP_LISTEN_H
 #define NORIA_HTTP_LISTEN_H
@@ -7,8 +8,8 @@
 #include <stdint.h>
 
 /**
- * Listen at an address, also at a virtual one that comes to this node later.
- * @return A socket that does not block, to be closed; -1 with errno.
+ * Listen on an address. It may be a virtual address that this node does not have yet.
+ * @return A non-blocking socket that the caller closes, or -1 with errno set.
  */
 int http_listen(const char *text, uint16_t port);
 

@@ -12,21 +12,22 @@
 #include "base/log.h"
 
 #define KNOWN 64
-#define CREDENTIALS_MAX 512 /* octets of a name and its password */
-#define DIGEST 32           /* octets of SHA-256 */
+#define CREDENTIALS_MAX 512 /* the maximum bytes of an encoded name and password */
+#define DIGEST 32           /* the bytes of a SHA-256 digest */
 #define LIFETIME_NS UINT64_C(300000000000)
 
-/* A login that was right. */
+/* A cached successful login. */
 struct known {
     unsigned char digest[DIGEST];
-    struct entry *user; /* As it was then: one reference; NULL: the place is free. */
-    uint64_t since;     /* uv_hrtime() */
+    /* The user's entry at the time of the login, with one reference; NULL if the slot is free. */
+    struct entry *user;
+    uint64_t since; /* The time of the login, from uv_hrtime(). */
 };
 
 struct logins {
     unsigned char secret[DIGEST];
-    uv_mutex_t lock; /* Guards what follows. */
-    size_t next;     /* The place that is used next. */
+    uv_mutex_t lock; /* Protects the members below. */
+    size_t next;     /* The slot that is overwritten next. */
     struct known known[KNOWN];
 };
 
@@ -50,7 +51,7 @@ bool logins_decode(const char *base64, char **user, char **password)
     unsigned char *plain = length <= CREDENTIALS_MAX ? malloc(length + 4) : NULL;
     int size = plain ? EVP_DecodeBlock(plain, (const unsigned char *)base64, (int)length) : -1;
     while (size > 0 && length && base64[length - 1] == '=') {
-        size--; /* it counts the padding */
+        size--; /* EVP_DecodeBlock() counts the padding */
         length--;
     }
     if (size > 0)

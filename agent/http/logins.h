@@ -1,36 +1,43 @@
 /*
- * Users who have logged in by HTTP, whose clients give the password with each request.
+ * A cache of successful HTTP logins, whose clients send the password with each request.
  *
- * A password's hash takes its time by design, so passwords that were right are remembered for some
- * minutes, as digests with a secret of this server, until the user is changed. Any thread.
+ * Hashing a password is slow by design, so correct passwords are cached for a few minutes, or until
+ * the user's configuration changes. The cache holds only digests, keyed with a secret of this
+ * server. Any thread.
  */
 #ifndef NORIA_HTTP_LOGINS_H
 #define NORIA_HTTP_LOGINS_H
 
 #include "agent/core/agent.h"
 
-/** What is remembered. */
+/** The cache of successful logins. */
 struct logins;
 
 /**
- * Take name and password out of the text behind "Basic " (RFC 7617).
- * @param[out] user To be freed; it holds the password, too.
- * @return false: the text has none.
+ * Decode the user name and password from the base64 text after "Basic " (RFC 7617).
+ * @param[out] user The caller frees it. The same allocation holds the password.
+ * @return false if the text is malformed.
  */
 bool logins_decode(const char *base64, char **user, char **password);
 
-/** Begin. @return To be ended with logins_free(); NULL: no memory, or no secret. */
+/**
+ * Create an empty cache. @return The cache, to be freed with logins_free(), or NULL if memory or
+ * random numbers are unavailable.
+ */
 struct logins *logins_new(void);
 
-/** Whether a password is remembered as right. Takes no time. */
+/** Whether the cache knows this password to be correct. This call is fast. */
 bool logins_know(struct logins *logins, struct agent *agent, const char *user,
                  const char *password);
 
-/** Whether a password is right, which is logged and remembered. Takes its time. */
+/**
+ * Check a password, log the result, and cache a success. This call is slow unless the password is
+ * cached.
+ */
 bool logins_check(struct logins *logins, struct agent *agent, const char *user,
                   const char *password, const char *host);
 
-/** Forget all; NULL is legal. */
+/** Wipe and free the cache. The argument may be NULL. */
 void logins_free(struct logins *logins);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * Delivery: one message, by a program of this node or by SMTP. Blocks; the mailer's thread.
+ * Delivers one e-mail, through a local program or by SMTP. This blocks, so it runs on the mailer's
+ * thread.
  */
 #ifndef NORIA_MAIL_DELIVERY_H
 #define NORIA_MAIL_DELIVERY_H
@@ -8,23 +9,23 @@
 
 #include "agent/mail/settings.h"
 
-/** Room for what went wrong, with its ending zero. */
+/** The buffer size for an error message, including the NUL. */
 #define MAIL_ERROR_SIZE 256
 
-/** What became of a message. */
+/** The result of trying to deliver a message. */
 enum mail_result {
     MAIL_SENT,
-    MAIL_LATER,   /**< It could not be sent now. */
-    MAIL_REFUSED, /**< It never will be. */
+    MAIL_LATER,   /**< A temporary failure. */
+    MAIL_REFUSED, /**< A permanent failure. */
 };
 
 /**
  * Send a message.
- * @param addresses Who gets it, ended by NULL.
- * @param message As SMTP has it (mail_message()).
- * @param hurry Once it is true, the sending is to end within a moment.
- * @param[in,out] error "" before; what went wrong, for a person. Of a message that was sent: that
- * not all get it, or "".
+ * @param addresses The recipients' addresses, ended by NULL.
+ * @param message The message in SMTP's format (mail_message()).
+ * @param hurry Once this flag is true, the delivery must end promptly.
+ * @param[in,out] error Must be "" on entry. It gets a description of any failure. After MAIL_SENT
+ *     it is "", or says that some addresses did not get the message.
  */
 enum mail_result mail_deliver(const struct mail_settings *settings, char *const *addresses,
                               const char *message, const atomic_bool *hurry,

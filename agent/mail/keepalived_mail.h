@@ -1,7 +1,8 @@
 /*
- * KEEPALIVED-MIB: who is told of what by e-mail, for the tables that show it.
+ * Provides the columns of KEEPALIVED-MIB that show which events are reported by e-mail.
  *
- * It is configured beside what their rows are made from. On the SNMP thread.
+ * The e-mail settings are not part of the entries from which the tables' rows are made, so they are
+ * read separately. On the SNMP thread.
  */
 #ifndef NORIA_SNMP_KEEPALIVED_MAIL_H
 #define NORIA_SNMP_KEEPALIVED_MAIL_H
@@ -9,13 +10,18 @@
 #include "agent/datastore/snapshot.h"
 #include "agent/mib/value.h"
 
-/** As in struct snmp_table: what the functions below, and the mail group, go by. */
+/**
+ * The 'look' callback of struct snmp_table. It loads the e-mail settings that the functions below
+ * and the MIB's mail group use.
+ */
 void keepalived_mail_look(const struct schema *schema, const struct snapshot *running);
 
-/** Whether somebody is told of a virtual server's quorum: enabled(1), disabled(2). */
+/** Get whether e-mail is sent about a virtual server's quorum, as enabled(1) or disabled(2). */
 bool keepalived_mail_of_quorum(const struct lyd_node *virtual_server, struct snmp_value *value);
 
-/** The same of a real server, or a sorry server. */
+/**
+ * Get whether e-mail is sent about a real server or a sorry server, as enabled(1) or disabled(2).
+ */
 bool keepalived_mail_of_server(const struct lyd_node *server, struct snmp_value *value);
 
 #endif

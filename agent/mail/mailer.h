@@ -1,8 +1,8 @@
 /*
- * The mailer: gathers events for each recipient, and sends what has been gathered.
+ * The mailer collects events for each recipient, and sends them by e-mail.
  *
- * It has a thread of its own, which may wait for mail servers; it holds nobody up. Functions here
- * belong to the core thread, unless they say otherwise.
+ * It has a thread of its own, so waiting for mail servers delays nobody else. These functions are
+ * for the core thread, unless their comment says otherwise.
  */
 #ifndef NORIA_MAIL_MAILER_H
 #define NORIA_MAIL_MAILER_H
@@ -12,27 +12,34 @@
 struct agent;
 struct mailer;
 
-/** How it gets along. */
+/** The mailer's statistics. */
 struct mailer_figures {
     uint32_t waiting, sent, failed;
-    int64_t last_sent;                /**< Nanoseconds since 1970 UTC; 0: never. */
-    char last_error[MAIL_ERROR_SIZE]; /**< Or "". */
+    int64_t last_sent; /**< Nanoseconds since 1970 UTC, or 0 if nothing has been sent. */
+    char last_error[MAIL_ERROR_SIZE]; /**< "" if there is none. */
 };
 
-/** Begin. @param settings One reference is taken. @return NULL for want of resources. */
+/**
+ * Start the mailer and its thread.
+ * @param settings The function takes over one reference.
+ * @return NULL if out of resources.
+ */
 struct mailer *mailer_new(struct agent *agent, struct mail_settings *settings);
 
 /**
- * Have it work by other settings from now on.
- * @param settings One reference is taken.
- * @return The settings of before, with one reference.
+ * Replace the mailer's settings.
+ * @param settings The function takes over one reference.
+ * @return The previous settings, with one reference.
  */
 struct mail_settings *mailer_exchange(struct mailer *mailer, struct mail_settings *settings);
 
-/** How it gets along. Any thread. */
+/** Read the mailer's statistics. Any thread. */
 void mailer_read(struct mailer *mailer, struct mailer_figures *figures);
 
-/** Send what has been gathered, if that can be done within a moment, and end. NULL is legal. */
+/**
+ * Send the collected events if that can be done quickly, then stop and free the mailer. The
+ * argument may be NULL.
+ */
 void mailer_free(struct mailer *mailer);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * Messages: what is told of events, and what of it becomes one e-mail (RFC 5322).
+ * Puts events into words, and composes e-mails from them (RFC 5322).
  *
- * A digest gathers what is to be told to one recipient; a message is made of it. Functions of
- * values, without a clock of their own; any thread.
+ * A digest collects the events for one recipient, and becomes one message. The functions depend
+ * only on their arguments, and do not read the clock. Any thread.
  */
 #ifndef NORIA_MAIL_MESSAGE_H
 #define NORIA_MAIL_MESSAGE_H
@@ -12,46 +12,47 @@
 
 #include "agent/mail/settings.h"
 
-/** Lines of a message at most; the rest is counted. */
+/** The maximum number of lines in a message. Further events are only counted. */
 #define MAIL_LINES_MAX 500
 
-/** What is to be told to one recipient. {0}: nothing. */
+/** The events collected for one recipient. {0} is an empty digest. */
 struct mail_digest {
-    char *lines;       /**< Or NULL. Owned. */
-    size_t size;       /**< Of the lines, without the ending zero. */
-    unsigned count;    /**< Events, also those that have no line. */
-    uint64_t lost;     /**< Events that were missed. */
-    unsigned down, up; /**< Real servers that went down, that came up. */
-    unsigned quorums;  /**< Quorums that were lost. */
-    char *first;       /**< What the first event says. Owned. */
-    int64_t since;     /**< When that was, in nanoseconds since 1970 UTC. */
-    bool reminder;     /**< It tells what is still so, and not what happened. */
+    char *lines;       /**< One line for each event, or NULL. Owned. */
+    size_t size;       /**< The length of 'lines', without the NUL. */
+    unsigned count;    /**< The number of events, including those that have no line. */
+    uint64_t lost;     /**< The number of events that were missed. */
+    unsigned down, up; /**< The numbers of real servers that went down and came up. */
+    unsigned quorums;  /**< The number of lost quorums. */
+    char *first;       /**< The text of the first event. Owned. */
+    int64_t since;     /**< The time of the first event, in nanoseconds since 1970 UTC. */
+    bool reminder;     /**< True for a reminder of active alarms, false for new events. */
 };
 
-/** What kind of event a notification is; 0: none that may be told of. */
+/** Return the enum mail_kind of a notification, or 0 if it is never sent by e-mail. */
 unsigned mail_kind_of(const struct lyd_node *event);
 
 /** Whether a recipient wants to know of an event. */
 bool mail_wants(const struct mail_recipient *recipient, const struct lyd_node *event);
 
 /**
- * What an event says, in words and on one line.
- * @param about What the operator has written about its virtual server, or NULL.
- * @return To be freed; NULL for want of memory.
+ * Describe an event in words, on one line.
+ * @param about The operator's description of the virtual server that the event concerns, or NULL.
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *mail_words(const struct lyd_node *event, const char *about);
 
 /**
- * Add an event that a recipient wants to know of.
- * @param about As of mail_words().
+ * Add an event to a recipient's digest.
+ * @param about See mail_words().
  * @param time In nanoseconds since 1970 UTC.
  */
 void mail_digest_add(struct mail_digest *digest, const struct lyd_node *event, const char *about,
                      int64_t time);
 
 /**
- * Add a line of other words.
- * @param words Taken; made one line here. NULL: it is only counted.
+ * Add a line of arbitrary text to a digest.
+ * @param words The function takes ownership, and joins the text into one line. If NULL, the item is
+ *     only counted.
  * @param time In nanoseconds since 1970 UTC.
  */
 void mail_digest_add_words(struct mail_digest *digest, char *words, int64_t time);
@@ -60,9 +61,9 @@ void mail_digest_add_words(struct mail_digest *digest, char *words, int64_t time
 void mail_digest_clear(struct mail_digest *digest);
 
 /**
- * The message of a digest, with line ends as SMTP has them.
- * @param now For its date and its identity, in nanoseconds since 1970 UTC.
- * @return To be freed; NULL for want of memory.
+ * Compose the e-mail for a digest, with SMTP's line endings.
+ * @param now The time for the message's date and id, in nanoseconds since 1970 UTC.
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *mail_message(const struct mail_settings *settings, const struct mail_recipient *recipient,
                    const struct mail_digest *digest, int64_t now);

@@ -8,10 +8,13 @@
 
 #include "base/offload.h"
 
-/* Enough for the third name server, if the first two are silent. */
+/* Long enough to reach the third name server if the first two do not answer. */
 #define RESOLVER_MS 15000
 
-/* "localhost.localdomain" is what /etc/hosts may have where nobody has given a name. */
+/*
+ * Whether a host name has a real domain. "localhost.localdomain" does not count; /etc/hosts may
+ * have it if nobody has named the host.
+ */
 static bool has_domain(const char *name)
 {
     const char *dot = strchr(name, '.');
@@ -19,7 +22,7 @@ static bool has_domain(const char *name)
            strlen(name) < MAIL_NODE_NAME_SIZE;
 }
 
-/* On a helper thread. */
+/* Replace a host name with its canonical name if that has a domain. Runs on a helper thread. */
 static void add_domain(const char *subject, void *name)
 {
     const struct addrinfo hints = {.ai_flags = AI_CANONNAME, .ai_socktype = SOCK_STREAM};

@@ -1,5 +1,5 @@
 /*
- * The name by which mail servers are to know this node.
+ * Finds the name by which this node identifies itself to mail servers.
  */
 #ifndef NORIA_MAIL_NODE_NAME_H
 #define NORIA_MAIL_NODE_NAME_H
@@ -7,16 +7,16 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 
-/** Room for a name, with its ending zero. */
+/** The buffer size for the node's name, including the NUL. */
 #define MAIL_NODE_NAME_SIZE 256
 
 /**
- * The host name with its domain, as hostname(1) finds it for --fqdn: many mail servers refuse a
- * sender without one (RFC 5321, 2.3.5). It may ask a name server, and wait for it: the e-mail
- * thread alone.
- * @param[out] name The host name alone if no domain is found.
- * @param hurry Ends the wait once it is true.
- * @return Whether it has a domain.
+ * Find the fully qualified host name, as hostname --fqdn does. Many mail servers refuse a sender
+ * without a domain (RFC 5321, 2.3.5). This may block on a name server, so call it only on the
+ * e-mail thread.
+ * @param[out] name Is the plain host name if no domain is found.
+ * @param hurry Once this flag is true, the wait ends.
+ * @return Whether the name has a domain.
  */
 bool mail_node_name(char name[MAIL_NODE_NAME_SIZE], const atomic_bool *hurry);
 

@@ -1,8 +1,8 @@
 /*
- * Reminders: what is still wrong, for a recipient who wants to be told again and again.
+ * Reminders are periodic e-mails about what is still wrong, for recipients who ask for them.
  *
- * What is wrong now is in the list of alarms, also over a restart of the agent. Functions of
- * values; any thread.
+ * They are made from the list of alarms, which survives a restart of the agent. The functions
+ * depend only on their arguments. Any thread.
  */
 #ifndef NORIA_MAIL_REMINDER_H
 #define NORIA_MAIL_REMINDER_H
@@ -11,15 +11,15 @@
 #include "agent/mail/message.h"
 
 /**
- * Whether a recipient is to be reminded of an alarm: it is active, and of what its changes are told
- * to the recipient.
+ * Whether a recipient should be reminded of an alarm. The alarm must be active, and must be of a
+ * category and virtual server that the recipient gets e-mail about.
  */
 bool mail_reminds_of(const struct mail_recipient *recipient, const struct alarm *alarm);
 
 /**
- * Add the alarms that a recipient is to be reminded of to an empty digest, which becomes that of a
+ * Fill an empty digest with the alarms that a recipient should be reminded of, and mark it as a
  * reminder.
- * @return Whether there were any.
+ * @return Whether there were any such alarms.
  */
 bool mail_digest_remind(struct mail_digest *digest, const struct mail_recipient *recipient,
                         struct alarm *const *alarms, size_t count);

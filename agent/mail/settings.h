@@ -1,7 +1,8 @@
 /*
- * Settings: what /noria-mail:mail asks for, in the form that the mailer works with.
+ * The settings of /noria-mail:mail, in the form that the mailer uses.
  *
- * Made on the core thread and constant from then on; any thread may read them.
+ * They are made on the core thread and are constant from then on, so any thread may read them. The
+ * exception is the names that mail_settings_find_names() fills in on the e-mail thread.
  */
 #ifndef NORIA_MAIL_SETTINGS_H
 #define NORIA_MAIL_SETTINGS_H
@@ -13,58 +14,61 @@
 #include "agent/datastore/snapshot.h"
 #include "agent/event/mail_topic.h"
 
-/** What a recipient is told who asks for nothing. */
+/** The categories of events for a recipient who has not chosen any. */
 #define MAIL_DEFAULT (MAIL_REAL_SERVER | MAIL_QUORUM | MAIL_VRRP | MAIL_SELF_TEST)
 
-/** Somebody who is told. */
+/** A recipient of e-mail. */
 struct mail_recipient {
     char *name;       /**< Owned. */
     char **addresses; /**< Ended by NULL. Owned. */
     unsigned kinds;   /**< Bits of enum mail_kind. */
-    char **servers;   /**< Virtual servers, ended by NULL; none: all. Owned. */
-    unsigned remind;  /**< Seconds from one reminder to the next; 0: none. */
+    /** The virtual servers of interest, ended by NULL; an empty list means all. Owned. */
+    char **servers;
+    unsigned remind; /**< Seconds between reminders; 0 means no reminders. */
 };
 
-/** Whether a connection is secured. */
+/** How an SMTP connection uses TLS. */
 enum mail_tls { MAIL_TLS_NONE, MAIL_TLS_STARTTLS, MAIL_TLS_IMMEDIATE };
 
-/** All settings, counted by reference. Texts are owned. */
+/** All e-mail settings. The struct is reference-counted, and owns its strings. */
 struct mail_settings {
     atomic_uint refs;
-    char *from;              /**< The sender; NULL: it is still to be found. */
-    char *helo;              /**< What the node calls itself to a mail server; NULL: the same. */
-    bool named;              /**< Neither is to be looked for (again). */
-    bool own_from, own_helo; /**< They are configured. */
+    char *from; /**< The sender's address; NULL until mail_settings_find_names() has found it. */
+    /** The node's name in SMTP's greeting; NULL until mail_settings_find_names() has found it. */
+    char *helo;
+    bool named; /**< The node's full name has been found, so no further lookup is needed. */
+    bool own_from, own_helo; /**< Whether 'from' and 'helo' are configured explicitly. */
     char *node;              /**< Name of this node in subjects. */
     unsigned delay;          /**< Seconds. */
-    bool smtp;               /**< By SMTP, else by a program. */
+    bool smtp;               /**< True to send by SMTP, false to use a program. */
     char *program;
-    char *url; /**< Of the mail server, as libcurl has it, without helo. */
+    char *url; /**< The mail server's URL for libcurl, without the helo name. */
     enum mail_tls tls;
     bool verify;
-    char *ca_file, *username, *password_file; /**< Or NULL. */
+    char *ca_file, *username, *password_file; /**< Each may be NULL. */
     unsigned timeout;                         /**< Seconds. */
-    size_t recipient_count;                   /**< 0 where e-mail is off. */
+    size_t recipient_count;                   /**< 0 if e-mail is turned off. */
     struct mail_recipient *recipients;        /**< Owned. */
 };
 
 /**
- * The settings that a snapshot asks for.
- * @param[out] settings With one reference.
+ * Read the e-mail settings from a snapshot.
+ * @param[out] settings Gets the settings, with one reference.
  */
 enum outcome mail_settings_new(const struct schema *schema, const struct snapshot *snapshot,
                                struct mail_settings **settings, struct error *err);
 
 /**
- * Find the node's name (node_name.h) where the sender or the name for the server is not configured;
- * again, while none with a domain was found. The e-mail thread, before it uses either.
+ * Derive the sender and the helo name from the node's name (node_name.h), unless they are
+ * configured. Each call repeats the lookup until it has found a name with a domain. Call it on the
+ * e-mail thread, before using either name.
  */
 void mail_settings_find_names(struct mail_settings *settings, const atomic_bool *hurry);
 
-/** One more reference. @return The settings. */
+/** Take another reference to the settings, and return them. */
 struct mail_settings *mail_settings_ref(struct mail_settings *settings);
 
-/** Give a reference back; NULL is legal. */
+/** Release a reference. The argument may be NULL. */
 void mail_settings_unref(struct mail_settings *settings);
 
 #endif

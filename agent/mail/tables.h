@@ -1,5 +1,5 @@
 /*
- * The MIB tables of e-mail: one file each, all data.
+ * The MIB tables for e-mail. Each is plain data in a file of its own.
  */
 #ifndef NORIA_MAIL_MIB_TABLES_H
 #define NORIA_MAIL_MIB_TABLES_H

@@ -1,5 +1,5 @@
 /*
- * Figures of the agent itself.
+ * The metrics of the agent itself.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -29,7 +29,7 @@ static double count_descriptors(void)
     return count < 0 ? METRIC_ABSENT : metric_whole((uint64_t)count);
 }
 
-/* The second number of /proc/self/statm: pages in memory. */
+/* Return the resident memory in bytes. The second number in /proc/self/statm gives it in pages. */
 static double resident_memory(void)
 {
     char *text = proc_file_read("/proc/self/statm");

@@ -22,16 +22,16 @@
 #include "base/log.h"
 
 #define METRICS "/noria-metrics:metrics"
-#define INTERVAL_MS 5000 /* between looks at the server */
+#define INTERVAL_MS 5000 /* the interval between checks of the HTTP server */
 #define SAMPLING_SECONDS 10
 
-/* The part's data. */
+/* The state of the metrics part. */
 struct metrics {
     struct backend *backend;
-    struct metrics_settings *settings; /* In force. Owned. */
-    struct metrics_server *server;     /* Or NULL. */
-    struct metrics_server *retired;    /* The one with the certificate before, or NULL. */
-    struct exchanges *exchanges;       /* With noria-http, from the first server on; or NULL. */
+    struct metrics_settings *settings; /* The settings in effect. Owned. */
+    struct metrics_server *server;     /* May be NULL. */
+    struct metrics_server *retired;    /* The previous server with the old certificate, or NULL. */
+    struct exchanges *exchanges; /* The link to noria-http; NULL until a server is first opened. */
     struct thresholds *thresholds;
     struct own_commands *own;
     uv_timer_t timer;
@@ -60,7 +60,10 @@ static void close_server(struct metrics *metrics)
     close_one(&metrics->server);
 }
 
-/* Who never serves has no process for it. */
+/*
+ * Open the HTTP server if it is enabled. noria-http is started only then, so a node that never
+ * serves metrics has no such process.
+ */
 static enum outcome open_server(struct metrics *metrics, struct error *err)
 {
     if (!metrics->settings->enabled)
@@ -71,7 +74,10 @@ static enum outcome open_server(struct metrics *metrics, struct error *err)
     return metrics_server_open(metrics->exchanges, metrics->settings, &metrics->server, err);
 }
 
-/* A server that cannot be opened keeps the reason that begin_server() has given. */
+/*
+ * Report the part as up or down. If the server could not be opened, keep the reason that
+ * begin_server() has reported.
+ */
 static void report_status(struct metrics *metrics)
 {
     if (metrics->settings->enabled && !metrics->server)
@@ -97,7 +103,7 @@ static void begin_server(struct metrics *metrics)
     error_clear(&err);
 }
 
-/* Take a renewed certificate into use. */
+/* Switch to a new server if the certificate has been renewed. */
 static void renew_server(struct metrics *metrics)
 {
     struct error err = {0};
@@ -115,7 +121,10 @@ static void renew_server(struct metrics *metrics)
     error_clear(&err);
 }
 
-/* An address that could not be had is tried again. */
+/*
+ * Check the server periodically: pick up a renewed certificate, or retry an address that could not
+ * be bound.
+ */
 static void look_after_server(uv_timer_t *timer)
 {
     struct metrics *metrics = timer->data;
@@ -163,7 +172,7 @@ struct own_commands *metrics_own_commands(struct agent *agent)
     return agent->metrics->own;
 }
 
-/* The part. */
+/* The callbacks of backend_ops. */
 
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
@@ -183,7 +192,10 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     return DONE;
 }
 
-/* A plan is the settings that are not in force: first the next ones, then those of before. */
+/*
+ * The plan holds the settings that are not in effect: the new ones before apply, and the old ones
+ * after it.
+ */
 static void prepare(struct backend *backend, struct backend_step *step)
 {
     enum outcome outcome = thresholds_check(backend->agent, step->changes->after, &step->error);
@@ -202,7 +214,10 @@ static void exchange(struct metrics *metrics, struct backend_step *step)
     step->plan = settings;
 }
 
-/* Of two servers at one port, the first must be closed before the second is opened. */
+/*
+ * Apply or revert by swapping the settings. The old server is closed before the new one is opened,
+ * because both may use the same port.
+ */
 static void swap(struct backend *backend, struct backend_step *step)
 {
     struct metrics *metrics = backend->data;
@@ -223,7 +238,10 @@ static void swap(struct backend *backend, struct backend_step *step)
     step_done(step, outcome);
 }
 
-/* Follow what is running when the transaction has ended: it may have been taken back. */
+/*
+ * Update the sampler and the custom commands from running. This runs after the transaction has
+ * ended, because it may have been rolled back.
+ */
 static void follow_running(void *arg)
 {
     struct agent *agent = arg;

@@ -8,19 +8,26 @@
 
 struct own_commands;
 
-/** The part. */
+/** The backend_ops of the metrics part. */
 extern const struct backend_ops metrics_backend;
 
 /**
- * Begin to serve metrics, if that is configured. An address that cannot be had is tried again.
- * Core thread, when all backends have started, whose figures are read from then on.
+ * Start sampling metrics, and serve them if that is configured. If the address cannot be bound,
+ * binding is retried. Core thread. Call it after all backends have started, because their metrics
+ * are read from then on.
  */
 void metrics_start(struct agent *agent);
 
-/** The operator's commands that give numbers. Any thread, while sources are read. */
+/**
+ * Return the set of commands by which the operator defines custom metrics. Any thread, while
+ * sources are being read.
+ */
 struct own_commands *metrics_own_commands(struct agent *agent);
 
-/** End it, and wait for readings under way. Core thread, before any backend is stopped. */
+/**
+ * Stop sampling and serving metrics, and wait for reads in progress. Core thread. Call it before
+ * any backend is stopped.
+ */
 void metrics_stop(struct agent *agent);
 
 #endif

@@ -1,7 +1,7 @@
 /*
- * The page /events: a stream that says when the state has changed (server-sent events), so that the
- * status page is read again. It tells nothing else, so it is the same for all users: noria-http
- * sends it to all browsers that follow, whenever the agent tells it of a change.
+ * The page /events is a stream of server-sent events that tells browsers when to reload the status
+ * page. It says only that the state has changed, so it is the same for all users. Whenever the
+ * agent reports a change, noria-http sends it to all connected browsers.
  */
 #include <poll.h>
 #include <stdlib.h>
@@ -13,16 +13,16 @@
 #include "agent/metrics/http_messages.h"
 #include "agent/metrics/pages.h"
 
-#define QUIET_MS 15000 /* after which readers are told all the same: rates and ages change, too */
-#define REST_MS 1000   /* between two messages */
+#define QUIET_MS 15000 /* notify at least this often, because rates and ages also change */
+#define REST_MS 1000   /* the minimum time between two messages */
 
 struct follower {
     struct exchanges *exchanges;
     uv_thread_t thread;
-    int wake; /* An eventfd: events have come, or it is ending. */
+    int wake; /* An eventfd, signalled for new events and for shutdown. */
     struct event_subscriber *subscriber;
-    uv_mutex_t lock; /* Guards ending. */
-    uv_cond_t stop;  /* Ends a rest. */
+    uv_mutex_t lock; /* Protects 'ending'. */
+    uv_cond_t stop;  /* Interrupts the pause between two messages. */
     bool ending;
 };
 
@@ -62,7 +62,7 @@ static bool answer(const struct page_request *request, struct page_answer *answe
     return true;
 }
 
-/* The start and the end. */
+/* Start and stop. */
 
 static void follower_free(struct follower *follower)
 {
@@ -100,7 +100,7 @@ static void end(void *data)
     uv_cond_signal(&follower->stop);
     uv_mutex_unlock(&follower->lock);
     if (write(follower->wake, &one, sizeof(one)) < 0) {
-        /* It is awake already. */
+        /* The thread has already been woken. */
     }
     uv_thread_join(&follower->thread);
     follower_free(follower);

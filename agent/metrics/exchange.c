@@ -22,40 +22,43 @@
 #include "base/log.h"
 
 #define METRICS "/noria-metrics:metrics"
-#define LOGINS_MOST 64  /* passwords that wait to be checked */
-#define PAGES_MOST 2048 /* requests that wait for a page */
-#define FULL_MS 1000    /* how long the process may take nothing before answers are lost */
+#define LOGINS_MOST 64  /* the most passwords that may wait to be checked */
+#define PAGES_MOST 2048 /* the most requests that may wait for a slow page */
+#define FULL_MS 1000    /* how long to wait for noria-http to read before a reply is dropped */
 
 struct exchanges {
     struct agent *agent;
     struct companion *process;
-    bool silent; /* The process takes no messages. */
-    int socket;  /* Its own. */
-    int stop;    /* An eventfd that ends the thread that hears it. */
+    bool silent; /* noria-http has stopped accepting messages. */
+    int socket;  /* The socket to noria-http. */
+    int stop;    /* An eventfd that stops the thread that reads 'socket'. */
     uv_thread_t thread;
     struct logins *logins;
-    struct worker *checker, *slow; /* Of passwords, and of pages that take their time. */
-    void *data[PAGES_MAX];         /* Of each page. */
-    uv_mutex_t quick;              /* Held for one of the other pages. */
-    uv_mutex_t lock;               /* Guards the sites. */
+    struct worker *checker, *slow; /* The threads for password checks and for slow pages. */
+    void *data[PAGES_MAX];         /* Each page's private data. */
+    uv_mutex_t quick;              /* Held while a fast page is made. */
+    uv_mutex_t lock;               /* Protects the list of sites. */
     struct site *sites;
     int64_t last; /* The number of the last site. */
 };
 
-/* A request. It is one thread's at a time. */
+/* One HTTP request. Only one thread at a time uses it. */
 struct exchange {
     struct exchanges *all;
     int64_t number;
     struct page_request request;
     const struct page *page;
-    char *user, *password; /* Owned, in one piece. */
+    char *user, *password; /* Owned; both are in one allocation. */
     const char *texts[HTTP_ASK_TEXTS];
-    char copy[]; /* Of the texts. */
+    char copy[]; /* The storage for 'texts'. */
 };
 
 /* Answers. */
 
-/* The process takes what it is sent at once, unless it hangs. */
+/*
+ * Send a message to noria-http. It normally reads at once, so give up after FULL_MS, which means
+ * that it hangs.
+ */
 static void send_message(const struct exchanges *all, const struct ipc_message *message)
 {
     struct pollfd room = {.fd = all->socket, .events = POLLOUT};
@@ -93,7 +96,7 @@ static void send_answer(const struct exchanges *all, int64_t number,
     send_message(all, &message);
 }
 
-/* Answer a request, and forget it. */
+/* Send the reply to a request, and free the request. */
 static void end_exchange(struct exchange *exchange, const struct page_answer *answer)
 {
     send_answer(exchange->all, exchange->number, answer);
@@ -102,7 +105,11 @@ static void end_exchange(struct exchange *exchange, const struct page_answer *an
     exchange_free(exchange);
 }
 
-/* @param header A header with its value, or NULL. @param text Static. */
+/*
+ * End a request with a short text reply.
+ * @param header,value An extra header and its value, or NULL.
+ * @param text A static string.
+ */
 static void end_with_note(struct exchange *exchange, unsigned status, const char *header,
                           const char *value, const char *text)
 {
@@ -123,7 +130,7 @@ static void ask_for_login(struct exchange *exchange)
                       "Log in as a user of the agent, or give the token as the password.\n");
 }
 
-/* Go on with a request on another thread. */
+/* Continue a request on a worker thread. */
 static void hand_over(struct exchange *exchange, struct worker *worker, void (*function)(void *arg))
 {
     if (!worker_post(worker, function, exchange))
@@ -154,9 +161,12 @@ static void give_page(struct exchange *exchange)
     uv_mutex_unlock(&all->quick);
 }
 
-/* Who asks. */
+/* Authenticating the client. */
 
-/* All of both is looked at, so that the time taken tells nothing of the token. */
+/*
+ * Compare a client's secret with the token. The loop never stops early, so that the time taken
+ * reveals nothing about the token.
+ */
 static bool is_same(const char *given, const char *token)
 {
     size_t length = strlen(token), other = strlen(given);
@@ -166,7 +176,7 @@ static bool is_same(const char *given, const char *token)
     return !differs;
 }
 
-/* Metrics are for those who may read them by NETCONF. */
+/* Whether a user may fetch the metrics. This needs the same right as reading them by NETCONF. */
 static bool may_scrape(struct agent *agent, const char *user)
 {
     struct access access = {0};
@@ -211,10 +221,10 @@ static bool is_this_node(const char *host)
                                                  : false;
 }
 
-/* What holds for a client where it has come in. */
+/* What applies to a client on the site through which it has connected. */
 struct door {
-    bool open, secure; /* The site is there; its connections are encrypted. */
-    bool token, given; /* There is a token, and the client has given it. */
+    bool open, secure; /* The site exists; its connections are encrypted. */
+    bool token, given; /* A token is configured; the client has given it. */
 };
 
 static struct door find_door(struct exchanges *all, int64_t number, const char *given)
@@ -231,7 +241,10 @@ static struct door find_door(struct exchanges *all, int64_t number, const char *
     return door;
 }
 
-/* Find out who asks, and go on when that is known. */
+/*
+ * Authenticate the client, then continue with the page. A password that is not cached is checked on
+ * another thread.
+ */
 static void look_at_client(struct exchange *exchange)
 {
     static const char bearer[] = "Bearer ", basic[] = "Basic ";
@@ -304,7 +317,7 @@ static void hear(void *arg)
 {
     struct exchanges *all = arg;
     struct ipc_message message;
-    background_enter(BACKGROUND_WORK); /* commits go first */
+    background_enter(BACKGROUND_WORK); /* lower this thread's priority, so that commits go first */
     struct pollfd waits[] = {{.fd = all->socket, .events = POLLIN},
                              {.fd = all->stop, .events = POLLIN}};
     while (poll(waits, 2, -1) > 0 || errno == EINTR) {
@@ -321,7 +334,10 @@ static void hear(void *arg)
 
 /* Sites. */
 
-/* The core thread does not wait: what cannot be sent now is sent by exchanges_rest(). */
+/*
+ * Send a site to noria-http without blocking the core thread. If that fails, exchanges_rest()
+ * retries.
+ */
 static void send_site(const struct exchanges *all, struct site *site)
 {
     struct ipc_message message;
@@ -338,7 +354,7 @@ static void send_order(const struct exchanges *all, enum http_message kind, int6
     send_message(all, &message);
 }
 
-/* The next process begins with all that there are. */
+/* Called when noria-http has exited. Send all active sites again, for its successor. */
 static void on_end(void *arg)
 {
     const struct exchanges *all = arg;
@@ -375,9 +391,12 @@ void exchanges_leave(struct exchanges *exchanges, struct site *site)
     send_order(exchanges, HTTP_END, site->number);
 }
 
-/* The start and the end. */
+/* Start and stop. */
 
-/* The core thread waits for no page: the next time will do. */
+/*
+ * The core thread must not wait for a page that is being made. If the lock is busy, the clean-up
+ * waits for the next call.
+ */
 void exchanges_rest(struct exchanges *exchanges)
 {
     for (struct site *site = exchanges->sites; site; site = site->next)
@@ -432,7 +451,7 @@ static bool begin(struct exchanges *all)
     return !uv_thread_create(&all->thread, hear, all);
 }
 
-/* What the threads need is there until they have ended. */
+/* Free everything. Stop the worker threads first, because they use the rest. */
 static void end(struct exchanges *all)
 {
     worker_free(all->checker);

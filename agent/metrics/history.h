@@ -1,8 +1,8 @@
 /*
- * The history of metrics: what the program noria-history keeps for the agent, and how it is read.
+ * The history of metrics, which the child program noria-history stores for the agent.
  *
- * The program has the files, and RRDtool's library (agent/metrics/noria-history). The agent starts
- * it, feeds it with each sampling on a thread of its own, and asks it over a socket in the run
+ * That program owns the files, and links RRDtool's library (agent/metrics/noria-history). The agent
+ * starts it, feeds it each sample from a separate thread, and queries it over a socket in the run
  * folder.
  */
 #ifndef NORIA_METRICS_HISTORY_H
@@ -14,61 +14,71 @@
 
 struct history_settings;
 
-/** The part: /noria-metrics-history:metrics-history. history_backend.c */
+/**
+ * The part of the agent that applies /noria-metrics-history:metrics-history (history_backend.c).
+ */
 extern const struct backend_ops metrics_history_backend;
 
-/** Begin to keep samples, if that is configured. Core thread, when the sampler runs. */
+/** Start recording samples, if that is configured. Core thread. Call it once the sampler runs. */
 void metrics_history_start(struct agent *agent);
 
-/** End it. Core thread, before the sampler stops. */
+/** Stop recording samples. Core thread. Call it before the sampler stops. */
 void metrics_history_stop(struct agent *agent);
 
-/* Reading, history_client.c: any thread that may wait. */
+/* Queries (history_client.c), for any thread that may block. */
 
-/** A connection to the program. */
+/** A connection to noria-history. */
 struct history_client {
-    int fd;           /**< -1: there is none. */
-    struct text line; /**< The last answer. */
+    int fd;           /**< -1 if not connected. */
+    struct text line; /**< The last reply. */
 };
 
-/** Connect. @param limit_ms For each answer. @return FAILED if the program does not run. */
+/**
+ * Connect to noria-history.
+ * @param limit_ms The timeout for each reply.
+ * @return FAILED if the program is not running.
+ */
 enum outcome history_client_open(struct agent *agent, unsigned limit_ms,
                                  struct history_client *client, struct error *err);
 
 /**
- * Ask. @param request A line without its end (agent/metrics/noria-history/main.c).
- * @return What follows "ok" in the answer, borrowed until the next call; NULL with the error set:
- *         REFUSED if the program says that there is nothing.
+ * Send a request to noria-history, and wait for the reply.
+ * @param request One line, without its line feed (agent/metrics/noria-history/main.c).
+ * @return The text after "ok" in the reply, valid until the next call. NULL on failure, with the
+ *     error set; its outcome is REFUSED if the program has no such data.
  */
 char *history_client_ask(struct history_client *client, const char *request, struct error *err);
 
-/** Read octets that follow an answer. */
+/** Read 'size' bytes of raw data that follow a reply line. */
 enum outcome history_client_take(struct history_client *client, size_t size, struct text *octets,
                                  struct error *err);
 
-/** End a connection; again is no harm. */
+/** Close a connection. Calling this twice is harmless. */
 void history_client_close(struct history_client *client);
 
-/* Names, history_names.c: pure. */
+/* Names in the history's files (history_names.c). Pure functions. */
 
-/** Room for a metric's name as the files have it. */
+/** The buffer size for a metric's name in the RRD files. */
 #define HISTORY_METRIC_SIZE 20
 
-/** A metric's name as the files have it: "in_bytes". @return name. */
+/**
+ * Convert a metric's name to its form in the RRD files, such as "in_bytes". @return The buffer
+ * 'name'.
+ */
 const char *history_metric_name(const char *metric, char name[HISTORY_METRIC_SIZE]);
 
-/** Add a resource's name as its file has it, "web+10.0.0.1+80". */
+/** Append a resource's name in the form that its file name has, such as "web+10.0.0.1+80". */
 void history_add_resource(struct text *text, const char *resource);
 
-/* Feeding, history_feed.c: one thread. */
+/* Feeding samples to noria-history (history_feed.c), from one thread. */
 
-/** What feeds the program. */
+/** The state of the connection that feeds samples to noria-history. */
 struct history_feed;
 
-/** @param settings They outlive it. @return NULL for want of memory. */
+/** Create a feed. @param settings Must outlive the feed. @return NULL if out of memory. */
 struct history_feed *history_feed_new(struct agent *agent, const struct history_settings *settings);
 
-/** Send a sample to the program. @return false: it does not take any. */
+/** Send a sample to noria-history. @return false if the program does not accept it. */
 bool history_feed_send(struct history_feed *feed, struct sample *sample);
 
 /**
@@ -78,20 +88,20 @@ bool history_feed_send(struct history_feed *feed, struct sample *sample);
 void history_feed_rename(struct history_feed *feed, const char *label, const char *from,
                          const char *to);
 
-/** Have a sending under way end, and each one after it fail. Any thread. */
+/** Abort any send in progress, and make all later sends fail. Any thread. */
 void history_feed_cut(struct history_feed *feed);
 
-/** End it; NULL is legal. */
+/** Close and free a feed. The argument may be NULL. */
 void history_feed_free(struct history_feed *feed);
 
 /* Operations, history_operations.c. */
 
-/** read-metrics-history, on the asker's thread. */
+/** Run the rpc read-metrics-history, on the client's thread. */
 void history_run_read(struct backend *backend, struct backend_call *call);
-/** draw-metrics-history, likewise. */
+/** Run the rpc draw-metrics-history, on the client's thread. */
 void history_run_draw(struct backend *backend, struct backend_call *call);
 
-/** The path of the program's socket. */
+/** Write the path of noria-history's socket. */
 void history_socket(const struct agent *agent, char *path, size_t size);
 
 #endif

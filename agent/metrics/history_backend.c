@@ -1,5 +1,5 @@
 /*
- * The history's configuration, and the program that keeps it.
+ * Applies the history's configuration, and runs the program noria-history that stores it.
  */
 #include <libgen.h>
 #include <limits.h>
@@ -21,21 +21,22 @@
 
 #define NAME "noria-history"
 #define HISTORY "/noria-metrics-history:metrics-history"
-#define SAMPLES_MOST 4 /* that wait for the program; later ones are lost */
-#define GRACE_MS 10000 /* for the program to write what it has in memory */
-#define AGAIN_MS 1000  /* from its end to its next start; doubled each time */
+#define SAMPLES_MOST 4 /* the most samples that may be queued; later ones are dropped */
+#define GRACE_MS 10000 /* time for the program to flush its data when it is stopped */
+#define AGAIN_MS 1000  /* the first delay before a restart; it doubles each time */
 #define AGAIN_MOST 60000
-#define STEADY_NS UINT64_C(60000000000) /* after which a program that ended is no hurry */
+#define STEADY_NS UINT64_C(60000000000) /* a run this long resets the restart delay */
 
 struct metrics_history {
     struct backend *backend;
-    struct history_settings *settings; /* In force. Owned. */
+    struct history_settings *settings; /* The settings in effect. Owned. */
     bool ready;                        /* The sampler runs. */
     struct program *program;
     struct child_watch *watch;
-    uint64_t since, wait; /* When the program was started, and how long until it is again. */
+    /* When the program was last started, and the delay before its next restart. */
+    uint64_t since, wait;
     uv_timer_t again;
-    struct worker *worker; /* Whose thread feeds the program, or NULL. */
+    struct worker *worker; /* The thread that feeds the program, or NULL. */
     struct history_feed *feed;
     struct rename_follower renames;
 };
@@ -51,7 +52,7 @@ struct ipc_message {
 static void feed(void *arg)
 {
     struct ipc_message *message = arg;
-    stall_work_end(); /* it waits for the program, which has a watch of its own */
+    stall_work_end(); /* not a stall: this waits for the program, which has its own watchdog */
     history_feed_send(message->feed, message->sample);
     sample_unref(message->sample);
     free(message);
@@ -99,7 +100,8 @@ static void on_line(void *arg, const char *line)
                   line + strlen(damaged));
         return;
     }
-    backend_report_up(history->backend); /* not before: it may end at once, each time */
+    /* only now, because the program might exit at once after every start */
+    backend_report_up(history->backend);
     if (!strncmp(line, trouble, strlen(trouble)))
         agent_fault_begins(history->backend->agent, AGENT_HISTORY_NOT_KEPT, HISTORY, NULL, "%s.",
                            line + strlen(trouble));
@@ -141,7 +143,7 @@ static void start_program(struct metrics_history *history)
         uv_timer_start(&history->again, on_again, AGAIN_MOST, 0);
 }
 
-/* The start and the end of keeping. */
+/* Starting and stopping the recording. */
 
 static void begin(struct metrics_history *history)
 {
@@ -204,7 +206,7 @@ void metrics_history_stop(struct agent *agent)
     history->ready = false;
 }
 
-/* The part. */
+/* The callbacks of backend_ops. */
 
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
@@ -226,7 +228,10 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     return DONE;
 }
 
-/* A plan is the settings that are not in force: first the next ones, then those of before. */
+/*
+ * The plan holds the settings that are not in effect: the new ones before apply, and the old ones
+ * after it.
+ */
 static void prepare(struct backend *backend, struct backend_step *step)
 {
     struct history_settings *settings = NULL;

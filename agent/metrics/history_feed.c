@@ -9,14 +9,15 @@
 #include "agent/metrics/history_settings.h"
 #include "agent/metrics/number.h"
 
-#define LIMIT_MS 60000 /* for the program to take a sample, beside a slow disk */
+#define LIMIT_MS 60000 /* the time for the program to accept a sample, even on a slow disk */
 #define SECOND INT64_C(1000000000)
 
-/* What is kept of a source. */
+/* Which metrics and files of one source are recorded. */
 struct fed {
     size_t count, columns[METRICS_MAX];
-    struct text files; /* Names of the resources' files, a zero behind each; "" before a first. */
-    struct sample *of; /* The sample whose resources they are. One reference, or NULL. */
+    /* The resources' file names, each NUL-terminated; empty before the first sample. */
+    struct text files;
+    struct sample *of; /* The sample from which 'files' was made, with one reference, or NULL. */
 };
 
 struct history_feed {
@@ -26,9 +27,9 @@ struct history_feed {
     bool cut;
     struct text renames; /* A label and the names of two files, a zero behind each. */
     struct history_client client;
-    struct fed *sources; /* As a sample has them. Owned. */
+    struct fed *sources; /* In the order of a sample's sources. Owned. */
     size_t source_count;
-    struct text text; /* What is sent. */
+    struct text text; /* The buffer for the text to send. */
 };
 
 struct history_feed *history_feed_new(struct agent *agent, const struct history_settings *settings)
@@ -55,7 +56,7 @@ static void add(struct text *text, const char *format, ...)
     text_add_string(text, words);
 }
 
-/* Groups. */
+/* Groups: the recorded metrics of each source. */
 
 static bool is_kept(const struct history_feed *feed, const struct metric_source *source,
                     const struct metric *metric)
@@ -70,7 +71,10 @@ static bool is_kept(const struct history_feed *feed, const struct metric_source 
     return false;
 }
 
-/* Say which values come of each source. */
+/*
+ * Choose the metrics to record for each source, and announce them to noria-history in "group"
+ * lines.
+ */
 static bool define_groups(struct history_feed *feed, const struct sample *sample)
 {
     feed->source_count = 0;
@@ -100,7 +104,10 @@ static bool define_groups(struct history_feed *feed, const struct sample *sample
 
 /* Values. */
 
-/* The names of the files stay for as long as the resources do. */
+/*
+ * Compute the file names of a source's resources. They are cached for as long as the resources stay
+ * the same.
+ */
 static void name_files(struct fed *fed, struct sample *sample, size_t source)
 {
     const struct resource_names *names = sample->sources[source].names;
@@ -203,7 +210,7 @@ static void forget_sources(struct history_feed *feed)
     feed->source_count = 0;
 }
 
-/* Connect, if it is not to end. */
+/* Connect to noria-history, unless history_feed_cut() has been called. */
 static bool begin(struct history_feed *feed)
 {
     struct error err = {0};

@@ -7,19 +7,19 @@
 #include "base/clock.h"
 
 #define ANSWER_MS 3000
-#define ALL_NS UINT64_C(5000000000) /* for all graphs of a page */
-#define PERIOD 10800                /* seconds */
+#define ALL_NS UINT64_C(5000000000) /* the time limit for all graphs of a page */
+#define PERIOD 10800                /* the seconds that a graph covers */
 #define PERIOD_WORDS "up to 3 h"
 #define RESOLUTION 60
-#define VALUES_MOST 180 /* of a graph: finer values are put together */
+#define VALUES_MOST 180 /* the most points in a graph; finer values are averaged */
 #define SECOND INT64_C(1000000000)
 
 /* Put values together until they are few enough. A short history fills its graph. */
 static void read_values(char *answer, struct page_graph *graph)
 {
     char *rest;
-    strtoll(answer, &answer, 10); /* the start */
-    strtoll(answer, &answer, 10); /* the resolution */
+    strtoll(answer, &answer, 10); /* skip the start time */
+    strtoll(answer, &answer, 10); /* skip the resolution */
     size_t count = strtoull(answer, &answer, 10);
     char *word = strtok_r(answer, "\t ", &rest);
     for (; count && word && *word == 'U'; count--)

@@ -1,5 +1,5 @@
 /*
- * The history as small graphs, for the status page. One thread, which may wait.
+ * Reads the history as small graphs for the status page. It is for one thread, which may block.
  */
 #ifndef NORIA_METRICS_HISTORY_GRAPHS_H
 #define NORIA_METRICS_HISTORY_GRAPHS_H
@@ -7,18 +7,21 @@
 #include "agent/metrics/history.h"
 #include "agent/page/graph.h"
 
-/** Graphs while they are read. */
+/** The state while the graphs of one page are read. */
 struct history_graphs {
-    struct page_graphs graphs; /**< For the page. */
+    struct page_graphs graphs; /**< The interface that the page's code uses. */
     struct history_client client;
     int64_t start, end;
-    uint64_t until; /**< When the page waits no longer (uv_hrtime()). */
+    uint64_t until; /**< The deadline for all graphs of the page (uv_hrtime()). */
 };
 
-/** Begin to read. @return false: no history is kept, and there are no graphs. */
+/**
+ * Connect to the history to read graphs. @return false if no history is kept, so that there are no
+ * graphs.
+ */
 bool history_graphs_begin(struct agent *agent, struct history_graphs *graphs);
 
-/** End it; also after a false. */
+/** Close the connection. Call this even if history_graphs_begin() has returned false. */
 void history_graphs_end(struct history_graphs *graphs);
 
 #endif

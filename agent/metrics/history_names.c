@@ -1,5 +1,5 @@
 /*
- * Names in the files of the history.
+ * Converts the names of metrics and resources to the forms that the history's files use.
  */
 #include <ctype.h>
 #include <stdio.h>
@@ -8,7 +8,8 @@
 #include "agent/metrics/history.h"
 #include "base/hash_table.h"
 
-#define RESOURCE_MOST 180 /* octets of a file's name; of longer ones, a hash tells them apart */
+#define RESOURCE_MOST 180 /* a longer file name is cut to this many bytes, and a hash is appended  \
+                           */
 #define KEPT_OF_METRIC 14
 
 const char *history_metric_name(const char *metric, char name[HISTORY_METRIC_SIZE])

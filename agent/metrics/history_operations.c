@@ -19,7 +19,7 @@
 #define SECOND INT64_C(1000000000)
 #define LINES_MAX 8
 
-/* A metric that is asked for. */
+/* A metric that a client has asked for. */
 struct asked {
     const char *name;
     const struct metric_source *source;
@@ -37,7 +37,7 @@ static enum outcome match_metric(struct backend *backend, const struct metric_so
         if (metric_is_common(source, metric) && !strcmp(metric->name, asked->name + length + 1)) {
             asked->source = source;
             asked->metric = metric;
-            return FAILED; /* it ends the search */
+            return FAILED; /* not an error: this ends the search */
         }
     return DONE;
 }
@@ -54,7 +54,7 @@ static enum outcome find_metric(struct agent *agent, const char *name, struct as
                                   name);
 }
 
-/* History is for those who may read the metrics. */
+/* Check that the user may read the history. This needs the same right as reading the metrics. */
 static enum outcome check_access(struct agent *agent, const struct backend_call *call,
                                  struct error *err)
 {
@@ -83,7 +83,10 @@ static enum outcome read_span(const struct lyd_node *request, int64_t *start, in
                          : refuse(err, TAG_INVALID_VALUE, NULL, "The start is not before the end.");
 }
 
-/* A word of a request to the program: no tabs and no ends of lines. */
+/*
+ * Append one tab-terminated field of a request to noria-history. Control characters such as tabs
+ * and line feeds become spaces.
+ */
 static void add_word(struct text *text, const char *word)
 {
     size_t begin = text->length;
@@ -101,7 +104,10 @@ static void add_number(struct text *text, int64_t number)
     add_word(text, digits);
 }
 
-/* The place of a metric's values: kind, resource, name. */
+/*
+ * Append the three fields that identify a metric's values: kind of resource, resource and metric
+ * name.
+ */
 static void add_place(struct text *text, const struct asked *asked, const char *resource)
 {
     char name[HISTORY_METRIC_SIZE];
@@ -111,7 +117,7 @@ static void add_place(struct text *text, const struct asked *asked, const char *
     add_word(text, history_metric_name(asked->metric->name, name));
 }
 
-/* Send a request, whose last tab goes. */
+/* Drop a request's final tab, send it to noria-history, and return the reply. */
 static char *ask(struct agent *agent, struct history_client *client, struct text *request,
                  struct error *err)
 {
@@ -197,7 +203,7 @@ static enum outcome add_lines(struct agent *agent, const struct lyd_node *input,
     return outcome;
 }
 
-/* The title and the unit are those of the first metric. */
+/* Append the graph's title, axis label and number base, which are taken from the first metric. */
 static enum outcome add_frame(struct agent *agent, const struct lyd_node *input,
                               const char *resource, struct text *request, struct error *err)
 {

@@ -9,13 +9,13 @@
 #include "agent/metrics/history.h"
 
 #define HISTORY "/noria-metrics-history:metrics-history"
-#define ROWS_MOST 1000000 /* of an archive */
+#define ROWS_MOST 1000000 /* the most rows in an archive */
 #define WORDS_MOST 64
 
-/* What is kept where no archive is configured: resolution and rows. */
+/* The default archives if none is configured, as pairs of resolution and rows. */
 static const unsigned usual[][2] = {{10, 360}, {60, 1440}, {600, 1440}, {7200, 4800}};
 
-/* Add a word with the zero behind it. */
+/* Append a formatted word, including its terminating NUL. */
 static void add(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 static void add(struct text *text, const char *format, ...)
@@ -32,7 +32,10 @@ static void add(struct text *text, const char *format, ...)
     free(word);
 }
 
-/* Archives are a unit's entries, which are in the order of their text. */
+/*
+ * Add an argument for each archive, from the finest resolution to the coarsest. The snapshot sorts
+ * them as text, so they must be put in numeric order here.
+ */
 static enum outcome add_archives(struct agent *agent, const struct snapshot *running,
                                  struct text *words, struct error *err)
 {

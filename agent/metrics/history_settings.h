@@ -1,7 +1,7 @@
 /*
- * The configuration of the history, in the form in which the program and its feeding take it.
+ * The history's configuration, in the form that noria-history and its feed need.
  *
- * Constant once made; it belongs to the core thread.
+ * It is constant once made, and belongs to the core thread.
  */
 #ifndef NORIA_METRICS_HISTORY_SETTINGS_H
 #define NORIA_METRICS_HISTORY_SETTINGS_H
@@ -9,24 +9,30 @@
 #include "agent/core/agent.h"
 #include "base/text.h"
 
-/** What is configured. */
+/** The settings of the metrics history. */
 struct history_settings {
     bool enabled;
-    struct text patterns; /**< Names of the metrics that are kept, a zero behind each. */
-    struct text words;    /**< Arguments of the program, a zero behind each. */
+    /** Patterns for the names of the metrics to record, each NUL-terminated. */
+    struct text patterns;
+    struct text words; /**< The arguments of noria-history, each NUL-terminated. */
 };
 
-/** Read it. @return REFUSED where archives do not fit each other. */
+/**
+ * Read the history's settings from a snapshot. @return REFUSED if the archives do not fit together.
+ */
 enum outcome history_settings_new(struct agent *agent, const struct snapshot *running,
                                   struct history_settings **settings, struct error *err);
 
-/** Whether nothing has to begin anew for others. */
+/** Whether two settings are equal, so that nothing needs to be restarted. */
 bool history_settings_same(const struct history_settings *a, const struct history_settings *b);
 
-/** The command line. @return Ended by NULL, to be freed; what it points at stays the settings'. */
+/**
+ * Build the command line of noria-history. @return A NULL-terminated array that the caller frees.
+ * The strings still belong to the settings.
+ */
 char **history_settings_arguments(const struct history_settings *settings, char *program);
 
-/** Free settings; NULL is legal. */
+/** Free settings. The argument may be NULL. */
 void history_settings_free(struct history_settings *settings);
 
 #endif

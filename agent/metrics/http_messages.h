@@ -1,49 +1,53 @@
 /*
- * What the agent and noria-http say to each other, in messages (base/ipc.h).
+ * The messages between the agent and its child program noria-http (base/ipc.h).
  *
- * noria-http talks to browsers and scrapers, and knows nothing of the node: it asks for each page.
- * Requests and servers have numbers; what is said of one that there is not any more is left alone.
+ * noria-http talks to browsers and scrapers. It knows nothing about the node, and asks the agent
+ * for each page. Requests and servers are identified by numbers. A message about a request or
+ * server that does not exist any more is ignored.
  */
 #ifndef NORIA_METRICS_HTTP_MESSAGES_H
 #define NORIA_METRICS_HTTP_MESSAGES_H
 
 /** Kinds of messages. */
 enum http_message {
-    /* From the agent. The number is the server's, where nothing else is said. */
+    /*
+     * From the agent. A message's number identifies the server, unless its comment says otherwise.
+     */
 
     /**
-     * Serve at a socket. Files: the socket, which listens; for TLS, one with the texts of the
-     * certificate and of its key, each ended by a zero.
+     * Start serving on a socket. The first attached descriptor is the listening socket. For TLS,
+     * the second is a file with the certificate and its key, as NUL-terminated texts.
      */
     HTTP_SERVE = 1,
-    HTTP_RETIRE, /**< Take no more clients: another server has the socket. */
-    HTTP_END,    /**< Cut all clients, and forget it. */
+    HTTP_RETIRE, /**< Accept no more clients, because another server has taken over the socket. */
+    HTTP_END,    /**< Disconnect all clients, and forget the server. */
     /**
-     * The answer to a request, whose number it has. Texts: enum http_answer_text, and then names
-     * and values of headers. File: what is sent, instead of the text.
+     * The reply to the request with this number. Its texts are those of enum http_answer_text, then
+     * the names and values of headers. If a file is attached, it is sent as the body instead of the
+     * text.
      */
     HTTP_ANSWER,
-    HTTP_CHANGED, /**< Something has changed on the node; the number grows. */
+    HTTP_CHANGED, /**< Something has changed on the node. The number increases each time. */
 
     /* From noria-http. */
 
-    HTTP_ASK, /**< A request, whose number it has. Texts: enum http_ask_text. */
+    HTTP_ASK, /**< A request with this number. Its texts are those of enum http_ask_text. */
 };
 
-/** Texts of an answer, by their positions. */
+/** The positions of the texts in an HTTP_ANSWER. */
 enum http_answer_text {
-    HTTP_STATUS, /**< "200". */
-    HTTP_BODY,   /**< Of a short answer. "events": a stream that tells of changes. */
-    HTTP_LENGTH, /**< Octets of the file, or "" if there is none. */
+    HTTP_STATUS, /**< The status code, such as "200". */
+    HTTP_BODY,   /**< The body of a short reply, or HTTP_STREAM for a stream of change events. */
+    HTTP_LENGTH, /**< The attached file's size in bytes, or "" if there is no file. */
     HTTP_HEADERS,
 };
 
-/** What stands for the body of a stream. */
+/** The value of HTTP_BODY that makes noria-http send a stream of change events. */
 #define HTTP_STREAM "events"
 
-/** Texts of a request, by their positions; "" is what the client did not say. */
+/** The positions of the texts in an HTTP_ASK. A text is "" if the client did not send it. */
 enum http_ask_text {
-    HTTP_SERVER, /**< Its number. */
+    HTTP_SERVER, /**< The number of the server that has received the request. */
     HTTP_PATH,
     HTTP_HOST, /**< The client's address. */
     HTTP_AUTHORIZATION,

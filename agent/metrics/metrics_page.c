@@ -1,8 +1,9 @@
 /*
  * The page /metrics, for Prometheus.
  *
- * The text of a sample is written once, for all clients that ask until the next one. What a client
- * still takes of an older one stays until it has it, or is cut.
+ * The text of a sample is generated once, and is shared by all clients that ask before the next
+ * sample. An older text stays for as long as a client is still downloading it, or until that client
+ * is disconnected.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -14,13 +15,14 @@
 #include "base/file.h"
 #include "base/log.h"
 
-#define BLOCK 131072                  /* octets that are written at once */
-#define KEPT_NS UINT64_C(30000000000) /* how long a text waits for the next client */
+#define BLOCK 131072                  /* the bytes that are written at once */
+#define KEPT_NS UINT64_C(30000000000) /* how long an unused text stays cached */
 
-/* A text in one format. */
+/* The cached text of the page in one format. */
 struct written {
-    struct sample *sample; /* What it is of, or NULL: there is none. One reference. */
-    int file;              /* Owned. */
+    /* The sample behind the text, with one reference; NULL if nothing is cached. */
+    struct sample *sample;
+    int file; /* The memory file that holds the text. Owned. */
     uint64_t length;
     uint64_t used; /* When it was last asked for (uv_hrtime()). */
 };
@@ -28,7 +30,7 @@ struct written {
 /* The page's data. */
 struct kept {
     struct written written[METRICS_FORMATS];
-    char *block; /* Of BLOCK octets. Owned. */
+    char *block; /* A buffer of BLOCK bytes. Owned. */
 };
 
 static void forget(struct written *written)
@@ -40,7 +42,7 @@ static void forget(struct written *written)
     *written = (struct written){0};
 }
 
-/* @return false with a word in the log. */
+/* Render the metrics into a new memory file. On failure, log the reason and return false. */
 static bool write_text(struct agent *agent, const struct kept *kept, enum metrics_format format,
                        struct written *written)
 {
@@ -84,7 +86,7 @@ static bool answer(const struct page_request *request, struct page_answer *answe
     struct kept *kept = request->data;
     struct written *written = &kept->written[format];
     struct sample *sample = sampler_last(request->agent->sampler);
-    sample_unref(sample); /* only to be compared */
+    sample_unref(sample); /* the pointer is only compared, never dereferenced */
     if (!sample) {
         page_note(answer, 503, "The metrics are being read for the first time; try again soon.\n");
         return true;

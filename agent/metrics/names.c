@@ -21,7 +21,10 @@ void openmetrics_add_name(struct text *text, const char *name)
     }
 }
 
-/* What users and the kernel have named: quotes, backslashes and ends of lines are escaped. */
+/*
+ * Append a label's value, escaping quotes, backslashes and line feeds, since users and the kernel
+ * choose these names.
+ */
 static void add_escaped(struct text *text, const char *value)
 {
     for (size_t plain; *value; value += plain) {
@@ -150,7 +153,10 @@ const char *resource_labels(const struct resource_names *names, size_t row, size
 
 /* Finding. */
 
-/* Rows by the hash of their keys: rows + 1 in a table of a power of two, twice as large. */
+/*
+ * An open-addressing hash table from keys to rows. A slot holds the row plus 1, or 0 if it is
+ * empty. The size is a power of two, at least twice the number of rows.
+ */
 struct rows {
     size_t *slots;
     size_t mask;

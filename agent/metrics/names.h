@@ -1,9 +1,10 @@
 /*
- * The names of a source's resources, rendered once for as long as they stay the same.
+ * The names of a metric source's resources, rendered once and reused for as long as they stay the
+ * same.
  *
- * Each sampling finds the same virtual servers, disks and interfaces as the one before, until the
- * configuration or the node changes. So samples share their names, which are constant and counted
- * by reference. Any thread.
+ * Each sampling finds the same virtual servers, disks and interfaces as the previous one, until the
+ * configuration or the node changes. Samples therefore share their names, which are constant and
+ * reference-counted. Any thread.
  */
 #ifndef NORIA_METRICS_NAMES_H
 #define NORIA_METRICS_NAMES_H
@@ -14,7 +15,7 @@
 #include "agent/core/metric.h"
 #include "base/text.h"
 
-/** Texts one after another, by number. */
+/** A list of texts, concatenated in one buffer and accessed by index. */
 struct name_list {
     struct text text;
     size_t *ends; /**< Where each text ends. Owned. */
@@ -25,41 +26,50 @@ struct resource_names {
     atomic_uint refs;
     const struct metric_source *source;
     size_t count;
-    struct name_list keys;      /**< Values of labels as a struct metric_table has them. */
-    struct name_list labels;    /**< `{interface="eth0"} `, or a blank: as OpenMetrics has them. */
-    struct name_list resources; /**< As NETCONF's samples have them; a zero ends each. */
+    struct name_list keys; /**< The label values, in the form of struct metric_table. */
+    /** The labels in OpenMetrics form, such as `{interface="eth0"} `, or just a space. */
+    struct name_list labels;
+    /** The names as NETCONF's samples show them, each NUL-terminated. */
+    struct name_list resources;
 };
 
-/** Append a name as OpenMetrics has it: with underscores for hyphens. */
+/** Append a name in OpenMetrics form, with hyphens turned into underscores. */
 void openmetrics_add_name(struct text *text, const char *name);
 
-/** What resource_names_find() says of a resource that there was not. */
+/** The result of resource_names_find() for a resource that the earlier list lacks. */
 #define NO_RESOURCE ((size_t)-1)
 
 /**
- * The names of a table's resources.
- * @param before Names of an earlier table of the source, or NULL: used again if they are the same.
- * @return To be given back with resource_names_unref(); NULL for want of memory.
+ * Render the names of a table's resources.
+ * @param before The names from an earlier table of the same source, or NULL. They are reused if
+ *     they are unchanged.
+ * @return A reference to release with resource_names_unref(), or NULL if out of memory.
  */
 struct resource_names *resource_names_of(const struct metric_table *table,
                                          struct resource_names *before);
 
-/** Give names back; NULL is legal. */
+/** Release a reference. The argument may be NULL. */
 void resource_names_unref(struct resource_names *names);
 
-/** The name of a resource as NETCONF's samples have it; "" where the source has but one. */
+/**
+ * Return a resource's name as NETCONF's samples show it. It is "" if the source has only one
+ * resource.
+ */
 const char *resource_name(const struct resource_names *names, size_t row);
 
-/** The value of one of its labels, by the label's number in the source. */
+/** Return the value of one of a resource's labels. 'number' is the label's index in the source. */
 const char *resource_label(const struct resource_names *names, size_t row, size_t number);
 
-/** The labels of a resource as OpenMetrics has them, with the blank that follows. Not ended. */
+/**
+ * Return a resource's labels in OpenMetrics form, including the following space. The text is not
+ * NUL-terminated.
+ */
 const char *resource_labels(const struct resource_names *names, size_t row, size_t *length);
 
 /**
- * Where the resources of one list are in another.
- * @return For each of names, its row in before or NO_RESOURCE; to be freed. NULL for want of
- * memory.
+ * Map the resources in 'names' to their rows in the earlier list 'before'.
+ * @return An array with the row in 'before', or NO_RESOURCE, for each resource. The caller frees
+ *     it. NULL if out of memory.
  */
 size_t *resource_names_find(const struct resource_names *names,
                             const struct resource_names *before);

@@ -5,10 +5,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#define EXACT 9007199254740992.0 /* 2^53: every whole number below it is a double */
+#define EXACT 9007199254740992.0 /* 2^53: a double holds every integer below this exactly */
 #define PARTS 1000000000         /* nine decimals */
 
-/* Write digits before a place. @return Where they begin. */
+/* Write a number's digits so that they end just before 'end', and return where they begin. */
 static char *digits_before(char *end, uint64_t number)
 {
     static const char pairs[] = "0001020304050607080910111213141516171819"
@@ -24,12 +24,15 @@ static char *digits_before(char *end, uint64_t number)
     return end;
 }
 
-/* A number of billionths, without zeros at its end. @return Its length. */
+/* Format a number of billionths as a decimal without trailing zeros, and return its length. */
 static size_t decimal_text(uint64_t billionths, char *text)
 {
     char digits[NUMBER_SIZE], *end = digits + sizeof(digits);
     uint64_t part = billionths % PARTS;
-    /* The digit 1 before the part keeps its zeros, and gives its place to the point. */
+    /*
+     * Adding PARTS puts a digit 1 in front of the fraction, which preserves its leading zeros. The
+     * decimal point then overwrites that 1.
+     */
     char *point = digits_before(end, part + PARTS);
     *point = '.';
     char *start = digits_before(point, billionths / PARTS);

@@ -1,19 +1,19 @@
 /*
- * Numbers as text, quickly: metrics by the hundred thousand are written in each answer. Pure; any
- * thread.
+ * Formats numbers quickly, because one reply can hold hundreds of thousands of metric values. Pure
+ * functions; any thread.
  */
 #ifndef NORIA_METRICS_NUMBER_H
 #define NORIA_METRICS_NUMBER_H
 
 #include <stddef.h>
 
-/** Room for a number with its ending zero. */
+/** The buffer size for a number as text, including the NUL. */
 #define NUMBER_SIZE 40
 
 /**
- * Write a number as Prometheus, YANG's clients and programs read it: "3", "0.25", "1.5e+300". What
- * has up to nine decimals is read back as the same value.
- * @return Its length.
+ * Format a number so that Prometheus, YANG clients and other programs can parse it: "3", "0.25",
+ * "1.5e+300". A value with up to nine decimals parses back to the same value.
+ * @return The length of the text.
  */
 size_t number_text(double value, char text[NUMBER_SIZE]);
 

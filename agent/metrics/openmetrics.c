@@ -1,9 +1,9 @@
 /*
- * OpenMetrics 1.0 and Prometheus' text format.
+ * Writes OpenMetrics 1.0 and Prometheus' text format.
  *
- * All values of a metric stand together, so a source's values are gone through once for each of its
- * metrics; a histogram is one. The labels of its resources were rendered when the sample was taken,
- * or before.
+ * All values of one metric must be adjacent, so a source's rows are traversed once for each of its
+ * metrics. A histogram counts as one metric. The resources' labels were already rendered when the
+ * sample was taken, or earlier.
  */
 #include "agent/metrics/openmetrics.h"
 
@@ -59,7 +59,10 @@ static void add_line(struct text *text, const char *keyword, const struct text *
     text_add_string(text, "\n");
 }
 
-/* A counter's values have "_total" behind its name; to the older format that is its name. */
+/*
+ * Write a metric's header lines. A counter's value lines have the suffix "_total". In Prometheus'
+ * older format the header has that suffix too; in OpenMetrics it does not.
+ */
 static void begin_metric(struct metrics_writer *writer, const struct metric_source *source)
 {
     const struct metric *metric = &source->metrics[writer->column];
@@ -136,7 +139,7 @@ static bool is_histogram(const struct metrics_writer *writer, const struct sampl
     return sampled->source->metrics[writer->column].kind == METRIC_BUCKET;
 }
 
-/* Write values of one metric until it or the block ends. */
+/* Write the values of the current metric, until all are written or the block is full. */
 static void add_values(struct metrics_writer *writer, const struct sampled_source *sampled)
 {
     struct text *text = &writer->text;
@@ -167,7 +170,7 @@ static bool is_written(const struct metric *metric)
     return !metric->rate && metric->kind != METRIC_QUANTILE;
 }
 
-/* Go to the next metric that is written. @return Its source, or NULL at the end. */
+/* Advance to the next metric that these formats include. Return its source, or NULL at the end. */
 static const struct sampled_source *next_metric(struct metrics_writer *writer)
 {
     const struct sample *sample = writer->collection->sample;

@@ -1,8 +1,8 @@
 /*
- * Metrics as text for Prometheus and what understands its formats.
+ * Renders the metrics as text for Prometheus and compatible programs.
  *
- * All values are read at once; the text, many times as large, is written while it is sent, a block
- * at a time. A collection belongs to one thread, with the writers that go through it.
+ * All values are read at once. The text is many times larger, so it is generated one block at a
+ * time while it is sent. A collection and the writers that use it belong to one thread.
  */
 #ifndef NORIA_METRICS_OPENMETRICS_H
 #define NORIA_METRICS_OPENMETRICS_H
@@ -24,32 +24,35 @@ struct sample;
 /** The values of all metrics at one moment. */
 struct collection;
 
-/** Where a client is in a collection. Zero-initialise it but for the first three members. */
+/** A position in the text of a collection. Set the first three members, and zero the rest. */
 struct metrics_writer {
     const struct collection *collection;
     enum metrics_format format;
-    size_t block;              /**< Octets that are written at once. */
-    size_t table, column, row; /**< What is written next. */
-    bool begun;                /**< The metric has its header. */
-    bool ended;                /**< All is written. */
-    struct text name;          /**< Of the metric's values. Owned. */
-    struct text text;          /**< What was written. Owned. */
-    size_t taken;              /**< How much of it was taken. */
+    size_t block;              /**< The number of bytes to generate at once. */
+    size_t table, column, row; /**< The position of the next value to write. */
+    bool begun;                /**< The current metric's header has been written. */
+    bool ended;                /**< All text has been generated. */
+    struct text name;          /**< The name for the current metric's value lines. Owned. */
+    struct text text;          /**< The generated block. Owned. */
+    size_t taken;              /**< How many bytes of 'text' have been taken. */
 };
 
-/** Read all metrics. Any thread. @param[out] made To be freed with collection_free(). */
+/**
+ * Get the latest values of all metrics. Any thread. @param[out] made To be freed with
+ * collection_free().
+ */
 enum outcome collection_new(struct agent *agent, struct collection **made, struct error *err);
 
-/** The sample that they are of. Borrowed. */
+/** Return the sample behind a collection. Borrowed. */
 struct sample *collection_sample(const struct collection *collection);
 
-/** Free a collection; NULL is legal. */
+/** Free a collection. The argument may be NULL. */
 void collection_free(struct collection *collection);
 
 /**
- * Write on.
- * @return How many octets are in the buffer; 0: at the end, or, if writer->text.failed, for want of
- *         memory.
+ * Copy the next part of the text into a buffer.
+ * @return The number of bytes copied. 0 means the end, or out of memory if writer->text.failed is
+ *     set.
  */
 size_t metrics_writer_take(struct metrics_writer *writer, char *buffer, size_t size);
 

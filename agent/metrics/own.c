@@ -1,5 +1,6 @@
 /*
- * The operator's own metrics: numbers that other programs put into files, or print.
+ * The operator's custom metrics: numbers that other programs write to files, or that commands
+ * print.
  */
 #include <math.h>
 #include <stdio.h>

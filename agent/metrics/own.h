@@ -1,8 +1,8 @@
 /*
- * The operator's own metrics that come from commands.
+ * The operator's custom metrics whose values come from commands.
  *
- * Each command is run by itself at its interval, with a time limit, and its last number is kept for
- * the sampler, so that one that hangs holds nobody up. All functions belong to the core thread but
+ * Each command runs independently at its interval, with a time limit. Its last number is cached for
+ * the sampler, so a command that hangs delays nobody. All functions are for the core thread, except
  * own_commands_value().
  */
 #ifndef NORIA_METRICS_OWN_H
@@ -10,29 +10,35 @@
 
 #include "agent/core/agent.h"
 
-/** Commands at work. */
+/** The set of commands that are being run. */
 struct own_commands;
 
-/** Begin with none. @return NULL for want of memory. */
+/** Create an empty set of commands. @return NULL if out of memory. */
 struct own_commands *own_commands_new(struct agent *agent);
 
-/** Run what is configured, and end the others. */
+/** Start the commands that are configured in 'running', and stop all others. */
 void own_commands_follow(struct own_commands *commands, const struct snapshot *running);
 
-/** End all, and free them when the loop has let go of their timers. NULL is legal. */
+/**
+ * Stop all commands. The set is freed once the event loop has closed their timers. The argument may
+ * be NULL.
+ */
 void own_commands_free(struct own_commands *commands);
 
 /**
- * The last number of a command, or METRIC_ABSENT. Any thread.
- * @return false: its first run has not ended yet.
+ * Get the last number that a command has printed, or METRIC_ABSENT. Any thread.
+ * @return false if the command's first run has not ended yet.
  */
 bool own_commands_value(struct own_commands *commands, const char *name, double *value);
 
-/** Refuse commands with users that there are not. */
+/** Refuse a configuration in which a command's user does not exist on this node. */
 enum outcome own_commands_check(struct agent *agent, const struct snapshot *running,
                                 struct error *err);
 
-/** A number with nothing but white space around it, or METRIC_ABSENT. Any thread. */
+/**
+ * Parse a text that holds one number and otherwise only white space. Return METRIC_ABSENT for any
+ * other text. Any thread.
+ */
 double own_number(const char *text);
 
 #endif

@@ -10,28 +10,31 @@
 #include "base/log.h"
 
 #define OWN "/noria-metrics:metrics/own-metric"
-#define OUTPUT_MAX 256 /* octets of the output that are looked at */
+#define OUTPUT_MAX 256 /* the most bytes of output that are read */
 #define SECOND_MS 1000
 #define REASON_SIZE 192
 
-/* A command at work. Core thread; its value and its place in the table with the lock. */
+/*
+ * One periodic command. It belongs to the core thread. The lock protects its value and its
+ * membership of the table.
+ */
 struct own_command {
     struct hash_link link;
     struct own_commands *commands;
-    struct entry *entry; /* As it is configured. */
-    const char *name;    /* The entry's. */
+    struct entry *entry; /* The command's configuration. */
+    const char *name;    /* Borrowed from 'entry'. */
     uv_timer_t timer;
-    struct program *program; /* Or NULL. */
+    struct program *program; /* NULL between runs. */
     double value;
-    bool known;               /* A run has ended. */
-    char reason[REASON_SIZE]; /* Why there is none, as it was logged last. */
+    bool known;               /* At least one run has ended. */
+    char reason[REASON_SIZE]; /* The last logged reason why there is no value. */
 };
 
 struct own_commands {
     struct agent *agent;
     uv_mutex_t lock;
     struct hash_table table;
-    size_t open; /* Handles of timers that the loop has. */
+    size_t open; /* The number of timer handles not closed yet. */
     bool ended;
 };
 
@@ -74,7 +77,7 @@ static void on_done(void *arg, const struct program_result *result)
     note(command, value, isnan(value) ? "printed something else than one number" : "");
 }
 
-/* One run at a time: while one lasts, the next is left out. */
+/* Start the command, unless its previous run is still going. */
 static void on_time(uv_timer_t *timer)
 {
     struct own_command *command = timer->data;
@@ -108,7 +111,7 @@ static void on_time(uv_timer_t *timer)
     free(user);
 }
 
-/* Coming and going. */
+/* Starting and stopping commands. */
 
 static void commands_free(struct own_commands *commands)
 {

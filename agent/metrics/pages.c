@@ -8,8 +8,8 @@
 
 #include "base/file.h"
 
-#define GZIP_LEAST 1400 /* octets: what is shorter fits into one packet as it is */
-#define GZIP_LEVEL 4    /* from there on, a page takes longer and gets hardly smaller */
+#define GZIP_LEAST 1400 /* in bytes; a shorter text fits into one packet anyway */
+#define GZIP_LEVEL 4    /* higher levels take longer and hardly compress better */
 
 const struct page *const pages[] = {
     &status_page,
@@ -43,7 +43,7 @@ void page_seal(int file)
     fcntl(file, F_ADD_SEALS, F_SEAL_WRITE | F_SEAL_GROW | F_SEAL_SHRINK | F_SEAL_SEAL);
 }
 
-/* @return Whether the text is compressed; if not, it is as it was. */
+/* Compress a text with gzip, in place. On failure, return false and leave the text unchanged. */
 static bool compress_text(struct text *text)
 {
     z_stream stream = {0};

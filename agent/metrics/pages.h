@@ -1,7 +1,7 @@
 /*
- * Pages of the HTTP server: what is at which path, and who may read it.
+ * The pages of the HTTP server: their paths, and who may read them.
  *
- * Pages that are made at once are made one at a time; one that takes its time, on another thread.
+ * Fast pages are made one at a time. Slow pages are made on a separate thread.
  */
 #ifndef NORIA_METRICS_PAGES_H
 #define NORIA_METRICS_PAGES_H
@@ -13,47 +13,61 @@ struct exchanges;
 
 /** Who may read a page. */
 enum page_reader {
-    /** Who has the token, and everybody if there is none; a user who may read the metrics. */
+    /**
+     * Clients with the token, and users who may read the metrics. If no token is configured,
+     * everybody.
+     */
     PAGE_FOR_SCRAPERS,
-    /** Who has the token, and users; what a user may not read by NETCONF is left out. */
+    /**
+     * Clients with the token, and users. What a user may not read by NETCONF is left out of the
+     * page.
+     */
     PAGE_FOR_USERS,
 };
 
-/** Headers that an answer can have. */
+/** The maximum number of headers in a reply. */
 #define PAGE_HEADERS_MAX 8
 
-/** What a client gets. */
+/** The reply to a request for a page. */
 struct page_answer {
     unsigned status;
-    const char *text; /**< What is sent if there is no file. Static. */
-    int file;         /**< What is sent, from its beginning, or -1. Owned. */
-    uint64_t length;  /**< Of the file. */
+    const char *text; /**< The body if there is no file. A static string. */
+    int file;         /**< A file whose contents are the body, or -1. Owned. */
+    uint64_t length;  /**< The size of the file. */
     size_t header_count;
     struct {
         const char *name, *value;
-    } headers[PAGE_HEADERS_MAX]; /**< Static, or as long as the thread does nothing else. */
+        /** The strings must be static, or stay valid until the reply is sent. */
+    } headers[PAGE_HEADERS_MAX];
 };
 
-/** A request for a page, from one who may read it. */
+/** A request for a page, from a client that may read it. */
 struct page_request {
     struct agent *agent;
-    void *data;         /**< What the page's begin() returned. */
-    const char *user;   /**< Who has logged in; NULL: the token was given. */
-    bool open;          /**< NETCONF's access control does not hold: the token. */
-    const char *accept; /**< Types that the client takes. */
-    bool gzip;          /**< The client takes compressed answers. */
+    void *data;       /**< What the page's begin() returned. */
+    const char *user; /**< The logged-in user, or NULL if no login was needed. */
+    /** No login was needed, as with the token, so NETCONF's access control does not apply. */
+    bool open;
+    const char *accept; /**< The client's Accept header. */
+    bool gzip;          /**< The client accepts gzip. */
 };
 
-/** A page. No two of its functions are called at the same time. */
+/** A page of the HTTP server. No two of its callbacks are called at the same time. */
 struct page {
     const char *path;
     enum page_reader reader;
-    bool slow; /**< It takes its time. */
-    /** Make the answer, which is 200 and empty before. @return false for want of memory. */
+    bool slow; /**< The page is slow to make, so it is made on a separate thread. */
+    /**
+     * Fill in the reply, which starts out empty with the status 200. @return false if out of
+     * memory.
+     */
     bool (*answer)(const struct page_request *request, struct page_answer *answer);
-    /** What the page keeps; may be NULL. @return NULL: it cannot be served. */
+    /**
+     * Create the page's private data. The callback may be NULL. @return NULL if the page cannot be
+     * served.
+     */
     void *(*begin)(struct agent *agent, struct exchanges *exchanges);
-    /** Free what is kept for clients that do not come; may be NULL. */
+    /** Free cached data that no client has used for a while. May be NULL. */
     void (*rest)(void *data);
     /** Free what begin() made; may be NULL. */
     void (*end)(void *data);
@@ -63,25 +77,26 @@ struct page {
 extern const struct page *const pages[];
 #define PAGES_MAX 8
 
-/* The pages, a file each. */
+/* Each page is defined in a file of its own. */
 extern const struct page metrics_page, status_page, events_page;
 
 /** Add a header. */
 void page_header(struct page_answer *answer, const char *name, const char *value);
 
-/** Answer by a static text, "text/plain". */
+/** Make the reply a static text of type "text/plain". */
 void page_note(struct page_answer *answer, unsigned status, const char *text);
 
-/** A file in memory for an answer; -1: there is no memory. */
+/** Create a memory file for a reply's body. Return -1 if out of memory. */
 int page_memory(void);
 
-/** Nobody can change what was written any more, whoever has the file. */
+/** Seal a memory file, so that no holder of the descriptor can change its contents. */
 void page_seal(int file);
 
 /**
- * Answer by a text of some type, compressed if the client takes that and it is worth while.
- * @param text Taken.
- * @return false for want of memory.
+ * Make the reply a text of the given content type. It is compressed if the client accepts that and
+ * it is worthwhile.
+ * @param text The function takes ownership.
+ * @return false if out of memory.
  */
 bool page_text(const struct page_request *request, const char *type, struct text *text,
                struct page_answer *answer);

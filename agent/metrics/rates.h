@@ -7,14 +7,16 @@
 #include "agent/metrics/sampler.h"
 
 /**
- * Set the rates of a new sample: how much counters grew since an earlier one. One that is smaller
- * than before has wrapped, if its source says where it does; else whoever counts has begun anew,
- * and there is no rate, so that a restart makes no peak.
- * @return false for want of memory.
+ * Set the rates of a new sample, from the growth of its counters since an earlier sample. A counter
+ * that has decreased has wrapped, if its source gives a wrap value. Otherwise the counter was
+ * reset, and it gets no rate, so that a restart causes no spike.
+ * @return false if out of memory.
  */
 bool rates_make(struct sample *sample, const struct sample *before);
 
-/** Set the rates of a new sample to those of an earlier one; NULL: there are none. */
+/**
+ * Copy the rates of an earlier sample into a new sample. If 'before' is NULL, all rates are absent.
+ */
 bool rates_keep(struct sample *sample, const struct sample *before);
 
 #endif

@@ -16,7 +16,7 @@
 
 #define THREAD "metrics"
 #define SECOND UINT64_C(1000000000)
-#define SHARE 20 /* The thread takes one of so many parts of a processor at most. */
+#define SHARE 20 /* The thread uses at most 1/SHARE of a processor. */
 
 struct follower {
     sampler_fn function;
@@ -26,18 +26,18 @@ struct follower {
 struct sampler {
     struct agent *agent;
     uv_thread_t thread;
-    uv_mutex_t following; /* Guards the followers, also while they are told. */
+    uv_mutex_t following; /* Protects the followers, and is held while they are called. */
     struct follower *followers;
     size_t follower_count, follower_room;
-    uv_mutex_t lock; /* Guards what follows. */
+    uv_mutex_t lock; /* Protects the members below. */
     uv_cond_t wake, sampled;
     bool ending, hurried;
     uint64_t interval; /* Nanoseconds. */
     struct sample *last;
-    /* The thread's own: */
-    struct sample *baseline; /* What rates are made of. */
+    /* Only the sampler's thread uses the members below. */
+    struct sample *baseline; /* The earlier sample from which rates are computed. */
     uint64_t spent;          /* Processor time of the last sampling, in nanoseconds. */
-    uint64_t skipped;        /* How many intervals the last pause took beyond one. */
+    uint64_t skipped;        /* How many intervals the last pause has skipped. */
 };
 
 /* Samples. */
@@ -78,7 +78,7 @@ struct sample *sampler_last(struct sampler *sampler)
 
 struct sampling {
     struct sample *sample;
-    const struct sample *before; /* Or NULL. */
+    const struct sample *before; /* The previous sample, or NULL. */
     const struct snapshot *running;
     size_t room;
     struct error *err;
@@ -112,7 +112,10 @@ static enum outcome sample_source(struct backend *backend, const struct metric_s
     return outcome;
 }
 
-/* Whether a configuration has a use for samples. NETCONF and SNMP read the sources themselves. */
+/*
+ * Whether anything in the configuration uses samples. NETCONF and SNMP do not count, because they
+ * read the sources directly.
+ */
 static bool has_reader(const struct schema *schema, const struct snapshot *running)
 {
     return leaf_flag(lookup_container(schema, running, "/noria-metrics:metrics"),
@@ -122,7 +125,7 @@ static bool has_reader(const struct schema *schema, const struct snapshot *runni
            lookup_list(schema, running, THRESHOLDS).count;
 }
 
-/* @param before The last sample, or NULL. */
+/* Read all sources into a new sample. @param before The previous sample, or NULL. */
 static struct sample *take_sample(struct agent *agent, const struct snapshot *running,
                                   const struct sample *before, struct error *err)
 {
@@ -152,7 +155,7 @@ static void notify_followers(struct sampler *sampler, struct sample *sample,
     uv_mutex_unlock(&sampler->following);
 }
 
-/* Processor time of this thread, in nanoseconds; what the kernel does for it is in it. */
+/* Return this thread's processor time in nanoseconds, including its time in the kernel. */
 static uint64_t processor_time(void)
 {
     struct timespec time = {0};
@@ -160,7 +163,10 @@ static uint64_t processor_time(void)
     return (uint64_t)time.tv_sec * SECOND + (uint64_t)time.tv_nsec;
 }
 
-/* The thread alone replaces sampler->last, so it reads it without the lock. */
+/*
+ * Take a sample and publish it. Only this thread replaces sampler->last, so it can read that
+ * pointer without the lock.
+ */
 static void take_next(struct sampler *sampler, uint64_t interval)
 {
     struct error err = {0};
@@ -193,12 +199,16 @@ static void take_next(struct sampler *sampler, uint64_t interval)
 
 /* The thread. */
 
-/* Until the clock is at the next multiple of the interval that leaves the processor to others. */
+/*
+ * Return the pause until the next sampling. It ends at a multiple of the interval, late enough to
+ * keep the thread within its share of a processor.
+ */
 static uint64_t pause_of(struct sampler *sampler)
 {
     uint64_t interval = sampler->interval, skipped = 0;
     uint64_t pause = interval - (uint64_t)clock_now() % interval;
-    if (pause < interval / 8) /* the clock is a little behind */
+    /* the clock is a little behind: this multiple has just been sampled */
+    if (pause < interval / 8)
         pause += interval;
     for (; pause < sampler->spent * (SHARE - 1); pause += interval)
         skipped++;
@@ -214,7 +224,7 @@ static uint64_t pause_of(struct sampler *sampler)
 static void run(void *arg)
 {
     struct sampler *sampler = arg;
-    background_enter(BACKGROUND_WORK); /* commits go first */
+    background_enter(BACKGROUND_WORK); /* lower this thread's priority, so that commits go first */
     uv_mutex_lock(&sampler->lock);
     while (!sampler->ending) {
         uint64_t interval = sampler->interval;

@@ -1,10 +1,11 @@
 /*
- * The sampler: the last values of all metrics, taken at aligned intervals.
+ * The sampler keeps the latest values of all metrics, which it reads at intervals aligned to the
+ * clock.
  *
  * A thread of its own reads all sources, so that neither the core thread nor a reader waits for the
- * kernel. What it makes is a struct sample: constant, counted by reference, and the same for all
- * readers (OpenMetrics, thresholds, history). A sampling that takes much processor time is
- * done less often: the thread takes a twentieth of a processor at most.
+ * kernel. The result is a struct sample, which is constant, reference-counted, and shared by all
+ * readers (OpenMetrics, thresholds, history). If sampling takes much processor time, it is done
+ * less often: the thread uses at most a twentieth of a processor.
  *
  *     struct sample *sample = sampler_last(agent->sampler);
  *     for (size_t i = 0; sample && i < sample->count; i++) {
@@ -26,21 +27,24 @@
 struct sampled_source {
     const struct metric_source *source;
     struct resource_names
-        *names;     /**< The same pointer as before while no resource comes or goes. */
+        *names;     /**< Shared with the previous sample if the resources are unchanged. */
     size_t width;   /**< How many metrics the source has. */
-    bool partial;   /**< Some resources are there and have no row (struct metric_table). */
-    double *values; /**< Row after row; METRIC_ABSENT where there is none. Owned. */
-    double *rates;  /**< The same for counters, a second. Owned. */
+    bool partial;   /**< Some resources may exist but have no row (see struct metric_table). */
+    double *values; /**< Row by row; METRIC_ABSENT marks a missing value. Owned. */
+    double *rates;  /**< The counters' rates per second, laid out like 'values'. Owned. */
 };
 
-/** One sampling. Constant. */
+/** The values of all metrics from one sampling. Constant. */
 struct sample {
     atomic_uint refs;
-    int64_t time;    /**< When it was begun, in nanoseconds since 1970 UTC. */
-    uint64_t moment; /**< The same as uv_hrtime() has it, which no change of the clock touches. */
-    bool apart;      /**< Not close behind another one: it shows how fast values change. */
-    bool whole;      /**< false: nothing reads samples, so costly sources have no rows. */
-    size_t count;    /**< How many sources: the same in all samples, in the same order. */
+    int64_t time; /**< When the sampling began, in nanoseconds since 1970 UTC. */
+    /** When the sampling began, from uv_hrtime(), which changes of the clock do not affect. */
+    uint64_t moment;
+    bool apart; /**< Taken long enough after the previous sample to show how fast values change. */
+    /** If false, nothing is configured to read samples, so the costly sources have no rows. */
+    bool whole;
+    /** The number of sources. All samples have the same sources in the same order. */
+    size_t count;
     struct sampled_source *sources;
 };
 
@@ -48,55 +52,65 @@ struct sample {
 struct sampler;
 
 /**
- * Begin to sample: at once, and then whenever the clock is at a multiple of the interval. Core
- * thread, when all backends have started.
+ * Start sampling: at once, and then whenever the clock is at a multiple of the interval. Core
+ * thread. Call it after all backends have started.
  * @param interval In seconds.
- * @return NULL, with a word in the log: it cannot.
+ * @return NULL on failure, which is logged.
  */
 struct sampler *sampler_start(struct agent *agent, uint32_t interval);
 
-/** Sample at another interval from now on. Core thread. NULL is legal, as it is below. */
+/**
+ * Change the sampling interval. Core thread. Here and in the following functions, 'sampler' may be
+ * NULL.
+ */
 void sampler_set_interval(struct sampler *sampler, uint32_t interval);
 
-/** Sample soon, too: the configuration of metrics has changed. Any thread. */
+/**
+ * Take an extra sample soon, for example because the configuration of metrics has changed. Any
+ * thread.
+ */
 void sampler_hurry(struct sampler *sampler);
 
-/** Whether a sampling does not end, as a disk does not answer: the last sample is old. Any thread.
+/**
+ * Whether a sampling is stuck, for example on a disk that does not answer. The last sample is then
+ * out of date. Any thread.
  */
 bool sampler_hangs(struct sampler *sampler);
 
-/** End, and wait for a sampling under way; the last sample stays. Core thread. */
+/**
+ * Stop sampling, and wait for a sampling in progress. The last sample stays available. Core thread.
+ */
 void sampler_stop(struct sampler *sampler);
 
-/** Free it, when no thread asks for samples any more. After sampler_stop(). */
+/** Free the sampler. Call it after sampler_stop(), once no thread asks for samples any more. */
 void sampler_free(struct sampler *sampler);
 
 /**
- * The last sample, to be given back. If it is not whole, the next one is waited for, a second at
- * most. Any thread but the core's.
- * @return NULL: there is no whole sample yet.
+ * Return a reference to the last sample, which the caller releases. If that sample lacks the costly
+ * sources ('whole' is false), wait up to a second for the next. Any thread except the core thread.
+ * @return NULL if there is no whole sample yet.
  */
 struct sample *sampler_last(struct sampler *sampler);
 
-/** Keep a sample for longer. @return sample. */
+/** Take another reference to a sample, and return the sample. */
 struct sample *sample_ref(struct sample *sample);
 
-/** Give a sample back; NULL is legal. */
+/** Release a reference. The argument may be NULL. */
 void sample_unref(struct sample *sample);
 
 /**
- * What is told of each sampling, after it: on the sampler's thread, which waits meanwhile. The
- * sample is borrowed; sample_ref() keeps it. Most samples are an interval after the one before, and
- * one after sampler_hurry() is not.
- * @param running The configuration that the sample was taken with, which may have changed since.
- *        Borrowed.
+ * A callback that runs after each sampling, on the sampler's thread, which it blocks. The sample is
+ * borrowed; use sample_ref() to keep it. Samples normally come one interval apart, but one
+ * triggered by sampler_hurry() does not.
+ * @param running The configuration with which the sample was taken; the running one may have
+ *     changed since. Borrowed.
  */
 typedef void (*sampler_fn)(void *arg, struct sample *sample, const struct snapshot *running);
 
-/** Be told. Core thread. @return false for want of memory. */
+/** Register a callback for each new sample. Core thread. @return false if out of memory. */
 bool sampler_follow(struct sampler *sampler, sampler_fn function, void *arg);
 
-/** Be told no more; a call under way is waited for. Core thread. */
+/** Unregister a callback, and wait for any call of it in progress. Core thread. */
 void sampler_leave(struct sampler *sampler, sampler_fn function, void *arg);
 
 /** The value of a metric of a resource, or METRIC_ABSENT. */
@@ -106,8 +120,9 @@ static inline double sampled_value(const struct sampled_source *sampled, size_t 
 }
 
 /**
- * How much a counter grew a second since the sampling before. METRIC_ABSENT for what is no counter,
- * is new, or was begun anew since then. Between two samplings that are close together, rates stay.
+ * Return a counter's growth per second since the previous sampling. The result is METRIC_ABSENT if
+ * the metric is not a counter, is new, or was reset meanwhile. A sample taken very soon after
+ * another keeps the earlier rates.
  */
 static inline double sampled_rate(const struct sampled_source *sampled, size_t row, size_t column)
 {

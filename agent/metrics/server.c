@@ -12,14 +12,16 @@
 #include "base/log.h"
 
 #define OPENMETRICS "/noria-metrics:metrics/openmetrics"
-#define RETIRED_NS UINT64_C(60000000000) /* after which clients of a retired server are cut */
+/* a retired server's clients are disconnected after this time */
+#define RETIRED_NS UINT64_C(60000000000)
 
 struct metrics_server {
     struct exchanges *exchanges;
     struct site site;
     char *token;
-    struct identity_stamp served, seen; /* Files of TLS: those in use, and at the last look. */
-    uint64_t retired;                   /* Since when others listen (uv_hrtime()), or 0. */
+    /* The stamps of the TLS files: as served, and at the last check. */
+    struct identity_stamp served, seen;
+    uint64_t retired; /* When another server took over the socket (uv_hrtime()), or 0. */
 };
 
 static struct identity_files files_of(const struct metrics_settings *settings)
@@ -37,7 +39,9 @@ static void server_free(struct metrics_server *server)
     free(server);
 }
 
-/* @param before A server whose socket is taken over, or NULL. */
+/*
+ * Open a server. @param before A server whose socket is taken over, or NULL to open a new socket.
+ */
 static enum outcome open_server(struct exchanges *exchanges,
                                 const struct metrics_settings *settings,
                                 const struct metrics_server *before, struct metrics_server **opened,
@@ -82,7 +86,10 @@ enum outcome metrics_server_open(struct exchanges *exchanges,
     return open_server(exchanges, settings, NULL, server, err);
 }
 
-/* Files that are being replaced are left alone until they were the same twice. */
+/*
+ * Changed files count only once two checks in a row have seen the same version, so that files are
+ * not read while they are being replaced.
+ */
 bool metrics_server_is_outdated(struct metrics_server *server,
                                 const struct metrics_settings *settings)
 {
@@ -100,7 +107,7 @@ enum outcome metrics_server_renew(const struct metrics_settings *settings,
                                   struct metrics_server *before, struct metrics_server **server,
                                   struct error *err)
 {
-    before->served = before->seen; /* what cannot be used is not tried again */
+    before->served = before->seen; /* so that unusable files are not tried again */
     enum outcome outcome = open_server(before->exchanges, settings, before, server, err);
     if (outcome != DONE)
         return outcome;

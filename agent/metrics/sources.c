@@ -1,5 +1,5 @@
 /*
- * The way through all sources, and the names of their resources.
+ * Iterates over all metric sources, and builds the names of their resources.
  */
 #include "agent/metrics/sources.h"
 

@@ -1,5 +1,5 @@
 /*
- * All sources of metrics that there are: the node's, the agent's own, and those of the backends.
+ * All sources of metrics: the node's, the agent's own, and those of the backends.
  */
 #ifndef NORIA_METRICS_SOURCES_H
 #define NORIA_METRICS_SOURCES_H
@@ -8,16 +8,18 @@
 #include "agent/core/metric.h"
 #include "base/text.h"
 
-/* Of the agent itself, agent_source.c: */
-extern const struct metric_source agent_source;         /**< Its processor time, memory, files. */
+/* The sources for the agent itself (agent_source.c). */
+/** The agent's processor time, memory and files. */
+extern const struct metric_source agent_source;
 extern const struct metric_source agent_backend_source; /**< Whether backends are up. */
-extern const struct metric_source agent_alarm_source;   /**< Alarms by their severity. */
+/** The number of active alarms of each severity. */
+extern const struct metric_source agent_alarm_source;
 
-extern const struct metric_source own_source; /**< Numbers in operators' files. own.c */
+extern const struct metric_source own_source; /**< The operator's custom metrics (own.c). */
 
 /**
- * Call a function for each source, in an order that stays.
- * @param function Its first outcome but DONE ends it.
+ * Call a function for each metric source, always in the same order.
+ * @param function Any outcome other than DONE ends the walk.
  * @return That outcome, or DONE.
  */
 enum outcome metric_sources_each(struct agent *agent,
@@ -27,11 +29,11 @@ enum outcome metric_sources_each(struct agent *agent,
                                  void *arg);
 
 /**
- * The name of a resource: its labels with blanks between them; blanks within a label have a
- * backslash.
- * @param[out] text The name, in place of what was there.
- * @param label The first of its labels in a table.
- * @return The first label of the next resource.
+ * Build a resource's name by joining its label values with spaces. If the source has several
+ * labels, a space or backslash within a value is escaped with a backslash.
+ * @param[out] text Its contents are replaced with the name.
+ * @param label The resource's first label value within a table's 'labels'.
+ * @return The first label value of the next resource.
  */
 const char *metric_resource_name(struct text *text, const struct metric_source *source,
                                  const char *label);

@@ -1,8 +1,8 @@
 /*
- * The list of metrics, each with its values.
+ * Builds the operational state's list of metrics, each with its values.
  *
- * A filter that names one metric has only its source read. What is costly to read is given to
- * those alone who ask for metrics, not to those who ask for all there is.
+ * If a filter names one metric, only that metric's source is read. Costly sources are read only for
+ * clients that ask for the metrics explicitly, not for those that ask for all state.
  */
 #include "agent/metrics/state.h"
 
@@ -14,7 +14,7 @@
 
 #define NAME_SIZE 128
 
-/* What is being read. */
+/* The context of one read of the metrics. */
 struct reading {
     const struct state_request *request;
     const struct entry_choice *choice;

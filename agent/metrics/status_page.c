@@ -1,6 +1,6 @@
 /*
- * The page /, the state of the node for people. It is made for each user apart, and shared by those
- * who ask for it within a second.
+ * The status page /, which shows the node's state to people. It is rendered separately for each
+ * user, and is reused for that user's requests within one second.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -12,9 +12,9 @@
 
 #define SHARED_NS UINT64_C(1000000000)
 
-/* What was made last. The thread for slow pages alone touches it. */
+/* The page that was rendered last. Only the thread for slow pages uses it. */
 struct made {
-    char *user; /* NULL: for who has the token. Owned. */
+    char *user; /* The user it was rendered for; NULL for a client with the token. Owned. */
     uint64_t since;
     struct text html;
 };

@@ -11,7 +11,7 @@
 
 #define SECOND UINT64_C(1000000000)
 #define NAME_SIZE 128
-#define NEAREST 3 /* names that a refusal tells */
+#define NEAREST 3 /* how many similar names an error message suggests */
 
 static int severity_of(const char *name)
 {
@@ -53,16 +53,16 @@ int threshold_column(const struct metric_source *source, const char *name)
     return -1;
 }
 
-/* Refusals. */
+/* Validation of thresholds. */
 
-/* A search for a metric, and for the names that are most like its name. */
+/* The state of a search for a metric by name. It also collects the most similar names. */
 struct search {
     const char *wanted;
     const struct metric_source *found;
     struct {
         char name[NAME_SIZE];
         size_t changes;
-    } nearest[NEAREST + 1]; /* The nearest first; the last one is room for the next. */
+    } nearest[NEAREST + 1]; /* Best match first. The last slot is spare room for insertion. */
 };
 
 static void consider(struct search *search, const char *name)

@@ -16,13 +16,15 @@
 
 #define KIND agent_kind(AGENT_THRESHOLD_CROSSED)
 #define SECOND 1e9
-#define TOLD_MAX 1000                     /* resources that an alarm names */
-#define SETTLED_ROUNDS 3                  /* samplings that show what is wrong at the start */
-#define UNKNOWN_NS UINT64_C(600000000000) /* how long an alarm outlasts its value */
+#define TOLD_MAX 1000 /* the most resources that one alarm lists */
+/* How many samples are needed after the start to see which thresholds are crossed. */
+#define SETTLED_ROUNDS 3
+/* How long an alarm stays active while its metric has no value. */
+#define UNKNOWN_NS UINT64_C(600000000000)
 #define TEXT_SIZE 320
 #define PATH_SIZE 256
 
-/* What tells what is remembered apart. */
+/* The hash key of a watched resource or of a group. */
 struct key {
     const char *threshold, *resource;
 };
@@ -31,48 +33,63 @@ struct key {
 struct watched {
     struct hash_link link;
     struct key key; /* Owned. */
-    uint64_t since; /* When it was first beyond the limit (uv_hrtime()); 0: it is not. */
-    uint64_t round; /* When it was last there. */
-    uint64_t known; /* When it last had a value. */
-    int severity;   /* While it is judged to be wrong; else 0. */
-    int told;       /* That of its own alarm; 0: it has none, or shares one. */
-    char *label;    /* Of the group whose alarm it shares, or NULL. Owned. */
+    /* When the value went beyond the limit (uv_hrtime()), or 0 if it is not beyond. */
+    uint64_t since;
+    uint64_t round; /* The time of the last sample in which the resource was seen. */
+    uint64_t known; /* The time of the last sample in which the resource had a value. */
+    int severity;   /* The severity while the threshold counts as crossed, otherwise 0. */
+    /*
+     * The severity published for the resource's own alarm. 0 if it has no alarm or shares a
+     * group's.
+     */
+    int told;
+    char *label; /* The label of the group whose alarm this resource shares, or NULL. Owned. */
 };
 
-/* An alarm for all resources that share a label; its key's resource is the label's value. */
+/* One alarm for all resources that share a label. key.resource holds the label's value. */
 struct group {
     struct hash_link link;
     struct key key; /* Owned. */
     uint64_t round;
-    size_t count;            /* Of resources in this round. */
-    struct text names, told; /* Theirs, and those of the alarm; a zero ends each. */
-    int severity;            /* Of the alarm; 0: there is none yet. */
+    size_t count; /* How many resources are in the group in this round. */
+    /*
+     * The names of the resources in this round, and the names that the alarm lists. Each name ends
+     * with a NUL.
+     */
+    struct text names, told;
+    int severity; /* The alarm's severity, or 0 if there is no alarm yet. */
 };
 
 struct thresholds {
     struct agent *agent;
-    uint64_t began, longest; /* The longest time that a threshold waits, in nanoseconds. */
+    /*
+     * The start time, and the longest time that any threshold waits before its alarm, in
+     * nanoseconds.
+     */
+    uint64_t began, longest;
     size_t rounds;
-    bool settled;          /* Alarms of an agent before this one were looked at. */
-    struct sample *before; /* The last one that was apart from others. */
+    bool settled;          /* The alarms left by the previous run of the agent have been checked. */
+    struct sample *before; /* The last sample that can serve to compute changes (sample->apart). */
     struct hash_table watched, groups;
 };
 
-/* One threshold in one sampling. */
+/* The context for evaluating one threshold against one sample. */
 struct look {
     struct thresholds *thresholds;
     struct threshold threshold;
     uint64_t round;
 };
 
-/* What is remembered. */
+/* The hash tables of watched resources and groups. */
 
 static uint64_t hash_key(const struct key *key)
 {
     return hash_text(hash_text(0, key->threshold), key->resource);
 }
 
-/* Both kinds of things begin with a link and a key. */
+/*
+ * Compare keys. This works for struct watched and struct group: both begin with a link and a key.
+ */
 static bool is(const void *thing, const void *wanted)
 {
     const struct key *key = &((const struct watched *)thing)->key, *other = wanted;
@@ -84,7 +101,7 @@ static void *find(const struct hash_table *table, const struct key *key)
     return table->count ? hash_table_find(table, hash_key(key), is, key) : NULL;
 }
 
-/* Add a thing of so many octets; NULL for want of memory. */
+/* Allocate an element of the given size and add it to the table. Return NULL if out of memory. */
 static void *add(struct hash_table *table, const struct key *key, size_t size)
 {
     struct watched *thing = calloc(1, size);
@@ -129,7 +146,7 @@ static void path_of(const char *threshold, char path[PATH_SIZE])
     snprintf(path, PATH_SIZE, THRESHOLDS "[name='%s']", threshold);
 }
 
-/* @param severity 0: it is over. @param impact Or NULL. */
+/* Raise, update or clear a threshold's alarm. A severity of 0 clears it. impact may be NULL. */
 static void set_alarm(struct thresholds *thresholds, const struct key *key, int severity,
                       const struct alarm_impact *impact, const char *text)
 {
@@ -144,7 +161,10 @@ static void set_alarm(struct thresholds *thresholds, const struct key *key, int 
     conditions_publish_one(thresholds->agent, KIND, path, key->resource, &judgement, text);
 }
 
-/* Whole numbers as they are: one that is just beyond a large limit must not look like it. */
+/*
+ * Format a number. Integers are printed in full, so that a value just beyond a large limit does not
+ * look equal to the limit.
+ */
 static const char *show_number(double value, char text[NUMBER_SIZE])
 {
     snprintf(text, NUMBER_SIZE, metric_is_whole(value) ? "%.0f" : "%.6g", value);
@@ -177,7 +197,7 @@ static void add_to_group(const struct look *look, const char *label, const char 
         text_add(&group->names, resource, strlen(resource) + 1);
 }
 
-/* Tell the alarm of a group if it is about other resources than before. */
+/* Publish a group's alarm if its severity or its list of resources has changed. */
 static void update_group_alarm(const struct look *look, struct group *group)
 {
     const struct threshold *threshold = &look->threshold;
@@ -196,9 +216,9 @@ static void update_group_alarm(const struct look *look, struct group *group)
               &(struct alarm_impact){group->told.data, group->told.length}, text);
 }
 
-/* Judging. */
+/* Evaluating values. */
 
-/* Whether an agent before this one has left an alarm of a resource, its own or its group's. */
+/* Whether the previous run of the agent left an alarm for the resource or for its group. */
 static bool has_left(const struct look *look, const char *resource, const char *label)
 {
     char path[PATH_SIZE];
@@ -210,7 +230,7 @@ static bool has_left(const struct look *look, const char *resource, const char *
                                label ? resource : NULL);
 }
 
-/* @param label Or NULL. */
+/* Record the label of the resource's group. NULL means that it is in no group. */
 static void join_group(struct watched *watched, const char *label)
 {
     if (label && watched->label && !strcmp(label, watched->label))
@@ -219,7 +239,11 @@ static void join_group(struct watched *watched, const char *label)
     watched->label = label ? strdup(label) : NULL;
 }
 
-/* Note what a resource has. @param label Its group's, or NULL. @param value Or METRIC_ABSENT. */
+/*
+ * Compare a resource's value with the threshold, and raise or clear its alarm.
+ * @param label The label of the resource's group, or NULL.
+ * @param value May be METRIC_ABSENT.
+ */
 static void judge(const struct look *look, const char *resource, const char *label, double value)
 {
     const struct threshold *threshold = &look->threshold;
@@ -255,9 +279,9 @@ static void judge(const struct look *look, const char *resource, const char *lab
 }
 
 /*
- * Nothing is known of a resource at the moment: if it has an alarm, that stays for a while.
- * @param anew A counter began anew, so that the next value will tell: what may become an alarm
- * stays.
+ * Handle a resource whose value is unknown in this sample: its alarm, if any, stays for a while.
+ * @param anew A counter has restarted, so the next value will decide. Also keep a resource that is
+ *     still waiting for its alarm.
  */
 static void leave(const struct look *look, const char *resource, const char *label, bool anew)
 {
@@ -270,7 +294,10 @@ static void leave(const struct look *look, const char *resource, const char *lab
         add_to_group(look, label, resource);
 }
 
-/* Resources have no row for want of a first value, or as their source could not be read. */
+/*
+ * Keep the alarms of resources that have no row in this sample, because they have no first value
+ * yet or their source could not be read.
+ */
 static void leave_others(const struct look *look)
 {
     struct watched *watched = NULL;
@@ -279,7 +306,7 @@ static void leave_others(const struct look *look)
             leave(look, watched->key.resource, watched->label, false);
 }
 
-/* What is judged: of a counter its rate. */
+/* Return the value to compare with the limit: the rate for a counter, otherwise the value. */
 static double judged_value(const struct sampled_source *sampled, size_t row, size_t column)
 {
     return sampled->source->metrics[column].kind == METRIC_COUNTER
@@ -287,10 +314,10 @@ static double judged_value(const struct sampled_source *sampled, size_t row, siz
                : sampled_value(sampled, row, column);
 }
 
-/* How much the values of a metric change a second. */
+/* What is needed to compute a metric's change per second. */
 struct slope {
-    const struct sampled_source *before; /* NULL: nothing is known. */
-    size_t *rows;                        /* Where resources were before. Owned. */
+    const struct sampled_source *before; /* The earlier sample, or NULL if there is none. */
+    size_t *rows;                        /* Each resource's row in the earlier sample. Owned. */
     double seconds;
 };
 
@@ -344,7 +371,7 @@ static void judge_source(const struct look *look, const struct sampled_source *s
         judge(look, wanted, NULL, METRIC_ABSENT);
 }
 
-/* A round. */
+/* Evaluating one sample. */
 
 static void look_at(const struct look *look, const struct sample *sample)
 {
@@ -373,7 +400,10 @@ static void update_group_alarms(const struct look *look)
             update_group_alarm(look, group);
 }
 
-/* Forget what was not there in this round; all of it where the round is 0. */
+/*
+ * Drop the resources and groups that were not seen in this round, and clear their alarms. If round
+ * is 0, drop them all and leave the alarms.
+ */
 static void forget_gone(struct thresholds *thresholds, uint64_t round)
 {
     struct watched *next = hash_table_next(&thresholds->watched, NULL);
@@ -402,7 +432,9 @@ static void clear_left(void *arg)
     conditions_settle(arg, &agent_conditions, THRESHOLDS);
 }
 
-/* What was wrong before a restart may have to last for a while to be so again, and to have a value.
+/*
+ * Clear the alarms left from before a restart that were not raised again. Wait first until the
+ * metrics have values and every threshold has had time to trigger.
  */
 static void settle(struct thresholds *thresholds, const struct sample *sample)
 {
@@ -415,7 +447,10 @@ static void settle(struct thresholds *thresholds, const struct sample *sample)
         thresholds->settled = agent_post(thresholds->agent, clear_left, thresholds->agent);
 }
 
-/* The configuration is the sample's: a newer one may ask for what was not measured yet. */
+/*
+ * Evaluate all thresholds. running is the configuration that the sample was taken with, because a
+ * newer one might name metrics that have not been measured yet.
+ */
 static void on_sample(void *arg, struct sample *sample, const struct snapshot *running)
 {
     struct thresholds *thresholds = arg;

@@ -1,22 +1,28 @@
 /*
- * Thresholds: an alarm for each resource whose metric is beyond a limit for some time, or one for
- * all that share a label.
+ * Thresholds raise an alarm for each resource whose metric stays beyond a limit for some time, or
+ * one alarm for all resources that share a label.
  *
- * They follow the sampler, and are judged on its thread by each new sample, as the configuration
- * has them with which it was taken.
+ * The thresholds are evaluated on the sampler's thread for each new sample, using the configuration
+ * with which that sample was taken.
  */
 #ifndef NORIA_METRICS_THRESHOLDS_H
 #define NORIA_METRICS_THRESHOLDS_H
 
 #include "agent/core/agent.h"
 
-/** What is remembered of them. */
+/** The state that is kept between samples to evaluate the thresholds. */
 struct thresholds;
 
-/** Begin, after the sampler. Core thread. @return NULL, with a word in the log: it cannot. */
+/**
+ * Start evaluating thresholds. Call it after the sampler has started. Core thread.
+ * @return NULL on failure, which is logged.
+ */
 struct thresholds *thresholds_start(struct agent *agent);
 
-/** End; alarms stay. Before the sampler. Core thread. NULL is legal. */
+/**
+ * Stop evaluating thresholds; their alarms stay active. Call it before the sampler stops. The
+ * argument may be NULL. Core thread.
+ */
 void thresholds_stop(struct thresholds *thresholds);
 
 #endif

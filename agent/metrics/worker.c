@@ -13,17 +13,17 @@ struct job {
 
 struct worker {
     uv_thread_t thread;
-    uv_mutex_t lock; /* Guards what follows. */
+    uv_mutex_t lock; /* Guards the fields below. */
     uv_cond_t wake;
     bool ending;
-    unsigned first, count, most; /* Of the jobs, which are a ring. */
+    unsigned first, count, most; /* The head, length and capacity of the ring buffer jobs[]. */
     struct job jobs[];
 };
 
 static void run(void *arg)
 {
     struct worker *worker = arg;
-    background_enter(BACKGROUND_WORK); /* commits go first */
+    background_enter(BACKGROUND_WORK); /* commits take priority over this thread */
     uv_mutex_lock(&worker->lock);
     while (worker->count || !worker->ending) {
         if (!worker->count) {

@@ -1,25 +1,29 @@
 /*
- * A thread that does one thing after the other for others, which need not wait for it.
+ * A worker thread that runs queued jobs one after the other, so that callers need not wait.
  */
 #ifndef NORIA_METRICS_WORKER_H
 #define NORIA_METRICS_WORKER_H
 
 #include <stdbool.h>
 
-/** The thread, and what waits for it. */
+/** The worker thread and its queue of jobs. */
 struct worker;
 
 /**
- * Begin.
- * @param most How many jobs may wait.
- * @return To be ended with worker_free(); NULL: there is no memory, or no thread.
+ * Start a worker thread.
+ * @param most The capacity of the job queue.
+ * @return The worker, to be freed with worker_free(). NULL if out of memory or the thread cannot
+ *     start.
  */
 struct worker *worker_new(unsigned most);
 
-/** Have a function called soon. Any thread. @return false: too many wait, or it is ending. */
+/**
+ * Queue a call of the function on the worker's thread. Any thread.
+ * @return false if the queue is full or the worker is stopping.
+ */
 bool worker_post(struct worker *worker, void (*function)(void *arg), void *arg);
 
-/** Do what waits, and end. NULL is legal. */
+/** Run the queued jobs, then stop the thread and free the worker. The worker may be NULL. */
 void worker_free(struct worker *worker);
 
 #endif

@@ -1,8 +1,9 @@
 /*
- * KEEPALIVED-MIB: what its tables share.
+ * Helpers that the tables of KEEPALIVED-MIB share.
  *
- * The text of the MIB is the keepalived package's. Objects, types and values are as keepalived
- * 2.2.7 gives them; indexes are the numbers that rows keep, where keepalived counts positions.
+ * The MIB file comes from the keepalived package. Objects, types and values are those of keepalived
+ * 2.2.7. Only the indexes differ: here each row keeps its number, while keepalived numbers rows by
+ * position.
  */
 #ifndef NORIA_SNMP_KEEPALIVED_H
 #define NORIA_SNMP_KEEPALIVED_H
@@ -11,79 +12,81 @@
 
 #define KEEPALIVED_MIB_LENGTH 9
 
-/** keepalived, { enterprises 9586 100 5 }. */
+/** The root OID of the MIB: keepalived, { enterprises 9586 100 5 }. */
 extern const oid keepalived_mib[KEEPALIVED_MIB_LENGTH];
 
 /*
- * What follows derives a column's value; the row is a virtual server or, where health checks are
- * meant, a real server as well.
+ * The functions below compute a column's value. The row is a virtual server. For columns about
+ * health checks, it may also be a real server.
  */
 
-/** 0, or a text of no length. */
+/** Always give 0, or an empty string. */
 bool keepalived_zero(const struct lyd_node *row, struct snmp_value *value);
 
-/** 1: yes, enabled, or the first of a list. */
+/** Always give 1, which means yes, enabled, or the first value of an enumeration. */
 bool keepalived_one(const struct lyd_node *row, struct snmp_value *value);
 
-/** 2: no, or disabled. */
+/** Always give 2, which means no or disabled. */
 bool keepalived_two(const struct lyd_node *row, struct snmp_value *value);
 
-/** delay-loop in seconds. */
+/** Give the health checks' setting delay-loop in seconds. */
 bool keepalived_delay_loop(const struct lyd_node *row, struct snmp_value *value);
 
-/** delay-loop in microseconds. */
+/** Give the health checks' setting delay-loop in microseconds. */
 bool keepalived_delay_loop_usec(const struct lyd_node *row, struct snmp_value *value);
 
-/** Failures that are let pass. */
+/** Give the health checks' setting retry: how many failures are tolerated. */
 bool keepalived_retry(const struct lyd_node *row, struct snmp_value *value);
 
-/** delay-before-retry in seconds. */
+/** Give the health checks' setting delay-before-retry in seconds. */
 bool keepalived_retry_delay(const struct lyd_node *row, struct snmp_value *value);
 
-/** delay-before-retry in microseconds. */
+/** Give the health checks' setting delay-before-retry in microseconds. */
 bool keepalived_retry_delay_usec(const struct lyd_node *row, struct snmp_value *value);
 
-/** warmup in seconds. */
+/** Give the health checks' setting warmup in seconds. */
 bool keepalived_warmup(const struct lyd_node *row, struct snmp_value *value);
 
-/** warmup in microseconds. */
+/** Give the health checks' setting warmup in microseconds. */
 bool keepalived_warmup_usec(const struct lyd_node *row, struct snmp_value *value);
 
-/** timeout in microseconds. */
+/** Give the health checks' timeout in microseconds. */
 bool keepalived_timeout_usec(const struct lyd_node *row, struct snmp_value *value);
 
 /** Whether alpha mode is enabled(1) or disabled(2). */
 bool keepalived_alpha(const struct lyd_node *row, struct snmp_value *value);
 
-/** Whether checks are run only while an address of the virtual server is held: true(1), false(2).
+/**
+ * Whether checks run only while this node holds an address of the virtual server: true(1) or
+ * false(2).
  */
 bool keepalived_ha_suspend(const struct lyd_node *row, struct snmp_value *value);
 
 /** Whether omega mode is enabled(1) or disabled(2). */
 bool keepalived_omega(const struct lyd_node *row, struct snmp_value *value);
 
-/** The command that a leaf of the health checks names, in quotes as keepalived has it. */
+/** Give the command in a leaf of the health checks, quoted as keepalived quotes it. */
 bool keepalived_command(const struct lyd_node *row, const char *leaf, struct snmp_value *value);
 
 /** What is done when a real server is down: remove(1), inhibit(2). */
 bool keepalived_action(const struct lyd_node *row, struct snmp_value *value);
 
-/** The host that the row's own first HTTP check asks for. */
+/** Give the virtual host that the row's own first HTTP check requests. */
 bool keepalived_virtual_host(const struct lyd_node *row, struct snmp_value *value);
 
-/** Kind of tunnel, if the row forwards by one. */
+/** Give the tunnel type, if the row forwards through a tunnel. */
 bool keepalived_tunnel_type(const struct lyd_node *row, struct snmp_value *value);
 
-/** Port of the tunnel, if it has one. */
+/** Give the port of the row's tunnel, if the tunnel has a port. */
 bool keepalived_tunnel_port(const struct lyd_node *row, struct snmp_value *value);
 
-/** Checksum of the tunnel, if it can have one. */
+/** Give the checksum mode of the row's tunnel, if that type of tunnel supports checksums. */
 bool keepalived_tunnel_checksum(const struct lyd_node *row, struct snmp_value *value);
 
 /** Whether a real server is up. */
 bool keepalived_is_alive(const struct lyd_node *real_server);
 
-/** Whether a virtual server is a group of members. */
+/** Whether a virtual server is a virtual server group, that is, has a list "member". */
 bool keepalived_is_group(const struct lyd_node *row);
 
 #endif

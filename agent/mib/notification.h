@@ -1,38 +1,40 @@
 /*
- * Notifications: which events of the agent are SNMP notifications, and what is in them. Data alone.
+ * Declares, purely as data, which events of the agent become SNMP notifications and which objects
+ * those carry.
  *
- * An event may be told only if a leaf of it has a value, so that going up and going down are two
- * notifications (RFC 4181, 4.9 has no use for one with a state in it).
+ * A notification can require that a leaf of the event has a certain value. This makes "up" and
+ * "down" two notifications, instead of one that carries a state (see RFC 4181, 4.9).
  */
 #ifndef NORIA_SNMP_NOTIFICATION_H
 #define NORIA_SNMP_NOTIFICATION_H
 
 #include "agent/mib/value.h"
 
-/** Objects in one notification at most. */
+/** The most objects in one notification. */
 #define SNMP_NOTIFIED_MAX 8
 
 /** An object of a notification. */
 struct snmp_notified {
-    unsigned id; /**< Below noriaNotificationObjects; 0 ends the list. */
+    unsigned id; /**< The sub-identifier below noriaNotificationObjects. 0 ends the list. */
     enum snmp_kind kind;
-    const char *leaf;  /**< Of the event, "changed-by/username". */
-    const char *other; /**< The leaf to take where the first one is absent, or NULL. */
+    /** The event's leaf that supplies the value, such as "changed-by/username". */
+    const char *leaf;
+    const char *other; /**< The leaf to use if the first one is absent, or NULL. */
 };
 
 /** A notification. */
 struct snmp_notification {
-    unsigned id;        /**< Below noriaNotifications. */
-    const char *module; /**< Of the event's YANG notification; NULL ends the table. */
-    const char *name;   /**< Of the YANG notification. */
-    const char *leaf;   /**< That must have the value, or NULL. */
-    const char *value;  /**< That it must have, with "!" in front: must not have. */
+    unsigned id;        /**< The sub-identifier below noriaNotifications. */
+    const char *module; /**< The module of the event's YANG notification. NULL ends the table. */
+    const char *name;   /**< The name of the YANG notification. */
+    const char *leaf;   /**< A leaf of the event that must match the field value, or NULL. */
+    const char *value;  /**< The value that the leaf must have. A leading "!" negates the match. */
     struct snmp_notified objects[SNMP_NOTIFIED_MAX + 1];
 };
 
 /**
- * The objects in them, as NORIA-MIB numbers them below noriaNotificationObjects. An engine that can
- * be left out has its numbers, from 40 on, in its own folder.
+ * The objects that notifications carry, numbered as in NORIA-MIB below noriaNotificationObjects. An
+ * optional engine defines its numbers, from 40 on, in its own folder.
  */
 enum noria_object {
     NORIA_VIRTUAL_SERVER = 2,
@@ -60,11 +62,11 @@ enum noria_object {
     NORIA_VRRP_REASON,
 };
 
-/** Number of noriaEventsSuppressed, which is of no event, and of the object in it. */
+/** The sub-identifiers of noriaEventsSuppressed, which belongs to no event, and of its object. */
 #define SNMP_SUPPRESSED 1
 #define SNMP_SUPPRESSED_COUNT 1
 
-/** The notification that tells an event, or NULL. */
+/** Return the notification that reports an event, or NULL if there is none. */
 const struct snmp_notification *snmp_notification_of(const struct lyd_node *event);
 
 #endif

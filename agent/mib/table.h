@@ -1,8 +1,8 @@
 /*
- * MIB tables as data: which leaf of the YANG data gives which column its values.
+ * Declares MIB tables as data: which leaf of the YANG data supplies each column.
  *
- * Whoever owns the data declares its tables and names them in its struct backend_ops; agent/snmp
- * serves them. A new column or table needs its text in a MIB, and no code.
+ * The backend that owns the data declares its tables and lists them in its struct backend_ops.
+ * agent/snmp serves them. A new column or table needs its definition in a MIB file, but no code.
  */
 #ifndef NORIA_MIB_TABLE_H
 #define NORIA_MIB_TABLE_H
@@ -22,51 +22,62 @@ struct snmp_column {
     unsigned id; /**< Sub-identifier. */
     enum snmp_access access;
     enum snmp_kind kind;
-    const char *leaf; /**< Of the row, "weight", "statistics/in-bytes", "../name", "."; or NULL. */
-    /** The leaf to take where the first one is absent, or NULL; of KIND_ACTION, see there. */
+    /**
+     * The leaf that supplies the value, relative to the row: "weight", "statistics/in-bytes",
+     * "../name" or ".". May be NULL.
+     */
+    const char *leaf;
+    /**
+     * The leaf to use if the first one is absent, or NULL. KIND_ACTION gives it another meaning.
+     */
     const char *other;
-    /** Gives the value where no leaf does, or NULL. @return Whether there is one. */
+    /** Compute the value if no leaf supplies it, and return whether there is one. May be NULL. */
     bool (*derive)(const struct lyd_node *row, struct snmp_value *value);
 };
 
-/** The longest index: that of a check of a real server. */
+/** The most parts in an index. A health check of a real server needs that many. */
 #define SNMP_INDEX_MAX 3
 
-/** The longest index that a table makes itself: with an IPv6 address and what is before it. */
+/** The longest index that a table builds itself: an IPv6 address and the parts before it. */
 #define SNMP_INDEX_LONGEST 20
 
-/** Lists that the rows of one table may come from. */
+/** The most YANG lists that the rows of one table can come from. */
 #define SNMP_LISTS_MAX 3
 
-/** A table, or a group of scalars: data alone. */
+/** The declaration of a table, or of a group of scalars. */
 struct snmp_table {
     const char *name;
-    const oid *root;                         /**< What oid is below; NULL: noriaMIB. */
-    size_t root_length;                      /**< Its length. */
-    unsigned oid[4];                         /**< Of the table, or of the scalars' group. */
-    size_t oid_length;                       /**< How many there are. */
-    size_t index_count;                      /**< Parts of the index; 0: a group of scalars. */
-    bool bare;                               /**< Scalars lack the 0 of an instance. */
-    const char *row;                         /**< Schema path of what a row is made from. */
-    const char *other_row;                   /**< Another list whose instances are rows, or NULL. */
-    const char *third_row;                   /**< And another. */
-    const unsigned *other_lacks;             /**< Columns that those have not, ended by 0. */
-    bool (*has)(const struct lyd_node *row); /**< Whether it is one; NULL: each is. */
-    /** The last part of a row's index; 0: it is no row. NULL: the number that the row keeps. */
+    const oid *root;       /**< The prefix of the field oid. NULL means noriaMIB. */
+    size_t root_length;    /**< The length of root. */
+    unsigned oid[4];       /**< The OID of the table or group, below root. */
+    size_t oid_length;     /**< The length of oid. */
+    size_t index_count;    /**< How many parts the index has. 0 means a group of scalars. */
+    bool bare;             /**< The scalars' OIDs lack the instance suffix .0. */
+    const char *row;       /**< The schema path of the nodes that become rows. */
+    const char *other_row; /**< A second list whose instances are rows, or NULL. */
+    const char *third_row; /**< A third list whose instances are rows, or NULL. */
+    /** The ids of the columns that rows from other_row and third_row lack, terminated by 0. */
+    const unsigned *other_lacks;
+    /** Return whether a node is a row of the table. NULL accepts every node. */
+    bool (*has)(const struct lyd_node *row);
+    /**
+     * Return the last part of a row's index, or 0 if the node is not a row. If this is NULL, the
+     * row's stored number is used.
+     */
     uint32_t (*number)(const struct entry *entry, const struct lyd_node *row);
     /**
-     * Makes the index where it is not of such numbers, or NULL.
-     * @param numbers What it would be of, index_count of them.
-     * @param[out] index Room for SNMP_INDEX_LONGEST.
-     * @return Its length; 0: there is no such row now.
+     * Build a row's index, for tables that are not indexed by plain row numbers. May be NULL.
+     * @param numbers The index_count row numbers that would otherwise form the index.
+     * @param[out] index Has room for SNMP_INDEX_LONGEST sub-identifiers.
+     * @return The length of the index, or 0 if the row does not exist at present.
      */
     size_t (*index)(const struct lyd_node *row, const uint32_t *numbers, uint32_t *index);
     /**
-     * Shows it what is configured while rows are filled, and NULL after that; or NULL: its columns
-     * need no more than what rows are made from.
+     * Called with the running configuration before the rows are filled, and with running = NULL
+     * afterwards. May be NULL if the columns need nothing but their row's node.
      */
     void (*look)(const struct schema *schema, const struct snapshot *running);
-    const struct snmp_column *columns; /**< By id. */
+    const struct snmp_column *columns; /**< Sorted by id. */
     size_t column_count;
 };
 

@@ -1,8 +1,8 @@
 /*
- * Values: from a leaf of the YANG data to what SNMP sends.
+ * Converts leaves of the YANG data to SNMP values.
  *
- * A value is kept between the two as a number or a text, so that nothing of the data tree needs to
- * live while a table is served. Pure functions; any thread.
+ * A value is copied as a number or a string, so the data tree need not stay alive while a table is
+ * served. The functions are pure. Any thread.
  */
 #ifndef NORIA_SNMP_VALUE_H
 #define NORIA_SNMP_VALUE_H
@@ -12,43 +12,48 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** How a value comes from a leaf. */
+/** How a leaf is converted to an SNMP value. */
 enum snmp_kind {
-    KIND_INDEX_FIRST,  /**< No leaf: the first part of the row's index. */
-    KIND_INDEX_SECOND, /**< No leaf: the second part of it. */
-    KIND_INDEX_LAST,   /**< No leaf: the last part of it. */
+    KIND_INDEX_FIRST,  /**< The first part of the row's index. It needs no leaf. */
+    KIND_INDEX_SECOND, /**< The second part of the row's index. It needs no leaf. */
+    KIND_INDEX_LAST,   /**< The last part of the row's index. It needs no leaf. */
     KIND_STRING,       /**< SnmpAdminString: the text as it is. */
-    KIND_ENDPOINT,     /**< SnmpAdminString: an IP address and the port beside it, "[::1]:80". */
-    KIND_PATH_NAME,    /**< SnmpAdminString: the short name of an instance path; else the text. */
-    KIND_IDENTITY,     /**< SnmpAdminString: an identity's name without its module's. */
-    KIND_UNSIGNED,     /**< Unsigned32, modulo 2^32. */
-    KIND_GAUGE,        /**< Gauge32; what is too large for it is its highest value. */
-    KIND_INTEGER,      /**< Integer32, or an INTEGER that the table itself derives. */
-    KIND_HIGH,         /**< Unsigned32, the upper half of a number of 64 bits. */
-    KIND_COUNTER32,    /**< Counter32, modulo 2^32. */
-    KIND_COUNTER64,    /**< Counter64. */
-    KIND_TRUTH,        /**< TruthValue. */
-    KIND_ENUM,         /**< INTEGER: the value of the enum in the YANG module. */
-    /** INTEGER: 1 where the leaf's container is absent, else the enum's value and 2; written alike.
+    /** SnmpAdminString: an IP address with the port from its sibling leaf, such as "[::1]:80". */
+    KIND_ENDPOINT,
+    /** SnmpAdminString: the short name of an instance path. Other text is sent as it is. */
+    KIND_PATH_NAME,
+    KIND_IDENTITY,  /**< SnmpAdminString: an identity's name without the module prefix. */
+    KIND_UNSIGNED,  /**< Unsigned32, modulo 2^32. */
+    KIND_GAUGE,     /**< Gauge32. Larger values are clamped to its maximum. */
+    KIND_INTEGER,   /**< Integer32, or an INTEGER that the table itself derives. */
+    KIND_HIGH,      /**< Unsigned32: the upper half of a 64-bit number. */
+    KIND_COUNTER32, /**< Counter32, modulo 2^32. */
+    KIND_COUNTER64, /**< Counter64. */
+    KIND_TRUTH,     /**< TruthValue. */
+    KIND_ENUM,      /**< INTEGER: the value of the enum in the YANG module. */
+    /**
+     * INTEGER: 1 if the leaf's container is absent, otherwise the enum's value plus 2. A SET uses
+     * the same encoding.
      */
     KIND_ENUM_OR_NONE,
     KIND_ADDRESS_TYPE,  /**< InetAddressType of an IP address. */
     KIND_ADDRESS,       /**< InetAddress of an IP address. */
-    KIND_IP_ADDRESS,    /**< IpAddress, of an IPv4 address alone. */
+    KIND_IP_ADDRESS,    /**< IpAddress, for IPv4 addresses only. */
     KIND_PHYSICAL,      /**< PhysAddress or MacAddress. */
     KIND_PREFIX_TYPE,   /**< InetAddressType of an IP prefix, "10.0.0.0/8". */
     KIND_PREFIX,        /**< InetAddress of an IP prefix. */
     KIND_PREFIX_LENGTH, /**< Unsigned32: the length of an IP prefix. */
-    KIND_FIRST,         /**< Unsigned32: the first number of a range, "5-7"; or the only one. */
-    KIND_LAST,          /**< Unsigned32: the last number of a range; or the only one. */
-    KIND_COMMAND,       /**< A command line, each word of it in single quotes. */
+    KIND_FIRST,   /**< Unsigned32: the first number of a range like "5-7", or a single number. */
+    KIND_LAST,    /**< Unsigned32: the last number of a range, or a single number. */
+    KIND_COMMAND, /**< A command line with each word in single quotes. */
     KIND_DATE_AND_TIME, /**< DateAndTime. */
-    KIND_TIME_STAMP,    /**< TimeStamp: sysUpTime at that time; 0: before it began. */
-    KIND_TIME_SINCE,    /**< TimeTicks since that time. */
+    /** TimeStamp: sysUpTime at the leaf's time, or 0 if that is before sysUpTime began. */
+    KIND_TIME_STAMP,
+    KIND_TIME_SINCE, /**< TimeTicks elapsed since the leaf's time. */
     /**
-     * INTEGER: 1; written as 2, the action that the leaf names in place of a leaf is done. Where it
-     * is the whole path of a leaf of an rpc's input, that rpc is, with the value that the column of
-     * the other leaf has.
+     * INTEGER that always reads as 1. Setting it to 2 runs the action that the column's field
+     * `leaf` names. If `leaf` is the absolute path of an rpc's input leaf, that rpc runs instead.
+     * Its input is the row's value in the column whose leaf is `other`.
      */
     KIND_ACTION,
 };
@@ -56,7 +61,7 @@ enum snmp_kind {
 /** The longest text that is served (SnmpAdminString, RFC 3411). */
 #define SNMP_TEXT_MAX 255
 
-/** A value: the text where the kind has one, else the number. */
+/** An SNMP value. Text kinds use text and length; the other kinds use number. */
 struct snmp_value {
     uint64_t number; /**< Times are nanoseconds since 1970 UTC. */
     size_t length;
@@ -70,46 +75,50 @@ bool snmp_kind_is_text(enum snmp_kind kind);
 unsigned char snmp_kind_type(enum snmp_kind kind);
 
 /**
- * Convert a leaf.
+ * Convert a leaf to an SNMP value of the given kind.
  * @param leaf A leaf or leaf-list instance that libyang has parsed.
  * @param[out] value Set if true is returned.
- * @return Whether the leaf has a value of the kind.
+ * @return Whether the leaf has a value of that kind.
  */
 bool snmp_value_of(enum snmp_kind kind, const struct lyd_node *leaf, struct snmp_value *value);
 
 /**
- * Read an IP address as octets.
- * @param[out] value Also its InetAddressType as a number.
- * @return Whether it is one; else the value is as it was, but for its text.
+ * Parse an IP address into its bytes.
+ * @param[out] value Receives the bytes in text, and the InetAddressType in number.
+ * @return Whether the string is an IP address. If not, only value->text may have changed.
  */
 bool snmp_address(const char *text, struct snmp_value *value);
 
 /**
- * Read an IP prefix, or an address alone, as octets.
- * @param[out] value Also its InetAddressType as a number.
- * @param[out] length Of the prefix in bits; 0: it says none.
+ * Parse an IP prefix, or a plain address, into its bytes.
+ * @param[out] value Receives the bytes in text, and the InetAddressType in number.
+ * @param[out] length The prefix length in bits, or 0 if the string has none.
  */
 bool snmp_prefix(const char *text, struct snmp_value *value, uint64_t *length);
 
 /**
- * A time as DateAndTime in UTC (RFC 2579).
- * @param nanoseconds Since 1970 UTC.
- * @param[out] text 11 octets.
+ * Encode a time as DateAndTime in UTC (RFC 2579).
+ * @param nanoseconds The time since 1970 UTC.
+ * @param[out] text Receives 11 octets.
  */
 void snmp_date_and_time(int64_t nanoseconds, unsigned char text[11]);
 
 /**
- * The time at which sysUpTime was 0, from which a TimeStamp (RFC 2579) counts. It is as it was
- * before unless it is off by a second: readings of two clocks differ a little each time, and a
- * time stamp that moves would tell of a discontinuity that was none. Nor does it move where
- * sysUpTime comes back to 0 after 497 days.
- * @param before What was found before, 0: nothing.
- * @param now In nanoseconds since 1970 UTC, as the result.
- * @param uptime sysUpTime now.
+ * Return the time at which sysUpTime was 0, from which a TimeStamp (RFC 2579) counts.
+ *
+ * The previous result is kept unless it is off by a second. Readings of two clocks differ a little
+ * each time, and a time stamp that moves would signal a false discontinuity. The result also stays
+ * when sysUpTime wraps to 0 after 497 days.
+ * @param before The previous result, or 0 if there is none.
+ * @param now The current time. Like the result, it is in nanoseconds since 1970 UTC.
+ * @param uptime The current sysUpTime.
  */
 int64_t snmp_epoch(int64_t before, int64_t now, uint32_t uptime);
 
-/** The hundredths of seconds from one moment to another, modulo 2^32; 0 if it is not later. */
+/**
+ * Return the time from when to now in hundredths of a second, modulo 2^32, or 0 if now is not
+ * later.
+ */
 uint32_t snmp_time_since(int64_t when, int64_t now);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * What the NETCONF server does for the device group.
+ * The NETCONF server's callbacks for the device group: they report its address and host key, and
+ * serve sessions that other members forward.
  */
 #include <stdlib.h>
 #include <string.h>

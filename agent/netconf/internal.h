@@ -1,17 +1,17 @@
 /*
- * The NETCONF server's inside: what its files share.
+ * Declarations that the files of the NETCONF server share.
  *
- * Threads: one accepts connections; each connection has one, which reads the local socket or
- * answers the questions of noria-ssh, the process that speaks SSH; each session has one, in which
- * our operations run, and over SSH one that carries its bytes. None of them shares anything with
- * another but what the server's lock guards, and links (link.h).
+ * Threads: one thread, the acceptor, accepts connections. Each connection has a thread, which reads
+ * the local socket or answers the queries of noria-ssh, the process that speaks SSH. Each session
+ * has a thread that runs its operations and, over SSH, a second one that relays its bytes. The
+ * threads share only what the server's lock guards, and links (link.h).
  *
- * libnetconf2 2.0.24 could listen and speak SSH itself, but it polls all sessions in steps of 100
- * microseconds as long as there is one, lets one client at a time log in, and holds the lock that a
- * change of its addresses needs for as long as that client takes. So it is given sessions that are
- * connected and authenticated already (nc_accept_inout()), and exchanges the hello messages. It
- * reads requests by octets, at 40 system calls for a small one, and writes replies by pieces: from
- * the hello messages on, requests are read and answered here (rpc.c, reply.c).
+ * libnetconf2 2.0.24 could listen and speak SSH itself. But it polls all sessions every 100
+ * microseconds while any exists, lets only one client log in at a time, and during that login holds
+ * the lock that a change of its addresses needs. So it only gets sessions that are already
+ * connected and authenticated (nc_accept_inout()), and exchanges the hello messages. It also reads
+ * requests byte by byte, at 40 system calls for a small one, and writes replies in pieces. So after
+ * the hello messages, rpc.c and reply.c read and answer the requests.
  */
 #ifndef NORIA_NETCONF_INTERNAL_H
 #define NORIA_NETCONF_INTERNAL_H
@@ -26,23 +26,23 @@
 #include "agent/program/companion.h"
 #include "agent/transaction/operations.h"
 
-/** In both hello messages, it gives the session a private candidate. */
+/** A session gets a private candidate if both hello messages list this capability. */
 #define CAPABILITY_PRIVATE "urn:ietf:params:netconf:capability:private-candidate:1.0"
 
-/** What clients may take, from /noria-agent:netconf-server. */
+/** The limits on clients, from /noria-agent:netconf-server. */
 struct netconf_limits {
-    size_t connections;   /**< At a time. */
-    size_t logins;        /**< Of these, on the way to a login. */
-    long login_time;      /**< For key exchange, login and the subsystem, in seconds. */
-    int hello_time;       /**< For the hello, in seconds. */
-    int idle_time;        /**< Without a request, in seconds; 0: for ever. */
-    int login_attempts;   /**< That may fail before the connection is closed. */
+    size_t connections;   /**< The most simultaneous connections. */
+    size_t logins;        /**< The most connections that have not logged in yet. */
+    long login_time;      /**< Seconds allowed for key exchange, login and the subsystem request. */
+    int hello_time;       /**< Seconds allowed for the client's hello. */
+    int idle_time;        /**< Seconds allowed without a request. 0 means no limit. */
+    int login_attempts;   /**< How many login attempts may fail before the connection is closed. */
     size_t message;       /**< The longest message, in bytes. */
-    size_t sessions;      /**< Over SSH, at a time. */
-    size_t user_sessions; /**< Of these, of one user. */
+    size_t sessions;      /**< The most simultaneous sessions over SSH. */
+    size_t user_sessions; /**< The most simultaneous SSH sessions of one user. */
 };
 
-/** Limits; of each is counted how often a client met it. */
+/** The limits. The server counts how often clients hit each one. */
 enum limit {
     LIMIT_CONNECTIONS,
     LIMIT_LOGINS,
@@ -61,7 +61,7 @@ struct listeners;
 struct settings;
 struct subscription;
 
-/** What is counted of each session and of all together (RFC 6022, common-counters). */
+/** The counters that are kept per session and in total (RFC 6022, common-counters). */
 enum counter {
     COUNT_IN_RPCS,
     COUNT_IN_BAD_RPCS,
@@ -70,42 +70,54 @@ enum counter {
     COUNTERS
 };
 
-/** A session; the registry of the server holds it as long as its thread runs. */
+/** A NETCONF session. It is in the server's list for as long as its thread runs. */
 struct session {
     struct netconf_server *server;
-    struct link *link; /**< One reference. */
+    struct link *link; /**< The session holds one reference to the link. */
     char *user;        /**< Login name. Owned. */
     char *host;        /**< Address of the client, or NULL for the local socket. Owned. */
-    bool local;        /**< Of root, over the local socket of this node or of another member. */
-    uint32_t id;       /**< NETCONF session-id, 0 until the hello messages. Server's lock. */
-    int64_t
-        hello_due; /**< When its hello must have come, in milliseconds of the monotonic clock. */
-    bool silent;   /**< It did not come in time. Server's lock. */
-    bool killed;   /**< By kill-session. Server's lock. */
-    int64_t login; /**< Nanoseconds since 1970 UTC. */
-    uint32_t counts[COUNTERS];         /**< Server's lock. */
-    uint32_t killer;                   /**< Session that did it. Server's lock. */
-    bool chunked;                      /**< It speaks base:1.1. Own thread. */
-    bool has_private;                  /**< It has a private candidate. Own thread. */
-    bool closed;                       /**< By close-session. Own thread. */
-    bool idle;                         /**< It ends for having asked nothing. Own thread. */
-    struct external_groups groups;     /**< Of a user of the system; else without names. Owned. */
-    struct subscription *subscription; /**< To events, or NULL. Own thread. */
-    bool forwarded;                    /**< Another member serves it (forward.c). Own thread. */
-    int tunnel;                        /**< The socket to that member, then. Owned. */
+    /** The session is root's, over the local socket of this node or of another member. */
+    bool local;
+    /** The NETCONF session-id, or 0 before the hello. Guarded by the server's lock. */
+    uint32_t id;
+    int64_t hello_due; /**< The hello's deadline, in monotonic milliseconds. */
+    bool silent;       /**< The hello did not arrive in time. Guarded by the server's lock. */
+    bool killed;       /**< kill-session has ended the session. Guarded by the server's lock. */
+    int64_t login;     /**< The login time, in nanoseconds since 1970 UTC. */
+    uint32_t counts[COUNTERS]; /**< Guarded by the server's lock. */
+    /** The id of the session that killed this one. Guarded by the server's lock. */
+    uint32_t killer;
+    bool chunked;     /**< The session uses base:1.1 with chunked framing. Session's thread only. */
+    bool has_private; /**< The session has a private candidate. Session's thread only. */
+    bool closed;      /**< The client has sent close-session. Session's thread only. */
+    bool idle;        /**< The session ends because of the idle timeout. Session's thread only. */
+    /** The groups of a system user; empty for other users. Owned. */
+    struct external_groups groups;
+    /** The subscription to events, or NULL. Session's thread only. */
+    struct subscription *subscription;
+    bool forwarded; /**< Another member serves the session (forward.c). Session's thread only. */
+    int tunnel;     /**< The socket to the member that serves a forwarded session. Owned. */
     struct session *next;
 };
 
-/** A connection; the registry of the server holds it as long as its thread runs. */
+/** A client's connection. It is in the server's list for as long as its thread runs. */
 struct connection {
     struct netconf_server *server;
     int socket;
-    char *host;        /**< Address of the client, or NULL for the local socket. Owned. */
-    bool logged_in;    /**< It does not count as one on the way to a login. Server's lock. */
-    struct link *link; /**< Of a session over SSH, which is no connection of its own; or NULL. */
-    char *user;        /**< The user of the system for whom another member asks, or NULL. Owned. */
-    char **groups;     /**< Those of a user of the system, ended by NULL; or NULL. Borrowed. */
-    struct netconf_limits limits; /**< As they were when it began. */
+    char *host; /**< Address of the client, or NULL for the local socket. Owned. */
+    /**
+     * The login is complete, so the connection does not count as a pending login. Guarded by the
+     * server's lock.
+     */
+    bool logged_in;
+    /**
+     * Set if this struct only relays a session over SSH and is not a real connection. Otherwise
+     * NULL.
+     */
+    struct link *link;
+    char *user;    /**< The system user on whose behalf another member connects, or NULL. Owned. */
+    char **groups; /**< The NULL-terminated groups of a system user, or NULL. Borrowed. */
+    struct netconf_limits limits; /**< The limits in force when the connection began. */
     struct connection *next;
 };
 
@@ -119,25 +131,25 @@ struct local_socket {
 struct netconf_server {
     struct agent *agent;
     struct settings *settings;
-    struct listeners *listeners; /**< The settings' own. */
+    struct listeners *listeners; /**< Owned by the settings. */
     struct companion *ssh;       /**< noria-ssh, which speaks SSH with clients. */
-    struct local_socket root;    /**< The local socket, which is root's. */
-    struct local_socket users;   /**< That of the system's users. */
-    int wake; /**< Tells the acceptor that a session begins, or the server ends. */
+    struct local_socket root;    /**< The local socket for root. */
+    struct local_socket users;   /**< The local socket for system users. */
+    int wake; /**< Wakes the acceptor thread when a session begins or the server stops. */
     pthread_t acceptor;
-    bool accepting; /**< The acceptor runs. */
+    bool accepting; /**< The acceptor thread is running. */
     bool initialised;
-    int64_t started;          /**< Nanoseconds since 1970 UTC. */
-    struct ly_ctx *bare;      /**< Has no modules: for reading XML as it is. */
-    atomic_uint hits[LIMITS]; /**< How often a limit was met. */
-    pthread_mutex_t lock;     /**< Guards what follows. */
-    pthread_cond_t ended;     /**< A session or a connection has ended. */
+    int64_t started;          /**< The start time, in nanoseconds since 1970 UTC. */
+    struct ly_ctx *bare;      /**< A context without modules, for parsing XML without a schema. */
+    atomic_uint hits[LIMITS]; /**< How often clients have hit each limit. */
+    pthread_mutex_t lock;     /**< Guards the fields below. */
+    pthread_cond_t ended;     /**< Signalled when a session or a connection ends. */
     bool stopping;
     struct session *sessions;
     struct connection *connections;
     size_t connection_count;
     size_t login_count;
-    uint32_t session_count; /**< Ever begun. */
+    uint32_t session_count; /**< How many sessions have begun since the start. */
     uint32_t bad_hellos;
     uint32_t dropped_sessions;
     uint32_t counts[COUNTERS];
@@ -146,8 +158,8 @@ struct netconf_server {
 /* server.c */
 
 /**
- * Give a connection a thread, if there are not too many. Any thread.
- * @param socket, host, user As in struct connection; taken.
+ * Start a thread for a new connection, unless there are too many connections. Any thread.
+ * @param socket, host, user As in struct connection. The function takes ownership of them.
  * @param run ssh_run(), local_run() or system_user_run().
  */
 void server_begin_connection(struct netconf_server *server, int socket, char *host, char *user,
@@ -155,44 +167,44 @@ void server_begin_connection(struct netconf_server *server, int socket, char *ho
 
 /* connection.c */
 
-/**
- * Start a thread that takes no signals and that nobody waits for.
- * @return Whether it runs.
- */
+/** Start a detached thread with all signals blocked. @return Whether the thread has started. */
 bool server_thread(void *(*function)(void *arg), void *arg);
 
-/** Wake the acceptor. Any thread. @return Whether it is woken. */
+/** Wake the acceptor thread, and return whether that succeeded. Any thread. */
 bool server_wake(struct netconf_server *server);
 
-/** The login of a connection is done. Any thread. */
+/** Record that a connection has completed its login. Any thread. */
 void server_logged_in(struct connection *connection);
 
-/** A connection is over: close its socket and forget it. The connection's thread, at its end. */
+/**
+ * Close a connection's socket and unregister it. The connection's thread calls this as it exits.
+ */
 void server_connection_ended(struct connection *connection);
 
 /**
- * Have a thread carry the bytes of a session over SSH, until one of the two ends.
- * @param client The connection that it belongs to.
- * @param socket A stream of the session's bytes. Taken.
- * @param link Taken.
+ * Start a thread that relays bytes between an SSH session's socket and its link, until either ends.
+ * @param client The connection that the session belongs to.
+ * @param socket A stream socket with the session's bytes. The function takes ownership.
+ * @param link The function takes over the caller's reference.
  */
 void server_add_session(const struct connection *client, int socket, struct link *link);
 
 /* logins.c */
 
 /**
- * Too many clients are on the way to a login: close the oldest connection of the address that has
- * most of them, so that nobody keeps others out by connecting and saying nothing. Server's lock.
+ * Make room when too many logins are pending: close the oldest connection of the address that has
+ * the most. This way, nobody can lock others out by connecting and sending nothing. The caller
+ * holds the server's lock.
  */
 void logins_make_room(struct netconf_server *server);
 
 /* stream.c */
 
 /**
- * Carry bytes between a stream socket and a link until one of them ends. Any thread.
- * @param link The caller's reference, which is taken; the link is cut.
- * @param hang_up_cuts A client that has closed its end waits for no replies; else the session
- *        answers what it was asked.
+ * Relay bytes between a stream socket and a link until one of them ends. Any thread.
+ * @param link The function takes over the caller's reference, and cuts the link at the end.
+ * @param hang_up_cuts If true, a client that closes its end gets no more replies. If false, the
+ *     session still answers the requests that it has received.
  */
 void stream_carry(int socket, struct link *link, bool hang_up_cuts);
 
@@ -201,24 +213,28 @@ void stream_carry(int socket, struct link *link, bool hang_up_cuts);
 /** Start noria-ssh. Core thread. */
 enum outcome ssh_start(struct netconf_server *server, struct error *err);
 
-/** A connection's thread: have noria-ssh speak SSH, and answer it. @param arg The connection. */
+/**
+ * The thread of an SSH connection: pass it to noria-ssh, and answer that process's queries.
+ * @param arg The connection.
+ */
 void *ssh_run(void *arg);
 
-/** A connection's thread: carry bytes of the local socket. @param arg The connection. */
+/** The thread of a connection on the local socket: relay its bytes. @param arg The connection. */
 void *local_run(void *arg);
 
 /* system_users.c */
 
-/** Whether a configuration lets any group of the system in. Any thread. */
+/** Whether the configuration allows any system group to log in. Any thread. */
 bool system_users_enabled(const struct agent *agent, const struct snapshot *running);
 
 /**
- * A connection's thread: serve a user of the system, whom the socket or another member names, if
- * the user is in a group that may log in. @param arg The connection.
+ * The thread of a system user's connection: serve the user if one of their groups may log in. The
+ * user is identified by the socket, or named by another member.
+ * @param arg The connection.
  */
 void *system_user_run(void *arg);
 
-/** A client met a limit. Any thread. */
+/** Count that a client has hit a limit. Any thread. */
 static inline void server_limit_met(struct netconf_server *server, enum limit limit)
 {
     atomic_fetch_add_explicit(&server->hits[limit], 1, memory_order_relaxed);
@@ -227,85 +243,92 @@ static inline void server_limit_met(struct netconf_server *server, enum limit li
 /* session.c */
 
 /**
- * Begin a session: hello, then requests until it ends, in a thread of its own.
- * @param user Login name; copied.
- * @param local It came over the local socket; root is not under access control.
- * @return The link, the caller's reference to it; NULL if it cannot be done.
+ * Start a session in a thread of its own, which exchanges the hellos and then serves requests.
+ * @param user The login name, which is copied.
+ * @param local The session came over the local socket; root is exempt from access control.
+ * @return The session's link, with a reference for the caller, or NULL on failure.
  */
 struct link *session_begin(const struct connection *connection, const char *user, bool local);
 
 /* sessions.c */
 
 /**
- * Register a session, if there are not too many. Root's, over the local socket, always may be.
- * Any thread.
- * @return The limit that was met; LIMITS: it is registered.
+ * Register a session unless there are too many. Root's sessions over the local socket are always
+ * accepted. Any thread.
+ * @return LIMITS if the session is registered, otherwise the limit that was hit.
  */
 enum limit session_register(struct session *session);
 
 /**
- * Cut the sessions whose clients have sent no hello in time. The acceptor's thread.
- * @return When to look again, in milliseconds from now; -1: when a session begins.
+ * Disconnect the sessions whose clients have not sent their hello in time. Runs on the acceptor
+ * thread.
+ * @return Milliseconds until the next call is due, or -1 if none is due before a new session
+ *     begins.
  */
 int sessions_end_silent(struct netconf_server *server);
 
-/** End the registration of a session, and free it. Its own thread, at its end. */
+/** Unregister a session and free it. The session's thread calls this as it exits. */
 void session_forget(struct session *session);
 
-/** Free a session that is not registered; NULL is none. */
+/** Free a session that is not registered. The session may be NULL. */
 void session_free(struct session *session);
 
-/** Who asks when this session does. Borrows from the session; its thread, after the hello. */
+/**
+ * Return the origin (user, protocol, address) of the session's requests. The result borrows from
+ * the session. Call it on the session's thread, after the hello.
+ */
 struct origin session_origin(const struct session *session);
 
 /**
- * End a session of another client (kill-session, RFC 6241, 7.9) and wait until its locks are free,
- * but not for an operation that takes long. Any session's thread.
- * @param killer The session that asks for it.
- * @return Whether there was such a session.
+ * Kill another client's session (kill-session, RFC 6241, 7.9) and wait until its locks are
+ * released. It does not wait for a long-running operation. Call it on any session's thread.
+ * @param killer The session that requests the kill.
+ * @return Whether a session with that id existed.
  */
 bool session_kill(const struct session *killer, uint32_t id);
 
 /* monitoring.c */
 
-/** Add how much of the limits is used, and how often they were met, to a node "state". Any thread.
+/**
+ * Add the current usage of each limit, and how often it was hit, to the node "state". Any thread.
  */
 enum outcome monitoring_limits(struct netconf_server *server, struct lyd_node *state,
                                struct error *err);
 
-/** Count something that has happened in a session. Any thread, without the server's lock. */
+/** Increment a counter of a session. Any thread; the caller must not hold the server's lock. */
 void session_count(struct session *session, enum counter counter);
-
-/* library.c */
 
 /* capabilities.c */
 
-/** Tell subscribers if the server can do other things than when it last ran. Before sessions. */
+/**
+ * Notify subscribers if the server's capabilities have changed since its last run. Call it before
+ * any session begins.
+ */
 void capabilities_compare(struct agent *agent);
 
-/** Whether a hello message has a capability, with whatever parameters. Any thread. */
+/** Whether a hello message lists a capability, ignoring its parameters. Any thread. */
 bool capabilities_have(const struct netconf_server *server, const char *hello,
                        const char *capability);
 
 /* group_server.c */
 
-/** What the server does for the device group. */
+/** The callbacks through which the device group uses the NETCONF server. */
 extern const struct group_server netconf_group_server;
 
 /* auth.c */
 
 /**
- * Whether a user may log in with a public key, by the running configuration. Any thread.
- * @param type As in authorized_keys(5), as is the key.
+ * Whether the running configuration lets a user log in with a public key. Any thread.
+ * @param type, base64 The key's type and data, as in authorized_keys(5).
  */
 bool auth_key(struct agent *agent, const char *user, const char *type, const char *base64);
 
 /* settings.c: the backend of /noria-agent:netconf-server. */
 
-/** The settings of the backend of an agent. @return Borrowed; they end after the server. */
+/** Return the agent's NETCONF settings. They are borrowed, and outlive the server. */
 struct settings *settings_of(struct agent *agent);
 
-/** Their listeners and host keys. Borrowed. Any thread. */
+/** Return the listeners or the host keys of the settings. They are borrowed. Any thread. */
 struct listeners *settings_listeners(struct settings *settings);
 struct hostkeys *settings_hostkeys(struct settings *settings);
 
@@ -314,40 +337,47 @@ struct netconf_limits settings_limits(struct settings *settings);
 
 /* listen.c */
 
-/** Open the listeners that a configuration says; those that cannot be had are tried again. */
+/** Open the configured listeners. Those that cannot be opened are retried later. */
 enum outcome listeners_new(struct backend *backend, const struct snapshot *running,
                            struct listeners **made, struct error *err);
 
-/** Say whether noria-ssh has stopped taking clients, which takes the part down. Core thread. */
+/**
+ * Record whether noria-ssh has stopped accepting clients. If it has, the NETCONF server is reported
+ * as down. Core thread.
+ */
 void listeners_set_ssh_silent(struct listeners *listeners, bool silent);
 
-/** Whether the listeners of a configuration can be had. Core thread. */
+/** Check that the listeners of a new configuration can be opened. Core thread. */
 enum outcome listeners_check(struct listeners *listeners, const struct snapshot *after,
                              struct error *err);
 
 /**
- * Go over to the listeners of a configuration. Core thread.
- * @param err NULL: those that cannot be had are no failure.
+ * Switch to the listeners of a configuration. Core thread.
+ * @param err If NULL, a listener that cannot be opened is not a failure.
  */
 enum outcome listeners_become(struct listeners *listeners, const struct snapshot *snapshot,
                               struct error *err);
 
-/** Close all. Core thread, with its loop still to run. */
+/** Close and free all listeners. Core thread. The event loop must still run afterwards. */
 void listeners_free(struct listeners *listeners);
 
 /**
  * Find a listener that other nodes can reach. Any thread.
- * @param[in,out] address The one that is preferred; the listener's if none has that.
+ * @param[in,out] address The preferred address. If no listener covers it, it is replaced by the
+ *     address of the listener found.
  */
 bool listeners_find(struct listeners *listeners, char *address, size_t size, uint16_t *port);
 
-/** An epoll(7) descriptor for all of them; events carry numbers of listeners, from 16 on. */
+/**
+ * Return one epoll(7) descriptor for all listeners. Its events carry the listener's number, which
+ * is 16 or higher.
+ */
 int listeners_descriptor(struct listeners *listeners);
 
 /**
- * Take a connection from a listener. The acceptor's thread.
- * @param[out] host Address of the client. To be freed.
- * @return Its socket, or -1 with errno: EAGAIN if there is none (any more).
+ * Accept a connection from a listener. Runs on the acceptor thread.
+ * @param[out] host The client's address, to be freed.
+ * @return The socket, or -1 with errno set. EAGAIN means that no connection is waiting.
  */
 int listeners_accept(struct listeners *listeners, uint64_t number, char **host);
 

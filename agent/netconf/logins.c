@@ -1,5 +1,5 @@
 /*
- * Clients on the way to a login: who makes room when there are too many.
+ * Chooses the connection to close when too many logins are pending.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -7,13 +7,13 @@
 
 #include "agent/netconf/internal.h"
 
-/* A connection, and its place among those that wait: the newest is the first. */
+/* A connection that has not logged in yet, and its rank by age: 0 is the newest. */
 struct waiting {
     struct connection *connection;
     size_t place;
 };
 
-/* By address, and those of one address from the newest to the oldest. */
+/* Sort by address, and within one address from the newest connection to the oldest. */
 static int compare(const void *a, const void *b)
 {
     const struct waiting *one = a, *other = b;
@@ -21,7 +21,10 @@ static int compare(const void *a, const void *b)
     return order ? order : (one->place > other->place) - (one->place < other->place);
 }
 
-/* The oldest of the address that has most; of several such addresses, the oldest of them all. */
+/*
+ * Return the oldest connection of the address that has the most. If addresses tie, return the
+ * oldest connection among them.
+ */
 static struct connection *choose(struct waiting *all, size_t count)
 {
     const struct waiting *chosen = NULL;
@@ -54,7 +57,7 @@ void logins_make_room(struct netconf_server *server)
     if (!dropped)
         return;
     server_limit_met(server, LIMIT_LOGINS);
-    dropped->logged_in = true; /* it no longer counts */
+    dropped->logged_in = true; /* so that it is not counted as a pending login again */
     server->login_count--;
     shutdown(dropped->socket, SHUT_RDWR);
 }

@@ -13,16 +13,18 @@
 extern const struct backend_ops netconf_server_backend;
 
 /**
- * Begin to serve: make the host key if there is none, open the local socket and the configured
- * addresses, start the threads. Core thread. An address that cannot be had is reported by the
- * backend's status and tried again; it is no error.
+ * Start the server: generate the host key if there is none, open the local socket and the
+ * configured addresses, and start the threads. An address that cannot be bound is not an error: the
+ * backend's status reports it, and it is retried. Core thread.
  */
 enum outcome netconf_server_start(struct agent *agent, struct error *err);
 
 /**
- * Close all sessions, end the threads, free everything. Core thread, once it takes no more calls.
- * A session that computes for longer than five seconds is left alone: then agent->netconf stays
- * set, and what its thread uses (schema, transactions, candidate, locks) must not be freed.
+ * Close all sessions, stop the threads and free everything. Call it on the core thread, after that
+ * thread has stopped accepting calls.
+ *
+ * A session that stays busy for more than five seconds is abandoned. agent->netconf then stays set,
+ * and what the session's thread uses (schema, transactions, candidate, locks) must not be freed.
  */
 void netconf_server_stop(struct agent *agent);
 

@@ -1,7 +1,7 @@
 /*
- * Connections over SSH (RFC 6242): noria-ssh speaks it with the client, in a process without
- * rights; here its questions are answered. Who may log in, how often it may be tried, and what a
- * user may do is decided on this side.
+ * The agent's side of SSH connections (RFC 6242). The unprivileged process noria-ssh speaks SSH
+ * with the client, and this file answers its queries. The agent decides who may log in, how many
+ * attempts are allowed, and what a user may do.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -19,15 +19,15 @@
 #include "base/ipc.h"
 #include "base/log.h"
 
-/* How long a client waits for a process that does not take it. */
+/* How long a new connection waits if noria-ssh does not accept it. */
 #define SEND_SECONDS 30
 
-/* A client on the way to its sessions. */
+/* The state of one SSH client: its login, and the queries from noria-ssh about it. */
 struct login {
     struct connection *connection;
     int questions;
     int attempts;
-    char *user; /* NULL: not logged in. */
+    char *user; /* NULL until the client has logged in. */
     struct ipc_message message;
 };
 
@@ -38,7 +38,10 @@ static bool answer(struct login *login, enum ssh_answer answer, int file)
     return ipc_send(login->questions, &login->message);
 }
 
-/* @return Whether the client is still to be served. */
+/*
+ * Log the result of a login attempt and reply to noria-ssh. Return whether to keep serving the
+ * client.
+ */
 static bool finish_attempt(struct login *login, char *user, const char *method, bool good)
 {
     struct connection *connection = login->connection;
@@ -69,7 +72,10 @@ static bool answer_password(struct login *login)
     return name && finish_attempt(login, name, "password", good);
 }
 
-/* A client may ask first whether it is worth while to sign: a key that is known is no attempt. */
+/*
+ * Check a public key. A client may first ask without a signature whether the key would be accepted.
+ * For a known key, that does not count as a login attempt.
+ */
 static bool answer_key(struct login *login, bool signed_with)
 {
     const char *user = ipc_text(&login->message, 0), *type = ipc_text(&login->message, 1);
@@ -83,7 +89,10 @@ static bool answer_key(struct login *login, bool signed_with)
     return name && finish_attempt(login, name, "public key", known);
 }
 
-/* The client's user is known: give noria-ssh the one end of a new session. */
+/*
+ * Start a session for a client that has logged in, and pass one end of its socket pair to
+ * noria-ssh.
+ */
 static bool answer_session(struct login *login)
 {
     int ends[2];
@@ -99,7 +108,7 @@ static bool answer_session(struct login *login)
     return sent;
 }
 
-/* @return Whether the client is still to be served. */
+/* Answer one query from noria-ssh. Return whether to keep serving the client. */
 static bool answer_question(struct login *login)
 {
     const struct ipc_message *message = &login->message;
@@ -128,7 +137,11 @@ static bool answer_question(struct login *login)
 static void answer_questions(struct login *login)
 {
     while (ipc_receive(login->questions, &login->message) > 0) {
-        ipc_close(&login->message); /* now: the answer uses the message, and borrows its file */
+        /*
+         * Close received descriptors first: the reply reuses the message with a borrowed
+         * descriptor.
+         */
+        ipc_close(&login->message);
         if (!answer_question(login))
             return;
     }
@@ -155,7 +168,10 @@ enum outcome ssh_start(struct netconf_server *server, struct error *err)
     return DONE;
 }
 
-/* Have noria-ssh serve a client. @param questions What it asks the agent by. */
+/*
+ * Pass a client's connection to noria-ssh.
+ * @param questions The socket on which noria-ssh sends its queries about this client.
+ */
 static bool hand_over(struct login *login, int questions)
 {
     const struct connection *connection = login->connection;

@@ -1,5 +1,5 @@
 /*
- * Bytes between a stream socket and the link of a session.
+ * Relays bytes between a stream socket and the link of a session.
  */
 #include <errno.h>
 #include <poll.h>
@@ -7,7 +7,7 @@
 
 #include "agent/netconf/internal.h"
 
-/* Send what is there to be sent, as far as the client takes it. */
+/* Send the link's pending output, as much as the client accepts. */
 static bool send_output(int socket, struct link *link)
 {
     size_t length;
@@ -35,7 +35,7 @@ static bool take_input(int socket, struct link *link)
     return true;
 }
 
-/* Wait for one of the two ends, and carry what there is. Returns false if nothing is left to do. */
+/* Wait until the socket or the link is ready, and relay the data. Return false when finished. */
 static bool carry(int socket, struct link *link, bool hang_up_cuts)
 {
     size_t unsent;
@@ -44,7 +44,7 @@ static bool carry(int socket, struct link *link, bool hang_up_cuts)
     struct pollfd ready[] = {
         {.fd = taking || unsent || hang_up_cuts ? socket : -1,
          .events = (taking ? POLLIN : 0) | (unsent ? POLLOUT : 0)},
-        /* That the session has ended is seen also while the client takes its time. */
+        /* Watch for the end of the session even while the client is slow to read. */
         {.fd = link->gone ? -1 : link->near, .events = POLLIN},
         {.fd = unsent ? -1 : link->wake, .events = POLLIN},
     };

@@ -1,7 +1,7 @@
 /*
- * Sessions of the system's users. sshd has logged them in, or they are on the node; the kernel says
- * who has connected, and in which groups that process is. Nothing is read from a client before it
- * is admitted. A refusal is a line of text in place of the hello.
+ * Sessions of system users, who have logged in through sshd or are on the node itself. The kernel
+ * reports which user has connected and which groups that process has. Nothing is read from a client
+ * before it is admitted. A refusal is sent as a line of text in place of the hello.
  */
 #include <errno.h>
 #include <grp.h>
@@ -22,15 +22,18 @@
 #define GROUPS_MAX 1024
 #define NAME_SIZE 256
 
-/* The entry of a group lists all its members. */
+/*
+ * The buffer size for name service entries. It is large because a group's entry lists all its
+ * members.
+ */
 #define ENTRY_SIZE ((size_t)4 << 20)
 
-/* A directory server may have to be asked. */
+/* The timeout of a lookup, which may have to query a directory server. */
 #define LOOKUP_MS 10000
 
-/* A question to the name service, with its answer. */
+/* A query to the name service, and its result. */
 struct account {
-    bool by_name; /* else by the numbers */
+    bool by_name; /* look up by name, not by uid and gids */
     uid_t uid;
     int count;
     gid_t gids[GROUPS_MAX];
@@ -39,7 +42,7 @@ struct account {
     int error;                          /* ENOENT: there is no such user */
 };
 
-/* Some name services report a missing entry as an error. */
+/* Whether a lookup has really failed. Some name services return an error for a missing entry. */
 static bool is_failure(int error)
 {
     return error && error != ENOENT && error != ESRCH;
@@ -61,7 +64,10 @@ static int find_user(struct account *account, char *room)
                                                                                           : 0;
 }
 
-/* A group that cannot be looked up is a failure: a rule for it may deny something. */
+/*
+ * Look up the user and the names of their groups. If a group's lookup fails, the whole lookup
+ * fails, because an access rule for that group might deny something.
+ */
 static void look_up(const char *subject, void *data)
 {
     struct account *account = data;
@@ -78,7 +84,10 @@ static void look_up(const char *subject, void *data)
     free(room);
 }
 
-/* The groups are those of the process, so those that PAM has added count. @return 0, or errno. */
+/*
+ * Get the uid and groups of the peer process, including groups that PAM has added. Return 0 or an
+ * errno value.
+ */
 static int read_peer(int socket, struct account *account)
 {
     struct ucred peer;
@@ -92,7 +101,7 @@ static int read_peer(int socket, struct account *account)
     return 0;
 }
 
-/* @return 0, or errno. */
+/* Find the name and groups of the connection's user. Return 0 or an errno value. */
 static int identify(const struct connection *connection, struct account *account)
 {
     const struct offload_call call = {"the name service, for a login", look_up, account,
@@ -171,8 +180,10 @@ static struct link *begin(const struct connection *connection, struct account *a
 }
 
 /*
- * Another member expects the answer of an agent that lacks the user.
- * @param named The user is known; else this is mostly a call of noria that lacks its sudo.
+ * Log the refusal and send it to the client. If the client is another member, it gets the reply
+ * that it expects for an unknown user.
+ * @param named The user's name is known. If not, the usual cause is that noria was run without
+ *     sudo, so the refusal is logged at a lower level.
  */
 static void send_refusal(const struct connection *connection, bool named, const struct error *err)
 {

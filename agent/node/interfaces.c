@@ -1,5 +1,5 @@
 /*
- * Network interfaces: one dump of rtnetlink (rtnetlink(7)).
+ * Metrics of the network interfaces, from one rtnetlink dump (rtnetlink(7)).
  */
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
@@ -22,7 +22,10 @@ static int add_interface(struct nl_msg *message, void *arg)
     if (nlmsg_parse(nlmsg_hdr(message), sizeof(*link), attributes, IFLA_STATS64, NULL) ||
         !attributes[IFLA_IFNAME] || !attributes[IFLA_STATS64])
         return NL_OK;
-    /* Kernels know more or fewer counts than the header; those used are among the first. */
+    /*
+     * The kernel's struct may be longer or shorter than ours. The counters that we use are at its
+     * start.
+     */
     nla_memcpy(&counts, attributes[IFLA_STATS64], sizeof(counts));
     const char *name = nla_get_string(attributes[IFLA_IFNAME]);
     double *row = metric_table_add(table, &name);

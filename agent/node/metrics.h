@@ -1,8 +1,8 @@
 /*
- * Figures of this node, from /proc and rtnetlink.
+ * Sources of metrics about this node, from /proc and rtnetlink.
  *
- * Each source reads its files when it is asked, and keeps nothing; so any thread may. What a kernel
- * does not have (pressure, conntrack) has no values.
+ * Each source reads its files on every call and keeps no state, so any thread may call it. A
+ * feature that the kernel lacks (pressure, conntrack) yields no values.
  */
 #ifndef NORIA_NODE_METRICS_H
 #define NORIA_NODE_METRICS_H
@@ -14,21 +14,23 @@
 
 /* processor.c: */
 
-extern const struct metric_source node_source;          /**< Load, tables of the kernel. */
-extern const struct metric_source node_cpu_source;      /**< Time by mode. */
-extern const struct metric_source node_memory_source;   /**< Memory. */
+extern const struct metric_source node_source;     /**< Load and kernel tables. */
+extern const struct metric_source node_cpu_source; /**< Processor time by mode. */
+extern const struct metric_source node_memory_source;
 extern const struct metric_source node_pressure_source; /**< Time that tasks waited (PSI). */
 
 /* storage.c: */
 
 extern const struct metric_source node_disk_source;        /**< Whole disks. */
-extern const struct metric_source node_file_system_source; /**< Local ones with a device. */
+extern const struct metric_source node_file_system_source; /**< Local file systems on a device. */
 
 /* interfaces.c: */
 
-extern const struct metric_source node_interface_source; /**< Network interfaces. */
+extern const struct metric_source node_interface_source;
 
-/** Read a file of /proc, also of a node with thousands of mounts or disks; see file_read_at(). */
+/**
+ * Read a file of /proc with file_read_at(). The size limit allows for thousands of mounts or disks.
+ */
 static inline char *proc_file_read(const char *path)
 {
     return file_read_at(AT_FDCWD, path, 16 << 20, NULL);

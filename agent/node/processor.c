@@ -1,5 +1,5 @@
 /*
- * Processors, memory, and how long tasks waited for them.
+ * Metrics of processors and memory, and of how long tasks waited for them.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +11,7 @@
 #define KIB 1024
 #define MICROSECONDS 1e6
 
-/* A file with one number. */
+/* Read a file that holds one number. Return METRIC_ABSENT on failure. */
 static double read_number(const char *path)
 {
     char *text = proc_file_read(path), *end = text;
@@ -35,7 +35,10 @@ static double boot_time(void)
 /* Columns of /proc/net/stat/nf_conntrack; the kernel names them in its first line. */
 enum { CONNTRACK_INSERT_FAILED = 9, CONNTRACK_DROP = 10, CONNTRACK_EARLY_DROP = 11 };
 
-/* Connections that the table had no room for: a line for each processor, in hexadecimal. */
+/*
+ * Sum up the connections that the conntrack table had no room for. The file has one line per
+ * processor, in hexadecimal.
+ */
 static void read_conntrack_losses(double *refused, double *dropped)
 {
     char *text = proc_file_read("/proc/net/stat/nf_conntrack"), *rest = text, *line;
@@ -68,7 +71,9 @@ static enum outcome read_node(struct backend *backend, const struct snapshot *ru
     return DONE;
 }
 
-/* The first line of /proc/stat: ticks of all processors. */
+/*
+ * Read the time per mode from the first line of /proc/stat, which sums the ticks of all processors.
+ */
 static enum outcome read_cpu(struct backend *backend, const struct snapshot *running,
                              struct metric_table *table, struct error *err)
 {
@@ -95,7 +100,7 @@ static enum outcome read_memory(struct backend *backend, const struct snapshot *
     char *text = proc_file_read("/proc/meminfo");
     double *row = text ? metric_table_add(table, NULL) : NULL;
     for (size_t i = 0; row && i < sizeof(names) / sizeof(*names); i++) {
-        /* The first line has none before it. */
+        /* The first line has no newline before it. */
         const char *name = i ? names[i] : names[i] + 1, *line = strstr(text, name);
         if (line)
             row[i] = metric_whole(strtoull(line + strlen(name), NULL, 10) * KIB);
@@ -104,7 +109,10 @@ static enum outcome read_memory(struct backend *backend, const struct snapshot *
     return DONE;
 }
 
-/* "some avg10=0.00 avg60=0.00 avg300=0.00 total=123", then the same of "full". */
+/*
+ * Return the total in seconds from a line like "some avg10=0.00 avg60=0.00 avg300=0.00 total=123".
+ * kind selects the line: "some" or "full".
+ */
 static double pressure_total(const char *text, const char *kind)
 {
     const char *line = strstr(text, kind), *total = line ? strstr(line, "total=") : NULL;

@@ -18,8 +18,9 @@
 #include "privilege/privilege.h"
 
 #define TEXT_MOST (1 << 20)
-#define DROP_COLUMN 10    /* of /proc/net/stat/nf_conntrack, from 0 */
-#define PEER_BUCKETS 4096 /* so many that peers which share one add little to the busiest */
+#define DROP_COLUMN 10 /* The column "drop" of /proc/net/stat/nf_conntrack, counted from 0. */
+/* Enough buckets that hash collisions add little to the count of the busiest peer. */
+#define PEER_BUCKETS 4096
 
 bool shortage_reaches(const struct shortage_level *level, unsigned percent)
 {
@@ -28,7 +29,7 @@ bool shortage_reaches(const struct shortage_level *level, unsigned percent)
 
 /* -- Conntrack -------------------------------------------------------------------------------- */
 
-/* @return To be freed; NULL with errno. */
+/* Return the text of a kernel table, to be freed, or NULL with errno set. */
 static char *read_table(const char *namespace, enum privilege_table table)
 {
     char *text = NULL;
@@ -42,7 +43,7 @@ static char *read_table(const char *namespace, enum privilege_table table)
     return error ? NULL : text;
 }
 
-/* Each processor has a line, below the heading. */
+/* Sum up the column "drop" of the statistics, which have a heading and one line per processor. */
 static uint64_t sum_drops(char *statistics)
 {
     uint64_t sum = 0;
@@ -55,7 +56,10 @@ static uint64_t sum_drops(char *statistics)
     return sum;
 }
 
-/* One limit holds for each namespace apart. The statistics need CONFIG_NF_CONNTRACK_PROCFS. */
+/*
+ * The limit is global, but applies to each namespace separately. The statistics need
+ * CONFIG_NF_CONNTRACK_PROCFS.
+ */
 struct shortage_level shortage_read_conntrack(const char *namespace)
 {
     char *limit = file_read_at(AT_FDCWD, "/proc/sys/net/netfilter/nf_conntrack_max", 64, NULL);
@@ -76,10 +80,13 @@ struct shortage_level shortage_read_conntrack(const char *namespace)
 
 /* -- Neighbours ------------------------------------------------------------------------------- */
 
-/* Takes one message of a dump. @return Whether more are wanted. */
+/* Handle one message of a netlink dump, and return whether to continue. */
 typedef bool take_message(struct nlmsghdr *message, struct shortage_level *level);
 
-/* The kernel makes each datagram while the one before is read, so this never waits. */
+/*
+ * Run an rtnetlink dump and pass each message to take(). It never has to wait, because the kernel
+ * prepares each datagram while the previous one is read.
+ */
 static void dump(uint16_t type, int family, take_message *take, struct shortage_level *level)
 {
     const struct {
@@ -105,7 +112,10 @@ static void dump(uint16_t type, int family, take_message *take, struct shortage_
         close(fd);
 }
 
-/* The table comes first. The parameters of each interface follow. */
+/*
+ * Read the usage from the dump's message about the table itself. That message comes first, before
+ * the parameters of each interface.
+ */
 static bool take_table(struct nlmsghdr *message, struct shortage_level *level)
 {
     struct nlattr *attributes[NDTA_MAX + 1];
@@ -130,7 +140,10 @@ struct shortage_level shortage_read_neighbours(int family)
     return level;
 }
 
-/* neigh_alloc() exempts permanent and learnt entries from the limit, and frees stale ones. */
+/*
+ * Subtract a neighbour that does not count towards the limit: neigh_alloc() exempts permanent and
+ * externally learnt entries, and frees stale ones.
+ */
 static bool take_neighbour(struct nlmsghdr *message, struct shortage_level *level)
 {
     const struct ndmsg *neighbour = nlmsg_data(message);
@@ -154,11 +167,14 @@ static struct shortage_level read_live_neighbours(int family)
 struct ports {
     unsigned long first, last;
     uint32_t exclusive;           /* sockets that do not share their port */
-    uint32_t peers[PEER_BUCKETS]; /* connections of TCP, by a hash of the peer */
-    uint32_t busiest;             /* the largest of those */
+    uint32_t peers[PEER_BUCKETS]; /* TCP connections, counted by a hash of the peer */
+    uint32_t busiest;             /* the largest count in peers[] */
 };
 
-/* A line begins as "7: 0100007F:9C40 0100007F:0050". */
+/*
+ * Count the sockets in a file like /proc/net/tcp, whose lines begin like "7: 0100007F:9C40
+ * 0100007F:0050".
+ */
 static void count_sockets(const char *path, bool tcp, struct ports *ports)
 {
     char line[256], own[8], peer[48];
@@ -194,7 +210,10 @@ static uint64_t number_behind(const char *text, const char *words)
     return at ? strtoull(at + strlen(words), NULL, 10) : 0;
 }
 
-/* TCP uses a port once for each peer, and UDP once in all. */
+/*
+ * Read the usage of the local port range. TCP can use a port once per peer, but UDP only once in
+ * total.
+ */
 static struct shortage_level read_ports(void)
 {
     char *range = file_read_at(AT_FDCWD, "/proc/sys/net/ipv4/ip_local_port_range", 64, NULL);
@@ -228,7 +247,7 @@ int64_t shortage_count_descriptors(void)
     for (const struct dirent *entry; (entry = readdir(folder));)
         count += *entry->d_name != '.';
     closedir(folder);
-    return count - 1; /* without the folder's own */
+    return count - 1; /* not counting the descriptor of opendir() */
 }
 
 static struct shortage_level read_descriptors(void)

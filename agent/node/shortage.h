@@ -1,6 +1,6 @@
 /*
- * How full the kernel's tables are that new connections need: conntrack, neighbours, local ports
- * and descriptors. Any thread.
+ * Measures the usage of the kernel resources that new connections need: conntrack entries,
+ * neighbour entries, local ports and descriptors. Any thread.
  */
 #ifndef NORIA_NODE_SHORTAGE_H
 #define NORIA_NODE_SHORTAGE_H
@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** What can run short. */
+/** The resources that can run out. */
 enum shortage_kind {
     SHORTAGE_CONNTRACK,
     SHORTAGE_NEIGHBOURS_V4,
@@ -18,34 +18,44 @@ enum shortage_kind {
     SHORTAGE_KINDS,
 };
 
-/** Per cent of a limit: an alarm is raised at the first, and stands down to the second. */
+/**
+ * In per cent of the limit: an alarm is raised at SHORTAGE_HIGH, and stays active down to
+ * SHORTAGE_LOW.
+ */
 #define SHORTAGE_HIGH 90
 #define SHORTAGE_LOW 80
 
-/** One reading of a table. {0}: the kernel has no such table. */
+/** One reading of a kernel table's usage. It is all zero if the kernel has no such table. */
 struct shortage_level {
     uint64_t used, limit;
     uint64_t drops;    /**< Packets that found the table full. */
-    bool counts_drops; /**< The kernel tells that number. */
+    bool counts_drops; /**< The kernel reports drops, so that field is valid. */
     bool unknown;      /**< The table could not be read. */
 };
 
-/** Whether at least a share of a table is used. */
+/** Whether at least the given percentage of a table is used. */
 bool shortage_reaches(const struct shortage_level *level, unsigned percent);
 
-/** Read conntrack, quickly. @param namespace As in privilege.h. */
+/**
+ * Read the usage of the conntrack table. This is fast.
+ * @param namespace The network namespace, as in privilege.h.
+ */
 struct shortage_level shortage_read_conntrack(const char *namespace);
 
-/** Read the neighbour table of a family, quickly. Permanent entries count as used. */
+/**
+ * Read the usage of an address family's neighbour table. This is fast, but counts permanent entries
+ * as used.
+ */
 struct shortage_level shortage_read_neighbours(int family);
 
 /**
- * Read all kinds in the agent's own namespace. A level below SHORTAGE_LOW may be too high. Above
- * that, sockets and neighbours are listed, which takes too long for the core thread.
+ * Read the usage of all resources in the agent's own network namespace. A level below SHORTAGE_LOW
+ * may be an overestimate. For higher levels, sockets and neighbours are counted one by one, which
+ * is too slow for the core thread.
  */
 void shortage_read_all(struct shortage_level levels[SHORTAGE_KINDS]);
 
-/** The number of the agent's descriptors. @return -1 with errno. */
+/** Return how many descriptors the agent has open, or -1 with errno set. */
 int64_t shortage_count_descriptors(void);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Disks and file systems.
+ * Metrics of disks and file systems.
  */
 #include <ctype.h>
 #include <inttypes.h>
@@ -31,7 +31,9 @@ static bool read_disk(const char *line, struct disk *disk)
                   &disk->written_sectors, &disk->write_ms, &disk->busy_ms) == 8;
 }
 
-/* Partitions follow their disk: sda1 is one of sda, nvme0n1p1 of nvme0n1, but dm-10 none of dm-1.
+/*
+ * Whether name is a partition of disk, which /proc/diskstats lists just before its partitions. sda1
+ * is a partition of sda, and nvme0n1p1 of nvme0n1, but dm-10 is not one of dm-1.
  */
 static bool is_partition(const char *name, const char *disk)
 {
@@ -68,7 +70,8 @@ static enum outcome read_disks(struct backend *backend, const struct snapshot *r
         if (!read_disk(line, &disk) || is_partition(disk.name, whole))
             continue;
         memcpy(whole, disk.name, sizeof(whole));
-        if (disk.reads || disk.writes) /* else it is one of many empty loop devices */
+        /* skip unused devices, such as the many empty loop devices */
+        if (disk.reads || disk.writes)
             add_disk(table, &disk);
     }
     free(text);
@@ -77,13 +80,16 @@ static enum outcome read_disks(struct backend *backend, const struct snapshot *r
 
 /* File systems. */
 
-/* A line of /proc/self/mountinfo; its texts are in the line. */
+/* A parsed line of /proc/self/mountinfo. The strings point into the line. */
 struct mounted {
     const char *device, *type, *folder;
     unsigned major, minor;
 };
 
-/* The kernel writes blanks and backslashes as three octal digits. */
+/*
+ * Decode in place the escapes of three octal digits that the kernel writes for blanks and
+ * backslashes.
+ */
 static void unescape(char *text)
 {
     char *to = text;
@@ -118,13 +124,16 @@ static bool read_mounted(char *line, struct mounted *mounted)
     return true;
 }
 
-/* What may be asked without waiting for another node or program. */
+/* Whether the file system can be queried without waiting for another node or program. */
 static bool is_local(const struct mounted *mounted)
 {
     return !strncmp(mounted->device, "/dev/", 5) && strncmp(mounted->type, "fuse", 4) != 0;
 }
 
-/* A file system that is mounted several times is told once. */
+/*
+ * Whether the device already has a row. A file system that is mounted several times is reported
+ * once.
+ */
 static bool is_listed(const struct metric_table *table, const char *device)
 {
     const char *at = table->labels;
@@ -181,7 +190,7 @@ static const struct metric disk_metrics[] = {
     {0},
 };
 
-/* The kernel tells milliseconds as 32 bits. */
+/* The disk times wrap at this many seconds, because the kernel reports milliseconds in 32 bits. */
 #define WRAP (4294967296 / MILLISECONDS)
 static const double disk_wraps[] = {0, 0, 0, 0, WRAP, WRAP, WRAP};
 

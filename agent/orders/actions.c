@@ -1,5 +1,5 @@
 /*
- * Orders as actions give them, and as the state shows them.
+ * Builds orders from the input of YANG actions, and adds orders to the operational state.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 
 #define SECOND INT64_C(1000000000)
 
-/* The element that is wrong, for the error. */
+/* Record in the call's error which input element is wrong, and return REFUSED. */
 static enum outcome refuse_element(struct backend_call *call, const char *element)
 {
     call->error.element = strdup(element);

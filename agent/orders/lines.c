@@ -1,11 +1,11 @@
 /*
- * The file of orders.
+ * Reads and writes the state file that holds the orders.
  *
- * In the common format each order is a line of words with tabs between them,
+ * In the common format, each order is one line of tab-separated fields:
  *
  *     TARGET KIND VALUE SINCE UNTIL OWNER REASON MARKS
  *
- * where lines of the first release have no MARKS.
+ * Lines written by the first release have no MARKS.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -22,7 +22,9 @@ void orders_print(FILE *stream, const char *target, const struct order *order)
             order->marks);
 }
 
-/* What is being stored is printed in the place of what holds. */
+/*
+ * If a target has an order that is waiting for this write, print it instead of the order in force.
+ */
 bool orders_write(FILE *stream, const void *arg)
 {
     const struct orders *orders = arg;

@@ -1,5 +1,5 @@
 /*
- * What is told of orders.
+ * Logs changes of orders and reports them as events.
  */
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /*
- * Orders: given, held, ended and forgotten.
+ * The life cycle of orders: how they are given, take effect, expire and are removed.
  */
 #include "agent/orders/orders.h"
 
@@ -12,19 +12,22 @@
 #include "agent/orders/term.h"
 #include "base/milliseconds.h"
 
-/* Octets of a file: some hundred thousand orders. */
+/* The size limit of the file in bytes, enough for several hundred thousand orders. */
 #define FILE_MAX ((size_t)1 << 28)
 
-/* The longest sleep until an order's end, so that a clock that was set is noticed. */
+/* The longest sleep while waiting for an order's end, so that a change of the clock is noticed. */
 #define SLEEP_MS 60000
 
-/* When an order that its engine could not end is ended again. */
+/* The retry interval for an expired order that its engine has failed to end. */
 #define AGAIN_MS 30000
 
-/* Between looks for an unreadable file, which the operator is to remove. */
+/* How often to check whether the operator has removed an unreadable file of orders. */
 #define LOSS_MS 2000
 
-/* Of a file that is text. Earlier releases take it for an order on a target that is gone. */
+/*
+ * The checksum line that starts a text file. Earlier releases read it as an order on a target that
+ * is gone.
+ */
 #define FIRST_LINE "# crc32 " STATE_FILE_SUM "\t1\t0\t0\t0\t\t\n"
 
 static const struct order none;
@@ -62,18 +65,18 @@ static void drop(struct orders *orders, struct order_target *target)
     free(target);
 }
 
-/* What holds. */
+/* Orders in force. */
 
 static void on_due(uv_timer_t *due);
 
-/* The end of an order's term, by milliseconds_now(). */
+/* Return when an order expires, on the clock of milliseconds_now(). */
 static int64_t due_of(const struct order *order, int64_t now)
 {
     const int64_t rest = term_rest(order->since, order->until);
     return rest ? now + rest / 1000000 + 2 : now; /* both clocks are rounded down */
 }
 
-/* When the order of a target is to be ended, by milliseconds_now(); 0: not by its time. */
+/* Return when to end a target's order, by milliseconds_now(), or 0 if it does not expire. */
 static int64_t end_of(const struct orders *orders, const struct order_target *target, int64_t now)
 {
     const struct order *order = target->order;
@@ -94,8 +97,9 @@ static void expect_end(struct orders *orders, const struct order_target *target)
 }
 
 /*
- * An order holds from now on; taken.
- * @param order NULL: none does any more, and over says who took the last one back.
+ * Put an order into effect on a target, and take ownership of the order.
+ * @param order NULL means that no order applies any more. The parameter `over` then says who
+ *     cancelled the last one.
  */
 static void hold(struct orders *orders, struct order_target *target, struct order *order,
                  const struct order *over, enum order_cause cause)
@@ -121,7 +125,9 @@ static void hold(struct orders *orders, struct order_target *target, struct orde
         drop(orders, target);
 }
 
-/* The common format has lines of words. */
+/*
+ * Replace control characters with blanks, since the common format separates by tabs and newlines.
+ */
 static void flatten(char *text)
 {
     for (; *text; text++)
@@ -171,7 +177,7 @@ bool orders_is_over(const struct orders *orders, const char *name)
     return target && target->over;
 }
 
-/* Orders that are not stored. */
+/* Orders that could not be stored. */
 
 static void note_unstored(struct orders *orders, const char *why)
 {
@@ -196,7 +202,7 @@ const char *orders_why_unstored(const struct orders *orders)
     return *orders->unstored ? orders->unstored : NULL;
 }
 
-/* Giving. */
+/* Giving orders. */
 
 static void giving_free(struct order_giving *giving)
 {
@@ -205,14 +211,17 @@ static void giving_free(struct order_giving *giving)
     free(giving);
 }
 
-/* Its write has ended: it holds, if the target is there and has nothing newer. */
+/*
+ * Put an order into effect after its write. The caller has checked that the target has no newer
+ * order in force.
+ */
 static void apply_stored(struct orders *orders, struct order_target *target,
                          struct order_giving *giving)
 {
     struct order *order = giving->order->kind ? giving->order : NULL;
     const struct order *over = order ? NULL : giving->order;
     if (order)
-        giving->order = NULL; /* it is the target's */
+        giving->order = NULL; /* the target takes ownership */
     target->number = giving->number;
     hold(orders, target, order, over, ORDER_GIVEN);
 }
@@ -243,7 +252,10 @@ static void stored(struct state_file_waiter *waiter, enum outcome outcome, struc
     giving_free(giving);
 }
 
-/* @param order NULL: it holds already. @return NULL for want of memory; then done() was called. */
+/*
+ * Allocate the state for writing an order. If out of memory, call done() and return NULL.
+ * @param order NULL if the order is already in force.
+ */
 static struct order_giving *
 begin_giving(struct orders *orders, const char *name, const struct order *order,
              void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
@@ -266,7 +278,10 @@ begin_giving(struct orders *orders, const char *name, const struct order *order,
     return NULL;
 }
 
-/* A line of the file has to have room for the name, and to end where it ends. */
+/*
+ * Refuse a target name that is too long for a line of the file, or that has control characters,
+ * which would break the line.
+ */
 static enum outcome check_name(const char *name, struct error *err)
 {
     const char *at = name;
@@ -306,7 +321,7 @@ void orders_set(struct orders *orders, const char *name, const struct order *ord
     struct order_target *target = find_or_add(orders, name);
     struct order *made = target && order->kind ? copy(orders, order) : NULL;
     if (target && (made || !order->kind)) {
-        target->newest = NULL; /* this is newer */
+        target->newest = NULL; /* supersedes any order that waits for its write */
         target->number = ++orders->last;
         hold(orders, target, made, order, ORDER_GIVEN);
     } else {
@@ -318,7 +333,7 @@ void orders_set(struct orders *orders, const char *name, const struct order *ord
         state_file_changed(orders->file);
 }
 
-/* Ends. */
+/* Expiry of orders. */
 
 static void end_order(struct orders *orders, struct order_target *target)
 {
@@ -337,7 +352,7 @@ void orders_ended(struct orders *orders, const char *name)
         end_order(orders, target);
 }
 
-/* The time of an order is over. */
+/* End an expired order, or ask its engine to end it. */
 static void begin_end(struct orders *orders, struct order_target *target, int64_t now)
 {
     if (!orders->type->end) {
@@ -350,7 +365,7 @@ static void begin_end(struct orders *orders, struct order_target *target, int64_
     orders->type->end(orders->arg, target->name);
 }
 
-/* End those whose time is over, and find the next one. */
+/* End the expired orders, and set the timer for the next one. */
 static void on_due(uv_timer_t *due)
 {
     struct orders *orders = due->data;
@@ -359,7 +374,7 @@ static void on_due(uv_timer_t *due)
     orders->next_end = 0;
     for (; target; target = next) {
         int64_t end = end_of(orders, target, now);
-        next = hash_table_next(&orders->targets, target); /* this one may go */
+        next = hash_table_next(&orders->targets, target); /* the current target may be freed */
         if (end && end <= now)
             begin_end(orders, target, now);
         else
@@ -399,7 +414,10 @@ void orders_update_copy(struct orders *orders, const char *from, const char *to)
         orders_set(orders, to, &wanted, NULL, NULL);
 }
 
-/* The engine may know of another one with the same name already. */
+/*
+ * Drop the orders of targets that a commit has deleted. hold() is called too, because the engine
+ * may already have a new target with the same name.
+ */
 static void forget_entry(struct orders *orders, const char *name)
 {
     if (!find(orders, name))
@@ -436,7 +454,7 @@ static bool is_configured(const struct orders *orders, const char *name)
     return lookup_entry(orders->agent->schema, orders->agent->running, orders->type->unit, name);
 }
 
-/* Start and end. */
+/* Opening and closing. */
 
 bool orders_recall(struct orders *orders, const char *name, const struct order *order)
 {
@@ -446,7 +464,10 @@ bool orders_recall(struct orders *orders, const char *name, const struct order *
     struct order *made = target ? copy(orders, order) : NULL;
     if (!made)
         return false;
-    /* One whose time is over is not brought about once more, but ends in the loop's first turn. */
+    /*
+     * An order that has expired is not put into effect again. It ends in the first pass of the
+     * event loop.
+     */
     bool over = !term_rest(order->since, order->until) && !orders->type->kinds[order->kind].lasts;
     if (!over) {
         hold(orders, target, made, NULL, ORDER_STORED);
@@ -463,7 +484,7 @@ static void on_loss_timer(uv_timer_t *timer)
     if (state_file_damaged(orders->file))
         return;
     uv_timer_stop(timer);
-    state_file_changed(orders->file); /* or the next start would find the same damage */
+    state_file_changed(orders->file); /* rewrite it, or the next start finds the same damage */
     agent_fault_ends(orders->agent, AGENT_ORDERS_LOST, AGENT_RESOURCE, orders->type->file, NULL);
 }
 

@@ -1,14 +1,15 @@
 /*
- * Orders: what an operator wants for a while, beside the configuration.
+ * An order is a temporary instruction from an operator, kept apart from the configuration: drain a
+ * real server, make a VRRP instance give up its addresses, put a node on standby.
  *
- * A real server drains, an instance of VRRP gives its addresses away, a node stands by: an order
- * has a target, a kind, an owner, a reason, a beginning and, if it is to end by itself, an end.
- * This is the part that all orders share. An order is written before it holds and before its giver
- * is answered; it outlives the agent; it ends at its time (term.h); it is forgotten with its
- * target. If the write fails, the order holds anyway, and the alarm storage-failed says so. What an
- * order means is the engine's matter, which is told what holds (hold()).
+ * An order has a target, a kind, an owner, a reason, a start time and optionally an end time. This
+ * code is what all orders share. An order is written to disk before it takes effect and before the
+ * operator gets a reply. It survives a restart of the agent, expires at its end time (term.h), and
+ * is removed with its target. If the write fails, the order takes effect anyway, and the alarm
+ * storage-failed is raised. Each engine defines what its orders mean, and its callback hold() puts
+ * them into effect.
  *
- * Each engine has orders of its own, in a file of its own. Core thread, where nothing else is said.
+ * Each engine has its own orders in its own file. Core thread, unless stated otherwise.
  */
 #ifndef NORIA_ORDERS_ORDERS_H
 #define NORIA_ORDERS_ORDERS_H
@@ -24,44 +25,46 @@ struct agent;
 struct backend_call;
 struct lyd_node;
 
-/** Room for texts, with the zero byte that ends them. */
+/** The buffer sizes of the strings, including the terminating NUL. */
 #define ORDER_TARGET_SIZE 320
 #define ORDER_OWNER_SIZE 64
 #define ORDER_REASON_SIZE 256
 
-/** The kind of no order. */
+/** The kind that means "no order". */
 #define ORDER_NONE 0
 
-/** An order. A plain value; {0}: there is none. */
+/** An order, as a plain value. All zero means no order. */
 struct order {
-    unsigned kind;  /**< Its place in the kinds of its engine; ORDER_NONE: there is none. */
-    int32_t value;  /**< Of kinds that have one: a weight, a priority. */
-    uint32_t marks; /**< Bits that the engine gives a meaning. */
-    int64_t since;  /**< Nanoseconds since 1970 UTC. */
-    int64_t until;  /**< When it ends by itself, or 0. */
-    char owner[ORDER_OWNER_SIZE];   /**< Login name of who gave it. */
-    char reason[ORDER_REASON_SIZE]; /**< Why, in the giver's words. */
+    unsigned kind;                /**< The index into the engine's kinds, or ORDER_NONE. */
+    int32_t value;                /**< A parameter of some kinds, such as a weight or a priority. */
+    uint32_t marks;               /**< Flags that the engine defines. */
+    int64_t since;                /**< When the order was given, in nanoseconds since 1970 UTC. */
+    int64_t until;                /**< When the order expires, or 0 for never. */
+    char owner[ORDER_OWNER_SIZE]; /**< The login name of the user who gave the order. */
+    char reason[ORDER_REASON_SIZE]; /**< The reason that the user gave. */
 };
 
-/** Why something holds from now on. */
+/** Why the order in force on a target has changed. */
 enum order_cause {
-    ORDER_STORED, /**< It held before the agent was started. */
-    ORDER_GIVEN,  /**< It was given, or, if there is none, taken back. */
-    ORDER_ENDED,  /**< The time of the one before is over. */
+    ORDER_STORED, /**< The order was restored from the state file at the agent's start. */
+    ORDER_GIVEN,  /**< An order was given or cancelled. */
+    ORDER_ENDED,  /**< The previous order has expired. */
 };
 
 /** A kind of order. */
 struct order_kind {
-    const char *name; /**< For the log and events: "drain". */
-    bool lasts;       /**< The engine ends it, not its time. */
+    const char *name; /**< The name for the log and events, such as "drain". */
+    bool lasts;       /**< Orders of this kind do not expire; the engine ends them. */
 };
 
-/** What can be ordered of an engine's targets. Constant. */
+/** The constant description of an engine's orders: their kinds, targets and callbacks. */
 struct orders_type {
     const char *file;      /**< Name of the file in the state folder. */
-    struct log_area *area; /**< Of the engine. */
-    /** The kinds; the first is that of no order, the last has no name. Files have their places, so
-     * new kinds go to the end. */
+    struct log_area *area; /**< The engine's log area. */
+    /**
+     * The kinds of order. The first is ORDER_NONE, and an element without a name ends the array.
+     * Files store the index, so add new kinds at the end.
+     */
     const struct order_kind *kinds;
     /**
      * Path of the unit whose entries, by their key "name", are the targets. Orders are forgotten
@@ -70,32 +73,40 @@ struct orders_type {
      */
     const char *unit;
     /**
-     * Path of a list of state whose entries, by their key "name", are the targets: each order is
-     * told, and the engine says which targets are gone. NULL: there is none.
+     * The path of a state list whose entries are the targets, named by their key "name", or NULL.
+     * Each order is then reported as an event, but the engine must say which targets are gone.
      */
     const char *list;
-    const char *key; /**< Of that list, where it is not "name". */
+    const char *key; /**< The key of the state list, if it is not "name". */
     /**
-     * Bring about what holds for a target from now on; kind ORDER_NONE: no order does.
-     * @return false: the target is gone, and the order is forgotten.
+     * Put an order into effect on a target. The kind ORDER_NONE means that no order applies any
+     * more.
+     * @return false if the target is gone. The order is then dropped.
      */
     bool (*hold)(void *arg, const char *target, const struct order *order, enum order_cause cause);
-    /** What the configuration orders, which holds when another order ends. May be NULL. */
+    /**
+     * Get the order that the configuration implies, which takes effect when another order expires.
+     * May be NULL.
+     */
     void (*configured)(void *arg, const char *target, struct order *order);
     /**
-     * Begin to end an order whose time is over. It holds until orders_ended(), and without that is
-     * ended again and again. NULL: it ends at once, by hold().
+     * Start to end an expired order. The order stays in force until orders_ended() is called, and
+     * until then this callback is retried periodically. If it is NULL, the order ends at once
+     * through hold().
      */
     void (*end)(void *arg, const char *target);
     /** Refuse an order that cannot be stored: its loss in a restart would endanger data. */
     bool only_stored;
 
-    /* Files of the first release alone: */
+    /* These fields exist only for the file formats of the first release: */
 
-    bool text; /**< The file is text, and no record. */
-    /** Print an order as a line. NULL: in the common format. */
+    bool text; /**< The file is plain text, not a record. */
+    /** Print an order as a line. If this is NULL, the common format is used. */
     void (*print)(FILE *stream, const char *target, const struct order *order);
-    /** Read such a line. @return Where the next one begins; NULL: it is not understood. */
+    /**
+     * Parse a line that print() wrote. Return the start of the next line, or NULL on a syntax
+     * error.
+     */
     const char *(*parse)(const char *line, const char *end, char target[ORDER_TARGET_SIZE],
                          struct order *order);
 };
@@ -104,46 +115,56 @@ struct orders_type {
 struct orders;
 
 /**
- * Read what is stored; hold() is called for each order.
- * @param arg For the functions of the type.
- * @return To be ended with orders_close(); NULL for want of memory.
+ * Load an engine's stored orders, and call hold() for each.
+ * @param arg Passed to the type's callbacks.
+ * @return The orders, to be closed with orders_close(), or NULL if out of memory.
  */
 struct orders *orders_open(const struct orders_type *type, struct agent *agent, void *arg);
 
-/** Store what is left, and end; NULL is legal. hold() may be called before the return. */
+/** Write pending changes and free the orders, which may be NULL. It may still call hold(). */
 void orders_close(struct orders *orders);
 
 /**
- * Give an order, or take one back with kind ORDER_NONE. It holds when its write has ended.
- * @param target A name below ORDER_TARGET_SIZE, without control characters; else it is refused.
- * @param done Called then, from the event loop; at once if it is refused or memory is short. The
- *        error is the caller's to take or leave.
+ * Give an order, or cancel one with the kind ORDER_NONE. It takes effect when its write has
+ * finished.
+ * @param target The target's name. It is refused unless it is shorter than ORDER_TARGET_SIZE and
+ *     free of control characters.
+ * @param done Called from the event loop after the write, or at once on refusal or if out of
+ *     memory. The callback may take over the error, but need not.
  */
 void orders_give(struct orders *orders, const char *target, const struct order *order,
                  void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
 
-/** orders_give() for an action, which is answered (call_done()) when the order holds. */
+/**
+ * Call orders_give() for a YANG action, and reply with call_done() when the order has taken effect.
+ */
 void orders_give_call(struct orders *orders, const char *target, const struct order *order,
                       struct backend_call *call);
 
 /**
- * Note what the engine itself finds, or the configuration says: it holds at once, and is stored
- * soon.
- * @param done As of orders_give(), or NULL. What cannot be stored holds all the same.
+ * Record an order that comes from the engine itself or from the configuration. It takes effect at
+ * once, and is stored soon after.
+ * @param done As for orders_give(), or NULL. The order stays in force even if it cannot be stored.
  */
 void orders_set(struct orders *orders, const char *target, const struct order *order,
                 void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
 
-/** What the type's end() began has come to its end. Nothing, if a newer order holds by now. */
+/**
+ * Report that the engine has finished what end() started. It has no effect if a newer order is in
+ * force.
+ */
 void orders_ended(struct orders *orders, const char *target);
 
-/** Whether an order on a target waits for its write. */
+/** Whether an order on the target is waiting to be written. */
 bool orders_is_coming(const struct orders *orders, const char *target);
 
-/** Whether the time of a target's order is over, and the type's end() was called. */
+/** Whether the target's order has expired and the type's end() has been called. */
 bool orders_is_over(const struct orders *orders, const char *target);
 
-/** Why orders that hold are not stored; NULL if all are. Borrowed until the next turn. */
+/**
+ * Return why some orders in force are not stored, or NULL if all are. The string is borrowed until
+ * the next pass of the event loop.
+ */
 const char *orders_why_unstored(const struct orders *orders);
 
 /**
@@ -156,23 +177,23 @@ void orders_copy(struct orders *orders, const char *from, const char *to);
  */
 void orders_update_copy(struct orders *orders, const char *from, const char *to);
 
-/** Forget a target that is gone; hold() is not called. */
+/** Drop the order of a target that is gone, without calling hold(). */
 void orders_forget(struct orders *orders, const char *target);
 
-/** What holds for a target. Any thread. @param[out] order Zeroed if there is none. */
+/** Get the order in force on a target. Any thread. @param[out] order Zeroed if there is none. */
 void orders_read(struct orders *orders, const char *target, struct order *order);
 
 /**
- * Begin an order from an action: its giver, and the leaves "reason", "duration" and "until" of its
- * input, as far as it has them. Any thread.
- * @return REFUSED with what is wrong: call->error.
+ * Initialise an order from an action's user and its optional input leaves "reason", "duration" and
+ * "until". Any thread.
+ * @return REFUSED, with call->error set, if the input is invalid.
  */
 enum outcome order_of_call(struct backend_call *call, unsigned kind, struct order *order);
 
 /**
- * Add the leaves kind, owner, reason, since and until to the container "order" of a node's own
- * module; nothing if there is no order. Any thread.
- * @param kind Its name in the model.
+ * Add an order's leaves kind, owner, reason, since and until to the container "order" in the node's
+ * own module. It adds nothing if there is no order. Any thread.
+ * @param kind The name of the order's kind in the YANG model.
  */
 enum outcome order_add_state(const struct order *order, const char *kind, struct lyd_node *node,
                              struct error *err);

@@ -1,9 +1,10 @@
 /*
- * The term of an order, from its members since and until.
+ * Computes when an order expires, from its fields since and until.
  *
- * An order ends after a duration, or at a time of day. A duration has whole seconds, and
- * order_of_call() sees to it that no time of day is whole seconds away. So files and messages need
- * no mark for it, and the orders of earlier releases count in the same way. Any thread.
+ * An order ends either after a duration or at a wall-clock time. A duration is a whole number of
+ * seconds, and order_of_call() ensures that a wall-clock end is never a whole number of seconds
+ * after since. So files and messages need no flag to distinguish the two, and orders from earlier
+ * releases follow the same rule. Any thread.
  */
 #ifndef NORIA_ORDERS_TERM_H
 #define NORIA_ORDERS_TERM_H
@@ -14,7 +15,10 @@
 /** Whether the order ends after a duration. */
 bool term_is_duration(int64_t since, int64_t until);
 
-/** When the order ends, by the clock as it is set now; 0: never. At most its duration is left. */
+/**
+ * Return when the order ends by the current setting of the clock, or 0 for never. For a duration,
+ * the time left never exceeds that duration.
+ */
 int64_t term_end(int64_t since, int64_t until);
 
 /** Nanoseconds until term_end(), at least 0; INT64_MAX if the order has no end. */

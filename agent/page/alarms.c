@@ -1,5 +1,5 @@
 /*
- * What is wrong: alarms and other findings; and what is ordered or pending.
+ * The status page's sections for alarms, other findings, and what is ordered or pending.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -10,9 +10,9 @@
 #include "view/data.h"
 #include "view/format.h"
 
-#define ALARMS_MOST 30    /* rows */
-#define NAMES_MOST 6      /* resources that a row names */
-#define COMPARED_MOST 500 /* alarms among which equal ones are looked for */
+#define ALARMS_MOST 30    /* the most rows in a section */
+#define NAMES_MOST 6      /* the most resources that one row names */
+#define COMPARED_MOST 500 /* the most alarms that are searched for duplicates */
 
 static const char *const severities[] = {"critical", "major", "minor", "warning", "indeterminate"};
 #define SEVERITIES (sizeof(severities) / sizeof(*severities))
@@ -32,7 +32,7 @@ static size_t severity_of(const struct lyd_node *alarm)
     return severity;
 }
 
-/* Whether two alarms say the same of different resources. */
+/* Whether two alarms are both active and have the same type, text and severity. */
 static bool says_the_same(const struct lyd_node *a, const struct lyd_node *b)
 {
     return leaf_is(a, "is-cleared", "false") && leaf_is(b, "is-cleared", "false") &&
@@ -53,7 +53,7 @@ static bool repeats_earlier(const struct lyd_node *list, const struct lyd_node *
     return false;
 }
 
-/* Name what an alarm is of, with all others of which the same is said. */
+/* Write the alarm's resource, and the resources of all later alarms that say the same. */
 static void put_names(struct page_writer *page, const struct lyd_node *alarm)
 {
     size_t count = 0, looked = 0;

@@ -4,9 +4,9 @@
 
 #define WIDTH 160.0
 #define HEIGHT 32.0
-#define MARGIN 1.5 /* so that the line is whole at the top and at the bottom */
+#define MARGIN 1.5 /* so that the line is not clipped at the top or bottom */
 
-/* The larger one; the first if the second is not a number. */
+/* Return the larger number, or the first if the second is NaN. */
 static double larger(double first, double second)
 {
     return second > first ? second : first;
@@ -28,7 +28,7 @@ double page_graph_most(const struct page_graph *graph)
     return most;
 }
 
-/* Where a value stands. */
+/* The coordinates of a value in the graph. */
 struct place {
     double x, y;
 };
@@ -41,7 +41,10 @@ static struct place place_of(const struct page_graph *graph, size_t i, double to
                               (top > 0 ? room * larger(0, graph->values[i]) / top : 0)};
 }
 
-/* A path through all values; it is broken where nothing is known. @param filled To the ground. */
+/*
+ * Write an SVG path through all values, with gaps where values are unknown.
+ * @param filled Outline the area down to the baseline, instead of drawing a line.
+ */
 static void add_path(struct text *html, const struct page_graph *graph, double top, bool filled)
 {
     bool open = false;

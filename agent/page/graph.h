@@ -1,5 +1,5 @@
 /*
- * Small graphs of the page, as SVG in its text.
+ * Draws the status page's small graphs as inline SVG.
  */
 #ifndef NORIA_PAGE_GRAPH_H
 #define NORIA_PAGE_GRAPH_H
@@ -9,28 +9,29 @@
 
 #include "agent/page/html.h"
 
-/** Values that a graph has at most. */
+/** The most values in a graph. */
 #define PAGE_GRAPH_MOST 400
 
 /** A metric of a resource over time. */
 struct page_graph {
     size_t count;
-    double values[PAGE_GRAPH_MOST]; /**< The oldest first; not a number: nothing is known. */
+    double values[PAGE_GRAPH_MOST]; /**< Oldest first. NaN means unknown. */
 };
 
 /** Where graphs come from. */
 struct page_graphs {
     /**
-     * @param kind Kind of resource, as "virtual-server". @param resource Its name, or "".
-     * @return false: there is none.
+     * Fill in the graph of one metric of a resource, and return false if there is none.
+     * @param kind The kind of resource, such as "virtual-server".
+     * @param resource The resource's name, or "".
      */
     bool (*find)(void *arg, const char *kind, const char *resource, const char *metric,
                  struct page_graph *graph);
     void *arg;
-    const char *period; /**< Of all graphs: "last day". */
+    const char *period; /**< The period that all graphs cover, such as "last day". */
 };
 
-/** The last value that is known; not a number: none is. */
+/** Return the last known value, or NaN if there is none. */
 double page_graph_last(const struct page_graph *graph);
 
 /** The largest value; 0 if none is known. */

@@ -1,7 +1,7 @@
 /*
- * Writing HTML: text from the configuration and from engines stays text.
+ * Helpers that write HTML and escape the text that comes from the configuration and from engines.
  *
- * Plain values of the thread that writes a page.
+ * They work on plain values, on the thread that writes the page.
  */
 #ifndef NORIA_PAGE_HTML_H
 #define NORIA_PAGE_HTML_H
@@ -10,26 +10,29 @@
 
 #include "base/text.h"
 
-/** Add a text with all that HTML gives a meaning escaped, in elements and in quoted attributes. */
+/**
+ * Append text with HTML's special characters escaped. It is safe in elements and in quoted
+ * attributes.
+ */
 void html_escape(struct text *html, const char *text);
 
 /**
- * Add HTML with values in it.
- * @param format HTML, in which each "%s" is a text that is escaped; NULL is "". Nothing else has a
- *        meaning to it, and "%%" is "%".
+ * Append HTML with escaped strings inserted.
+ * @param format HTML in which each "%s" takes a string argument and escapes it. A NULL argument
+ *     counts as "". "%%" gives "%", and there are no other conversions.
  */
 void html_put(struct text *html, const char *format, ...);
 
-/** A short text. */
+/** A short string that is returned by value. */
 struct shown {
     char text[160];
 };
 
-/** A number with few digits: "12.3 k". */
+/** Format a number with few digits, such as "12.3 k". */
 struct shown show_amount(double number);
-/** Octets: "1.2 MiB". */
+/** Format a number of bytes, such as "1.2 MiB". */
 struct shown show_octets(double number);
-/** printf() into a short text, which is cut where it is longer. */
+/** Format a short string like printf(). A result that is too long is truncated. */
 struct shown show(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

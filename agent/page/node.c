@@ -1,5 +1,5 @@
 /*
- * How the node itself fares: tiles with a figure and its graph.
+ * The status page's section about the node itself: tiles that each show a figure and its graph.
  */
 #include <math.h>
 #include <stdlib.h>
@@ -10,9 +10,12 @@
 #include "agent/page/page.h"
 
 #define INTERFACES_MOST 4
-#define FULL 0.9 /* from there on, a file system is marked */
+#define FULL 0.9 /* a file system fuller than this fraction gets a warning */
 
-/* A tile. @param value What it shows; @param about What that is. The graph follows. */
+/*
+ * Open a tile that shows a value, and the text `about` that explains it. The caller may add a graph
+ * before end_tile().
+ */
 static void begin_tile(struct page_writer *page, enum tone tone, const char *title,
                        const char *value, const char *about)
 {
@@ -27,7 +30,7 @@ static void end_tile(struct page_writer *page)
     text_add_string(&page->body, "</dd></div>");
 }
 
-/* The column of a metric; -1: there is none. */
+/* Return the column of a metric, or -1 if there is none. */
 static int column_of(const struct metric_source *source, const char *name)
 {
     for (int i = 0; source->metrics[i].name; i++)
@@ -84,7 +87,7 @@ static void put_memory(struct page_writer *page)
     metric_table_free(&table);
 }
 
-/* The fullest file system. */
+/* Write the tile for the fullest writable file system. */
 static void put_disk(struct page_writer *page)
 {
     struct metric_table table = read_table(page, &node_file_system_source);
@@ -117,7 +120,10 @@ static void put_disk(struct page_writer *page)
     metric_table_free(&table);
 }
 
-/* Rates are known by the history alone. */
+/*
+ * Write the tile for an interface, and return whether there was data. Only the history has the
+ * rates.
+ */
 static bool put_interface(struct page_writer *page, const char *name)
 {
     struct page_graph in, out;

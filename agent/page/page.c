@@ -9,10 +9,10 @@
 #include "agent/datastore/lookup.h"
 #include "view/format.h"
 
-/* status.html, which the build makes a text of (page.cmake). */
+/* The contents of status.html, which the build embeds as a string (page.cmake). */
 extern const char page_file[];
 
-#define DIGEST 32 /* octets of SHA-256 */
+#define DIGEST 32 /* the size of a SHA-256 hash in bytes */
 
 const char *page_class(enum tone tone)
 {
@@ -52,9 +52,12 @@ void page_begin_section(struct page_writer *page, const char *id, const char *ti
     text_add_string(&page->body, "</h2>");
 }
 
-/* The head. */
+/* The page's header. */
 
-/* The beginning of the status's line. An outage is told by name: "web does not serve". */
+/*
+ * Return the page's heading, which is the first part of the status line. An outage names the
+ * service: "web does not serve".
+ */
 static struct shown title_of(const char *headline)
 {
     static const char outage[] = "Something does not serve: ";
@@ -113,7 +116,7 @@ static void put_foot(const struct page_writer *page, struct text *html)
     html_put(html, "</p><p>As of <time>%s</time></p></footer>", now);
 }
 
-/* The whole. */
+/* The whole page. */
 
 static void put_sections(struct page_writer *page)
 {
@@ -130,7 +133,7 @@ static void put_sections(struct page_writer *page)
     text_add_string(&page->body, "</div>");
 }
 
-/* Copy the file up to a mark. @return What follows the mark. */
+/* Copy the template file up to a marker, and return the position after the marker. */
 static const char *copy_until(struct text *html, const char *file, const char *mark)
 {
     const char *at = strstr(file, mark);
@@ -167,7 +170,10 @@ enum outcome page_write(struct agent *agent, const char *user, const struct page
     return outcome;
 }
 
-/* The digest of what stands in an element of the file, as the policy has it. */
+/*
+ * Write the hash of the text between the tags begin and end in status.html, in the syntax of a
+ * Content-Security-Policy.
+ */
 static void add_digest(char *to, size_t size, const char *begin, const char *end)
 {
     unsigned char digest[DIGEST], base64[DIGEST * 2];

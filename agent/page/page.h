@@ -1,8 +1,8 @@
 /*
  * The status page: what "noria status" shows, as HTML for a browser.
  *
- * The page is one static file, status.html, into which the agent writes the state of the node, so
- * that it can be read without JavaScript. Any thread that may wait for a reading of the state.
+ * The agent inserts the node's state into one static file, status.html, so the page works without
+ * JavaScript. Call these functions on any thread that may block while the state is read.
  */
 #ifndef NORIA_PAGE_PAGE_H
 #define NORIA_PAGE_PAGE_H
@@ -10,59 +10,70 @@
 #include "agent/page/graph.h"
 #include "agent/page/state.h"
 
-/** A page that is written. */
+/** The state of a page while it is being written. */
 struct page_writer {
     const struct page_state *state;
-    const struct page_graphs *graphs; /**< NULL: there are none. */
-    struct text body;                 /**< The sections. */
-    struct text links;                /**< To the sections, for the head. */
-    size_t alarms;                    /**< Active ones. */
+    const struct page_graphs *graphs; /**< NULL if there are no graphs. */
+    struct text body;                 /**< The HTML of the sections. */
+    struct text links;                /**< Links to the sections, for the page's header. */
+    size_t alarms;                    /**< The number of active alarms. */
 };
 
 /**
  * Write the whole page.
- * @param user Whose access control holds; NULL: nobody's.
- * @param graphs NULL: there are none.
- * @param[out] html To be freed.
+ * @param user The user whose access rules apply, or NULL to apply none.
+ * @param graphs The source of the graphs, or NULL for no graphs.
+ * @param[out] html The caller frees it.
  */
 enum outcome page_write(struct agent *agent, const char *user, const struct page_graphs *graphs,
                         struct text *html, struct error *err);
 
-/** The Content-Security-Policy for the page: what is in its file, and nothing else. */
+/**
+ * Return the page's Content-Security-Policy. It allows only the script and style in status.html.
+ */
 const char *page_policy(void);
 
-/* Sections, a file each or two. They write nothing where there is nothing. */
+/* The sections of the page. A section that has nothing to show writes nothing. */
 
-/** Active alarms, the worst first. alarms.c */
+/** Write the active alarms, the most severe first. Defined in alarms.c. */
 void page_put_alarms(struct page_writer *page);
-/** The conditions that are no alarms: the faults, and apart from them the notes. alarms.c */
+/**
+ * Write the conditions that are not alarms: one section for faults, and one for what is ordered or
+ * pending. Defined in alarms.c.
+ */
 void page_put_findings(struct page_writer *page);
-/** Virtual servers, those with faults first. servers.c */
+/** Write the virtual servers, those with faults first. Defined in servers.c. */
 void page_put_servers(struct page_writer *page);
-/** The tables of an engine or of the device group, as rows. rows.c */
+/** Write the tables of an engine or of the device group. Defined in rows.c. */
 void page_put_section(struct page_writer *page, const struct view_section *section);
-/** Load, memory, disks and interfaces of the node. node.c */
+/** Write the node's load, memory, disks and interfaces. Defined in node.c. */
 void page_put_node(struct page_writer *page);
 
-/** html_put() whose one "%s" is a template for a row; nothing if its text is empty. rows.c */
+/**
+ * Expand a template for a row, and write html with the result in place of its one "%s". Nothing is
+ * written if the result is empty. Defined in rows.c.
+ */
 void page_put_text(struct page_writer *page, const char *html, const struct view_row *row,
                    const char *template);
 
 /**
- * Begin a section, which ends with "</section>".
- * @param id Of the section, its class, and where its link leads.
- * @param count How many things it has; NULL: that is not told.
+ * Open a section. The caller closes it with "</section>".
+ * @param id The section's HTML id and class, and the target of its link.
+ * @param count The number of items to show beside the title, or NULL.
  */
 void page_begin_section(struct page_writer *page, const char *id, const char *title,
                         const char *count);
 
-/** The class of a tone in the style sheet. A static string. */
+/** Return the CSS class for a tone (a level of severity), as a static string. */
 const char *page_class(enum tone tone);
 
-/** Write the state of a row as a mark with a word. @param template Of the word. rows.c */
+/**
+ * Write a row's state as a marker with a word. Defined in rows.c.
+ * @param template The template that gives the word.
+ */
 void page_put_state(struct page_writer *page, const struct view_row *row, const char *template);
 
-/** Write a small graph with a label; nothing if there is none. @return Whether there was one. */
+/** Write a metric's small graph with a label, if there is one, and return whether there was. */
 bool page_put_graph(struct page_writer *page, const char *kind, const char *resource,
                     const char *metric, const char *label);
 

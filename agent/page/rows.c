@@ -1,11 +1,11 @@
 /*
- * The tables of view/table.h on the page: each section is one list of rows.
+ * Writes the tables of view/table.h on the status page. Each section becomes one list of rows.
  */
 #include <stdlib.h>
 
 #include "agent/page/page.h"
 
-#define ROWS_MOST 12 /* of a table that can be long */
+#define ROWS_MOST 12 /* the most rows shown of a table that can be long */
 
 void page_put_text(struct page_writer *page, const char *html, const struct view_row *row,
                    const char *template)
@@ -24,7 +24,10 @@ void page_put_state(struct page_writer *page, const struct view_row *row, const 
     text_add_string(&page->body, "</span>");
 }
 
-/* The tone of another node's status that a row has, or TONE_NONE. */
+/*
+ * If the row shows another node's status, return the tone (severity) of that status, otherwise
+ * TONE_NONE.
+ */
 static enum tone foreign_tone(const struct view_row *row)
 {
     const struct view_column *column = row->table->columns;

@@ -1,5 +1,6 @@
 /*
- * Virtual servers: first the real servers that do not serve, and why; then all real servers.
+ * The status page's section on virtual servers. Each virtual server first lists the real servers
+ * that do not serve, with the reason, and then all its real servers.
  */
 #include <stdlib.h>
 
@@ -8,25 +9,29 @@
 #include "view/data.h"
 #include "view/format.h"
 
-#define REASONS_MOST 4   /* real servers that are named for each */
-#define REALS_MOST 50    /* rows of real servers for each */
-#define UNFOLDED_MOST 24 /* so many rows of real servers are shown without a click */
-#define ROWS_MOST 1000   /* rows of real servers on the page */
+#define REASONS_MOST 4 /* the most faulty real servers named per virtual server */
+#define REALS_MOST 50  /* the most rows of real servers per virtual server */
+/* With at most this many real servers on the page, their lists start out expanded. */
+#define UNFOLDED_MOST 24
+#define ROWS_MOST 1000 /* the most rows of real servers on the whole page */
 
 /* How the real servers of the page are listed. */
 struct listing {
-    size_t most; /* for each virtual server */
+    size_t most; /* the most rows per virtual server */
     bool unfolded;
 };
 
-/* @param count How many were put before this one. */
+/* Open an item in the list of faults. count is the number of items before it. */
 static void begin_fault(struct page_writer *page, size_t count, const char *class)
 {
     html_put(&page->body, count ? "<li class=\"%s\">" : "<ul class=\"faults\"><li class=\"%s\">",
              class);
 }
 
-/* The real servers that have a condition of their own or an order, and the sorry servers in use. */
+/*
+ * List the real servers that have a condition of their own or an order, and the sorry servers in
+ * use.
+ */
 static void put_faults(struct page_writer *page, const struct view_row *server,
                        const struct view_rows *reals)
 {
@@ -70,7 +75,10 @@ static void put_real(struct page_writer *page, const struct view_row *real)
     text_add_string(&page->body, "</li>");
 }
 
-/* The identifier lets the page's script keep what the reader has folded or unfolded. */
+/*
+ * Write a virtual server's real servers as a collapsible list. Its id lets the page's script
+ * remember whether the reader has expanded it.
+ */
 static void put_reals(struct page_writer *page, const char *name, const struct view_rows *reals,
                       struct listing listing)
 {

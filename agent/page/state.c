@@ -10,11 +10,11 @@
 #define NODE_STATUS "/noria-alarms:verdict"
 #define CONDITIONS "/noria-alarms:conditions"
 
-/* What is read beside virtual servers and the containers of the engines' sections. */
+/* The containers that are read in addition to the virtual servers and the engines' containers. */
 static const char *const containers[] = {"/noria-agent:agent", "/ietf-alarms:alarms", NODE_STATUS,
                                          NULL};
 
-/* Choices. */
+/* Choosing which entries to read. */
 
 static struct entry_choice *choices_new(const struct schema *schema)
 {
@@ -71,9 +71,9 @@ static bool choose_faulty(const struct page_state *state, struct entry_choice *c
     return choice->key_count == count;
 }
 
-/* Access. */
+/* Access control. */
 
-/* Leave of each tree what may be read; one that may not is NULL from then on. */
+/* Remove from each tree what the user may not read. A tree with nothing readable becomes NULL. */
 static void prune(struct access *access, struct operational *part)
 {
     for (size_t i = 0; i < part->count; i++) {
@@ -91,7 +91,7 @@ static void prune(struct access *access, struct operational *part)
 
 /* Reading. */
 
-/* A top-level container, without its lists; NULL where it may not be read. */
+/* Return a top-level container without its lists, or NULL if the user may not read it. */
 static const struct lyd_node *find_container(const struct operational *part, const char *path)
 {
     for (size_t i = 0; i < part->count; i++)
@@ -100,7 +100,11 @@ static const struct lyd_node *find_container(const struct operational *part, con
     return NULL;
 }
 
-/* @param named VERDICT: read it with all that is shown. CONDITIONS: read those alone. */
+/*
+ * Read one part of the state, and remove what the user may not read.
+ * @param named NODE_STATUS reads the node's status and the other containers that the page shows.
+ *     CONDITIONS reads only the conditions.
+ */
 static enum outcome read_part(struct agent *agent, struct access *access, const char *named,
                               struct operational *part, struct error *err)
 {

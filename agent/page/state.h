@@ -1,7 +1,7 @@
 /*
- * What the status page shows: the state of the node as far as a user may read it.
+ * Reads what the status page shows: the node's state, as far as a user may read it.
  *
- * A plain value of the thread that makes the page.
+ * The state is a plain value that belongs to the thread that writes the page.
  */
 #ifndef NORIA_PAGE_STATE_H
 #define NORIA_PAGE_STATE_H
@@ -10,29 +10,34 @@
 #include "agent/core/operational.h"
 #include "view/table.h"
 
-/** Virtual servers that are read whole; of more, only those with a fault. */
+/**
+ * Up to this many virtual servers are all read. If there are more, only the faulty ones are read.
+ */
 #define PAGE_SERVERS_MOST 200
 
-/** The state. Trees belong to it. */
+/** The node's state for the page. It owns its data trees. */
 struct page_state {
-    /** Most of the node; the virtual servers; and all conditions, if the status's are cut. */
+    /**
+     * Three reads: most of the node's state, the virtual servers, and all conditions. The third is
+     * made only if the node's status lists just some of the conditions.
+     */
     struct operational parts[3];
-    const struct lyd_node *agent;  /**< /noria-agent:agent, or NULL where it may not be read. */
-    const struct lyd_node *alarms; /**< Likewise. */
+    const struct lyd_node *agent;  /**< /noria-agent:agent, or NULL if the user may not read it. */
+    const struct lyd_node *alarms; /**< /ietf-alarms:alarms, or NULL if the user may not read it. */
     struct view_status node_status;
-    size_t server_count; /**< All that the user may know of. */
+    size_t server_count; /**< The number of virtual servers that the user may see. */
     bool metrics;        /**< The user may read metrics. */
 };
 
 /**
- * Read it.
- * @param user Whose access control holds; NULL: nobody's.
- * @param[out] state To be ended with page_state_free(), also after a failure.
+ * Read the node's state for the page.
+ * @param user The user whose access rules apply, or NULL to apply none.
+ * @param[out] state Free it with page_state_free(), even after a failure.
  */
 enum outcome page_state_read(struct agent *agent, const char *user, struct page_state *state,
                              struct error *err);
 
-/** Add the rows that a table has. They borrow from the state. */
+/** Append a table's rows to rows. They borrow from the state. */
 void page_state_rows(const struct page_state *state, const struct view_table *table,
                      struct view_rows *rows);
 

@@ -1,5 +1,5 @@
 /*
- * Argument vectors of any length. Plain values of their owner; any thread.
+ * Argument vectors of any length. They are plain values without locks. Any thread.
  */
 #ifndef NORIA_PROGRAM_ARGUMENTS_H
 #define NORIA_PROGRAM_ARGUMENTS_H
@@ -7,12 +7,12 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** A constant vector, which the first NULL ends. Valid in the enclosing block. */
+/** Build a constant vector that ends at the first NULL. It is valid in the enclosing block. */
 #define ARGUMENTS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
-/** A vector that grows. Begin with {0}, and end with arguments_free(). */
+/** A growing argument vector. Initialise it with {0}, and free it with arguments_free(). */
 struct arguments {
-    char **list; /**< Copies, ended by NULL; NULL while there is none. Owned. */
+    char **list; /**< The NULL-terminated copies of the arguments, or NULL while empty. Owned. */
     size_t count, room;
     bool failed; /**< Memory has run out: the vector is incomplete, and must not be run. */
 };
@@ -22,13 +22,13 @@ struct arguments {
     arguments_add_array(VECTOR, ARGUMENTS(__VA_ARGS__),                                            \
                         sizeof(ARGUMENTS(__VA_ARGS__)) / sizeof(char *))
 
-/** arguments_add() of an array. */
+/** Like arguments_add(), but take the strings from an array. */
 void arguments_add_array(struct arguments *arguments, const char *const *array, size_t count);
 
-/** Append copies of a vector that NULL ends. @param vector NULL is legal. */
+/** Append copies of the strings in a NULL-terminated vector. The vector may be NULL. */
 void arguments_add_all(struct arguments *arguments, const char *const *vector);
 
-/** Append one argument, made as by printf(3). */
+/** Append one argument, formatted as by printf(3). */
 void arguments_format(struct arguments *arguments, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 

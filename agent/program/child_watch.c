@@ -10,25 +10,28 @@
 #include "base/stall.h"
 #include "base/task.h"
 
-/* Silence is counted in looks, so that a pause of the agent itself does not count. */
+/*
+ * The poll intervals. Silence is summed up per poll, so that a pause of the agent itself does not
+ * count.
+ */
 #define CALM_MS 4000
 #define ALERT_MS 500
 #define REPLACE_MS 30000
 #define RUNNING_FACTOR 5
 
-/* What waits for the child in its socket. */
+/* The unread data in the child's socket. */
 struct backlog {
     int size;
     char first[32]; /* the start of the first message */
 };
 
 struct child_watch {
-    uv_timer_t timer; /* first */
+    uv_timer_t timer; /* must be the first member */
     struct child_watch_options options;
-    struct backlog backlog; /* at the last look */
-    bool stopped;           /* likewise */
-    unsigned long sleeps;   /* likewise */
-    int64_t used_ms;        /* of processor time, likewise */
+    struct backlog backlog; /* the unread data at the last poll */
+    bool stopped;           /* the child was stopped at the last poll */
+    unsigned long sleeps;   /* how often the child had slept by the last poll */
+    int64_t used_ms;        /* the child's processor time at the last poll */
     unsigned pause_ms, silent_ms;
 };
 
@@ -40,7 +43,10 @@ static struct backlog read_backlog(int socket)
     return backlog;
 }
 
-/* Whether the child has left a message in its socket since the last look. */
+/*
+ * Whether the child has left a message unread since the last poll. If its socket is empty, send a
+ * probe.
+ */
 static bool leaves_messages(struct child_watch *watch)
 {
     const int *sockets = watch->options.sockets;
@@ -54,7 +60,7 @@ static bool leaves_messages(struct child_watch *watch)
     return false;
 }
 
-/* @return 0 if there is no child. */
+/* Return the pid of the watched process, or 0 if there is none. */
 static pid_t child_pid(const struct child_watch *watch)
 {
     const struct program *program = *watch->options.program;
@@ -67,7 +73,7 @@ static enum task_state child_state(const struct child_watch *watch)
     return task_state(child_pid(watch));
 }
 
-/* Whether the child has slept without a break since the last look. */
+/* Whether the child has slept without waking up since the last poll. */
 static bool misses_wake_up(struct child_watch *watch)
 {
     const unsigned long before = watch->sleeps;
@@ -82,7 +88,7 @@ static bool stays_stopped(struct child_watch *watch)
     return before && watch->stopped;
 }
 
-/* Whether the child has left its pipe unread since the last look. */
+/* Whether the child has left its pipe unread since the last poll. */
 static bool leaves_pipe(struct child_watch *watch)
 {
     const int before = watch->backlog.size;
@@ -99,7 +105,7 @@ static bool stands_still(struct child_watch *watch)
     return (watch->options.pipe ? leaves_pipe(watch) : misses_wake_up(watch)) || stopped;
 }
 
-/* The milliseconds of processor time that the child has used since the last look. */
+/* Return the milliseconds of processor time that the child has used since the last poll. */
 static int64_t take_used_time(struct child_watch *watch)
 {
     const struct program *program = *watch->options.program;
@@ -112,7 +118,10 @@ static int64_t take_used_time(struct child_watch *watch)
     return watch->used_ms - before;
 }
 
-/* How much of the last pause counts as silence. */
+/*
+ * Return how much of the last poll interval counts as silence. A child that is waiting for a
+ * processor is charged less.
+ */
 static unsigned weigh_pause(const struct child_watch *watch, int64_t used_ms)
 {
     const unsigned least = watch->pause_ms / RUNNING_FACTOR;
@@ -123,7 +132,10 @@ static unsigned weigh_pause(const struct child_watch *watch, int64_t used_ms)
 
 static void on_look(uv_timer_t *timer);
 
-/* All watches look at the same moments, so that an idle agent wakes up once for them. */
+/*
+ * Schedule the next poll. All watches poll at the same moments, so an idle agent wakes only once
+ * for them.
+ */
 static void schedule(struct child_watch *watch, unsigned interval)
 {
     uv_update_time(watch->timer.loop);

@@ -1,11 +1,11 @@
 /*
- * The watch over a child program of the agent that runs for long.
+ * A watchdog for a long-running child program of the agent.
  *
- * A child is silent if it takes nothing from its socket or pipe. A child without either has to
+ * A child is "silent" if it reads nothing from its socket or pipe. A child that has neither must
  * wake up every TASK_WAKE_MS (base/task.h), and is silent while it does not. Silence is reported as
- * a stall (base/stall.h) within ten seconds. After 30 seconds the child is ended, so that its owner
- * starts another one. Time in which the child waits for a processor counts a fifth. On the thread
- * of the loop.
+ * a stall (base/stall.h) within ten seconds. After 30 seconds the child is killed, so that its
+ * owner restarts it. Time that the child spends waiting for a processor counts only one fifth. Use
+ * it on the event loop's thread.
  */
 #ifndef NORIA_PROGRAM_CHILD_WATCH_H
 #define NORIA_PROGRAM_CHILD_WATCH_H
@@ -14,24 +14,32 @@
 
 struct child_watch;
 
-/** What is watched. Pointers are borrowed until child_watch_end(). */
+/** Describes the child to watch. The pointers are borrowed until child_watch_end(). */
 struct child_watch_options {
-    const char *name;               /**< Static. */
-    struct program *const *program; /**< Where the owner keeps the present process, or NULL. */
-    /** The agent's end and the child's end of a socket (ipc.h); or NULL. It gets IPC_PROBE. */
+    const char *name; /**< The child's name, a static string. */
+    /** Points to the owner's variable for the current process. That variable may be NULL. */
+    struct program *const *program;
+    /**
+     * The agent's end and the child's end of a socket (ipc.h), or NULL. The watch sends IPC_PROBE
+     * on it.
+     */
     const int *sockets;
     const int *pipe; /**< The pipe that the child reads; or NULL. */
-    bool urgent;     /**< Steering needs the child: it is ended as soon as it counts as silent. */
-    /** Watch the program's oldest child instead. It is ended together with the program. */
+    /**
+     * Kill the child as soon as it counts as silent, because the steering of real servers needs it.
+     */
+    bool urgent;
+    /** Watch the program's oldest child instead of the program. They are killed together. */
     bool grandchild;
-    void (*changed)(void *arg, bool silent); /**< May be NULL. */
+    /** Called when the child becomes silent or recovers. May be NULL. */
+    void (*changed)(void *arg, bool silent);
     void *arg;
 };
 
-/** Begin to watch. @return NULL for want of memory. */
+/** Start watching a child. Return NULL if out of memory. */
 struct child_watch *child_watch_start(uv_loop_t *loop, const struct child_watch_options *options);
 
-/** End the watch, and free it while the loop runs. NULL is legal. */
+/** Stop a watch, which may be NULL. The event loop frees it later. */
 void child_watch_end(struct child_watch *watch);
 
 #endif

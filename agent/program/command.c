@@ -59,16 +59,19 @@ void command_start(uv_loop_t *loop, struct program_options options, struct progr
         options.done(options.arg, &no_memory);
 }
 
-/* command_run(). */
+/* The implementation of command_run(). */
 
 struct run {
     struct command *command;
     command_explain_fn explain;
-    int file; /* takes the output of a configured program; else -1 */
+    int file; /* receives the output of a configured program, otherwise -1 */
 };
 
-/* A configured program may leave a daemon behind that keeps its output. A closed pipe would end
- * that daemon, so the output goes to a file in memory that cannot grow. */
+/*
+ * Create a fixed-size file in memory for a configured program's output. A pipe will not do: the
+ * program may leave a daemon behind that inherits the output, and closing the pipe would kill that
+ * daemon.
+ */
 static int open_output(void)
 {
     const int fd = memfd_create("output", MFD_CLOEXEC | MFD_ALLOW_SEALING);
@@ -101,7 +104,10 @@ static void on_done(void *arg, const struct program_result *ended)
         run->explain(command, command->arguments.count ? *command->arguments.list : "", &result);
 }
 
-/* The user changes after the mount namespace, which needs rights. @return false with the text. */
+/*
+ * Add the nsenter and setpriv prefixes that the command needs. nsenter comes first because it needs
+ * privileges. On failure, set command->text and return false.
+ */
 static bool add_wrappers(struct command *command, struct arguments *all)
 {
     const char *missing, *name = command->user && *command->user ? command->user : "root";

@@ -14,7 +14,7 @@
 #include "agent/program/program.h"
 #include "base/outcome.h"
 
-/** Whether a program has run, and has ended in time with status 0. Any thread. */
+/** Whether a program ran and exited in time with status 0. Any thread. */
 bool command_succeeded(const struct program_result *result);
 
 /** Fill an error with "NAME ended with exit status 1: OUTPUT". Any thread. @return FAILED. */
@@ -22,34 +22,39 @@ enum outcome command_fail(struct error *err, const char *path, const char *name,
                           const struct program_result *result);
 
 /**
- * A program's diagnostics as one line. Any thread.
- * @param filter Gets a copy of each line without its indent; returns the part to keep, or NULL.
- * @return To be freed; NULL for want of memory.
+ * Join a program's diagnostics into one line. Any thread.
+ * @param filter Gets a copy of each line without its indent, and returns the part to keep, or NULL.
+ * @return The line, to be freed, or NULL if out of memory.
  */
 char *command_summary(const char *diagnostics, const char *separator, char *(*filter)(char *line));
 
 /**
- * program_start() that reports every failure to done(), which is called at once without memory.
- * Unless the options keep some output, the result's output has the first 4 KiB of both streams.
- * @param[out] program Set before done() is called; may be NULL.
+ * Like program_start(), but report every failure through done(). If out of memory, done() is called
+ * at once. If the options keep no output, the result's output holds the first 4 KiB of standard
+ * output and standard error together.
+ * @param[out] program Set before done() is called. May be NULL.
  */
 void command_start(uv_loop_t *loop, struct program_options options, struct program **program);
 
-/** A command for command_run(), and its result. Begin with the options; the rest is zero. */
+/** A command for command_run(), and its result. Set the options, and zero the other fields. */
 struct command {
     struct arguments arguments;
     const atomic_bool *hurry; /**< See program_run(). */
     unsigned limit_ms;
-    size_t output_max; /**< Bytes of standard output to keep; 0: it joins the diagnostics. */
-    bool outside;      /**< Run in the node's mount namespace, if the agent has its own. */
-    bool configured;   /**< The configuration names the program. Needs output_max 0. */
-    const char *user;  /**< Who runs a configured program; NULL or "": root. */
+    /** How many bytes of standard output to keep. With 0, it goes into the diagnostics. */
+    size_t output_max;
+    bool outside;     /**< Run in the node's mount namespace, if the agent has its own. */
+    bool configured;  /**< The program is named by the configuration. output_max must then be 0. */
+    const char *user; /**< The user who runs a configured program. NULL or "" means root. */
 
-    int status;     /**< Out: the exit status; -1 if the program did not end by itself. */
-    bool missing;   /**< Out: the program is not installed. */
-    char *output;   /**< Out: with output_max, ended by a zero; else NULL. To be freed. */
-    size_t size;    /**< Out: of that output. */
-    char text[512]; /**< Out: why the command failed, as one line; else "". */
+    int status;   /**< Out: the exit status, or -1 if the program did not exit by itself. */
+    bool missing; /**< Out: the program is not installed. */
+    /**
+     * Out: the NUL-terminated standard output if output_max is set, otherwise NULL. To be freed.
+     */
+    char *output;
+    size_t size;    /**< Out: the length of output. */
+    char text[512]; /**< Out: one line on why the command failed, or "". */
 };
 
 /** arguments_add() and arguments_format() for a command. */
@@ -61,9 +66,8 @@ typedef void (*command_explain_fn)(struct command *command, const char *name,
                                    const struct program_result *result);
 
 /**
- * Run a command and wait for it: never on the core thread. Frees the arguments, so the command can
- * be filled and run again.
- * @return Whether it succeeded.
+ * Run a command, wait for it, and return whether it succeeded. Never call it on the core thread. It
+ * frees the arguments, so the command can be filled and run again.
  */
 bool command_run(struct command *command, command_explain_fn explain);
 

@@ -10,18 +10,18 @@
 #include "agent/program/program.h"
 #include "base/task.h"
 
-/* Whom it runs as: the first of these that the node has. */
+/* A companion runs as the first of these users that exists on the node. */
 static const char *const users[] = {"noria", "nobody"};
 
 #define NOBODY 65534
 
-/* Between an end of the process and its next start. */
+/* The delay between an exit of the process and its restart. */
 #define AGAIN_MS 500
 
 struct companion {
     uv_loop_t *loop;
     struct companion_options options;
-    int sockets[2]; /* Ours, and that of the process. */
+    int sockets[2]; /* The agent's end, and the process's end. */
     struct program_user *user;
     struct program *program;
     uv_timer_t again;
@@ -35,7 +35,10 @@ static void on_again(uv_timer_t *timer)
     start(timer->data);
 }
 
-/* What it writes is what a library or a sanitizer says before the end. */
+/*
+ * Log the process's output as a warning. It comes from a library or a sanitizer, just before an
+ * exit.
+ */
 static void on_line(void *arg, const char *line)
 {
     const struct companion *companion = arg;
@@ -49,7 +52,7 @@ static void on_end(void *arg, const struct program_result *result)
     char ending[PROGRAM_ENDING_SIZE];
     companion->program = NULL;
     if (result->fault == PROGRAM_NO_USER && companion->user) {
-        /* So it is for root in a user namespace, which has no other users. */
+        /* This happens to root in a user namespace that has no other users. */
         log_notice(options->area, "%s runs as the agent's own user: it may not run as another one",
                    options->name);
         free(companion->user);
@@ -83,14 +86,18 @@ static void start(struct companion *companion)
         uv_timer_start(&companion->again, on_again, AGAIN_MS, 0);
 }
 
-/* Root alone can start a program as another user. */
+/*
+ * Return the user to run a companion as. Return NULL if the agent is not root, since only root can
+ * switch users.
+ */
 static struct program_user *find_user(void)
 {
     struct program_user *user = NULL;
     const char *missing;
     for (size_t i = 0; i < sizeof(users) / sizeof(*users) && !user && !geteuid(); i++)
         user = program_user_new(users[i], NULL, &missing);
-    if (!user && !geteuid() && errno == ETIMEDOUT) /* never root for want of an answer */
+    /* a name service timeout must not make the companion run as root */
+    if (!user && !geteuid() && errno == ETIMEDOUT)
         user = program_user_copy(
             &(struct program_user){.has_uid = true, .uid = NOBODY, .gid = NOBODY});
     return user;

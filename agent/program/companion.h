@@ -1,10 +1,11 @@
 /*
- * Companions: processes that do for the agent what needs no rights, as to talk with the network.
+ * A companion is a helper process that does unprivileged work for the agent, such as talking to the
+ * network.
  *
- * A companion is a program that comes with the agent. It runs as the user "noria" (or "nobody"),
- * gets a socket for messages (ipc.h) as its standard input, and is started again whenever it
- * ends. Both ends of the socket stay open here, so what is sent while it starts reaches the next
- * process. Made, started and freed on the thread of its loop; its socket may be used by any thread.
+ * Its program ships with the agent. It runs as the user "noria" (or "nobody"), gets a message
+ * socket (ipc.h) as standard input, and is restarted whenever it exits. The agent keeps both ends
+ * of the socket open, so messages sent during a restart reach the next process. Create, start and
+ * free a companion on its event loop's thread. Any thread may use its socket.
  */
 #ifndef NORIA_COMPANION_H
 #define NORIA_COMPANION_H
@@ -16,33 +17,34 @@
 
 struct companion;
 
-/** What a companion is. Strings are borrowed as long as it is there. */
+/** Describes a companion. The strings are borrowed for the companion's lifetime. */
 struct companion_options {
-    const char *name;      /**< Of the program, as its grant has it (grants.h). */
-    const char *argument;  /**< Its one argument, or NULL. */
-    struct log_area *area; /**< For what it writes, and its end. */
-    const char *loss;      /**< What its end means, for the log: "clients have to connect anew". */
-    bool urgent;           /**< See child_watch.h. */
-    void (*ended)(void *arg); /**< A process has ended, and another one will come. Or NULL. */
-    /** The process has become silent, or takes messages again (child_watch.h). Or NULL. */
+    const char *name;      /**< The program's name, as in its grant (grants.h). */
+    const char *argument;  /**< The program's only argument, or NULL. */
+    struct log_area *area; /**< The log area for the program's output and exit. */
+    /** The consequence of an exit, for the log: "clients have to connect anew". */
+    const char *loss;
+    bool urgent; /**< See child_watch.h. */
+    /** Called when the process has exited and will be restarted. May be NULL. */
+    void (*ended)(void *arg);
+    /** Called when the process stops reading messages or resumes (child_watch.h). May be NULL. */
     void (*silence_changed)(void *arg, bool silent);
     void *arg;
 };
 
 /**
- * Start one.
- * @return NULL with errno for want of memory or descriptors. A program that cannot be started is
- *         tried again and again, and the log says so.
+ * Start a companion. If its program cannot be started, that is logged and retried indefinitely.
+ * @return NULL, with errno set, if out of memory or descriptors.
  */
 struct companion *companion_start(uv_loop_t *loop, const struct companion_options *options);
 
-/** The socket to it. Borrowed. */
+/** Return the agent's end of the socket to the companion. It is borrowed. */
 int companion_socket(const struct companion *companion);
 
-/** End it, and free it while the loop runs out. NULL is legal. */
+/** Stop a companion, which may be NULL. The event loop frees it later. */
 void companion_end(struct companion *companion);
 
-/** An answer is overdue: replace the process now if a signal has stopped it. */
+/** Restart the process at once if a signal has stopped it. Call this when a reply is overdue. */
 void companion_replace_stopped(struct companion *companion);
 
 #endif

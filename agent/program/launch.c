@@ -8,11 +8,11 @@
 #include "agent/program/program.h"
 #include "base/offload.h"
 
-/* The kernel reads so much of a script's first line (BINPRM_BUF_SIZE). */
+/* The kernel reads this many bytes of a script's first line (BINPRM_BUF_SIZE). */
 #define FIRST_LINE_SIZE 256
 
 struct launch {
-    struct privilege_program start; /* points to the four that follow */
+    struct privilege_program start; /* its pointers refer to the four copies below */
     char **arguments, **environment, *folder;
     struct program_user *user;
     struct offload *probe;
@@ -27,7 +27,7 @@ void launch_close_files(const struct privilege_program *start)
             close(start->files[i]);
 }
 
-/* @return One piece of memory, or NULL. */
+/* Copy a NULL-terminated vector of strings into one allocation. Return NULL if out of memory. */
 static char **copy_words(char *const *words)
 {
     size_t count = 0, size = 0;
@@ -65,7 +65,10 @@ static void free_launch(struct launch *launch)
     free(launch);
 }
 
-/* On the helper thread. Errors are left to the start, which names them. */
+/*
+ * Read the start of the program and of its "#!" interpreter, on the helper thread. Errors are
+ * ignored here, because starting the program reports them.
+ */
 static void read_program(const char *path, void *unused)
 {
     char line[FIRST_LINE_SIZE], octet[2];

@@ -1,7 +1,9 @@
 /*
- * The start of a program that the operator names. Its file system may hang, and execve(2) with it.
- * So a helper thread reads the program's file first, and the start follows when that has answered.
- * For program.c, on the thread of the loop.
+ * Delays the start of a program that the operator has configured. Its file system may hang, and
+ * execve(2) would hang with it. So a helper thread reads the program's file first, and the program
+ * is started when that read has returned.
+ *
+ * Only program.c uses this, on the event loop's thread.
  */
 #ifndef NORIA_PROGRAM_LAUNCH_H
 #define NORIA_PROGRAM_LAUNCH_H
@@ -13,18 +15,19 @@
 struct launch;
 
 /**
- * Begin to wait for the file of a program.
- * @param start Copied. Its descriptors are taken over, unless this fails.
- * @param ready Called from the loop with the copy, which it may start.
- * @return Valid until ready() is called; NULL with errno.
+ * Start reading a program's file on a helper thread.
+ * @param start The program to start. It is copied, and on success its descriptors are taken over.
+ * @param ready Called from the event loop after the read, with the copy of start, which it may then
+ *     run.
+ * @return A handle that is valid until ready() is called, or NULL with errno set.
  */
 struct launch *launch_begin(uv_loop_t *loop, const struct privilege_program *start,
                             void (*ready)(void *arg, struct privilege_program *start), void *arg);
 
-/** Give a start up, without ready(). NULL is legal. */
+/** Cancel a launch without calling ready(). The launch may be NULL. */
 void launch_cancel(struct launch *launch);
 
-/** Close the descriptors that were opened for a start. */
+/** Close the standard descriptors that were opened for starting a program. */
 void launch_close_files(const struct privilege_program *start);
 
 #endif

@@ -8,7 +8,7 @@
 #include "base/offload.h"
 #include "privilege/privilege.h"
 
-/* @return The result, with its errno. */
+/* Close fd without changing errno, and return result. */
 static int close_after(int fd, int result)
 {
     const int error = errno;
@@ -56,7 +56,7 @@ ssize_t node_file_read_blocking(const char *path, char *text, size_t size)
     return length;
 }
 
-/* With a limit. */
+/* The variants with a timeout. */
 
 enum question { READ, STAT, SYSTEM_STAT };
 
@@ -90,7 +90,7 @@ static ssize_t ask(enum question question, const char *path, void *answer, size_
     if (offload_wait(&call, OFFLOAD_MS, NULL))
         errno = inquiry.error;
     memcpy(answer, &inquiry.answer, size);
-    explicit_bzero(&inquiry.answer, size); /* passwords */
+    explicit_bzero(&inquiry.answer, size); /* may hold a password */
     return inquiry.result;
 }
 

@@ -15,46 +15,46 @@
 
 #define GRACE_MS 1000
 
-/* How long the kernel has for SIGKILL. A process with much memory takes a while to go. */
+/* How long to wait for a process to die after SIGKILL. One with much memory takes a while. */
 #define KILL_MS 5000
 
-/* For programs, where the agent has no PATH itself. */
+/* The PATH that programs get if the agent has none. */
 #define STANDARD_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-/* How much is read in one go; a pipe holds no more, unless it was made larger. */
+/* The most bytes read from a pipe at a time. This is a pipe's default capacity. */
 #define GO_SIZE 65536
 
-/* How often a process is looked at where the kernel has no descriptors of processes. */
+/* How often a process is polled if the kernel has no pidfd. */
 #define LOOK_MS 50
 
-/* An output of a program. */
+/* The standard output or standard error of a program. */
 struct output {
     struct program *program;
     uv_poll_t poll;
     int fd;     /* the pipe, or -1 */
-    char *text; /* room for max bytes and a zero; NULL: it is /dev/null */
+    char *text; /* a buffer for max bytes and a NUL, or NULL for /dev/null */
     size_t size, max;
-    bool cut; /* with lines: the rest of this line is left out */
+    bool cut; /* Output was dropped. In line mode: the rest of the current line is being dropped. */
 };
 
 enum stage {
     RUNS,
-    TERMINATING, /* to end, by SIGTERM */
-    KILLED,      /* by SIGKILL */
+    TERMINATING, /* SIGTERM was sent */
+    KILLED,      /* SIGKILL was sent */
 };
 
 struct program {
-    struct launch *launch; /* while its start waits for its file */
-    pid_t pid;             /* 0: it has not been started */
-    int pidfd;             /* or -1 */
-    bool adopted;          /* not started here: its process group may be another's */
-    bool exited;           /* the process itself; others of its group may be left */
+    struct launch *launch; /* set while the program's file is being read before the start */
+    pid_t pid;             /* 0 if the program has not been started */
+    int pidfd;             /* -1 if there is none */
+    bool adopted;          /* not started by us, so its process group may be somebody else's */
+    bool exited;           /* the process itself has exited; others in its group may remain */
     enum stage stage;
     uint32_t grace;
-    uv_poll_t exit;   /* on pidfd */
-    uv_timer_t look;  /* in place of it */
-    uv_timer_t limit; /* of the present stage */
-    unsigned handles; /* that are not closed */
+    uv_poll_t exit;   /* waits on pidfd */
+    uv_timer_t look;  /* polls the process if pidfd cannot be used */
+    uv_timer_t limit; /* the time limit of the current stage */
+    unsigned handles; /* how many libuv handles are still open */
     struct output outputs[2];
     struct program_result result;
     void (*line)(void *arg, const char *line);
@@ -62,7 +62,7 @@ struct program {
     void *arg;
 };
 
-/* Handles. */
+/* libuv handles. */
 
 static void on_closed(uv_handle_t *handle)
 {
@@ -76,7 +76,9 @@ static void on_closed(uv_handle_t *handle)
     free(program);
 }
 
-/* One that was never opened has no type. */
+/*
+ * Close a handle if it is open. A handle that was never initialised has the type UV_UNKNOWN_HANDLE.
+ */
 static void close_handle(uv_handle_t *handle)
 {
     if (handle->type != UV_UNKNOWN_HANDLE && !uv_is_closing(handle))
@@ -90,7 +92,7 @@ static void open_timer(struct program *program, uv_timer_t *timer, uv_loop_t *lo
     program->handles++;
 }
 
-/* @return 0 or an errno. */
+/* Initialise a poll handle for fd. Return 0 or an errno value. */
 static int open_poll(struct program *program, uv_poll_t *poll, uv_loop_t *loop, int fd)
 {
     int error = -uv_poll_init(loop, poll, fd);
@@ -140,7 +142,10 @@ static void give_line(struct output *output, char *line, size_t length)
         program->line(program->arg, line);
 }
 
-/* Hand out the lines that are whole. @param fresh How many bytes at the end of the text are new. */
+/*
+ * Pass each complete line in the buffer to the callback line().
+ * @param fresh How many bytes at the end of the buffer are new.
+ */
 static void give_lines(struct output *output, size_t fresh)
 {
     char *line = output->text, *end = output->text + output->size, *from = end - fresh, *stop;
@@ -163,7 +168,10 @@ static bool has_lines(const struct output *output)
     return output->program->line && output == &output->program->outputs[0];
 }
 
-/* Take in what the pipe holds; what there is no room for is read away, so that nobody waits. */
+/*
+ * Read from the pipe. Output that does not fit is read and discarded, so that the program does not
+ * block.
+ */
 static void take_output(struct output *output)
 {
     char rest[16384];
@@ -204,7 +212,7 @@ static struct program_text text_of(struct output *output)
     return (struct program_text){output->text, output->size, output->cut};
 }
 
-/* The end. */
+/* Ending a program. */
 
 static void report_result(struct program *program)
 {
@@ -230,7 +238,10 @@ static void finish(struct program *program)
     report_result(program);
 }
 
-/* Signal all of its process group. @return Whether there is anybody left. */
+/*
+ * Signal the program's process group, or only the process if it was adopted. Return whether any
+ * process is left.
+ */
 static bool signal_group(const struct program *program, int number)
 {
     if (program->adopted && program->exited)
@@ -244,7 +255,7 @@ static void on_limit(uv_timer_t *timer);
 
 static void set_limit(struct program *program, uint32_t milliseconds)
 {
-    uv_update_time(program->limit.loop); /* the loop may have been busy for long */
+    uv_update_time(program->limit.loop); /* the loop's cached time may be stale */
     uv_timer_start(&program->limit, on_limit, milliseconds, 0);
 }
 
@@ -255,7 +266,7 @@ static void terminate(struct program *program)
     set_limit(program, program->grace);
 }
 
-/* Whether the process has ended. Its status is taken then, so that it goes. */
+/* Whether the process has ended. If it has, collect its exit status, which reaps it. */
 static bool has_ended(struct program *program)
 {
     int status;
@@ -276,18 +287,18 @@ static void on_exited(struct program *program)
     if (!program->exited) {
         program->result.status = -1;
         if (!has_ended(program) && !program->adopted) {
-            if (errno == EINPROGRESS) { /* a debugger learns of the end first */
+            if (errno == EINPROGRESS) { /* a debugger gets the exit status first, so poll for it */
                 close_handle((uv_handle_t *)&program->exit);
                 uv_timer_start(&program->look, on_look, LOOK_MS, LOOK_MS);
                 return;
             }
-            program->result.fault = PROGRAM_NO_PROCESS; /* noria-commands is silent */
+            program->result.fault = PROGRAM_NO_PROCESS; /* noria-commands does not reply */
             program->result.error = EAGAIN;
         }
         program->exited = true;
     }
     stop_watching(program);
-    /* Others of its group have the rest of the grace. */
+    /* After SIGTERM, the other processes of the group get the rest of the grace period. */
     if (program->stage != TERMINATING || !signal_group(program, 0))
         finish(program);
 }
@@ -304,8 +315,8 @@ static void on_look(uv_timer_t *timer)
 }
 
 /*
- * The kernel does not let go of the process, which waits for a device, say. The caller is told; the
- * process is still waited for, but not by the end of the loop.
+ * Report the result of a process that survives SIGKILL, for example because it waits for a device.
+ * The process is still watched, but does not keep the event loop alive.
  */
 static void give_up(struct program *program)
 {
@@ -326,7 +337,7 @@ static void on_limit(uv_timer_t *timer)
     } else if (!program->pid) {
         finish(program);
     } else if (program->stage != TERMINATING && has_ended(program)) {
-        on_exited(program); /* the loop was held up, and has not seen it yet */
+        on_exited(program); /* it has exited, but the loop was too busy to notice */
     } else if (program->stage == RUNS) {
         program->result.late = true;
         terminate(program);
@@ -373,9 +384,11 @@ void program_leave(struct program *program)
     close_all(program);
 }
 
-/* The start. */
+/* Starting a program. */
 
-/* PATH and the variables, as one piece of memory. @return NULL for want of memory. */
+/*
+ * Build an environment of PATH and the variables, in one allocation. Return NULL if out of memory.
+ */
 static char **environment_of(const struct program_variable *variables)
 {
     const char *path = getenv("PATH");
@@ -398,7 +411,10 @@ static char **environment_of(const struct program_variable *variables)
     return environment;
 }
 
-/* A file in memory: unlike a pipe, it needs nobody who feeds it. @return -1 with errno. */
+/*
+ * Return a file in memory that holds the input, or -1 with errno set. Unlike a pipe, it needs no
+ * writer to feed it.
+ */
 static int open_input(const void *input, size_t size)
 {
     int fd = memfd_create("input", MFD_CLOEXEC);
@@ -411,7 +427,9 @@ static int open_input(const void *input, size_t size)
     return -1;
 }
 
-/* @return The end of the pipe for the program, or -1 with errno. */
+/*
+ * Create a pipe for an output and start reading it. Return the program's end, or -1 with errno set.
+ */
 static int open_output(struct output *output, uv_loop_t *loop, size_t max)
 {
     int ends[2], error;
@@ -430,7 +448,7 @@ static int open_output(struct output *output, uv_loop_t *loop, size_t max)
     return -1;
 }
 
-/* Descriptors for the program. @return Whether all are there; else errno. */
+/* Open the program's three standard descriptors. On failure, return false with errno set. */
 static bool open_files(struct program *program, uv_loop_t *loop,
                        const struct program_options *options, int files[3])
 {
@@ -456,7 +474,7 @@ static bool open_files(struct program *program, uv_loop_t *loop,
     return true;
 }
 
-/* Wait for the end of the process. */
+/* Start watching for the process's exit, by pidfd or else by polling. */
 static void watch(struct program *program, uv_loop_t *loop)
 {
     program->pidfd = pidfd_of(program->pid);

@@ -1,14 +1,14 @@
 /*
- * Programs: the one way in which the agent runs others.
+ * Runs other programs. The agent starts all of them through this interface.
  *
- * A program gets an argument vector, never a command line for a shell. It leads a session and a
- * process group of its own, has default signals, and gets none of the agent's descriptors but the
- * three standard ones: an input from memory, and /dev/null or a pipe for each output. Its start
- * copies no page tables, so that it costs an agent with much memory no more. Which programs the
- * agent may start by itself needs a grant (privilege/grants.h).
+ * A program gets an argument vector, never a command line for a shell. It leads its own session and
+ * process group, and has default signal handling. It gets only the three standard descriptors: an
+ * input from memory, and /dev/null or a pipe for each output. Starting it copies no page tables, so
+ * the cost does not grow with the agent's memory. A program that the agent starts on its own
+ * initiative needs a grant (privilege/grants.h).
  *
- * A program belongs to an event loop: all functions are called, and all callbacks come, on the
- * thread of that loop. A thread without a loop uses program_run().
+ * A program belongs to an event loop: all calls and callbacks happen on that loop's thread. A
+ * thread without a loop uses program_run().
  *
  *     static void on_done(void *arg, const struct program_result *result) { ... }
  *
@@ -29,66 +29,77 @@
 
 #include "privilege/privilege.h"
 
-/** A program that runs, or is watched. */
+/** A program that the agent has started or adopted. */
 struct program;
 
 /** A variable of the environment. */
 struct program_variable {
     const char *name;
-    const char *value; /**< NULL: the variable is left out. */
+    const char *value; /**< If NULL, the variable is left out. */
 };
 
 /** What a program wrote. */
 struct program_text {
-    const char *text; /**< Ended by a zero; "" if nothing was to be kept. */
-    size_t size;      /**< Without that zero. */
-    bool cut;         /**< The program wrote more than was to be kept. */
+    const char *text; /**< NUL-terminated. It is "" if no output was to be kept. */
+    size_t size;      /**< The length without the NUL. */
+    bool cut;         /**< The output was truncated. */
 };
 
-/** What became of a program. Everything is borrowed for the call of done(). */
+/** How a program ended. All data is borrowed and valid only during the call of done(). */
 struct program_result {
-    enum program_fault fault; /**< Of its start. */
+    enum program_fault fault; /**< Why the program could not be started, or 0. */
     int error;                /**< The errno of that fault, or 0. */
-    int status; /**< Exit status; -1: a signal ended it, or nobody knows (program_adopt()). */
+    /**
+     * The exit status, or -1 if a signal killed the program or the status is unknown
+     * (program_adopt()).
+     */
+    int status;
     int signal; /**< The signal that ended it, or 0. */
-    bool late;  /**< It took longer than limit_ms, and was ended. */
+    bool late;  /**< The program exceeded limit_ms and was killed. */
     struct program_text output, errors;
 };
 
-/** What is to be run. Everything is borrowed for the call of program_start() alone. */
+/** Describes the program to run. All data is borrowed only for the call of program_start(). */
 struct program_options {
     /**
-     * The program and its arguments, ended by NULL. A name without a slash is looked for in PATH. A
-     * script without "#!" is run by /bin/sh, as execvp(3) does it.
+     * The program and its arguments, terminated by NULL. A name without a slash is searched in
+     * PATH. A script without "#!" is run by /bin/sh, as with execvp(3).
      */
     char *const *arguments;
-    /** The environment beside PATH, ended by the name NULL; NULL: the whole one of the agent. */
-    const struct program_variable *variables;
-    const char *folder;              /**< Working folder; NULL: "/". */
-    const struct program_user *user; /**< NULL: the agent's. */
-    bool configured;                 /**< The configuration names the program. */
-    bool unconfined;   /**< It runs outside the service's sandbox, as each configured one does. */
-    const void *input; /**< What standard input holds; NULL: nothing. */
-    size_t input_size;
-    const int *socket; /**< In place of it: a descriptor, which stays the caller's. */
-
-    /** Where standard output goes: a descriptor, which stays the caller's. What is said of output
-     * here is then true of standard error; with joined and no output_max, both go there. Or NULL.
+    /**
+     * The environment in addition to PATH, terminated by a NULL name. If this is NULL, the program
+     * gets the agent's whole environment.
      */
-    const int *into;
-    size_t output_max; /**< So many bytes of standard output are kept; 0: it is /dev/null. */
-    size_t errors_max; /**< The same of standard error. */
-    bool joined;       /**< Standard error goes where standard output goes. */
-
-    uint32_t limit_ms; /**< The time that the program has; 0: no limit. */
-    uint32_t grace_ms; /**< From SIGTERM to SIGKILL, when it is ended; 0: a second. */
+    const struct program_variable *variables;
+    const char *folder;              /**< The working directory. NULL means "/". */
+    const struct program_user *user; /**< The user to run as. NULL means the agent's user. */
+    bool configured;                 /**< The program is named by the configuration. */
+    bool unconfined;   /**< Run outside the service's sandbox. Configured programs always do. */
+    const void *input; /**< The data for standard input, or NULL for none. */
+    size_t input_size;
+    const int *socket; /**< A descriptor to use as standard input instead. The caller keeps it. */
 
     /**
-     * Called for each line of standard output when it is there; the result has no output then. A
-     * line has no line end, and is cut off after output_max bytes. NULL: not called.
+     * A descriptor for standard output, or NULL. The caller keeps it. If it is set, the options for
+     * standard output below apply to standard error instead. With joined and no output_max, both
+     * streams go to the descriptor.
+     */
+    const int *into;
+    size_t output_max; /**< How many bytes of standard output to keep. 0 sends it to /dev/null. */
+    size_t errors_max; /**< How many bytes of standard error to keep. 0 sends it to /dev/null. */
+    bool joined;       /**< Standard error goes where standard output goes. */
+
+    uint32_t limit_ms; /**< The time limit. 0 means no limit. */
+    uint32_t grace_ms; /**< The delay from SIGTERM to SIGKILL. 0 means one second. */
+
+    /**
+     * Called for each line of standard output as it arrives; the result then has no output. The
+     * line has no newline, and is truncated to output_max bytes. May be NULL.
      */
     void (*line)(void *arg, const char *line);
-    /** Called once, from the loop, when the program has ended or could not be started. Or NULL. */
+    /**
+     * Called once, from the event loop, when the program has ended or failed to start. May be NULL.
+     */
     void (*done)(void *arg, const struct program_result *result);
     void *arg;
 };
@@ -96,64 +107,77 @@ struct program_options {
 /**
  * Start a program.
  *
- * When its time is over, its process group gets SIGTERM, and SIGKILL if anything of it is left
- * after the grace. done() comes when all of the group has gone, or some seconds after SIGKILL if
- * the kernel does not let go of it. A program that ends by itself may leave others of its group
- * behind.
- * @return The program, which is valid until done() is called; NULL for want of memory, and done()
- *         is not called. Every other fault is told by done().
+ * At the time limit, its process group gets SIGTERM, and SIGKILL if any process is left after
+ * grace_ms. done() is called when the whole group is gone, or some seconds after SIGKILL if a
+ * process is stuck in the kernel. A program that exits by itself may leave other processes of its
+ * group running.
+ * @return The program, which is valid until done() is called. NULL if out of memory; done() is then
+ *     not called. All other failures are reported through done().
  */
 struct program *program_start(uv_loop_t *loop, const struct program_options *options);
 
-/** End a program and its group, as when its time is over, without done(). NULL is legal. */
+/**
+ * Kill a program and its group as at the time limit, without calling done(). The program may be
+ * NULL.
+ */
 void program_cancel(struct program *program);
 
-/** Leave a program no more than so much time from now on. */
+/** Shorten a program's time limit to at most the given time from now. */
 void program_hasten(struct program *program, uint32_t milliseconds);
 
-/** Let a program run on without the agent, without done(): for the agent's end. NULL is legal. */
+/** Let a program run on when the agent exits, without calling done(). The program may be NULL. */
 void program_leave(struct program *program);
 
 /**
- * Watch a process that was started by somebody else, or by an agent before this one.
- * program_cancel() ends it alone, not its group.
- * @return NULL with errno: ESRCH if there is no such process.
+ * Watch a process that somebody else, or a previous run of the agent, has started. program_cancel()
+ * kills only that process, not its group.
+ * @return NULL on failure, with errno set. ESRCH means that there is no such process.
  */
 struct program *program_adopt(uv_loop_t *loop, pid_t pid,
                               void (*done)(void *arg, const struct program_result *result),
                               void *arg);
 
-/** Its process; 0 if it could not be started. A configured program starts a little later. */
+/**
+ * Return the program's pid, or 0 if it has not been started. A configured program starts with a
+ * short delay.
+ */
 pid_t program_pid(const struct program *program);
 
-/** Signal a daemon such as keepalived, not its group. @return false with errno. */
+/**
+ * Send a signal to a daemon such as keepalived, but not to its group. On failure, return false with
+ * errno set.
+ */
 bool program_signal(const struct program *program, int number);
 
 /**
- * Run a program and wait for its end: for a thread of its own that may wait, never the core thread.
- * done() is called on this thread, before the return.
- * @param hurry Once it is true, the program has two more seconds; NULL is legal.
- * @return false for want of memory or descriptors, and done() is not called.
+ * Run a program and wait for it to end. Call it on a thread that may block, never on the core
+ * thread. done() is called on the same thread before the function returns.
+ * @param hurry Once this flag becomes true, the program has two more seconds. May be NULL.
+ * @return false if out of memory or descriptors. done() is then not called.
  */
 bool program_run(const struct program_options *options, const atomic_bool *hurry);
 
 /**
- * Look a user up on this node. While the name service hangs, its last answer counts.
- * @param name The user, with its group and supplementary groups; NULL: the agent's.
- * @param group In place of the user's group; NULL: that.
- * @param[out] missing "user" or "group" if there is none of that name, else NULL.
- * @return NULL if one is missing, or for want of memory. errno is ETIMEDOUT if the user counts
- *         as missing because the name service has never answered.
+ * Look up a user on this node. While the name service hangs, its last answer is used.
+ * @param name The user, whose group and supplementary groups are looked up too. NULL means the
+ *     agent's user.
+ * @param group A group to use instead of the user's own, or NULL.
+ * @param[out] missing Set to "user" or "group" if that name does not exist, otherwise to NULL.
+ * @return NULL if a name is missing or if out of memory. errno is ETIMEDOUT if the user counts as
+ *     missing because the name service has never answered.
  */
 struct program_user *program_user_new(const char *name, const char *group, const char **missing);
 
-/** Copy a user. @return To be freed; NULL for want of memory. */
+/** Return a copy of a user, to be freed, or NULL if out of memory. */
 struct program_user *program_user_copy(const struct program_user *user);
 
-/** Room for program_ending(), with its ending zero. */
+/** The buffer size for program_ending(), including the terminating NUL. */
 #define PROGRAM_ENDING_SIZE 128
 
-/** How a program ended, to follow its name: "ended with exit status 1". @return text. */
+/**
+ * Write into text how a program ended, as a phrase to follow its name: "ended with exit status 1".
+ * Return text.
+ */
 const char *program_ending(const struct program_result *result, char text[PROGRAM_ENDING_SIZE]);
 
 #endif

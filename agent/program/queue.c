@@ -7,14 +7,14 @@
 
 #define OUTPUT_MAX 8192
 
-/* What each further subject adds to the time limit, and to the output that is kept. */
+/* What each additional subject adds to a command's time limit, and to the output that is kept. */
 #define EACH_MS 5000
 #define EACH_OUTPUT 4096
 
 struct queued {
     struct arguments arguments, subjects;
     bool may_fail;
-    bool joined; /* the subjects are its last arguments */
+    bool joined; /* the subjects are appended as the last arguments */
 };
 
 struct command_queue {
@@ -37,7 +37,7 @@ struct command_queue *command_queue_new(void)
     return calloc(1, sizeof(struct command_queue));
 }
 
-/* @return NULL for want of memory. */
+/* Insert a command at a position in the queue. Return NULL if out of memory. */
 static struct queued *insert(struct command_queue *queue, size_t at, const char *const *arguments)
 {
     if (!array_grow(&queue->commands, queue->count, &queue->room, sizeof(*queue->commands))) {
@@ -81,7 +81,10 @@ static bool is_same(const struct queued *command, const char *const *arguments)
     return command->joined && !arguments[i] && !own[i];
 }
 
-/* The command that a subject can join without overtaking another command of that subject. */
+/*
+ * Return an identical command that the subject can join without overtaking another of its commands,
+ * or NULL.
+ */
 static struct queued *find_same(const struct command_queue *queue, const char *subject,
                                 const char *const *arguments)
 {
@@ -131,7 +134,10 @@ void command_failures_free(struct command_failure *failures, size_t count)
 
 static void run_next(struct command_queue *queue);
 
-/* A program that keeps running takes one queue at a time: the oldest, which is last in the list. */
+/*
+ * Start the oldest queue, which is last in the list, unless it runs already. A long-running program
+ * takes one queue at a time.
+ */
 static void feed_next(const struct command_runner *runner)
 {
     struct command_queue *oldest = runner->ended ? NULL : runner->first;
@@ -141,7 +147,9 @@ static void feed_next(const struct command_runner *runner)
         run_next(oldest);
 }
 
-/* The queue leaves the runner's list first, since done() may end the runner. */
+/*
+ * Call a queue's done() and free the queue. It is unlinked first, since done() may end the runner.
+ */
 static void end(struct command_queue *queue, const struct command_fault *fault)
 {
     const struct command_runner *fed = queue->runner->feed ? queue->runner : NULL;
@@ -154,7 +162,7 @@ static void end(struct command_queue *queue, const struct command_fault *fault)
         feed_next(fed);
 }
 
-/* Report a failure. @return Whether the queue goes on; else it is freed. */
+/* Report a failure, and return whether the queue continues. If not, the queue has been freed. */
 static bool report(struct command_queue *queue, const struct command_fault *fault)
 {
     log_info(queue->runner->area, "%s of %s: %s", queue->commands[queue->at].arguments.list[0],
@@ -165,7 +173,10 @@ static bool report(struct command_queue *queue, const struct command_fault *faul
     return false;
 }
 
-/* Take the subject of a failure out of the present command. @return To be freed, or NULL. */
+/*
+ * Remove the subject that a failure's object names from the current command. Return the subject, to
+ * be freed, or NULL.
+ */
 static char *take_subject(struct command_queue *queue, const char *object)
 {
     const struct command_runner *runner = queue->runner;
@@ -182,7 +193,10 @@ static char *take_subject(struct command_queue *queue, const char *object)
     return NULL;
 }
 
-/* The output names no subject: bisect. */
+/*
+ * Split the current command's subjects between two commands. This finds the failing subject by
+ * bisection when the output names none.
+ */
 static void split(struct command_queue *queue)
 {
     struct queued *other = insert(queue, queue->at + 1,
@@ -199,7 +213,10 @@ static void split(struct command_queue *queue)
     subjects->list[subjects->count = half] = NULL;
 }
 
-/* A command with many subjects failed: report those at fault, and run it again for the others. */
+/*
+ * Handle the failure of a command with many subjects: report those that failed, and run it again
+ * for the others.
+ */
 static void retry_others(struct command_queue *queue, const struct program_result *result)
 {
     size_t count;

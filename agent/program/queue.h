@@ -12,33 +12,36 @@
 #include "agent/program/command.h"
 #include "base/log.h"
 
-/** Commands in their order. */
+/** A list of commands that run in order. */
 struct command_queue;
 
-/** Why a command failed. Borrowed for the call. */
+/** Why a command failed. The strings are valid only during the callback. */
 struct command_fault {
-    const char *subject; /**< As it was added; "": the queue itself has failed. */
+    const char *subject; /**< The command's subject, or "" if the queue itself has failed. */
     const char *text;    /**< One line; never empty. */
     bool missing;        /**< The program is not installed. */
-    bool unstarted;      /**< The program did not start, for that or another reason. */
+    bool unstarted;      /**< The program could not be started, for whatever reason. */
     bool late;           /**< The program did not end in time, so its effect is unknown. */
 };
 
-/** The caller of a queue. */
+/** The callbacks and options for one run of a queue. */
 struct command_callbacks {
-    /** A command failed. @return Whether the queue goes on. NULL: it ends. */
+    /**
+     * Called when a command has failed. Return whether the queue continues. If this is NULL, a
+     * failure ends the queue.
+     */
     bool (*failed)(void *arg, const struct command_fault *fault);
-    /** The queue has ended. @param fault What ended it early, or NULL. */
+    /** Called when the queue has ended. fault is the failure that ended it early, or NULL. */
     void (*done)(void *arg, const struct command_fault *fault);
-    /** Gets each line that a command prints, before its end is reported. Or NULL. */
+    /** Called for each line that a command prints, before its end is reported. May be NULL. */
     void (*line)(void *arg, const char *line);
-    /** Gets the output of each command that has succeeded, in place of line(). Or NULL. */
+    /** Called with the whole output of each successful command, instead of line(). May be NULL. */
     void (*output)(void *arg, const char *subject, const char *text);
     void *arg;
-    unsigned limit_ms; /**< For each command; 0: the runner's. */
+    unsigned limit_ms; /**< The time limit per command. 0 means the runner's limit. */
 };
 
-/** One subject for which a joined command has failed. */
+/** One subject for which a command with many subjects (command_queue_join()) has failed. */
 struct command_failure {
     char *object; /**< The program's name for the subject. Owned. */
     char *text;   /**< The diagnostics, as one line; may be empty. Owned. */
@@ -47,20 +50,27 @@ struct command_failure {
 /** How an engine's queues run. Set the members above 'first', and zero the rest. */
 struct command_runner {
     uv_loop_t *loop;
-    struct log_area *area; /**< Failures are logged there. */
+    struct log_area *area; /**< The log area for failures. */
     unsigned limit_ms;
-    bool errors_only; /**< Discard standard output; else the result's output has both streams. */
-    /** Why a program failed, as one line that is not empty. @return To be freed, or NULL. */
+    /** Discard standard output. If false, the result's output has both streams. */
+    bool errors_only;
+    /** Return why a program failed, as one non-empty line that the caller frees, or NULL. */
     char *(*explain)(const char *name, const struct program_result *result);
-    /** For command_queue_join(): find the failures in an output. @return To be freed, or NULL. */
+    /**
+     * Parse the output of a command from command_queue_join() into its failures. Return an array
+     * that the caller frees, or NULL.
+     */
     struct command_failure *(*find_failures)(const char *output, size_t *count);
-    /** The subject that a failure's object stands for. NULL: an object is its subject. */
+    /** Map a failure's object to its subject. If this is NULL, the object is the subject. */
     const char *(*subject_of)(void *arg, const char *object);
     /**
-     * Give a command to a program that keeps running; NULL: each command is a new process. The
-     * queues then run one at a time, in their order, and the runner must outlive their callbacks.
-     * Calls the options' line() for diagnostics, and their done() once, from the loop.
-     * @return false for want of memory, descriptors or processes; done() is not called then.
+     * Pass a command to a long-running program. If this is NULL, each command is a new process. If
+     * it is set, the queues run one at a time in order, and the runner must outlive their
+     * callbacks.
+     *
+     * The function must call options->line() for diagnostics, and options->done() once from the
+     * event loop.
+     * @return false if out of memory, descriptors or processes. done() is then not called.
      */
     bool (*feed)(void *arg, const struct program_options *options);
     void *arg;
@@ -69,13 +79,13 @@ struct command_runner {
     bool ended;                  /**< command_runner_end() was called: new queues fail at once. */
 };
 
-/** Begin a queue. @return NULL for want of memory, which all the functions below accept. */
+/** Create an empty queue. Return NULL if out of memory; all the functions below accept NULL. */
 struct command_queue *command_queue_new(void);
 
 /**
- * Add a command.
- * @param subject A short name of what the command is about.
- * @param arguments Ended by NULL; copied.
+ * Append a command to the queue.
+ * @param subject A short name of what the command acts on, such as a resource.
+ * @param arguments A NULL-terminated vector, which is copied.
  */
 void command_queue_add(struct command_queue *queue, const char *subject,
                        const char *const *arguments);
@@ -84,15 +94,20 @@ void command_queue_add(struct command_queue *queue, const char *subject,
 void command_queue_allow_failure(struct command_queue *queue);
 
 /**
- * Add a command that takes many subjects as its last arguments. The subject joins an equal command
- * in the queue, unless a later command has the same subject. Add all commands of one subject before
- * those of the next. The command must be idempotent: after a failure, the subjects at fault are
- * reported one by one, and the command runs again for the others.
+ * Add a command that takes many subjects as its last arguments. If the queue has an identical
+ * command, the subject is appended to it, unless a later command has the same subject. Add all
+ * commands of one subject before those of the next.
+ *
+ * The command must be idempotent: after a failure, the subjects that failed are reported one by
+ * one, and the command runs again for the others.
  */
 void command_queue_join(struct command_queue *queue, const char *subject,
                         const char *const *arguments);
 
-/** Run a queue, and free it. done() is called at once if the queue is empty or incomplete. */
+/**
+ * Run a queue, and free it afterwards. done() is called at once if the queue is empty, or if memory
+ * ran out while it was built.
+ */
 void command_queue_run(struct command_runner *runner, struct command_queue *queue,
                        const struct command_callbacks *callbacks);
 
@@ -102,7 +117,7 @@ void command_queue_free(struct command_queue *queue);
 /** Free an array of failures. */
 void command_failures_free(struct command_failure *failures, size_t count);
 
-/** End all queues that run; each done() gets a fault. */
+/** Abort all running queues. Each one's done() gets a fault. */
 void command_runner_end(struct command_runner *runner);
 
 #endif

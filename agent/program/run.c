@@ -1,12 +1,14 @@
 /*
- * Programs for threads that wait, and how programs ended, in words.
+ * Runs a program on a thread that blocks until it ends, and describes in words how a program ended.
  */
 #include <stdio.h>
 #include <string.h>
 
 #include "agent/program/program.h"
 
-/* How often the caller's hurry is looked at, and what time is left then. */
+/*
+ * How often the caller's flag `hurry` is polled, and how much time the program has once it is set.
+ */
 #define HURRY_LOOK_MS 200
 #define HURRY_MS 2000
 
@@ -24,7 +26,7 @@ static void look_at_hurry(uv_timer_t *timer)
     program_hasten(waiting->program, HURRY_MS);
 }
 
-/* A process that the kernel does not let go of is left behind. */
+/* Close a handle that is still open at the end. A process that survives SIGKILL is left behind. */
 static void close_rest(uv_handle_t *handle, void *waiting)
 {
     if (uv_is_closing(handle))

@@ -1,5 +1,5 @@
 /*
- * Users and groups of this node, for programs.
+ * Looks up and caches the users and groups that programs run as.
  */
 #include <errno.h>
 #include <grp.h>
@@ -13,30 +13,39 @@
 #include "base/milliseconds.h"
 #include "base/offload.h"
 
-/* Room for an entry; a group with thousands of members needs much more. */
+/*
+ * The initial buffer size for a lookup. It is doubled as needed, as for a group with thousands of
+ * members.
+ */
 #define FIRST_SIZE 4096
 
-/* How long the name service, such as LDAP, is waited for: at first, and with an earlier answer. */
+/* The timeouts for the name service, such as LDAP: without a cached answer, and with one. */
 #define FIRST_MS 4000
 #define AGAIN_MS 250
 
-/* One commit may name the same user thousands of times. */
+/*
+ * How long a cached answer is used without a new lookup. One commit may name a user thousands of
+ * times.
+ */
 #define FRESH_MS 1000
 
-/* The last answer for a user and a group. It stays, as a helper thread may still write it. */
+/*
+ * The cached answer for a user and a group. It is never freed, because a helper thread may still
+ * write to it.
+ */
 struct answer {
     struct answer *next;
     struct program_user *user;
     const char *missing;
     int64_t renewed;
-    const char *group; /* behind the name; either may be empty */
+    const char *group; /* stored behind name[]; either string may be empty */
     char name[];
 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct answer *answers;
 
-/* @return Whether there is such a user. */
+/* Get a user's uid and gid, and return whether the user exists. */
 static bool find_user(const char *name, uid_t *uid, gid_t *gid)
 {
     struct passwd entry, *found = NULL;
@@ -101,7 +110,10 @@ struct program_user *program_user_copy(const struct program_user *user)
     return copy ? memcpy(copy, user, size) : NULL;
 }
 
-/* With the lock. @return NULL for want of memory. */
+/*
+ * Find or add the cache entry for a user and a group. The caller holds the lock. Return NULL if out
+ * of memory.
+ */
 static struct answer *find_answer(const char *name, const char *group)
 {
     const size_t name_size = strlen(name) + 1, group_size = strlen(group) + 1;
@@ -116,7 +128,7 @@ static struct answer *find_answer(const char *name, const char *group)
     return answers = answer;
 }
 
-/* On the helper thread. */
+/* Repeat the lookup and update the cache entry. Runs on a helper thread. */
 static void renew(const char *subject, void *data)
 {
     struct answer *answer = *(struct answer **)data;
@@ -144,7 +156,10 @@ struct program_user *program_user_new(const char *name, const char *group, const
     pthread_mutex_unlock(&lock);
     if (!answer)
         return NULL;
-    /* A first question must not fail at once because a slow renewal was abandoned. */
+    /*
+     * First lookups and renewals use different subjects. Otherwise a first lookup would fail at
+     * once while an abandoned renewal still hangs.
+     */
     const char *subject = limit == FIRST_MS
                               ? "the name service of users and groups"
                               : "the name service of users and groups to renew an answer";

@@ -19,14 +19,17 @@
 
 #define PATH_SIZE 256
 
-/* What keeps an object from one kind of service. All is borrowed. */
+/* What keeps an object from being ready for one kind of service. All pointers are borrowed. */
 struct obstacles {
     enum readiness readiness;
     const struct condition *worst, *order;
-    unsigned faulty; /* objects that are not ready */
-    /* Of an instance: what is not ready, and that together with what is not ready yet. */
+    unsigned faulty; /* how many objects are not ready */
+    /*
+     * For a VRRP instance: `down` has the faults that mean "not ready". `unready` also has those
+     * that mean "not ready yet".
+     */
     struct service_faults down, unready;
-    bool has_server; /* one of its virtual servers is not down */
+    bool has_server; /* at least one of the instance's virtual servers is not down */
 };
 
 /* An entry of the configuration, or a top-level container, that has conditions. */
@@ -36,19 +39,19 @@ struct object {
     char path[];
 };
 
-/* A VRRP instance, with what follows it. */
+/* A VRRP instance, with the obstacles of everything that depends on it. */
 struct instance {
     const struct lyd_node *node;
     const char *name;
     struct obstacles obstacles;
 };
 
-/* One assessment. */
+/* The working state of one assessment. */
 struct assessment {
     const struct schema *schema;
     const struct snapshot *running;
     struct hash_table objects;
-    struct obstacles member[SERVICE_KINDS]; /* of the node as a member of its group */
+    struct obstacles member[SERVICE_KINDS]; /* obstacles of the node itself as a group member */
     struct instance *instances;
     size_t instance_count;
     struct gateway_links links;
@@ -77,7 +80,7 @@ static void merge(struct obstacles *into, struct obstacles other)
     merge_faults(&into->unready, other.unready);
 }
 
-/* Conditions, by their objects. */
+/* Sorting the conditions by object. */
 
 static struct object *add_object(struct assessment *assessment, const char *resource)
 {
@@ -109,7 +112,11 @@ static void add_condition(struct assessment *assessment, const struct condition 
             merge(of_member ? &assessment->member[kind] : &object->by_kind[kind], own);
 }
 
-/* @param now INT64_MAX: the judgement is not published, so its conditions have no delays. */
+/*
+ * Add the conditions of a judgement that affect readiness.
+ * @param now The current time, or INT64_MAX for an unpublished judgement, whose conditions have no
+ *     delays.
+ */
 static void add_judgement(struct assessment *assessment, const struct judgement *judgement,
                           int64_t now)
 {
@@ -129,7 +136,7 @@ static void add_findings(struct assessment *assessment, const struct findings *f
     add_judgement(assessment, &findings->own, INT64_MAX);
 }
 
-/* Those of an entry of a list, and of the container above it. */
+/* Return the combined obstacles of a list entry and of its top-level container. */
 static struct obstacles find_obstacles(const struct assessment *assessment, const char *list,
                                        const char *name, enum service_kind kind)
 {
@@ -150,7 +157,10 @@ static struct obstacles find_obstacles(const struct assessment *assessment, cons
 
 /* The report. */
 
-/* The reason begins with the object, "virtual-server web: ", unless that is the service itself. */
+/*
+ * Return the reason why a service is not ready. It begins with the faulty object, as in
+ * "virtual-server web: ", unless that object is the service itself.
+ */
 static json_t *write_reason(const struct obstacles *obstacles, const char *own_list)
 {
     const char *resource = obstacles->worst->resource;
@@ -190,7 +200,9 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
 
 /* Virtual servers. */
 
-/* @return SERVICE_KINDS: it is no service of its own. */
+/*
+ * Return which kind of service a virtual server is, or SERVICE_KINDS if it is not a service itself.
+ */
 static enum service_kind kind_of_server(const struct lyd_node *server)
 {
     if (child_node(server, "announce"))
@@ -208,7 +220,10 @@ static struct obstacles find_server_obstacles(const struct assessment *assessmen
     return found;
 }
 
-/* @param last NULL: the range is one address. All addresses are in their canonical form. */
+/*
+ * Whether an address is in the range from first to last. If last is NULL, the range is one address.
+ * All addresses must be in canonical form.
+ */
 static bool is_in_range(const char *address, const char *first, const char *last)
 {
     const int family = strchr(address, ':') ? AF_INET6 : AF_INET;
@@ -220,7 +235,11 @@ static bool is_in_range(const char *address, const char *first, const char *last
            memcmp(own, high, sizeof(own)) <= 0;
 }
 
-/* @param target A virtual server, or a member of it. A firewall mark may be of any address. */
+/*
+ * Whether a target listens on one of a VRRP instance's addresses. A firewall mark may match any
+ * address, so it always counts.
+ * @param target A virtual server, or an entry of its list "member".
+ */
 static bool is_reached_by(const struct lyd_node *target, const struct lyd_node *instance)
 {
     static const char *const lists[] = {"virtual-address", "excluded-address"};
@@ -234,7 +253,10 @@ static bool is_reached_by(const struct lyd_node *target, const struct lyd_node *
     return false;
 }
 
-/* VRRP works in the namespace of the director main alone. */
+/*
+ * Whether a virtual server depends on a VRRP instance's addresses. VRRP runs only in the namespace
+ * of the director "main".
+ */
 static bool follows(const struct lyd_node *server, const struct lyd_node *instance)
 {
     if (strcmp(leaf_value_or(server, "director", "main"), "main") != 0)
@@ -245,7 +267,10 @@ static bool follows(const struct lyd_node *server, const struct lyd_node *instan
     return is_reached_by(server, instance);
 }
 
-/* The obstacles are one virtual server's. It sets three of 63 bits. */
+/*
+ * Record one virtual server as the fault in its obstacles. The hash of its name sets three of 63
+ * bits, as in a Bloom filter.
+ */
 static void name_faults(struct obstacles *obstacles, const char *name)
 {
     uint64_t hash = service_hash(SERVICE_INSTANCE, name);
@@ -256,7 +281,10 @@ static void name_faults(struct obstacles *obstacles, const char *name)
         obstacles->down = obstacles->unready;
 }
 
-/* A master that stands by on a bound address strands it, so that order is an obstacle. */
+/*
+ * Return the obstacles that a bound address puts on its gateway instances. A standby order on the
+ * address counts as one, because a VRRP master that stands by would leave the address unserved.
+ */
 static struct obstacles find_bound_obstacles(const struct assessment *assessment,
                                              const struct lyd_node *server)
 {
@@ -266,7 +294,10 @@ static struct obstacles find_bound_obstacles(const struct assessment *assessment
     return found;
 }
 
-/* Name the instances that a bound address follows, and give them its obstacles. */
+/*
+ * List in the report the VRRP instances that a bound address follows as its gateways, and add the
+ * address's obstacles to them.
+ */
 static void assess_gateways(struct assessment *assessment, const struct lyd_node *server)
 {
     const char *name = leaf_value(server, "name");
@@ -297,7 +328,8 @@ static void assess_server(struct assessment *assessment, const struct lyd_node *
         assess_gateways(assessment, server);
     }
     struct obstacles obstacles = find_server_obstacles(assessment, server, SERVICE_INSTANCE);
-    obstacles.order = NULL; /* an order on a part does not keep the node from being master */
+    /* an order on one virtual server does not keep the node from being master */
+    obstacles.order = NULL;
     if (!obstacles.worst)
         return;
     name_faults(&obstacles, leaf_value(server, "name"));
@@ -316,9 +348,9 @@ static bool has_working_server(const struct assessment *assessment, const struct
     return false;
 }
 
-/* Instances, and the volumes that follow them. */
+/* VRRP instances, and the volumes that follow them. */
 
-/* @param name May be NULL. */
+/* Return the VRRP instance of that name, or NULL. name may be NULL. */
 static struct instance *find_instance(const struct assessment *assessment, const char *name)
 {
     for (size_t i = 0; name && i < assessment->instance_count; i++)

@@ -1,6 +1,6 @@
 /*
- * The assessment: from the configuration and the conditions to this node's readiness for each
- * service. Pure; any thread.
+ * Computes this node's readiness for each service from the configuration and the conditions. The
+ * functions are pure. Any thread.
  */
 #ifndef NORIA_READINESS_ASSESS_H
 #define NORIA_READINESS_ASSESS_H
@@ -13,10 +13,10 @@
 bool assess_has_services(const struct schema *schema, const struct snapshot *running);
 
 /**
- * Assess all services.
- * @param findings NULL: there are no conditions.
- * @param[out] settling Whether a service is not ready yet.
- * @return A report with the parts "fitness" and "orders" (report.h); NULL for want of memory.
+ * Assess this node's readiness for all services.
+ * @param findings The current conditions, or NULL for none.
+ * @param[out] settling Whether any service is in the state READINESS_NOT_YET.
+ * @return A report with the parts "fitness" and "orders" (report.h), or NULL if out of memory.
  */
 json_t *assess_services(const struct schema *schema, const struct snapshot *running,
                         const struct findings *findings, bool *settling);

@@ -1,7 +1,9 @@
 /*
- * What members do for each other's guards. A member that has a guard sends a heartbeat over the
- * ring each second, so the others soon notice that its agent hangs. Each member sends beacons
- * (guard_file.h) to those that hang or are away.
+ * Heartbeats and beacons, with which members support each other's guards (noria-guard).
+ *
+ * A member that has a guard sends a heartbeat over the ring every second, so the others soon notice
+ * if its agent hangs. To members that hang or are away, each member sends beacons (guard_file.h):
+ * datagrams that list the services it is ready to take over.
  */
 #include <endian.h>
 
@@ -12,10 +14,10 @@
 
 #define TICK_MS INT64_C(1000)
 
-/* Heartbeats go on for so many ticks after the last guard has ended. */
+/* Heartbeats continue for this many ticks after the last guard has ended. */
 #define HEARTBEAT_TICKS 3
 
-/* The beacons of one tick. */
+/* The recipients of one tick's beacons, and the beacon being filled. */
 struct sending {
     struct group *group;
     uint32_t members[GROUP_MEMBERS_MAX];
@@ -39,7 +41,10 @@ static void add_service(struct sending *sending, enum service_kind kind, const c
     sending->beacon.services[sending->service_count++] = htobe64(service_hash(kind, name));
 }
 
-/* @return Whether the node has a service of this kind. */
+/*
+ * Add the services of one kind that this node is ready for to the beacon. Return whether the node
+ * has any service of that kind, ready or not.
+ */
 static bool add_services(struct sending *sending, const json_t *report, enum service_kind kind)
 {
     json_t *entry, *all = report_part(report, REPORT_FITNESS, kind);
@@ -49,7 +54,7 @@ static bool add_services(struct sending *sending, const json_t *report, enum ser
         const struct service_state state = report_state(report, kind, name);
         if (state.readiness != READINESS_READY)
             continue;
-        if (kind == SERVICE_ROUTE) /* its virtual server may bind an address, too */
+        if (kind == SERVICE_ROUTE) /* the route's virtual server may also bind an address */
             add_service(sending, SERVICE_ADDRESS, name);
         if (kind != SERVICE_ROUTE || state.serves)
             add_service(sending, kind, name);
@@ -96,12 +101,15 @@ static void on_tick(uv_timer_t *timer)
     }
     for (size_t i = 0; i < services->peer_count; i++) {
         services->peers[i].silent_ticks++;
-        /* The summary of an earlier version changes without notice. */
+        /*
+         * A peer with an earlier version sends no report, and its summary changes without notice.
+         * So wake the followers on every tick.
+         */
         if (!services->peers[i].report && services->gates[SERVICE_INSTANCE].count)
             services_wake_at(services, services->ticked);
     }
     services_check_peers(services);
-    if (pause < 3 * TICK_MS) /* else this agent has hung, and its report is old */
+    if (pause < 3 * TICK_MS) /* after a longer pause this agent has hung, and its report is stale */
         send_beacons(services);
 }
 

@@ -1,10 +1,12 @@
 /*
- * The channel RING_READINESS: a member sends its report (report.h) when that changes, with
+ * Exchanges readiness reports on the channel RING_READINESS. A member sends its report (report.h)
+ * whenever it changes, with two extra fields:
  *
  *     "question": 7, "answers": {"bravo": 3}
  *
- * A new number asks the others to assess anew. The channel also carries heartbeats (beacon.c).
- * Earlier versions drop this channel's messages.
+ * A new question number asks the other members to reassess. "answers" holds the last question of
+ * each member that has been answered. The channel also carries heartbeats (beacon.c). Earlier
+ * versions of the agent drop this channel's messages.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -21,7 +23,7 @@ static struct services_peer *find_peer(struct services *services, uint32_t id)
     return NULL;
 }
 
-/* With the lock. */
+/* Rebuild the list of reports from the peers, and wake the followers. The caller holds the lock. */
 static void list_reports(struct services *services)
 {
     services->reports.count = 1 + services->peer_count;
@@ -119,7 +121,10 @@ void services_check_peers(struct services *services)
     }
 }
 
-/* Before the first assessment, the report would say that the node has no services. */
+/*
+ * Nothing is sent before the first assessment, since the report would claim that the node has no
+ * services.
+ */
 void services_send(struct services *services)
 {
     services->unsent = services->peer_count;

@@ -5,7 +5,7 @@
 #define DOUBLINGS_MAX 6U
 #define FUTILE_MAX 3U
 
-/* @return Whether a wait is over, which begins with the first call. */
+/* Return whether wait * 2^doublings milliseconds have passed. The first call starts the wait. */
 static bool has_waited(struct gate *gate, int64_t now, int64_t wait, unsigned doublings)
 {
     if (!gate->due)
@@ -21,7 +21,10 @@ static bool answer(struct gate *gate, bool allows)
     return allows;
 }
 
-/* All ready members announce a route. So one that does not announce it will not begin to. */
+/*
+ * Whether another member can take the service over. Every ready member announces a route, so a
+ * member that does not announce it yet never will, and does not count.
+ */
 static bool has_taker(const struct gate_facts *facts)
 {
     return facts->kind == SERVICE_ROUTE ? facts->peers.ready_serving : facts->peers.ready;
@@ -47,7 +50,10 @@ static bool may_go_on(struct gate *gate, const struct gate_facts *facts)
     return answer(gate, false);
 }
 
-/* A fault may vanish as soon as the node stops serving, before the taker has begun. */
+/*
+ * Whether another member has taken over, or is about to. Allow some time after a yield: a fault may
+ * vanish as soon as this node stops serving, before the other member has started.
+ */
 static bool is_relieved(const struct gate *gate, const struct gate_facts *facts)
 {
     return facts->peers.ready_serving || facts->peers.settling ||

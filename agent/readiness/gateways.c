@@ -15,7 +15,9 @@ struct address {
     unsigned char octets[16];
 };
 
-/* A subnet of an interface. With the family 0, the interface is a loopback or has no ARP. */
+/*
+ * A subnet of an interface. Address family 0 marks an interface that is a loopback or has no ARP.
+ */
 struct gateway_subnet {
     char interface[IF_NAMESIZE];
     struct address own, mask;
@@ -45,7 +47,10 @@ find_subnet(const struct gateway_links *links, const char *interface, const stru
     return NULL;
 }
 
-/* An interface may have thousands of virtual addresses. They add no subnets. */
+/*
+ * Add the subnet of an interface address. Skip host addresses and duplicates, since an interface
+ * may have thousands of virtual addresses.
+ */
 static void add_subnet(struct gateway_links *links, const struct ifaddrs *link)
 {
     struct gateway_subnet subnet = {0};
@@ -116,7 +121,8 @@ bool gateway_is_of(struct gateway_links *links, const struct lyd_node *instance,
             continue;
         if (!links->read)
             read_links(links);
-        if (shares_link(links, instance, real)) /* all members have an address on a loopback */
+        /* An address bound to a loopback is on all members, so it depends on no instance. */
+        if (shares_link(links, instance, real))
             return !find_subnet(links, interface, &(struct address){0});
     }
     return false;

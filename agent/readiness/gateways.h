@@ -13,12 +13,15 @@
 
 struct lyd_node;
 
-/** The node's interfaces and subnets, which are read at the first need. Begin with {0}. */
+/**
+ * A cache of the node's interfaces and subnets, which is filled on first use. Initialise it with
+ * {0}.
+ */
 struct gateway_links {
     struct gateway_subnet *subnets; /**< Owned. */
     size_t count, room;
     bool read;
-    bool failed; /**< They could not be read, so the answers are void. */
+    bool failed; /**< The interfaces could not be read, so the results are invalid. */
 };
 
 /** Whether a virtual server binds an address, and gets its replies through a VRRP instance. */

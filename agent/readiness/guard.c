@@ -22,13 +22,14 @@
 
 struct guard {
     struct guard_owner owner;
-    char *folder, *path, *temporary; /* Of the file; absolute. Owned. */
+    /* The absolute paths of the guard's folder, its file and the temporary file. Owned. */
+    char *folder, *path, *temporary;
     uint64_t token;
-    struct program *program;   /* Or NULL. */
-    struct child_watch *watch; /* From the first process on. */
-    uv_timer_t timer;          /* Runs while the file is there, or is due. */
+    struct program *program;   /* The guard process, or NULL. */
+    struct child_watch *watch; /* Created when the first process starts. */
+    uv_timer_t timer;          /* Runs while the file exists or is due to be written. */
     bool due;
-    bool failing; /* A failure has been logged. */
+    bool failing; /* A failure has already been logged. */
 };
 
 void guard_list_item(struct guard_list *list, const struct guard_item *item)
@@ -92,7 +93,10 @@ static void start_process(struct guard *guard, const char *namespace)
     close(fd);
 }
 
-/* The file. It need not outlive a boot, so the core thread does not wait for a disk. */
+/*
+ * Write the guard's file. It need not survive a reboot, so it is not synced and the core thread
+ * does not wait for a disk.
+ */
 
 static bool write_file(const struct guard *guard, const struct guard_list *list)
 {
@@ -106,7 +110,10 @@ static bool write_file(const struct guard *guard, const struct guard_list *list)
     return !close(fd) && whole && !rename(guard->temporary, guard->path);
 }
 
-/* @return Whether a guard is needed. */
+/*
+ * Write the owner's list to the guard's file and start the process, or remove the file if the list
+ * is empty. Return whether a guard is needed.
+ */
 static bool instruct(struct guard *guard)
 {
     struct guard_list list = {0};
@@ -142,7 +149,7 @@ void guard_review(struct guard *guard)
     uv_timer_start(&guard->timer, on_timer, SOON_MS, TOUCH_MS);
 }
 
-/* Life. */
+/* Creating and freeing a guard. */
 
 static void on_closed(uv_handle_t *timer)
 {

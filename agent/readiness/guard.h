@@ -1,7 +1,7 @@
 /*
- * The agent's side of noria-guard, which gives services with track-readiness to a ready member when
- * the agent is dead or hangs. The process runs while the node is in a device group, and its owner
- * lists something. Core thread.
+ * The agent's side of noria-guard. If the agent dies or hangs, that process gives up the services
+ * that have track-readiness, so that a ready member takes them over. It runs while the node is in a
+ * device group and the backend that owns the guard lists at least one item. Core thread.
  */
 #ifndef NORIA_READINESS_GUARD_H
 #define NORIA_READINESS_GUARD_H
@@ -13,43 +13,50 @@
 struct agent;
 struct guard;
 
-/** What a guard is to give up. */
+/** The items (routes, addresses, tracked files) that a guard is to give up. */
 struct guard_list {
     struct text items;
-    unsigned seconds;      /**< The wait, if it is longer than GUARD_SECONDS. */
-    const char *namespace; /**< Of the requests of netlink; NULL: the agent's own. Borrowed. */
+    /** How long the guard waits before it acts. At least GUARD_SECONDS is used. */
+    unsigned seconds;
+    /** The network namespace for the netlink requests, or NULL for the agent's own. Borrowed. */
+    const char *namespace;
 };
 
 /** The backend that a guard works for. */
 struct guard_owner {
     struct agent *agent;
-    /** Fill an empty list. */
+    /** Add the items that the guard is to give up to an empty list. */
     void (*list)(void *arg, struct guard_list *list);
-    /** The guard has ended, and may have acted while the agent hung. May be NULL. */
+    /**
+     * Called when the guard process has exited. It may have acted while the agent hung. May be
+     * NULL.
+     */
     void (*ended)(void *arg);
     void *arg;
 };
 
-/** Say that the next item is given up only if another member is ready for a service. */
+/**
+ * Make the next item conditional: it is given up only if another member is ready for this service.
+ */
 void guard_list_service(struct guard_list *list, enum service_kind kind, const char *name);
 
-/** Add an item. It is copied. */
+/** Append a copy of an item to the list. */
 void guard_list_item(struct guard_list *list, const struct guard_item *item);
 
 /**
- * Begin, and end the guard of an earlier agent.
- * @param owner Copied.
- * @param file The name of the guard's file in the run folder. Copied.
- * @return NULL for want of memory.
+ * Create a guard, and make the guard of a previous run of the agent exit.
+ * @param owner The owner's callbacks, which are copied.
+ * @param file The name of the guard's file in the run folder. It is copied.
+ * @return NULL if out of memory.
  */
 struct guard *guard_begin(const struct guard_owner *owner, const char *file);
 
-/** The owner's list may have changed: instruct the guard anew, soon. */
+/** Schedule a rewrite of the guard's file. Call it when the owner's list may have changed. */
 void guard_review(struct guard *guard);
 
 /**
- * End, and free it while the loop runs out. NULL is legal.
- * @param stays The process goes on, as the agent ends.
+ * Stop a guard, which may be NULL. The event loop frees it later.
+ * @param stays Leave the process running, because the agent is exiting.
  */
 void guard_end(struct guard *guard, bool stays);
 

@@ -1,5 +1,5 @@
 /*
- * What the files of agent/readiness share. Core thread, where nothing else is said.
+ * Declarations that the files of agent/readiness share. Core thread, unless stated otherwise.
  */
 #ifndef NORIA_READINESS_INTERNAL_H
 #define NORIA_READINESS_INTERNAL_H
@@ -12,75 +12,80 @@
 #include "agent/transaction/transaction.h"
 #include "base/hash_table.h"
 
-/** A heartbeat is a message of one octet, which says whether another follows in a second. */
+/** A heartbeat is a one-byte message that says whether another one follows in a second. */
 enum { HEARTBEAT_LAST = '0', HEARTBEAT_MORE = '1' };
 
-/** Another member that is present. A question asks a member to assess anew, and has a number. */
+/** Another member that is present. A "question" is a numbered request to reassess readiness. */
 struct services_peer {
     struct group_member member;
-    json_t *report; /**< Its last one, or NULL. One reference. */
+    json_t *report; /**< The peer's last report, or NULL. Holds one reference. */
     bool hangs;
-    bool beats;            /**< It has promised a further heartbeat. */
-    unsigned silent_ticks; /**< Since its last message. */
-    json_int_t asked;      /**< Its last question. */
-    json_int_t answering;  /**< The one that the assessment under way answers. */
-    json_int_t answered;   /**< The one that the last assessment has answered. */
+    bool beats;            /**< The peer has promised another heartbeat. */
+    unsigned silent_ticks; /**< Ticks since the peer's last message. */
+    json_int_t asked;      /**< The number of the peer's last question. */
+    json_int_t answering;  /**< The peer's question that the running assessment will answer. */
+    json_int_t answered;   /**< The peer's question that the last assessment has answered. */
 };
 
-/** The assessments on the helper thread (schedule.c). */
+/** The state of the assessments, which run on a helper thread (schedule.c). */
 struct services_assessor {
     uv_timer_t timer;
     uv_work_t work;
     bool working;
-    bool wanted;   /**< Somebody reads the results, also outside a group. */
-    bool review;   /**< The result may be outdated. */
-    bool urgent;   /**< Somebody waits for the next one. */
-    int64_t ended; /**< The last one, by milliseconds_now(); 0: there has been none. */
-    json_int_t answering, answered; /**< This node's own questions, as of a peer. */
-    uv_mutex_t running;             /**< Held during an assessment; guards `stopped`. */
+    bool wanted; /**< Somebody reads the results, so assess even outside a group. */
+    bool review; /**< The result may be outdated. */
+    bool urgent; /**< Somebody is waiting for the next assessment. */
+    /** When the last assessment ended, by milliseconds_now(), or 0 if there was none. */
+    int64_t ended;
+    /** As in struct services_peer, but for this node's own questions. */
+    json_int_t answering, answered;
+    uv_mutex_t running; /**< Held during an assessment; guards `stopped`. */
     bool stopped;
-    /* The helper thread's while it works: */
-    json_t *result; /**< Of assess_services(). One reference. */
-    bool differs;   /**< From the one before. */
+    /* The helper thread owns these fields while it works: */
+    json_t *result; /**< The result of assess_services(). Holds one reference. */
+    bool differs;   /**< The result differs from the previous one. */
     bool settling;
-    int64_t cost_ms; /**< Processor time. */
+    int64_t cost_ms; /**< The processor time that the assessment took. */
 };
 
-/** The part. */
+/** The whole state of agent/readiness. */
 struct services {
     struct agent *agent;
-    uv_mutex_t lock; /**< For readers on other threads: guards `reports`, and all JSON here. */
-    json_t *own;     /**< This node's report. One reference. */
+    /** Guards `reports` and all JSON values here, for readers on other threads. */
+    uv_mutex_t lock;
+    json_t *own;            /**< This node's report. Holds one reference. */
     struct reports reports; /**< Borrows `own` and the peers' reports. */
     struct services_peer peers[GROUP_MEMBERS_MAX];
     size_t peer_count;
     uint32_t self;    /**< 0: the node is in no group. */
-    json_int_t asked; /**< This node's last question. */
+    json_int_t asked; /**< The number of this node's last question (request to reassess). */
 
     struct services_assessor assessor;
     struct transactions_follower commits;
     struct rename_follower renames;
-    struct services_waiter *waiters; /**< Of readiness_refresh(), the oldest first. */
+    struct services_waiter *waiters; /**< The pending calls of readiness_refresh(), oldest first. */
     struct hash_table gates[SERVICE_KINDS];
 
-    uv_timer_t tick;     /**< Each second, in a group (beacon.c). */
-    int64_t ticked;      /**< By milliseconds_now(). */
-    unsigned heartbeats; /**< That are still to be sent. */
+    uv_timer_t tick;     /**< Fires every second while the node is in a group (beacon.c). */
+    int64_t ticked;      /**< The time of the last tick, by milliseconds_now(). */
+    unsigned heartbeats; /**< How many heartbeats are still to be sent. */
 
     struct readiness_follower *followers;
-    uv_timer_t news;     /**< Tells followers and members. */
-    int64_t news_due;    /**< When, by milliseconds_now(); 0: it does not run. */
-    int64_t quiet_until; /**< Not before then. */
-    bool unsent;         /**< The members lack a change of `own`. */
+    uv_timer_t news;     /**< The timer that notifies followers and other members of changes. */
+    int64_t news_due;    /**< When `news` fires, by milliseconds_now(), or 0 if it is stopped. */
+    int64_t quiet_until; /**< The earliest time at which `news` may fire again. */
+    bool unsent;         /**< A change of `own` has not been sent to the other members yet. */
     struct orders *orders;
-    struct order duty;       /**< Its kind is an enum duty. */
-    atomic_bool maintenance; /**< For other threads. */
-    unsigned holders;        /**< Handles and work on the loop; the last one frees the part. */
+    struct order duty; /**< This member's duty as an order, whose kind is an enum duty. */
+    /** Whether this member is in maintenance, for other threads to read. */
+    atomic_bool maintenance;
+    /** The number of open handles and pending jobs on the loop. The last one frees this struct. */
+    unsigned holders;
 };
 
 /* life.c */
 
-/** A holder is done. */
+/** Decrement services->holders, and free the services when it reaches 0. */
 void services_release(struct services *services);
 
 /* schedule.c */
@@ -88,13 +93,13 @@ void services_release(struct services *services);
 /** Set the timer of the next assessment. */
 void services_schedule(struct services *services);
 
-/** Call the followers, at the latest at a time by milliseconds_now(). */
+/** Schedule a call of the followers for no later than `due`, by milliseconds_now(). */
 void services_wake_at(struct services *services, int64_t due);
 
-/** This node's report has changed: tell followers and members. */
+/** Notify the followers and the other members that this node's report has changed. */
 void services_changed(struct services *services);
 
-/** Have all members assess anew. */
+/** Ask all members to reassess their readiness. */
 void services_ask(struct services *services);
 
 /* exchange.c */
@@ -102,26 +107,34 @@ void services_ask(struct services *services);
 /** Listen to RING_READINESS. */
 void services_exchange_open(struct services *services);
 
-/** Notice members whose agents hang, or answer again. */
+/** Update which peers' agents hang, and which respond again. */
 void services_check_peers(struct services *services);
 
-/** Send this node's report. */
+/** Send this node's report to the other members. */
 void services_send(struct services *services);
 
-/** Whether all members that report have answered a question of this node. */
+/**
+ * Whether all members that send reports have answered this node's question with the given number.
+ */
 bool services_have_answered(const struct services *services, json_int_t question);
 
 /* beacon.c */
 
-/** Start or stop the ticks, as the node enters or leaves a group, or the agent ends. */
+/**
+ * Start or stop the timer `tick`. Call it when the node joins or leaves a group, or the agent
+ * stops.
+ */
 void services_schedule_ticks(struct services *services);
 
-/** A guard runs: send heartbeats for the next seconds. @param services May be NULL. */
+/**
+ * Keep sending heartbeats for the next few seconds, because a guard is running. services may be
+ * NULL.
+ */
 void services_send_heartbeats(struct services *services);
 
 /* readiness.c */
 
-/** Free the gates of services that are gone. @param all Those of the others, too. */
+/** Free the gates of services that no longer exist, or all gates if `all` is true. */
 void services_drop_gates(struct services *services, bool all);
 
 /** Give a service its gate under its new name: for renames_follow(). @param arg The part. */
@@ -129,16 +142,16 @@ void services_renamed(void *arg, const struct rename *rename);
 
 /* maintenance.c */
 
-/** Read the stored duty. @return false for want of memory. */
+/** Load this member's stored duty. Return false if out of memory. */
 bool services_duty_open(struct services *services);
 
-/** The rpcs. */
+/** The rpcs begin-maintenance and end-maintenance. */
 void services_begin_maintenance(struct backend *backend, struct backend_call *call);
 void services_end_maintenance(struct backend *backend, struct backend_call *call);
 
 /* state.c */
 
-/** The operational() of the part. Any thread. */
+/** The callback operational() of readiness_backend. Any thread. */
 enum outcome services_operational(struct backend *backend, const struct state_request *request,
                                   struct error *err);
 

@@ -6,7 +6,7 @@
 enum { NO_STANDBY, STANDBY_LATE, FAILING, STRANDED, MAINTENANCE };
 
 static const struct condition_kind kinds[] = {
-    /* Members notice a fault that they share at different times. */
+    /* The delays allow for members that notice a shared fault at different times. */
     [NO_STANDBY] = {"noria-device-group:group-no-standby", "no standby", .severity = ALARM_WARNING,
                     .alarm = true, .delay = 10, .wait = WAIT_HIDDEN},
     [STANDBY_LATE] = {"standby-late", "no standby", .severity = ALARM_WARNING, .delay = 120,
@@ -21,10 +21,10 @@ static const struct condition_kind kinds[] = {
 
 const struct condition_table readiness_conditions = CONDITION_TABLE(kinds);
 
-/* One fault may keep a member from thousands of services. So many get a condition. */
+/* The most services that get a condition of each kind. One fault may affect thousands. */
 #define NAMED_MAX 12
 
-/* One walk through the services. */
+/* The state of one pass over all services. */
 struct survey {
     const struct reports *reports;
     struct judgement *judgement;
@@ -62,7 +62,10 @@ static void survey_gateway(struct survey *survey, enum service_kind kind, const 
     }
 }
 
-/* A fault that all members have is in their own statuses, and an order is no fault. */
+/*
+ * Report a service that has no ready standby, or that an unready member serves. A fault that all
+ * members have is skipped, since their own statuses show it. An order is not a fault.
+ */
 static void survey_service(void *arg, enum service_kind kind, const char *name)
 {
     struct survey *survey = arg;
@@ -92,7 +95,10 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
         add_for_service(survey, FAILING, kind, name, failing);
 }
 
-/* Instances and directors have the conditions of a hand-over. */
+/*
+ * Report a member that is in maintenance. A hand-over is reported on the VRRP instances and
+ * directors instead.
+ */
 static void judge_duty(const struct reporter *member, struct judgement *judgement)
 {
     const char *owner = "", *reason = "";

@@ -72,7 +72,7 @@ void readiness_stop(struct agent *agent)
     uv_close((uv_handle_t *)&services->assessor.timer, on_closed);
 }
 
-/* The part. */
+/* The backend's callbacks. */
 
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)

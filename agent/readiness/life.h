@@ -1,21 +1,23 @@
 /*
- * The start and the end of agent/readiness. Core thread.
+ * Starts and stops agent/readiness. Core thread.
  */
 #ifndef NORIA_READINESS_LIFE_H
 #define NORIA_READINESS_LIFE_H
 
 #include "agent/core/agent.h"
 
-/** Its part of the agent, which starts after that of the group. */
+/** The backend of agent/readiness. It starts after the group's backend. */
 extern const struct backend_ops readiness_backend;
 
-/** Read the stored maintenance, and set agent->services. Before the backends start. */
+/**
+ * Load the stored maintenance state, and set agent->services. Call it before the backends start.
+ */
 enum outcome readiness_start(struct agent *agent, struct error *err);
 
-/** Wait for an assessment under way, and begin no other. Before the backends stop. */
+/** Wait for a running assessment, and start no more. Call it before the backends stop. */
 void readiness_end_assessments(struct agent *agent);
 
-/** End, after the backends have stopped. */
+/** Shut agent/readiness down. Call it after the backends have stopped. */
 void readiness_stop(struct agent *agent);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * The duty of this member: a stored order whose one target is the member.
+ * This member's duty: in service, handed over or in maintenance. It is stored as an order whose
+ * only target is the member.
  */
 #include <stdio.h>
 #include <string.h>
@@ -23,7 +24,7 @@ static bool hold(void *arg, const char *target, const struct order *order, enum 
                    order->reason);
     services->duty = *order;
     atomic_store(&services->maintenance, order->kind == DUTY_MAINTENANCE);
-    if (order->kind != DUTY_IN_SERVICE) /* earlier overrides and yields end */
+    if (order->kind != DUTY_IN_SERVICE) /* forget earlier overrides and yields */
         services_drop_gates(services, true);
     uv_mutex_lock(&services->lock);
     json_object_set_new(services->own, "duty", json_integer(order->kind));
@@ -81,7 +82,7 @@ void readiness_end_hand_over(struct agent *agent)
 
 /* The rpcs. */
 
-/* One call, while its services are checked. */
+/* The state of one rpc call while the services that it would move are checked. */
 struct move {
     struct backend_call *call;
     struct agent *agent;
@@ -93,7 +94,9 @@ static void answer(void *arg)
     call_done(arg, DONE);
 }
 
-/* The reply waits until engines and members have seen the new duty. */
+/*
+ * Called when the new duty is stored. The reply waits until engines and other members have seen it.
+ */
 static void on_stored(void *arg, enum outcome outcome, struct error *err)
 {
     struct backend_call *call = arg;
@@ -166,7 +169,10 @@ static void check_taking(void *arg, enum service_kind kind, const char *name)
         move->outcome = readiness_check_taking(move->agent, kind, name, false, &move->call->error);
 }
 
-/* The end of a maintenance makes the member primary of no volume. */
+/*
+ * Finish end-maintenance. Volumes are not checked, since ending maintenance makes the member
+ * primary of none.
+ */
 static void end_when_assessed(void *arg)
 {
     struct backend_call *call = arg;

@@ -9,11 +9,14 @@
 
 #include "agent/readiness/readiness.h"
 
-/** Set this node's note on a service. @param note 0 removes it. */
+/** Set this node's note on a service. The value 0 removes the note. */
 void readiness_set_note(struct agent *agent, enum service_kind kind, const char *name,
                         unsigned note);
 
-/** Another member's note on a service. @return 0 also if the member is away, or tells nothing. */
+/**
+ * Return another member's note on a service. It is 0 if there is none, or if the member is away or
+ * sends no report.
+ */
 unsigned readiness_member_note(const struct agent *agent, const char *member,
                                enum service_kind kind, const char *name);
 

@@ -1,5 +1,5 @@
 /*
- * What backends ask and say.
+ * The functions with which backends query readiness and report what they serve.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -67,7 +67,7 @@ struct service_peers readiness_peers(struct agent *agent, enum service_kind kind
             reports_count_peers(&services->reports, kind, renamed->former);
         peers = former.ready_serving ? former : peers;
     }
-    /* An earlier version tells its roles in its summary. */
+    /* A peer with an earlier version sends no report, so take its roles from its group summary. */
     const bool has_role = agent->group && (kind == SERVICE_INSTANCE || kind == SERVICE_VOLUME);
     for (size_t i = 0; has_role && i < services->peer_count; i++)
         peers.serving +=
@@ -149,7 +149,10 @@ void services_drop_gates(struct services *services, bool all)
     }
 }
 
-/* An earlier version tells no readiness. Its status protects it from being preempted. */
+/*
+ * Count a peer with an earlier version as ready and serving if it is master and its status is good.
+ * It reports no readiness, and would otherwise be preempted.
+ */
 static void count_earlier_masters(const struct services *services, const char *instance,
                                   struct service_peers *peers)
 {
@@ -204,7 +207,10 @@ void readiness_override(struct agent *agent, enum service_kind kind, const char 
 
 /* Planned moves. */
 
-/* Such as a real server that is down for both: the move makes nothing worse. */
+/*
+ * Whether this node and an unready peer have the same fault, such as a real server that is down for
+ * both. A move then makes nothing worse.
+ */
 static bool share_fault(const struct service_state *own, const struct service_peers *peers)
 {
     return peers->reason && !strcmp(own->reason, peers->reason);
@@ -223,7 +229,7 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
     const bool shared = kind != SERVICE_VOLUME && share_fault(&own, &peers);
     if (!own.serves || peers.ready || (shared && !compared))
         return DONE;
-    if (shared) { /* its reason names the first fault, which is not the obstacle */
+    if (shared) { /* the peer's reason names the shared fault, which is not the obstacle */
         peers.reason =
             "Beside a fault of both members, it still learns or checks, or has another fault.";
         peers.not_ready = 0;
@@ -256,9 +262,12 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
     return REFUSED;
 }
 
-/* What backends say. */
+/* What backends report. */
 
-/* @param value Taken; NULL removes the key. */
+/*
+ * Set a key in an object of this node's report, and announce the change if there is one.
+ * @param value The function takes over the reference. NULL removes the key.
+ */
 static void put(struct services *services, json_t *object, const char *key, json_t *value)
 {
     const json_t *before = json_object_get(object, key);

@@ -1,13 +1,15 @@
 /*
- * Readiness: whether this node is fit for a service, and what the other members say of themselves.
+ * Readiness: whether this node is fit to serve a service, and what the other members report about
+ * themselves.
  *
- * The conditions decide it (condition_kind.readiness). A condition counts for the VRRP instance,
- * virtual server or replicated resource at or above its resource. That of a director counts for all
- * its virtual servers. An instance includes the virtual servers on its addresses, the volumes and
- * bound addresses that follow the instance, and the sync group.
+ * Conditions decide it (condition_kind.readiness). A condition counts for the VRRP instance,
+ * virtual server or replicated resource at or above the condition's path. A director's condition
+ * counts for all its virtual servers. A VRRP instance also inherits from the virtual servers on its
+ * addresses, from the volumes and bound addresses that follow it, and from its sync group.
  *
- * A helper thread assesses all services each second, and less often on a large node. The functions
- * here only look the last result up. Core thread. Without the part (unit tests), all is unknown.
+ * A helper thread assesses all services every second, or less often on a large node. The functions
+ * here only look up the last result. Core thread. If readiness has not been started, as in unit
+ * tests, everything is unknown.
  */
 #ifndef NORIA_READINESS_READINESS_H
 #define NORIA_READINESS_READINESS_H
@@ -18,116 +20,148 @@
 struct agent;
 struct order;
 
-/** How one node stands to one service. */
+/** One node's state for one service. */
 struct service_state {
     enum readiness readiness;
-    const char *reason; /**< A sentence; "" if it is ready. Valid in this turn of the loop. */
+    /**
+     * Why the node is not ready, as a sentence, or "". Valid during this pass of the event loop.
+     */
+    const char *reason;
     bool serves;
-    bool ordered; /**< An order or a maintenance is why it is not ready. */
+    bool ordered; /**< The node is not ready because of an order or maintenance. */
 };
 
-/** How the other members that are present stand to one service. */
+/** The states of the other present members for one service, as counts of members. */
 struct service_peers {
     unsigned serving;
     unsigned ready;
-    unsigned ready_serving; /**< Those that are both. */
-    unsigned unready;       /**< Not ready, or not yet. */
-    unsigned not_ready;     /**< Those of them that do not get ready by themselves. */
-    unsigned settling;      /**< They serve, and are not ready yet, as after a commit. */
-    unsigned gateways;      /**< They have the real servers' gateway, and are or get ready. */
-    unsigned away;          /**< Members that are not present. */
-    unsigned unknown;       /**< They tell nothing: an earlier version, or an agent that hangs. */
-    /** One that is unready, and why; else NULL. Valid in this turn of the loop. */
+    unsigned ready_serving; /**< Members that are ready and serve. */
+    unsigned unready;       /**< Members that are not ready, or not ready yet. */
+    unsigned not_ready;     /**< The unready members that will not become ready by themselves. */
+    unsigned settling;      /**< Members that serve but are not ready yet, as after a commit. */
+    /** Members that hold the real servers' gateway, and are ready or becoming ready. */
+    unsigned gateways;
+    unsigned away; /**< Members that are not present. */
+    /** Members that send no report, because they run an earlier version or their agent hangs. */
+    unsigned unknown;
+    /**
+     * The name of one unready member and its reason, or NULL. Valid during this pass of the event
+     * loop.
+     */
     const char *member, *reason;
 };
 
-/** This node's state. A service that is not assessed yet is NOT_YET; in maintenance, all are NOT.
+/**
+ * Return this node's state for a service. A service that has not been assessed yet is
+ * READINESS_NOT_YET. In maintenance, every service is READINESS_NOT.
  */
 struct service_state readiness_get(struct agent *agent, enum service_kind kind, const char *name);
 
-/** The other members' states. All is 0 outside a device group. */
+/** Count the other members' states for a service. All counts are 0 outside a device group. */
 struct service_peers readiness_peers(struct agent *agent, enum service_kind kind, const char *name);
 
 /** Whether this node is master of a VRRP instance that a virtual server's bound address follows. */
 bool readiness_has_gateway(const struct agent *agent, const char *server);
 
 /**
- * Whether this node may begin to serve an address or a route, or go on with it. Not for volumes.
+ * Whether this node may start or continue to serve an address or a route. Do not use it for
+ * volumes.
  *
- * In maintenance it may not; after a hand-over, only a bound address. Otherwise it may whenever no
- * other member is ready. Beside a ready member it begins only when it is ready itself. Other orders
- * are the caller's matter. Followers are called when the answer may differ.
- * @param yields The setting track-readiness: a node that has been not ready for some seconds
- *        stops serving. It then has to stay ready for a while, longer each time, before it returns.
+ * In maintenance, the node may serve nothing; after a hand-over, only a bound address. Otherwise it
+ * may serve whenever no other member is ready. If another member is ready, this node starts only
+ * once it is ready itself. The caller must check other orders. Followers are called when the answer
+ * may have changed.
+ * @param yields The setting track-readiness: a node that has been not ready for some seconds stops
+ *     serving. It must then stay ready for a while, longer each time, before it serves again.
  */
 bool readiness_allows(struct agent *agent, enum service_kind kind, const char *name, bool yields);
 
-/** On a person's word, let the node take a service. That holds until it serves or is ready. */
+/**
+ * Let this node take a service at an operator's request, even if it is not ready. The override
+ * lasts until the node serves or is ready.
+ */
 void readiness_override(struct agent *agent, enum service_kind kind, const char *name);
 
 /**
- * Check a planned move away from this node, after readiness_refresh().
- * @return REFUSED if it serves, and each other member that has the service says that it is unready.
- *         A fault that this node has, too, is no obstacle.
+ * Check a planned move of a service away from this node. Call readiness_refresh() first.
+ * @return REFUSED if this node serves and every other member that has the service reports that it
+ *     is unready. A fault that this node shares is no obstacle.
  */
 enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind, const char *name,
                                     struct error *err);
 
 /**
- * Check a planned move to this node, likewise. Its own orders do not count.
- * @param served Another node is known to serve, which need not be a member.
- * @return REFUSED if it is not ready, and another node may serve. NOT_YET passes: the node waits.
+ * Check a planned move of a service to this node. Call readiness_refresh() first. This node's own
+ * orders are ignored.
+ * @param served Another node, not necessarily a member, is known to serve.
+ * @return REFUSED if this node is not ready and another node may be serving. READINESS_NOT_YET is
+ *     accepted: the node then waits until it is ready.
  */
 enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind, const char *name,
                                     bool served, struct error *err);
 
-/** Say whether this node serves. standing_set() does that for instances and volumes. */
+/**
+ * Record whether this node serves a service. For VRRP instances and volumes, standing_set() calls
+ * this.
+ */
 void readiness_set_serving(struct agent *agent, enum service_kind kind, const char *name,
                            bool serves);
 
-/** Something has changed that backend_ops.judge reads: assess soon. Cheap. */
+/**
+ * Schedule an assessment soon. Call it when an input of backend_ops.judge has changed. The call is
+ * cheap.
+ */
 void readiness_review(struct agent *agent);
 
 /**
- * Have all members assess now, for an order that must not rely on an old result. Waits for some
+ * Make all members reassess now, for an order that must not rely on an old result. It waits a few
  * seconds at most.
- * @param done Called once, at once or from the loop, at the latest before the backends stop.
+ * @param done Called once, either at once or from the event loop, and at the latest before the
+ *     backends stop.
  */
 void readiness_refresh(struct agent *agent, void (*done)(void *arg), void *arg);
 
 /** Whether this member is in maintenance. It is known before the backends start. Any thread. */
 bool readiness_in_maintenance(const struct agent *agent);
 
-/** The maintenance or hand-over of this member. Borrowed; NULL: it is in service. */
+/**
+ * Return the order that has put this member into maintenance or handed its services over, or NULL
+ * if it is in service. The order is borrowed.
+ */
 const struct order *readiness_off_duty(const struct agent *agent);
 
-/** End a hand-over, as a person resumes a part of it. A maintenance stays. */
+/**
+ * End this member's hand-over, because an operator has resumed a part of it. Maintenance is not
+ * ended.
+ */
 void readiness_end_hand_over(struct agent *agent);
 
-/** Whether a member is in maintenance, by its last word. @param member May be this node. */
+/**
+ * Whether a member is in maintenance, according to its last report. The member may be this node.
+ */
 bool readiness_member_in_maintenance(struct agent *agent, const char *member);
 
-/** Whether a member has said that, or the opposite, since this agent's start. */
+/** Whether a member has reported its maintenance state since this agent started. */
 bool readiness_member_has_told(struct agent *agent, const char *member);
 
 /**
- * Say what an engine still has on this member, for the command that waits for a maintenance.
- * Services that the node serves are listed without this.
- * @param what As "2 jobs of Slurm". Copied. NULL: nothing remains.
+ * Record what an engine still runs on this member, for the command that waits until maintenance is
+ * reached. Services that the node serves are listed without this call.
+ * @param what A text such as "2 jobs of Slurm", which is copied. NULL means that nothing remains.
  */
 void readiness_set_remaining(struct agent *agent, const char *engine, const char *what);
 
-/** Who wants to know that readiness, serving or maintenance has changed on any member. */
+/** A subscriber to changes of readiness, serving or maintenance on any member. */
 struct readiness_follower {
-    void (*changed)(void *arg); /**< Called from the loop, once for many changes. */
+    void (*changed)(void *arg); /**< Called from the event loop. One call may cover many changes. */
     void *arg;
-    struct readiness_follower *next; /**< The part's. */
+    struct readiness_follower *next; /**< Private to agent/readiness. */
 };
 
-/** Be called from now on. @param follower Borrowed until unfollowed. */
+/** Subscribe a follower. It is borrowed until readiness_unfollow(). */
 void readiness_follow(struct agent *agent, struct readiness_follower *follower);
 
-/** Be called no more; legal for one that does not follow. */
+/** Unsubscribe a follower. It is harmless if the follower is not subscribed. */
 void readiness_unfollow(struct agent *agent, struct readiness_follower *follower);
 
 #endif

@@ -120,7 +120,10 @@ struct service_peers reports_count_peers(const struct reports *reports, enum ser
     return peers;
 }
 
-/* What is not ready yet keeps a member from beginning to serve, but not from going on. */
+/*
+ * Read a member's faults for a VRRP instance. What is only "not ready yet" keeps a member from
+ * starting to serve, but does not count if it already serves.
+ */
 static struct service_faults read_faults(const json_t *report, const char *instance, bool serves)
 {
     json_t *entry =

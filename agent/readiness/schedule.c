@@ -1,6 +1,6 @@
 /*
- * When services are assessed, and when followers and members learn of changes. Both cost as much as
- * the configuration is large, so each gets a bounded part of the processor's time.
+ * Schedules the assessments of services, and the notifications to followers and other members. The
+ * cost of both grows with the configuration, so each gets a bounded share of processor time.
  */
 #include <stdlib.h>
 #include <sys/param.h>
@@ -14,16 +14,19 @@
 #include "base/processor_time.h"
 #include "base/stall.h"
 
-/* The least pause between assessments: in general, while a service settles, and after a change. */
+/*
+ * The minimum pause between assessments: normally, while a service is not ready yet, and after a
+ * change.
+ */
 #define PERIOD_MS 1000
 #define SETTLING_MS 250
 #define REVIEW_MS 20
 
-/* A pause is so many times as long as the work before it: in general, and after a change. */
+/* A pause is this many times as long as the work before it: normally, and after a change. */
 #define IDLE_SHARE 100
 #define BUSY_SHARE 15
 
-/* readiness_refresh() waits so long at most. */
+/* The timeout of readiness_refresh(). */
 #define REFRESH_MS 3000
 
 /* A caller of readiness_refresh(). */
@@ -38,11 +41,11 @@ struct services_waiter {
 static void start_timer(uv_timer_t *timer, uv_timer_cb callback, int64_t due)
 {
     const int64_t wait = due - milliseconds_now();
-    /* With 0, libuv 1.44 may run a timer again and again without polling. */
+    /* With a timeout of 0, libuv 1.44 may run a timer again and again without polling for I/O. */
     uv_timer_start(timer, callback, (uint64_t)MAX(wait, 1), 0);
 }
 
-/* News. */
+/* Notifying followers and other members. */
 
 static void end_waits(struct services *services)
 {
@@ -66,7 +69,7 @@ static void on_news(uv_timer_t *timer)
     const int64_t began = processor_ms();
     services->news_due = 0;
     for (struct readiness_follower *next, *at = services->followers; at; at = next) {
-        next = at->next; /* it may unfollow */
+        next = at->next; /* the callback may unsubscribe this follower */
         at->changed(at->arg);
     }
     if (services->unsent)
@@ -107,7 +110,7 @@ static json_t *assess_node(struct agent *agent, bool *settling)
     return result;
 }
 
-/* Helper thread. For want of memory, the last result stays. */
+/* Run one assessment on the helper thread. If out of memory, the last result is kept. */
 static void assess(uv_work_t *work)
 {
     struct services *services = work->data;

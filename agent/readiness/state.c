@@ -1,5 +1,5 @@
 /*
- * The reports as operational state, beside that of the group.
+ * Adds the members' readiness reports to the operational state of the device group.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,15 +9,18 @@
 #include "agent/datastore/lookup.h"
 #include "agent/readiness/internal.h"
 
-/* Of each kind. Each look at the node reads the group, so its state stays small. */
+/*
+ * The most services listed per kind. Every status query reads the group's state, so it must stay
+ * small.
+ */
 #define LISTED_MAX 100
 
-/* One reading. */
+/* The context of one read of the state. */
 struct listing {
     struct state_writer writer;
     const struct reports *reports;
     struct lyd_node *status;
-    bool troubled; /* which services this pass lists */
+    bool troubled; /* this pass lists the services that are not redundant */
     size_t listed, omitted;
 };
 
@@ -103,7 +106,8 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
     struct lyd_node *service =
         state_write_row(writer, listing->status, "service", service_keys[kind], name);
     state_write(writer, service, "state", overall);
-    struct reports sorted = *listing->reports; /* so that all members show one order */
+    /* sorted by name, so that all members show the same order */
+    struct reports sorted = *listing->reports;
     qsort(sorted.members, sorted.count, sizeof(*sorted.members), compare_names);
     for (size_t i = 0; i < listing->reports->count; i++) {
         const struct reporter *member = &sorted.members[i];
@@ -140,7 +144,10 @@ static void add_status(struct listing *listing)
         state_write_number(&listing->writer, listing->status, "services-omitted", listing->omitted);
 }
 
-/* A member that reboots during its maintenance is still in it. */
+/*
+ * Show the last known duty of members that send no report. A member that reboots during maintenance
+ * is still in maintenance.
+ */
 static void add_last_duties(struct listing *listing, struct group *group)
 {
     CHILDREN(listing->status, "member", member)

@@ -1,5 +1,5 @@
 /*
- * The replica's part of the agent: it connects the protocol with the ring, the clock and the log.
+ * The replica's backend. It connects the replication protocol with the ring, the clock and the log.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +12,10 @@
 #include "agent/transaction/locks.h"
 #include "base/milliseconds.h"
 
-/* So long after its start a member may be waited for, until it has caught up. */
+/*
+ * For at most this long after the start, replica_may_be_stale() is true while the member has not
+ * caught up.
+ */
 #define STALE_MS 10000
 
 uint32_t replica_member(const struct replica *replica, const char *name)
@@ -83,11 +86,12 @@ bool replica_is_idle(const struct replica *replica)
     return !replica->run.active && !replica->waiting && !replica->membership.active;
 }
 
-/* The loop. */
+/* Work on the event loop. */
 
 /*
- * More than half of the members have each commit but those of 'commit --alone'. A member that is
- * held or in a conflict gains nothing by waiting.
+ * Whether this member has caught up. Being in sync with a majority is enough, since a majority has
+ * every commit except those of 'commit --alone'. A member that is held or in a conflict counts too,
+ * as it gains nothing by waiting.
  */
 static bool has_caught_up(const struct replica *replica)
 {
@@ -133,7 +137,10 @@ void replica_wake(struct replica *replica)
         uv_idle_start(&replica->soon, on_soon);
 }
 
-/* The protocol hears of the end of its own transaction with all that this has changed. */
+/*
+ * Pass this node's local state to the protocol. This is skipped during the protocol's own
+ * transaction, since its end reports the new state.
+ */
 static void note_local(void *arg)
 {
     struct replica *replica = arg;
@@ -159,7 +166,7 @@ static void on_unlock(void *arg)
 static void on_message(void *arg, uint32_t sender, const void *data, size_t size)
 {
     struct replica *replica = arg;
-    /* An agent that ends begins nothing new: the others will see it leave. */
+    /* An agent that is shutting down starts nothing new. The others will see it leave. */
     if (!replica->started || (replica->agent->ending && replica_is_idle(replica)))
         return;
     protocol_receive(replica->protocol, sender, data, size);
@@ -188,7 +195,7 @@ static void on_members(void *arg, const uint32_t *present, size_t count)
     replica_follow_members(arg);
 }
 
-/* The host. */
+/* The callbacks of struct protocol_host. */
 
 static bool send_message(void *arg, const char *data, size_t size)
 {

@@ -1,5 +1,6 @@
 /*
- * What the origin of a commit can judge for all members without asking them.
+ * The checks that the member where a commit originates can make for all members, without querying
+ * them.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -7,7 +8,10 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/internal.h"
 
-/* Why several members cannot have an entry as a snapshot gives it to them; or NULL. */
+/*
+ * Return the reason why only one member may have an entry, if the snapshot gives it to several.
+ * Otherwise return NULL.
+ */
 static const char *find_rivalry(const struct replica *replica, const struct snapshot *snapshot,
                                 const struct entry *like)
 {
@@ -78,7 +82,10 @@ static bool is_placement(const struct entry *entry)
     return !strcmp(entry->unit->path, PLACEMENTS);
 }
 
-/* Whether a placement names a member, or the list of nodes of another entry does. */
+/*
+ * Whether an entry applies to at least one member, by its list of nodes or, for a placement, by the
+ * members it names.
+ */
 static bool is_for_a_member(const struct replica *replica, const struct snapshot *snapshot,
                             const struct entry *entry)
 {
@@ -93,7 +100,10 @@ static bool is_for_a_member(const struct replica *replica, const struct snapshot
     return false;
 }
 
-/* Names that are mistyped would keep an entry from all engines, without a word. */
+/*
+ * Refuse an entry that applies to no member. A mistyped name would otherwise silently keep it from
+ * all engines.
+ */
 static enum outcome check_nodes(const struct replica *replica, const struct change_set *changes,
                                 const struct change *change, struct error *err)
 {
@@ -119,7 +129,10 @@ static enum outcome check_nodes(const struct replica *replica, const struct chan
     return REFUSED;
 }
 
-/* A row travels, so it would change another member's local entry. */
+/*
+ * Refuse a new per-member row that names a local entry. Rows are replicated, so it would change
+ * another member's local entry.
+ */
 static enum outcome check_row(const struct replica *replica, const struct change_set *changes,
                               const struct change *change, struct error *err)
 {

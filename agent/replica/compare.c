@@ -9,7 +9,7 @@
 
 struct comparison {
     struct differences *found;
-    struct lyd_node *trees[2]; /* of the sides, with defaults */
+    struct lyd_node *trees[2]; /* each side's tree, including defaults */
     bool failed;
 };
 
@@ -18,7 +18,10 @@ static enum side who_changed(bool ours, bool theirs)
     return ours == theirs ? SIDE_BOTH : ours ? SIDE_OURS : SIDE_THEIRS;
 }
 
-/* The values or keys of a node, which may be NULL, and of its later instances. */
+/*
+ * Join the values or keys of a node and its later instances into one string, to be freed. The node
+ * may be NULL.
+ */
 static char *list_instances(const struct lyd_node *first, bool *failed)
 {
     struct text text = {0};
@@ -42,7 +45,10 @@ static char *path_of(const struct lyd_node *node, bool order)
     return lyd_path(node, order ? LYD_PATH_STD_NO_LAST_PRED : LYD_PATH_STD, NULL, 0);
 }
 
-/* @return To be freed; NULL if the side lacks the node, and has no default for it. */
+/*
+ * Return one side's value as it is shown, to be freed. Return NULL if the side has neither the node
+ * nor a default for it.
+ */
 static char *shown_value(struct comparison *comparison, const struct merge_part *part,
                          enum side side, const char *path)
 {
@@ -80,7 +86,10 @@ static bool note_part(void *arg, const struct merge_part *part)
 {
     struct comparison *comparison = arg;
     const struct lyd_node *node = part->ours ? part->ours : part->theirs;
-    /* A member value of a leaf does not depend on the shared value. */
+    /*
+     * A leaf needs no path for its member rows, since a member's own value does not depend on the
+     * shared value.
+     */
     const bool has_rows = !part->order && node->schema->nodetype != LYS_LEAF;
     char *head = path_of(part->head, part->order), *path = path_of(node, false);
     if (head && path &&

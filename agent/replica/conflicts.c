@@ -1,5 +1,6 @@
 /*
- * The conflicts of a merge as state of noria-group-sync, and as a request names them.
+ * Shows the conflicts of a merge as state of noria-group-sync, and resolves those that a request
+ * names.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,10 +26,10 @@ void replica_conflicts_write(const struct open_conflicts *open, struct text *out
         conflicts_write_details(out, open->conflicts, true);
 }
 
-/* State, on the readers' threads. */
+/* Building the state. This runs on the readers' threads. */
 
 struct state_builder {
-    const char *members[SIDE_BOTH + 1]; /* by side; the last is NULL */
+    const char *members[SIDE_BOTH + 1]; /* a member's name for each side; NULL for SIDE_BOTH */
     enum outcome outcome;
     struct error *err;
 };
@@ -60,7 +61,10 @@ static struct lyd_node *add_instance(struct state_builder *builder, struct lyd_n
     return instance;
 }
 
-/* @param notes Of the sides, or NULL. */
+/*
+ * Add a setting with both sides' values to a list.
+ * @param notes Each side's text for the leaf changed-by, or NULL.
+ */
 static struct lyd_node *add_setting(struct state_builder *builder, struct lyd_node *parent,
                                     const char *list, size_t place,
                                     const struct shown_setting *setting, char *const *notes)
@@ -73,7 +77,10 @@ static struct lyd_node *add_setting(struct state_builder *builder, struct lyd_no
     add_path(builder, node, target ? "row" : "path", setting->path, strlen(setting->path));
     if (target)
         add_path(builder, node, "path", target, length);
-    /* Either side may have found the conflicts. The sides are shown in the order of their names. */
+    /*
+     * Show the sides in the order of their names, so the result does not depend on which side found
+     * the conflicts.
+     */
     const size_t first = strcmp(builder->members[SIDE_OURS], builder->members[SIDE_THEIRS]) > 0;
     for (size_t i = 0; i < 2; i++) {
         struct lyd_node *side = add_instance(builder, node, "side", builder->members[i ^ first]);
@@ -129,9 +136,9 @@ enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *
     return builder.outcome;
 }
 
-/* Decisions. */
+/* Resolving conflicts. */
 
-/* Whether the caller has read another list than the one that a decision would meet. */
+/* Whether the list of conflicts that the caller has read (its "edition") is outdated. */
 static bool has_other_list(const struct replica *replica, const struct lyd_node *request)
 {
     const char *edition = leaf_value(request, "edition");

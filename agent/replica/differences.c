@@ -1,5 +1,6 @@
 /*
- * How a node differs from the group at a join or a sync, and the rows that keep a joiner's values.
+ * Lists how a node's configuration differs from the group's at a join or a sync, and creates the
+ * member rows that keep a joining node's own values.
  */
 #include <stdarg.h>
 #include <stdio.h>
@@ -22,14 +23,14 @@ struct comparison {
     const struct snapshot *own, *group;
     enum group_take take;
     const char *there;  /* "in the group", or "on alpha" */
-    const char *result; /* for a value that cannot stay on both sides */
+    const char *result; /* the wording for what happens to a value that cannot stay on both sides */
     bool syncs;
-    struct entry **puts; /* one reference each */
+    struct entry **puts; /* the entries to add; holds one reference to each */
     size_t put_count, put_room;
     struct text *lines;
     size_t line_count;
-    bool follows; /* the joiner keeps no value of its own in this entry */
-    bool copied;  /* a node of the joiner's was put into the group's entry */
+    bool follows; /* the joining node keeps no value of its own in this entry */
+    bool copied;  /* a data node of the joining node was copied into the group's entry */
     bool failed;
 };
 
@@ -63,7 +64,7 @@ static void report(struct comparison *comparison, const struct lyd_node *node, c
     free(path);
 }
 
-/* @param entry Taken. */
+/* Add an entry to comparison->puts, and take over its reference. NULL counts as a failure. */
 static void put(struct comparison *comparison, struct entry *entry)
 {
     if (entry && array_grow(&comparison->puts, comparison->put_count, &comparison->put_room,
@@ -76,8 +77,8 @@ static void put(struct comparison *comparison, struct entry *entry)
 }
 
 /*
- * A row for a member.
- * @param only_if_placed Add the member to a placement that the group has, and make none.
+ * Create a member row for a data node: a member value or a placement, depending on list.
+ * @param only_if_placed Only add the member to a placement that the group has, and create none.
  */
 static void add_row(struct comparison *comparison, const char *member, const char *list,
                     const struct lyd_node *node, const char *value, bool only_if_placed)
@@ -113,7 +114,7 @@ static void add_row(struct comparison *comparison, const char *member, const cha
     free(path);
 }
 
-/* Whether a node is a secret, or has one in its path: no row may name it. */
+/* Whether a node is a secret or has a secret in its path. No member row may name such a node. */
 static bool is_secret(const struct lyd_node *node)
 {
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
@@ -125,7 +126,9 @@ static bool is_secret(const struct lyd_node *node)
     return secret;
 }
 
-/* An identity is shown without its module, as a person types it. */
+/*
+ * Return a leaf's value for display. An identity is shown without its module, as a user types it.
+ */
 static const char *shown_value(const struct lyd_node *leaf)
 {
     if (!leaf)
@@ -171,7 +174,10 @@ static void compare_group_only(struct comparison *comparison, const struct lyd_n
     free(path);
 }
 
-/* @return Whether the group gets the node. */
+/*
+ * Report a data node that only this member has. Return whether to add it to the group's
+ * configuration.
+ */
 static bool compare_own_only(struct comparison *comparison, const struct lyd_node *node,
                              bool placed)
 {
@@ -189,7 +195,10 @@ static bool compare_own_only(struct comparison *comparison, const struct lyd_nod
     return true;
 }
 
-/* @param theirs Gets copies of what only the joiner has. */
+/*
+ * Compare the children of two data nodes recursively.
+ * @param theirs The group's node. It receives copies of what only the joining node has.
+ */
 static void compare_children(struct comparison *comparison, const struct lyd_node *own,
                              struct lyd_node *theirs)
 {
@@ -265,7 +274,10 @@ static void add_word(struct words *words, const char *word)
     snprintf(words->text + length, sizeof(words->text) - length, "%s%s", length ? ", " : "", word);
 }
 
-/* @param[out] tree A copy of the entry with that node, to be freed. @return The node, or NULL. */
+/*
+ * Return the node at a path in a snapshot, or NULL.
+ * @param[out] tree Receives a copy of the entry that contains the node, to be freed.
+ */
 static struct lyd_node *find_node(const struct schema *schema, const struct snapshot *snapshot,
                                   const char *path, struct lyd_node **tree)
 {
@@ -278,7 +290,9 @@ static struct lyd_node *find_node(const struct schema *schema, const struct snap
                : NULL;
 }
 
-/* @param row May be NULL. */
+/*
+ * List in words the members that a node is placed on. row is its placement, or NULL if it has none.
+ */
 static struct words describe_placement(const struct schema *schema, const struct snapshot *side,
                                        const char *path, const struct entry *row)
 {
@@ -292,7 +306,10 @@ static struct words describe_placement(const struct schema *schema, const struct
     return words;
 }
 
-/* A row has an identity as text, with its module. @param row May be NULL. */
+/*
+ * Return a member value for display, without the module prefix that a row stores with an identity.
+ * row may be NULL.
+ */
 static const char *describe_value(const struct entry *row)
 {
     const char *value = row ? leaf_value(row->node, "value") : "the shared value";
@@ -303,7 +320,10 @@ static const char *describe_value(const struct entry *row)
     return *value ? value : "''";
 }
 
-/* The group's rows stay in a join, unless the node's configuration replaces them. */
+/*
+ * Report a member row that differs. A join keeps the group's rows and reports nothing, unless the
+ * node's configuration replaces the group's.
+ */
 static void compare_rows(struct comparison *comparison, const struct change *change)
 {
     const struct entry *any = change->after ? change->after : change->before;
@@ -322,7 +342,7 @@ static void compare_rows(struct comparison *comparison, const struct change *cha
                describe_value(change->after), comparison->there, comparison->result);
 }
 
-/* A user of only one side gains power over the other side. */
+/* Warn about a user that only one side has, since that user gains power over the other side. */
 static void report_user(struct comparison *comparison, const struct change *change)
 {
     const struct entry *user = change->before ? change->before : change->after;
@@ -358,7 +378,10 @@ static void compare_change(struct comparison *comparison, const struct change *c
         report_user(comparison, change);
 }
 
-/* An entry that the joiner has too stays on it, though the group has placed it on others. */
+/*
+ * Add the joining node to the group's placements of data that it has too, so that it keeps that
+ * data.
+ */
 static void join_placements(struct comparison *comparison, const struct snapshot *own)
 {
     const struct schema *schema = comparison->view->schema;
@@ -375,7 +398,7 @@ static void join_placements(struct comparison *comparison, const struct snapshot
     }
 }
 
-/* Whether the join makes the same row anew. */
+/* Whether the join creates an identical member row. */
 static bool is_made_anew(const struct comparison *comparison, const struct entry *row)
 {
     for (size_t i = 0; i < comparison->put_count; i++) {
@@ -387,8 +410,9 @@ static bool is_made_anew(const struct comparison *comparison, const struct entry
 }
 
 /*
- * Values from an earlier membership of this name. A node that replaces a dead one inherits them;
- * in entries that the node has already, they would change what it holds.
+ * Report the member values left from an earlier member of this name, and return those to delete. A
+ * node that replaces a dead one inherits them. But in entries that the node already has they would
+ * change its configuration, so there they are deleted.
  */
 static size_t find_old_values(struct comparison *comparison, const struct snapshot *own,
                               const struct entry ***rows)

@@ -18,7 +18,7 @@ char *entries_name(const struct entry *entry)
     return asprintf(&name, "%s%s", entry->unit->path, entry->key) < 0 ? NULL : name;
 }
 
-/* @param[out] failed Set for want of memory. */
+/* Return an entry's XML, or NULL if it has none. Set *failed if out of memory. */
 static const char *text_of(const struct entry *entry, bool *failed)
 {
     const char *text = entry ? entry_text(entry) : "";
@@ -59,7 +59,10 @@ void shared_changes_write(struct text *out, const struct shared_changes *changes
     }
 }
 
-/* The sum over the elements: libyang 3 sorts lists that libyang 2 leaves as they came. */
+/*
+ * Hash an entry as the sum of its elements' hashes, so that their order does not matter. libyang 3
+ * sorts lists that libyang 2 leaves in input order.
+ */
 static uint64_t digest_of(const char *name, const char *text)
 {
     const uint64_t prime = 0x100000001b3ULL;
@@ -109,7 +112,10 @@ static enum outcome fail_key(struct error *err)
     return fail_unknown("It reads the key of an entry in another way.", err);
 }
 
-/* The top-level container of a unit around some XML. @return To be freed; NULL: no memory. */
+/*
+ * Wrap XML in the top-level container of a unit. Return a string to be freed, or NULL if out of
+ * memory.
+ */
 static char *wrap(const struct unit *unit, const char *text)
 {
     char *xml = NULL;
@@ -119,7 +125,10 @@ static char *wrap(const struct unit *unit, const char *text)
                : xml;
 }
 
-/* @param[out] entry NULL for an entry of a list without a text. */
+/*
+ * Parse an entry's XML.
+ * @param[out] entry The new entry. It is NULL for a list entry if text is NULL.
+ */
 static enum outcome parse(const struct schema *schema, const struct unit *unit, const char *text,
                           const struct entry *previous, struct entry **entry, struct error *err)
 {
@@ -145,16 +154,16 @@ static enum outcome parse(const struct schema *schema, const struct unit *unit, 
 }
 
 struct edits {
-    struct entry **puts; /* one reference each */
+    struct entry **puts; /* the entries to add or replace; holds one reference to each */
     const struct entry **dels;
     size_t put_count, put_room, del_count, del_room;
     /* New entries of lists are made by one edit for each list, which is quick for many. */
-    struct text *texts;         /* by the rank of the unit */
-    struct entry_place *places; /* where they have to turn up */
+    struct text *texts;         /* the XML of the new entries, indexed by the unit's rank */
+    struct entry_place *places; /* where the new entries must appear, to check their keys */
     size_t place_count, place_room;
 };
 
-/* @param place Taken. */
+/* Queue a new list entry for creation. The function takes ownership of place.key. */
 static enum outcome add_new(struct edits *edits, struct entry_place place, const char *text,
                             struct error *err)
 {
@@ -206,7 +215,10 @@ static enum outcome add_edit(const struct effective_view *view, const struct sna
     return outcome;
 }
 
-/* @param[in,out] snapshot One reference. */
+/*
+ * Create the new entries of one list in a single edit.
+ * @param[in,out] snapshot Replaced by the edited snapshot. The caller holds one reference to it.
+ */
 static enum outcome create(const struct schema *schema, const struct unit *unit, const char *texts,
                            struct snapshot **snapshot, struct error *err)
 {
@@ -289,14 +301,14 @@ enum outcome entries_change(const struct effective_view *view, const struct snap
     return outcome;
 }
 
-/* The store. */
+/* The callbacks of struct entry_store. */
 
 static const char *store_text(void *arg, const char *name)
 {
     const struct entry_source *source = arg;
     const struct entry *entry =
         entry_at_path(source->view->schema, source->snapshot(source->arg), name);
-    bool failed = false; /* the digest has made each text before */
+    bool failed = false; /* ignored: computing the digest has already cached every text */
     return text_of(sharing_shared(source->view->sharing, entry), &failed);
 }
 

@@ -43,7 +43,10 @@ static void judge_conflicts(const struct open_conflicts *open, struct judgement 
     free(name);
 }
 
-/* The reason is all that a member tells, so its text decides the advice. */
+/*
+ * Report a held member. The advice is chosen by the text of the reason, since a member reports
+ * nothing else.
+ */
 static void judge_held(const struct replica_observation *seen, struct judgement *judgement)
 {
     const char *reason = seen->held_reason;

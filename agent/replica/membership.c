@@ -1,5 +1,5 @@
 /*
- * The beginning and the end of the replica: a group is founded, joined or left by one transaction.
+ * Founding, joining and leaving a device group. Each is one transaction.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -13,20 +13,26 @@
 #include "base/log.h"
 #include "base/memory.h"
 
-/* A founding or leaving that was refused, as beside a lock, is tried again after this time. */
+/*
+ * The retry interval for founding or leaving a group after a refusal, for example because of a
+ * lock.
+ */
 #define RETRY_MS 1000
 
-/* So long the work of a join's dry run is kept. A person who thinks longer has it done again. */
+/* How long the result of a join's dry run is cached. A join that comes later computes it again. */
 #define REHEARSAL_MS 30000
 
-/* At the start. */
+/* Functions for the agent's start. */
 
 bool replica_has_confirmed(struct journal *journal)
 {
     return delta_confirms(attachments_last(journal_attachments(journal)));
 }
 
-/* Entries of a snapshot, in an array that is to be freed. */
+/*
+ * Collect a snapshot's shared entries, or its member rows if sharing is NULL. Return their number.
+ * The caller frees the array.
+ */
 static size_t pick(const struct snapshot *snapshot, const struct sharing *sharing,
                    struct entry ***entries)
 {
@@ -120,7 +126,10 @@ static void finished(struct transaction_request *request, enum outcome outcome, 
     end_run(run, outcome, err);
 }
 
-/* @param target Taken; NULL for want of memory. */
+/*
+ * Validate the target snapshot, and make it the request's target.
+ * @param target The function takes over the reference. NULL means out of memory.
+ */
 static enum outcome validate(struct membership_run *run, struct snapshot *target, struct error *err)
 {
     const enum outcome outcome =
@@ -144,7 +153,10 @@ static void begin_run(struct replica *replica, enum membership_change change, co
                                      .user = origin ? origin->user : "-",
                                      .protocol = "group",
                                      .comment = comment,
-                                     /* No entry that goes with it may take data along. */
+                                     /*
+                                      * Entries that this transaction removes must not destroy any
+                                      * data.
+                                      */
                                      .rollback = ROLLBACK_EDITED,
                                      .gate = &run->gate,
                                      .finished = finished,
@@ -157,7 +169,8 @@ static void submit(struct membership_run *run, enum outcome outcome, struct erro
         outcome = fail_memory(err);
     if (outcome == DONE)
         outcome = confirmed_govern(&run->part, &run->request, err);
-    run->request.only_check = run->step && run->step->dry_run; /* the engines may refuse, too */
+    /* a dry run checks the engines too, since they may refuse */
+    run->request.only_check = run->step && run->step->dry_run;
     if (outcome == DONE)
         transactions_enqueue(run->replica->agent->transactions, &run->request);
     else
@@ -177,7 +190,10 @@ static void found(struct replica *replica)
     submit(run, DONE, &error);
 }
 
-/* What the engines hold, without rows. @return One reference; NULL for want of memory. */
+/*
+ * Return the configuration that this node's engines hold, without member rows. The caller gets a
+ * reference, or NULL if out of memory.
+ */
 static struct snapshot *held_by_engines(const struct replica *replica)
 {
     const struct snapshot *effective = replica->agent->running;
@@ -189,7 +205,7 @@ static struct snapshot *held_by_engines(const struct replica *replica)
     return held;
 }
 
-/* What the engines hold becomes the node's own configuration. */
+/* Leave the group. What this node's engines hold becomes its own configuration. */
 static void leave(struct replica *replica)
 {
     struct membership_run *run = &replica->membership;
@@ -245,14 +261,14 @@ static const struct snapshot *itself(void *snapshot)
     return snapshot;
 }
 
-/* The node's snapshot with the group's shared entries in place of its own. */
+/* Build the node's snapshot with the group's shared entries in place of its own. */
 static enum outcome take_package(const struct replica *replica, const struct package *package,
                                  struct snapshot *own, struct snapshot **group, struct error *err)
 {
     struct entry_source source = {replica->view, itself, own};
     const struct entry_store store = entries_store(&source);
     const struct version_log none = {0};
-    /* With an empty log, the node has changed nothing that the group lacks. */
+    /* Use an empty log, so that the node counts as having no changes that the group lacks. */
     struct reconciliation work = {.log = &none, .store = &store, .package = package};
     reconcile(&work);
     const enum outcome outcome =
@@ -263,7 +279,10 @@ static enum outcome take_package(const struct replica *replica, const struct pac
     return outcome;
 }
 
-/* The group's log, and a commit with the rows and the entries that the node brings. */
+/*
+ * Write the join's deltas: the group's log, plus a commit with the rows and entries that the node
+ * brings.
+ */
 static void write_deltas(struct replica *replica, const struct package *package,
                          const struct snapshot *group)
 {
@@ -279,7 +298,10 @@ static void write_deltas(struct replica *replica, const struct package *package,
     shared_changes_clear(&changes);
 }
 
-/* The others check that, too; a join that they would refuse must not leave the node half in. */
+/*
+ * Check the target against the backends' rules. The other members do so too, and their refusal
+ * would leave the node half joined.
+ */
 static enum outcome check_rules(const struct replica *replica, const struct snapshot *target,
                                 struct error *err)
 {
@@ -289,7 +311,9 @@ static enum outcome check_rules(const struct replica *replica, const struct snap
     return outcome;
 }
 
-/* A node without a group has rows after it has loaded or rolled back to a member's configuration.
+/*
+ * Return the configuration that the node joins with. Even outside a group it can have member rows,
+ * after loading or rolling back to a member's configuration.
  */
 static struct snapshot *joiner_configuration(const struct replica *replica, enum group_take take)
 {
@@ -299,7 +323,7 @@ static struct snapshot *joiner_configuration(const struct replica *replica, enum
                : snapshot_ref(running);
 }
 
-/* Fill the run's target and deltas, and the step's lines. */
+/* Plan a join: fill in the run's target and deltas, and the step's list of differences. */
 static enum outcome plan_entry(struct replica *replica, struct group_step *step, struct error *err)
 {
     struct membership_run *run = &replica->membership;
@@ -328,7 +352,7 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
                          error_message(&cause));
     if (outcome == DONE)
         write_deltas(replica, &package, group);
-    const char *orders = wire_string(&package.reader); /* earlier versions tell none */
+    const char *orders = wire_string(&package.reader); /* earlier versions send no orders */
     run->orders = strdup(orders ? orders : ORDERS_NONE);
     if (outcome == DONE && !run->orders)
         outcome = fail_memory(err);
@@ -372,7 +396,10 @@ static void keep_rehearsal(struct replica *replica, struct group_step *step)
         text_add(&rehearsal->lines, step->lines.data, step->lines.length);
 }
 
-/* @return false: there is none, or one of the two configurations has changed since. */
+/*
+ * Reuse the cached dry run for this join. Return false if there is none, or if the node's or the
+ * group's configuration has changed since.
+ */
 static bool take_rehearsal(struct replica *replica, struct group_step *step)
 {
     struct membership_run *run = &replica->membership;
@@ -408,7 +435,7 @@ static void enter(struct replica *replica, struct group_step *step)
     submit(&replica->membership, outcome, &error);
 }
 
-/* The steps. */
+/* The membership steps that agent/group requests. */
 
 static enum outcome refuse_busy(struct replica *replica, struct error *err)
 {

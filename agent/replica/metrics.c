@@ -1,5 +1,5 @@
 /*
- * Figures of the device group, as this member sees it. Any thread.
+ * Metrics of the device group, as this member sees it. Any thread.
  */
 #include "agent/core/metric.h"
 #include "agent/replica/internal.h"

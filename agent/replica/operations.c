@@ -1,6 +1,6 @@
 /*
- * The operations by which a person decides: resolve-conflicts and accept-changes. Each is answered
- * when its effect has come.
+ * The rpcs resolve-conflicts and accept-changes, which carry an operator's decisions. Each replies
+ * once the decision has taken effect.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -9,7 +9,7 @@
 #include "agent/replica/internal.h"
 #include "base/log.h"
 
-/* So long a call waits for its effect, in milliseconds. */
+/* How long a call waits for its decision to take effect, in milliseconds. */
 #define EFFECT_MS 30000
 
 static enum outcome refuse_busy(const struct replica *replica, struct error *err)
@@ -77,7 +77,11 @@ static void accept_changes(struct backend *backend, struct backend_call *call)
     protocol_retry(replica->protocol);
 }
 
-/* @param[out] reason Why the decision has left a member held, or NULL. */
+/*
+ * Whether the resolution of conflicts has taken effect on the members.
+ * @param[out] member, reason If the decision has left a member held, its name and the reason.
+ *     Otherwise reason stays NULL.
+ */
 static bool is_carried_out(const struct replica *replica, const char **member, const char **reason)
 {
     const uint64_t edition = protocol_conflicts(replica->protocol).edition;

@@ -1,6 +1,6 @@
 /*
- * What a join and a sync need of the shared orders, which are on a higher floor (agent/steering).
- * Core thread.
+ * The callbacks through which a join and a sync reach the shared orders. Those live in a higher
+ * layer (agent/steering), which this folder must not include. Core thread.
  */
 #ifndef NORIA_REPLICA_ORDERS_H
 #define NORIA_REPLICA_ORDERS_H
@@ -8,28 +8,36 @@
 #include "agent/core/agent.h"
 #include "base/text.h"
 
-/** What becomes of orders that differ from another member's. */
+/** What happens to orders that differ from another member's. */
 enum orders_rule {
-    ORDERS_UNITE,    /**< A join: the orders of both sides hold on all members. */
-    ORDERS_DROP_OWN, /**< A join: this node's orders end, and the ring brings the group's. */
-    ORDERS_REPLACE,  /**< A sync: the other member's orders replace this node's. */
+    ORDERS_UNITE, /**< For a join: the orders of both sides apply on all members. */
+    /** For a join: this node's orders end, and the group's arrive over the ring. */
+    ORDERS_DROP_OWN,
+    ORDERS_REPLACE, /**< For a sync: the other member's orders replace this node's. */
 };
 
-/** The list of a member without orders. */
+/** The serialised form of an empty list of orders. */
 #define ORDERS_NONE "[]"
 
-/** The shared orders. */
+/** The callbacks for the shared orders. */
 struct replica_orders {
-    /** This node's orders, for another member. @return To be freed; NULL for want of memory. */
+    /**
+     * Serialise this node's orders for another member. Return a string to be freed, or NULL if out
+     * of memory.
+     */
     char *(*list)(struct agent *agent);
     /** Add a line for each order that differs from another member's list. */
     void (*compare)(struct agent *agent, const char *list, enum orders_rule rule,
                     struct text *lines);
-    /** Do what those lines say. */
+    /** Make the changes that compare() describes. */
     void (*take)(struct agent *agent, const char *list, enum orders_rule rule, const char *user);
 };
 
-/** Make the orders known. @param replica May be NULL. @param orders Borrowed; NULL: they end. */
+/**
+ * Register the callbacks for the shared orders.
+ * @param replica May be NULL.
+ * @param orders Borrowed. NULL unregisters the callbacks.
+ */
 void replica_set_orders(struct replica *replica, const struct replica_orders *orders);
 
 #endif

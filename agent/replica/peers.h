@@ -1,6 +1,5 @@
 /*
- * What a backend may ask about the other members of a device group.
- * Core thread.
+ * Queries with which a backend learns about the other members of a device group. Core thread.
  */
 #ifndef NORIA_REPLICA_PEERS_H
 #define NORIA_REPLICA_PEERS_H
@@ -11,26 +10,33 @@
 bool replica_in_group(const struct agent *agent);
 
 /**
- * Whether the agent has just started, and may lack commits of the group. That ends when it has
- * caught up, and after ten seconds whatever happens to the ring.
+ * Whether the agent has just started and may still lack commits of the group. This ends when it has
+ * caught up, and at the latest after ten seconds.
  */
 bool replica_may_be_stale(const struct agent *agent);
 
-/** Whether the transaction is a catch-up or a merge: other members have had its changes. */
+/**
+ * Whether the current transaction is a catch-up or a merge, so other members already have its
+ * changes.
+ */
 bool replica_catches_up(const struct agent *agent);
 
 /**
- * Whether a node is a member that gets the transaction, too, or has had its changes. For one that
- * does not go through the group, such as a validation: whether the member is present.
+ * Whether a node is a member that also gets the current transaction, or already has its changes.
+ * For a transaction that does not go through the group, such as a validation, return whether the
+ * member is present.
  */
 bool replica_reaches(const struct agent *agent, const char *node);
 
-/** Whether the group has given the transaction up, so that a step need not wait any longer. */
+/**
+ * Whether the group has abandoned the current transaction, so that a step need not wait any longer.
+ */
 bool replica_has_given_up(const struct agent *agent);
 
 /**
- * The running datastore that the transaction leads to, with all members' values and entries.
- * @return Borrowed for the step; NULL if the transaction does not go through the group.
+ * Return the running datastore that the current transaction leads to, with all members' values and
+ * entries. It is borrowed for the step. Return NULL if the transaction does not go through the
+ * group.
  */
 const struct snapshot *replica_target(const struct agent *agent);
 

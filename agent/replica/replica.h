@@ -1,7 +1,7 @@
 /*
- * The replica: this member's copy of a device group's configuration (README.md).
+ * The replica is this member's copy of a device group's configuration (README.md).
  *
- * It takes each commit that touches shared entries through the protocol, runs the commits of other
+ * It passes each commit that touches shared entries through the protocol, runs the commits of other
  * members as transactions, and catches up. Without a group it does nothing. Core thread.
  */
 #ifndef NORIA_REPLICA_REPLICA_H
@@ -9,24 +9,28 @@
 
 #include "agent/core/agent.h"
 
-/** Its part of the agent, which starts after that of the group. */
+/** The replica's backend. It starts after the group's backend. */
 extern const struct backend_ops replica_backend;
 
-/** Read the log from the journal; set agent->replica and agent->running. Before backends start. */
+/**
+ * Load the version log from the journal, and set agent->replica and agent->running. Call it before
+ * the backends start.
+ */
 enum outcome replica_load(struct agent *agent, struct error *err);
 
-/** Free it, when the loop has run out; NULL is legal. */
+/** Free the replica, which may be NULL. Call it after the event loop has ended. */
 void replica_free(struct replica *replica);
 
 /** Whether no commit is on its way through the group. */
 bool replica_is_idle(const struct replica *replica);
 
-/** Whether the last commit of a journal that was loaded is a group's confirmation. Any thread. */
+/** Whether the last commit in a loaded journal confirms a group's confirmed commit. Any thread. */
 bool replica_has_confirmed(struct journal *journal);
 
 /**
- * On a member of a group, put the shared entries of running in place of those of another snapshot.
- * @param[in,out] other One reference. Any thread.
+ * On a member of a group, replace the shared entries of another snapshot with those of running. Any
+ * thread.
+ * @param[in,out] other Replaced by the result. The caller holds one reference to it.
  */
 enum outcome replica_keep_shared(const struct schema *schema, struct journal *journal,
                                  const struct snapshot *running, struct snapshot **other,

@@ -1,6 +1,6 @@
 /*
- * The requests of this member's clients that concern the group: they wait here, one has the
- * protocol at a time, and each is answered when all members have come to an end with it.
+ * Queues the requests of this member's clients that concern the group. The protocol handles one at
+ * a time. Each gets its reply when all members have finished with it.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,7 +22,10 @@ static enum outcome name_members(const struct replica *replica, const struct com
     return DONE;
 }
 
-/* @param[out] concerns Whether the other members take part. */
+/*
+ * Check a request, and fill in what to ask of the protocol.
+ * @param[out] concerns Whether the other members must take part.
+ */
 static enum outcome judge(const struct replica *replica, const struct transaction_request *request,
                           struct protocol_request *wish, bool *concerns, struct error *err)
 {
@@ -35,8 +38,9 @@ static enum outcome judge(const struct replica *replica, const struct transactio
     shared_changes_clear(&changes);
     wish->kind = part->terms && part->terms->confirmed ? ROUND_CONFIRMED_COMMIT : ROUND_COMMIT;
     wish->kind = part->locks ? ROUND_LOCK : wish->kind;
-    /* A lock beside one's own unconfirmed commit has nothing to wait for: all refuse others
-     * already.
+    /*
+     * A lock needs no round while a confirmed commit is pending, since all members already refuse
+     * other commits.
      */
     *concerns = shared || (part->locks && !pending) || (part->terms && replica->shared_unconfirmed);
     if (!found)
@@ -75,7 +79,7 @@ static void count_commit(struct replica *replica, const struct waiting_request *
     uv_mutex_unlock(&shown->lock);
 }
 
-/* The message names the member that has refused. */
+/* Log a commit that the group has refused. The error's message names the member that refused. */
 static void log_refusal(const struct replica *replica, const struct transaction_request *request,
                         const struct error *error)
 {
@@ -84,7 +88,10 @@ static void log_refusal(const struct replica *replica, const struct transaction_
                error_message(error));
 }
 
-/* A validation asks no other member's engines. @return Whether it has ended with an error. */
+/*
+ * Check a validation request for all members, without querying their engines. Return true if it has
+ * been finished with an error.
+ */
 static bool refuse_check(struct replica *replica, struct transaction_request *request)
 {
     struct error error = {0};
@@ -102,7 +109,10 @@ bool replica_requests_take(void *arg, struct transaction_request *request)
     struct protocol_request wish = {0};
     struct error error = {0};
     bool concerns = false;
-    /* Each member takes an unconfirmed commit back by itself: it may be what has cut them apart. */
+    /*
+     * Each member rolls an unconfirmed commit back by itself, since that commit may be what has
+     * disconnected the members.
+     */
     if (!replica_has_group(replica) || request->rollback == ROLLBACK_TRIAL)
         return false;
     if (request->only_check)

@@ -1,6 +1,6 @@
 /*
- * The transactions that the protocol runs: a client's of this member, or a job with the changes of
- * others. The protocol says what comes next, and the loop's next turn does it.
+ * Runs the protocol's transactions: a local client's, or a job with the changes of other members.
+ * The protocol requests the next step, and the next pass of the event loop carries it out.
  */
 #include <stdio.h>
 #include <string.h>
@@ -15,7 +15,7 @@ bool replica_run_catches_up(const struct run *run)
     return run->job && run->kind == ROUND_CATCH_UP && !run->job->only_check;
 }
 
-/* The end. */
+/* Ending a transaction. */
 
 static void note_catch_up(struct shown_state *shown, const struct protocol_job *job)
 {
@@ -56,7 +56,7 @@ static void finished(struct transaction_request *request, enum outcome outcome, 
                      struct error *err)
 {
     struct run *run = (struct run *)request->gate;
-    /* A local commit has come first: the job's target is made anew on top of it. */
+    /* A local commit has come first, so rebuild the job's target on top of it. */
     if (stale && run->job && !run->transaction) {
         run->next = NEXT_BEGIN;
         replica_wake(run->replica);
@@ -67,7 +67,7 @@ static void finished(struct transaction_request *request, enum outcome outcome, 
     }
 }
 
-/* The gate. */
+/* The callbacks of the transaction's gate, which pauses it between its phases. */
 
 static void write_terms(struct text *out, const struct transaction_request *request)
 {
@@ -97,7 +97,10 @@ static void read_terms(struct run *run)
 
 static void host_describe(void *arg, struct text *out, enum delta_kind kind, struct commit_id id);
 
-/* A vote is a promise, so the journal has to have room first. A checkpoint is the largest delta. */
+/*
+ * Reserve room in the journal before voting, since a vote is a promise to store. The size is that
+ * of a checkpoint, the largest kind of delta.
+ */
 static void reserve(struct run *run)
 {
     struct text delta = {0};
@@ -151,9 +154,9 @@ static void applied(struct transaction_gate *gate)
     replica_wake(replica);
 }
 
-/* The beginning. */
+/* Starting a transaction. */
 
-/* Helper thread. */
+/* Build and validate the job's target snapshot. Runs on a helper thread. */
 static void make_target(uv_work_t *work)
 {
     struct run *run = work->data;
@@ -257,7 +260,7 @@ void replica_run_advance(struct replica *replica)
         transaction_abandon(run->transaction);
 }
 
-/* The host. */
+/* The callbacks of struct protocol_host. */
 
 static void host_begin(void *arg, const struct protocol_job *job)
 {

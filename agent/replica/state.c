@@ -1,6 +1,6 @@
 /*
- * How the members stand, for people: conditions, the state of noria-group-sync, and the group's
- * view.
+ * Publishes the members' sync states for operators: as conditions, as the state of
+ * noria-group-sync, and to agent/group.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,7 +15,9 @@ struct obstacle {
     char text[256];
 };
 
-/* What keeps members from catching up, and how it ends; "": nothing does. */
+/*
+ * Describe what keeps members from catching up, and how to end it. The text is "" if nothing does.
+ */
 static struct obstacle find_obstacle(const struct replica *replica)
 {
     struct obstacle obstacle = {""};
@@ -43,7 +45,10 @@ static struct obstacle find_obstacle(const struct replica *replica)
     return obstacle;
 }
 
-/* @param[out] seen Gets a held member. @return How many members are in sync. */
+/*
+ * Pass each member's sync state to agent/group, and return how many members are in sync.
+ * @param[out] seen Receives a held member, if there is one.
+ */
 static size_t show_sync_states(struct replica *replica, struct replica_observation *seen)
 {
     static const char *const names[] = {[MEMBER_JOINING] = "joining",
@@ -113,7 +118,7 @@ void replica_state_show(struct replica *replica)
     uv_mutex_unlock(&shown->lock);
 }
 
-/* Readers' threads. */
+/* Building the state. This runs on the readers' threads. */
 
 static enum outcome add_names(struct lyd_node *status, const char *leaf, const char *names,
                               struct error *err)

@@ -59,7 +59,7 @@ static void output(struct backend_call *call, const char *name, const char *valu
         fail_memory(&call->error);
 }
 
-/* The order of the lines does not count. */
+/* Hash a text so that the order of its lines does not matter. */
 static uint64_t digest_of_lines(const struct text *lines)
 {
     uint64_t digest = 0;
@@ -70,7 +70,7 @@ static uint64_t digest_of_lines(const struct text *lines)
     return digest;
 }
 
-/* @param orders The lines about orders. */
+/* Add the differences to the reply of a dry run. orders holds the lines about orders. */
 static void output_lines(struct replica *replica, const struct shared_changes *changes,
                          const struct text *orders)
 {

@@ -13,7 +13,9 @@ static bool reads_everything(struct agent *agent, const struct origin *origin)
     bool reads = access_begin_for(agent, origin, &access, &error) == DONE;
     for (size_t i = 0; reads && i < agent->schema->unit_count; i++) {
         const struct unit *unit = &agent->schema->units[i];
-        /* Member rows quote other units, whose rights decide. */
+        /*
+         * Skip the units of member rows. They only quote other units, whose access rights decide.
+         */
         if (strncmp(unit->path, GROUP_SYNC, strlen(GROUP_SYNC)) != 0)
             reads = access_covers(&access, unit, ACCESS_READ);
     }

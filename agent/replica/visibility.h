@@ -9,8 +9,9 @@ struct origin;
 struct text;
 
 /**
- * Replace the lines by a notice, unless the user may read the whole configuration. Core thread.
- * @param origin NULL for the agent itself.
+ * Replace the lines with a short notice, unless the user may read the whole configuration. Core
+ * thread.
+ * @param origin The user's request, or NULL for the agent itself.
  */
 void replica_hide_differences(struct agent *agent, const struct origin *origin, struct text *lines);
 

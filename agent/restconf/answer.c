@@ -73,7 +73,10 @@ enum outcome answer_refuse(struct request *request, unsigned status, enum error_
     return REFUSED;
 }
 
-/* RFC 8040, 7. A 4xx promises that nothing was changed, which a failure cannot. */
+/*
+ * Return the HTTP status for an error (RFC 8040, 7). A 4xx promises that nothing was changed, which
+ * holds for a refusal but not for a failure.
+ */
 static unsigned status_of(const struct error *err)
 {
     const bool refused = err->outcome == REFUSED;
@@ -100,7 +103,10 @@ static unsigned status_of(const struct error *err)
     }
 }
 
-/* A text that may quote a client's bytes. @return NULL if there is none, or no memory. */
+/*
+ * Create a JSON string from text that may hold invalid bytes from a client. Return NULL if the text
+ * is empty or if out of memory.
+ */
 static json_t *new_string(const char *text, size_t length)
 {
     char *mended = text && length ? strndup(text, length) : NULL;
@@ -111,7 +117,7 @@ static json_t *new_string(const char *text, size_t length)
     return string;
 }
 
-/* What RFC 7950, 15.1 and 15.6, ask for. @return NULL: nothing. */
+/* Build the error-info that RFC 7950, 15.1 and 15.6 require, or return NULL if there is none. */
 static json_t *new_error_info(const struct error *err)
 {
     json_t *paths = err->non_unique ? json_array() : NULL;
@@ -122,7 +128,7 @@ static json_t *new_error_info(const struct error *err)
                                         : NULL;
 }
 
-/* The content of "errors". */
+/* Append the content of the container "errors". */
 static void add_error(struct request *request)
 {
     const struct rpc *rpc = &request->rpc;
@@ -145,7 +151,7 @@ static void add_error(struct request *request)
     free(path);
 }
 
-/* Add the markup of the answer's format. */
+/* Append the JSON or the XML string, whichever matches the answer's format. */
 static void add_either(struct request *request, const char *json, const char *xml)
 {
     text_add_string(&request->answer.body, request->format == FORMAT_JSON ? json : xml);

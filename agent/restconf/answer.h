@@ -1,5 +1,5 @@
 /*
- * Answers: headers, data and errors, in JSON or XML. On the request's thread.
+ * Builds RESTCONF replies: headers, data and errors, in JSON or XML. Runs on the request's thread.
  */
 #ifndef NORIA_RESTCONF_ANSWER_H
 #define NORIA_RESTCONF_ANSWER_H
@@ -14,20 +14,30 @@ void answer_header(struct answer *answer, const char *name, const char *value);
 void answer_add(struct answer *answer, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/** Add JSON to the body. @param json Taken; NULL: there was no memory. */
+/**
+ * Append JSON to the body, and take over the reference. NULL, from a failed allocation, marks the
+ * answer as failed.
+ */
 void answer_add_json(struct answer *answer, struct json_t *json);
 
-/** Print data. @param options LYD_PRINT_*. @return To be freed; NULL: the answer has failed. */
+/**
+ * Print data in the request's format. Return a string to be freed, or NULL, which marks the answer
+ * as failed.
+ * @param options LYD_PRINT_* flags.
+ */
 char *answer_print(struct request *request, const struct lyd_node *node, uint32_t options);
 
-/** refuse() a request with a status that its error-tag does not tell. @return REFUSED. */
+/**
+ * Refuse a request with an explicit HTTP status, where the error-tag does not imply the right one.
+ * Return REFUSED.
+ */
 enum outcome answer_refuse(struct request *request, unsigned status, enum error_tag tag,
                            const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/** Answer with request->rpc.error (RFC 8040, 7), unless there is a body that tells of it. */
+/** Reply with request->rpc.error (RFC 8040, 7), unless the body already describes the error. */
 void answer_error(struct request *request);
 
-/** Answer with the yang-patch-status of a patch (RFC 8072, 2.3), by request->rpc.error. */
+/** Reply with a patch's yang-patch-status (RFC 8072, 2.3), according to request->rpc.error. */
 void answer_patch_status(struct request *request, const struct patch *patch);
 
 #endif

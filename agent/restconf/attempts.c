@@ -2,7 +2,7 @@
 
 #include <stddef.h>
 
-/* FNV-1a of both, with the zero between them. */
+/* Return the FNV-1a hash of host and user, each including its NUL. */
 static uint64_t hash_pair(const char *host, const char *user)
 {
     uint64_t hash = UINT64_C(0xcbf29ce484222325);
@@ -21,7 +21,7 @@ static unsigned count_of(const struct attempt *attempt, int64_t now)
     return now - attempt->last < (int64_t)ATTEMPTS_SECONDS * 1000 ? attempt->count : 0;
 }
 
-/* The place of a pair, or else that with the lowest count. */
+/* Return the index of a pair, or of the slot with the lowest count if the pair is not there. */
 static size_t place_of(const struct attempts *attempts, uint64_t pair, int64_t now)
 {
     size_t lowest = 0;

@@ -1,28 +1,31 @@
 /*
- * Wrong passwords, counted for each address and user: a client of HTTP may connect anew for each
- * attempt, so a limit for one connection would be none. A plain value that its owner guards.
+ * Counts wrong passwords for each pair of address and user. A limit per connection would be
+ * useless, since an HTTP client can reconnect for each attempt. The counts are a plain value, which
+ * the owner must lock.
  */
 #ifndef NORIA_RESTCONF_ATTEMPTS_H
 #define NORIA_RESTCONF_ATTEMPTS_H
 
 #include <stdint.h>
 
-/** A count is forgotten so long after its last failure. */
+/** A count is forgotten this long after its last failure. */
 #define ATTEMPTS_SECONDS 10
 
-/** Pairs of address and user that are counted; the lowest count makes room for another. */
+/**
+ * How many pairs of address and user are tracked. A new pair evicts the one with the lowest count.
+ */
 #define ATTEMPTS_PAIRS 1024
 
-/** The counts. Zero-initialise it. */
+/** The table of counts. Zero-initialise it. */
 struct attempts {
     struct attempt {
-        uint64_t pair; /**< A hash. */
-        int64_t last;  /**< By milliseconds_now(). */
+        uint64_t pair; /**< A hash of address and user. */
+        int64_t last;  /**< The time of the last failure, by milliseconds_now(). */
         unsigned count;
     } all[ATTEMPTS_PAIRS];
 };
 
-/** How many failures count now. */
+/** Return the number of recent failures of a user from an address. */
 unsigned attempts_count(const struct attempts *attempts, const char *host, const char *user,
                         int64_t now);
 

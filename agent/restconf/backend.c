@@ -15,20 +15,21 @@
 #include "agent/restconf/token.h"
 #include "base/clock.h"
 
-#define LOOK_MS 2000 /* between looks at the certificate, the limits and the child */
+#define LOOK_MS 2000 /* how often the certificate, limits and child are polled */
 
 struct log_area log_area_restconf = {.name = "restconf"};
 
 struct restconf {
     struct backend *backend;
-    struct entry *settings; /* In force. One reference. */
-    struct restconf_server
-        *server;                 /* Or NULL. It outlives 'enabled' until its requests are over. */
-    struct restconf_terms terms; /* The descriptors are owned. */
-    struct identity_stamp stamp; /* Of the files at the last attempt to read them. */
-    struct error refusal;        /* Of that attempt. */
+    struct entry *settings;         /* The settings in force. Holds one reference. */
+    struct restconf_server *server; /* May be NULL. After RESTCONF is disabled, it stays until its
+                                       requests have finished. */
+    struct restconf_terms terms;    /* The descriptors are owned. */
+    /* The stamp of the certificate files at the last attempt to read them. */
+    struct identity_stamp stamp;
+    struct error refusal; /* The error from the last attempt to read the certificate files. */
     uv_timer_t timer;
-    uv_mutex_t lock; /* Guards the facts, which readers of the state see. */
+    uv_mutex_t lock; /* Guards `facts`, which readers of the state access. */
     struct certificate_facts facts;
 };
 
@@ -42,7 +43,7 @@ static bool is_enabled(const struct entry *settings)
     return leaf_flag(settings->node, "enabled");
 }
 
-/* @param leaves Ended by NULL. */
+/* Whether two entries differ in any of the leaves in a NULL-terminated list. */
 static bool differ(const struct entry *one, const struct entry *other, const char *const *leaves)
 {
     for (; *leaves; leaves++)
@@ -59,7 +60,10 @@ static void tell_server(struct restconf *restconf)
         restconf_server_set_terms(restconf->server, &restconf->terms);
 }
 
-/* The shutdown frees the port at once, though the child has the socket, too. */
+/*
+ * Close the listening socket. shutdown() frees the port at once, although the child has the socket
+ * too.
+ */
 static void close_socket(struct restconf *restconf)
 {
     if (restconf->terms.socket < 0)
@@ -70,7 +74,7 @@ static void close_socket(struct restconf *restconf)
     tell_server(restconf);
 }
 
-/* @param certificate Taken. */
+/* Switch to a certificate, and take ownership of its descriptor. */
 static void use_certificate(struct restconf *restconf, const struct certificate *certificate)
 {
     if (restconf->terms.identity >= 0)
@@ -105,7 +109,7 @@ static enum outcome open_socket(struct restconf *restconf, const struct entry *s
     return DONE;
 }
 
-/* @return Whether they are new. */
+/* Reread the limits on connections and login time, and return whether they have changed. */
 static bool read_limits(struct restconf *restconf)
 {
     const struct restconf_terms before = restconf->terms;
@@ -119,7 +123,9 @@ static bool read_limits(struct restconf *restconf)
            before.login_seconds != restconf->terms.login_seconds;
 }
 
-/* Serve by some settings. After a failure the certificate is as before; the socket may be closed.
+/*
+ * Start serving with the given settings. After a failure, the certificate is unchanged, but the
+ * socket may be closed.
  */
 static enum outcome serve(struct restconf *restconf, const struct entry *settings,
                           struct error *err)
@@ -147,7 +153,7 @@ static enum outcome serve(struct restconf *restconf, const struct entry *setting
     return outcome;
 }
 
-/* Files that cannot be used leave the certificate as it is. */
+/* Reload the certificate if its files have changed. If they are unusable, keep the current one. */
 static void renew_certificate(struct restconf *restconf)
 {
     const struct agent *agent = restconf->backend->agent;
@@ -167,7 +173,7 @@ static void renew_certificate(struct restconf *restconf)
                     error_message(&restconf->refusal));
 }
 
-/* Looking after it. */
+/* Supervising the server. */
 
 static void publish(const struct restconf *restconf)
 {
@@ -183,7 +189,10 @@ static void publish(const struct restconf *restconf)
 
 static void on_timer(uv_timer_t *timer);
 
-/* Open what the settings in force need and is not open, and report how that stands. */
+/*
+ * Open whatever the current settings need and is not open yet, and report the backend as up or
+ * down.
+ */
 static void settle(struct restconf *restconf)
 {
     const bool enabled = is_enabled(restconf->settings);
@@ -243,7 +252,7 @@ bool restconf_stop(struct agent *agent)
     return !server || restconf_server_end(server);
 }
 
-/* The part. */
+/* The backend's callbacks. */
 
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
@@ -262,13 +271,19 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     return DONE;
 }
 
-/* @param anyway The settings come into force even if they cannot be served yet. */
+/*
+ * Switch to the settings of a snapshot.
+ * @param anyway Put the settings into force even if they cannot be served yet.
+ */
 static enum outcome become(struct restconf *restconf, const struct snapshot *snapshot, bool anyway,
                            struct error *err)
 {
     struct entry *next = settings_of(restconf->backend->schema, snapshot);
     enum outcome outcome = DONE;
-    /* A token can be revoked while the port or the certificate cannot be had. */
+    /*
+     * Skip serve() if the settings are unchanged, so a token can be revoked even while the port or
+     * certificate is unavailable.
+     */
     if (is_enabled(next) && !entry_same(next, restconf->settings))
         outcome = serve(restconf, next, err);
     if (outcome == DONE ? !is_enabled(next) : anyway)

@@ -1,21 +1,21 @@
 /*
- * RESTCONF as a part of the agent: it follows /noria-restconf:restconf. While that is not enabled,
- * there is no socket, process, thread or timer. Core thread.
+ * The backend that runs the RESTCONF server as /noria-restconf:restconf configures it. While
+ * RESTCONF is disabled, it has no socket, process, thread or timer. Core thread.
  */
 #ifndef NORIA_RESTCONF_BACKEND_H
 #define NORIA_RESTCONF_BACKEND_H
 
 #include "agent/core/backend.h"
 
-/** The part. */
+/** The backend for /noria-restconf:restconf. */
 extern const struct backend_ops restconf_backend;
 
-/** Begin to serve, when all else has started. A failure is reported, and tried again. */
+/** Start serving. Call it after everything else has started. A failure is reported and retried. */
 void restconf_start(struct agent *agent);
 
 /**
- * Stop serving, before all else. Also legal without a start.
- * @return false: a request goes on, so what it reads must not be freed.
+ * Stop serving. Call it before anything else stops. It is safe without restconf_start().
+ * @return false if a request is still running. The data that it reads must then not be freed.
  */
 bool restconf_stop(struct agent *agent);
 

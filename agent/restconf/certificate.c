@@ -16,7 +16,9 @@
 
 #define SECOND INT64_C(1000000000)
 
-/* The files of some settings, with room for the paths of the agent's own. */
+/*
+ * The certificate files that the settings name, with buffers for the paths of the agent's own pair.
+ */
 struct files {
     struct identity_files named;
     bool own;
@@ -38,14 +40,17 @@ static void find_files(const struct agent *agent, const struct lyd_node *setting
     files->named.key = files->key;
 }
 
-/* The agent's own. */
+/* Generating the agent's own certificate. */
 
 static bool is_missing(const char *path)
 {
     return path_answers(path) && access(path, F_OK) && errno == ENOENT;
 }
 
-/* The certificate comes last, so a pair that is half written is made again. */
+/*
+ * Write the key and the certificate. The certificate comes last, so a half-written pair is
+ * generated again.
+ */
 static bool write_pair(int folder, const char *pair, size_t size)
 {
     const char *certificate = pair + strlen(pair) + 1;
@@ -75,7 +80,10 @@ static enum outcome make_own(const char *folder, const char *address, struct err
 
 /* Reading. */
 
-/* The certificate is the first text of the identity. */
+/*
+ * Get the expiry and fingerprint of the certificate, which is the first string in the identity
+ * file.
+ */
 static bool read_facts(int identity, struct certificate_facts *facts)
 {
     unsigned char digest[EVP_MAX_MD_SIZE];

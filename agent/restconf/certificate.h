@@ -1,6 +1,6 @@
 /*
- * The server's certificate: the files that the operator names, or a pair that the agent makes in
- * its state folder. Core thread.
+ * The server's certificate and key: either files that the operator names, or a self-signed pair
+ * that the agent generates in its state folder. Core thread.
  */
 #ifndef NORIA_RESTCONF_CERTIFICATE_H
 #define NORIA_RESTCONF_CERTIFICATE_H
@@ -8,32 +8,32 @@
 #include "agent/core/agent.h"
 #include "agent/http/identity.h"
 
-/** The names of the agent's own pair. */
+/** The file names of the pair that the agent generates. */
 #define CERTIFICATE_FILE "restconf.crt"
 #define CERTIFICATE_KEY_FILE "restconf.key"
 
-/** What is known of a certificate. A plain value. */
+/** A certificate's expiry and fingerprint, as a plain value. */
 struct certificate_facts {
-    int64_t end;              /**< Nanoseconds since 1970 UTC; 0: there is no certificate. */
+    int64_t end; /**< The expiry in nanoseconds since 1970 UTC, or 0 if there is no certificate. */
     char fingerprint[3 * 32]; /**< SHA-256, as a hex-string. */
 };
 
-/** A certificate that was read. */
+/** A loaded certificate. */
 struct certificate {
-    int identity; /**< Of identity_read(), to be closed; -1 after a failure. */
+    int identity; /**< The descriptor from identity_read(), to be closed. -1 after a failure. */
     struct identity_stamp stamp;
     struct certificate_facts facts;
 };
 
 /**
- * Read the certificate of some settings; if it is the agent's own and is missing, make it first.
+ * Load the configured certificate. If that is the agent's own and it is missing, generate it first.
  * @param settings The container restconf.
- * @param[out] certificate Has the stamp of the files also after a failure.
+ * @param[out] certificate Its stamp of the files is set even after a failure.
  */
 enum outcome certificate_load(const struct agent *agent, const struct lyd_node *settings,
                               struct certificate *certificate, struct error *err);
 
-/** Whether the files are others than those of a stamp. */
+/** Whether the certificate files have changed since the stamp was taken. */
 bool certificate_has_changed(const struct agent *agent, const struct lyd_node *settings,
                              const struct identity_stamp *stamp);
 

@@ -11,7 +11,7 @@
 #include "agent/restconf/version.h"
 #include "base/yang_string.h"
 
-#define COMMENT_SIZE 256 /* as in noria-history */
+#define COMMENT_SIZE 256 /* the limit on a comment in noria-history */
 
 struct commit {
     struct request *request;
@@ -32,7 +32,10 @@ static enum outcome check_version(void *arg, const struct snapshot *base, struct
                : version_refuse(err);
 }
 
-/* RFC 8040, 1.4. Without --from-startup running lasts by itself, and startup is the operator's. */
+/*
+ * Copy running to startup (RFC 8040, 1.4), but only with --from-startup. Without that option,
+ * running is persistent anyway, and startup is left to the operator.
+ */
 static enum outcome save_startup(struct rpc *rpc)
 {
     struct error cause = {0};
@@ -48,7 +51,7 @@ static enum outcome save_startup(struct rpc *rpc)
     return FAILED;
 }
 
-/* @param[out] made As edit_steps.made. */
+/* Commit the steps of an edit to running. @param[out] made Receives edit_steps.made. */
 static enum outcome commit_steps(struct request *request, struct edit_step *all, size_t count,
                                  size_t *made)
 {
@@ -57,7 +60,7 @@ static enum outcome commit_steps(struct request *request, struct edit_step *all,
     const enum outcome outcome =
         datastore_edit_steps(rpc->agent, &rpc->origin, &commit.steps, &rpc->error);
     *made = commit.steps.made;
-    /* A missing target is 404; what validation misses is a conflict. */
+    /* A missing target gives 404. Data that validation finds missing gives 409. */
     if (outcome == REFUSED && *made < count && rpc->error.tag == TAG_DATA_MISSING)
         request->answer.status = 404;
     if (outcome != DONE)
@@ -71,7 +74,7 @@ static enum outcome commit_steps(struct request *request, struct edit_step *all,
 
 /* YANG Patch. */
 
-/* A line for the history. */
+/* Turn a text into a one-line comment for the commit history. */
 static void make_comment(const char *text, char comment[COMMENT_SIZE])
 {
     snprintf(comment, COMMENT_SIZE, "%.*s", (int)yang_string_length(text, COMMENT_SIZE - 1), text);
@@ -95,17 +98,18 @@ static enum outcome edit_by_patch(struct request *request)
         rpc->origin.comment = NULL;
         patch.refused = made < patch.count ? patch.edit_ids[made] : NULL;
     }
-    if (patch.id && made) /* else there is no patch, or no resource for it */
+    if (patch.id && made) /* no patch status without a patch, or if its resource is missing */
         answer_patch_status(request, &patch);
     patch_clear(&patch);
     return outcome;
 }
 
-/* One edit. */
+/* Plain edits of a single resource. */
 
 /*
- * A POST names the parent. Ansible before netcommon 5.1 posts a missing resource to its own path,
- * which is taken, too, unless that could be a child of the same name.
+ * Decode the body of a POST, whose URL names the parent of the new resource. Ansible before
+ * netcommon 5.1 posts to the missing resource's own path instead. That is accepted too, unless the
+ * resource could have a child of the same name.
  */
 static enum outcome decode_new(struct request *request)
 {

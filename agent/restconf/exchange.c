@@ -14,7 +14,8 @@
 #include "base/milliseconds.h"
 #include "base/xml_look.h"
 
-#define FULL_MS 3000 /* how long the child may take nothing before an answer is lost */
+#define FULL_MS 3000 /* how long to wait for room in the child's socket before a reply is dropped  \
+                      */
 
 struct exchange *exchange_new(struct agent *agent, const struct models *models, int socket,
                               struct ipc_message *message)
@@ -87,7 +88,7 @@ enum outcome exchange_serve(struct exchange *exchange, uint64_t limit)
 
 /* The answer. */
 
-/* A file in memory. @return -1 for want of memory or descriptors. */
+/* Return a file in memory that holds the content, or -1 if out of memory or descriptors. */
 static int new_file(const struct text *content)
 {
     const int file = memfd_create("restconf", MFD_CLOEXEC);
@@ -106,11 +107,14 @@ static void finish_body(struct request *request)
     answer_header(answer, "Content-Type",
                   answer->type ? answer->type : media_name(request->format));
     answer_header(answer, "X-Content-Type-Options", "nosniff");
-    xml_escape_returns(&answer->body); /* JSON has none */
+    xml_escape_returns(&answer->body); /* harmless for JSON, which has no raw carriage returns */
     text_add_string(&answer->body, "\n");
 }
 
-/* @return false for want of memory. The message's file is to be closed. */
+/*
+ * Build the message with the reply. The caller closes its descriptor. Return false if out of
+ * memory.
+ */
 static bool make_message(const struct exchange *exchange, struct ipc_message *message)
 {
     const struct answer *answer = &exchange->request.answer;
@@ -133,7 +137,9 @@ static bool make_message(const struct exchange *exchange, struct ipc_message *me
     return true;
 }
 
-/* Keys can be secrets, so the log has the target's place in the schema, and no URL. */
+/*
+ * Log the reply with the target's schema path instead of the URL, since list keys can be secrets.
+ */
 static void log_answer(const struct exchange *exchange, enum outcome outcome)
 {
     const struct request *request = &exchange->request;

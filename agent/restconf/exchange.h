@@ -1,8 +1,9 @@
 /*
- * One request of noria-restconf, from its message to that of the answer (messages.h).
+ * An exchange is one request from the child process noria-restconf, from its message to the reply
+ * (messages.h).
  *
- * Nothing that the child says is trusted, but for the client's address and the name in its
- * certificate. An exchange is one thread's at a time.
+ * Nothing from the child is trusted, except the client's address and the name in the client's
+ * certificate. Only one thread at a time may use an exchange.
  */
 #ifndef NORIA_RESTCONF_EXCHANGE_H
 #define NORIA_RESTCONF_EXCHANGE_H
@@ -10,30 +11,34 @@
 #include "agent/restconf/request.h"
 #include "base/ipc.h"
 
-/** An exchange. */
+/** One request and its reply. */
 struct exchange {
     struct request request;
-    int socket; /**< To the child. Borrowed. */
+    int socket; /**< The socket to the child. Borrowed. */
     int64_t number;
     bool announced;  /**< The body is still to come. */
     int file;        /**< Holds the body, or -1. Owned. */
-    uint64_t length; /**< Of the body, as the child says. */
-    char *user;      /**< Who has logged in, or NULL. Owned. */
+    uint64_t length; /**< The length of the body, as the child reports it. */
+    char *user;      /**< The user who has logged in, or NULL. Owned. */
     size_t size;
-    char texts[]; /**< Of the message. */
+    char texts[]; /**< A copy of the message's strings. */
 };
 
 /**
- * Begin with a RESTCONF_ANNOUNCE or a RESTCONF_ASK, and take its file.
- * @return To be ended with exchange_free(); NULL for want of memory.
+ * Create an exchange from a RESTCONF_ANNOUNCE or RESTCONF_ASK message, and take over its
+ * descriptor.
+ * @return The exchange, to be freed with exchange_free(), or NULL if out of memory.
  */
 struct exchange *exchange_new(struct agent *agent, const struct models *models, int socket,
                               struct ipc_message *message);
 
-/** Serve the request, or ask for its body. @param limit The longest body that is taken. */
+/**
+ * Serve the request, or ask for its body if it was only announced.
+ * @param limit The longest body that is accepted.
+ */
 enum outcome exchange_serve(struct exchange *exchange, uint64_t limit);
 
-/** Send the answer; unless the outcome is DONE, that is the request's error. */
+/** Send the reply to the child. Unless the outcome is DONE, the reply is the request's error. */
 void exchange_reply(struct exchange *exchange, enum outcome outcome);
 
 /** Free an exchange. Call this on the thread that has served the request. */

@@ -15,7 +15,7 @@ static enum outcome read_input(struct request *request)
     const struct element_name input = {"input", module->name, module->ns};
     struct error *err = &request->rpc.error;
     const char *content = request->content.length ? request->content.data : "";
-    /* Clients that always send a body have this for no input. */
+    /* Clients that always send a body use "{}" for no input. */
     if (!*content || !strcmp(content, "{}"))
         return DONE;
     enum outcome outcome = request_read_body(request, false);
@@ -27,7 +27,10 @@ static enum outcome read_input(struct request *request)
     return outcome;
 }
 
-/* Operations leave configuration in their output as the text of XML, which JSON needs as a tree. */
+/*
+ * Parse the XML text in the output's anydata nodes into trees. Operations return configuration as
+ * XML text, but printing JSON needs a tree.
+ */
 static bool parse_anydata(struct lyd_node *output)
 {
     bool good = true;
@@ -43,14 +46,14 @@ static bool parse_anydata(struct lyd_node *output)
     return good;
 }
 
-/* Put all output into rpc->output. @return false for want of memory. */
+/* Move all of the operation's output into rpc->output. Return false if out of memory. */
 static bool complete_output(struct rpc *rpc)
 {
     if (rpc->data) {
         if ((!rpc->output && lyd_dup_single(rpc->request, NULL, 0, &rpc->output)) ||
             libyang_add_any(rpc->output, "data", rpc->data, LYD_ANYDATA_XML))
             return false;
-        rpc->data = NULL; /* it is the node's */
+        rpc->data = NULL; /* the output node has taken it over */
     }
     return parse_anydata(rpc->output);
 }

@@ -4,7 +4,7 @@
 #include "agent/restconf/request.h"
 #include "base/clock.h"
 
-/* Less than the 30 days before its end at which an ACME client renews a certificate. */
+/* Warn 21 days before expiry. An ACME client should have renewed the certificate at 30 days. */
 #define WARNING_NS (21 * INT64_C(86400000000000))
 
 enum { EXPIRES, NOT_RENEWED };
@@ -14,7 +14,7 @@ static const struct condition_kind kinds[] = {
                  .severity = ALARM_WARNING, .alarm = true,
                  .over = "RESTCONF no longer serves that certificate."},
     [NOT_RENEWED] = {"certificate-not-renewed", "old certificate", .severity = ALARM_WARNING,
-                     .delay = 5, .wait = WAIT_HIDDEN, /* files are replaced one by one */
+                     .delay = 5, .wait = WAIT_HIDDEN, /* the files may be replaced one at a time */
                      .advice = "Mend the files; the agent reads them again by itself."},
 };
 

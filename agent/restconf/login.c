@@ -16,7 +16,7 @@
 struct gate {
     struct logins *logins;
     pthread_mutex_t hashing; /* Held while a password is checked. */
-    atomic_uint waiting;     /* Requests that hold or await that mutex. */
+    atomic_uint waiting;     /* How many requests hold or wait for `hashing`. */
     pthread_mutex_t lock;    /* Guards the attempts. */
     struct attempts attempts;
 };
@@ -27,7 +27,7 @@ struct login {
     struct request *request;
     const struct lyd_node *limits;
     const char *host;
-    char *user, *password; /* Owned, in one piece. */
+    char *user, *password; /* Owned. Both are in one allocation, which begins at user. */
 };
 
 struct gate *gate_new(void)
@@ -89,7 +89,7 @@ static void count_failure(const struct login *login)
 
 static enum outcome hash_password(const struct login *login)
 {
-    if (is_barred(login)) /* earlier requests in the queue may have failed */
+    if (is_barred(login)) /* check again: requests ahead in the queue may have failed */
         return refuse_rate(login, "login-attempts");
     if (logins_check(login->gate->logins, login->request->rpc.agent, login->user, login->password,
                      login->host))
@@ -111,16 +111,21 @@ static enum outcome check_password(const struct login *login)
         outcome = hash_password(login);
         pthread_mutex_unlock(&gate->hashing);
     } else {
-        count_failure(login); /* the client has learnt that it is not the remembered password */
+        /* counts, since the client learns that this is not the cached password */
+        count_failure(login);
         outcome = refuse_rate(login, "max-logins");
     }
     atomic_fetch_sub(&gate->waiting, 1);
     return outcome;
 }
 
-/* Who asks. */
+/* Identifying the user. */
 
-/* @param name May be NULL. @param means How the client has shown it, for the refusal. */
+/*
+ * Admit the client if name is a configured user.
+ * @param name May be NULL.
+ * @param means How the client has authenticated, for the log of a failure.
+ */
 static enum outcome admit_known(struct request *request, const struct snapshot *running,
                                 const char *name, const char *means, char **user)
 {
@@ -130,7 +135,10 @@ static enum outcome admit_known(struct request *request, const struct snapshot *
     return ask_for_login(request, "The token or certificate is void, or is of no user.");
 }
 
-/* A user's token is taken as the password, too: some clients know no other way. */
+/*
+ * Handle Basic authentication. A user's token is accepted as the password too, since some clients
+ * support nothing else.
+ */
 static enum outcome admit_basic(struct gate *gate, struct request *request,
                                 const struct snapshot *running, const char *base64, char **user)
 {
@@ -149,7 +157,9 @@ static enum outcome admit_basic(struct gate *gate, struct request *request,
     return outcome;
 }
 
-/* What follows a scheme in the header Authorization; NULL: it has another one. */
+/*
+ * Return the credentials in the header Authorization, or NULL if it does not use the given scheme.
+ */
 static const char *credentials_of(const struct request *request, const char *scheme)
 {
     const char *header = request->texts[ASK_AUTHORIZATION];
@@ -169,7 +179,10 @@ enum outcome gate_admit(struct gate *gate, struct request *request, const struct
     if (token)
         return admit_known(request, running, token_find_user(schema, running, token), "token",
                            user);
-    /* A browser sends passwords and certificates by itself, also for a foreign page. */
+    /*
+     * Guard against cross-site requests: a browser sends passwords and certificates automatically,
+     * even for a foreign page.
+     */
     if (*request->texts[ASK_ORIGIN] && !(request->method & (METHOD_GET | METHOD_HEAD)))
         return answer_refuse(request, 403, TAG_ACCESS_DENIED,
                              "A request with the header Origin needs a token.");

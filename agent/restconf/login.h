@@ -1,8 +1,9 @@
 /*
- * Who asks: a user of the agent, by password, token or client certificate (RFC 8040, 2.5).
+ * Authenticates a request as a user of the agent, by password, token or client certificate (RFC
+ * 8040, 2.5).
  *
- * Each request logs in anew, so a change of a user or a token holds at once. Any thread but the
- * core's; passwords are hashed one at a time.
+ * Every request is authenticated separately, so a change of a user or token takes effect at once.
+ * Use any thread except the core thread. Passwords are hashed one at a time.
  */
 #ifndef NORIA_RESTCONF_LOGIN_H
 #define NORIA_RESTCONF_LOGIN_H
@@ -12,19 +13,19 @@
 /** The container with the limits on logins. */
 #define LOGIN_LIMITS "/noria-agent:netconf-server"
 
-/** What is remembered of right and wrong passwords. */
+/** The cache of correct passwords, and the counts of wrong ones. */
 struct gate;
 
-/** @return To be ended with gate_free(); NULL for want of memory. */
+/** Create a gate, to be freed with gate_free(). Return NULL if out of memory. */
 struct gate *gate_new(void);
 
-/** NULL is legal. */
+/** Free a gate, which may be NULL. */
 void gate_free(struct gate *gate);
 
 /**
- * Log the client of a request in.
- * @param[out] user The name, to be freed.
- * @return REFUSED with the status 401, 403 or 429.
+ * Authenticate the client of a request.
+ * @param[out] user The user's name, to be freed.
+ * @return REFUSED, with the HTTP status 401, 403 or 429, if the client is not admitted.
  */
 enum outcome gate_admit(struct gate *gate, struct request *request, const struct snapshot *running,
                         char **user);

@@ -1,8 +1,10 @@
 /*
- * The paths of the description: one for each top-level container, list entry, action and rpc.
+ * Builds the paths of the OpenAPI description: one for each top-level container, list entry, action
+ * and rpc.
  *
- * Other containers and leaves are resources, too. Paths for them would make the description several
- * times as long, and their schemas are those of their parents' properties.
+ * Other containers and leaves are RESTCONF resources too, but get no path. Their paths would make
+ * the description several times as long, and their schemas already appear as properties of their
+ * parents.
  */
 #include "agent/restconf/openapi.h"
 
@@ -15,7 +17,7 @@
 
 #define JSON_TYPE "application/yang-data+json"
 
-/* All but the paths and their schemas. */
+/* The fixed part of the OpenAPI document: everything except the paths and their schemas. */
 static const char frame[] =
     "{\"openapi\":\"3.0.3\","
     "\"info\":{\"title\":\"Noria\",\"version\":\"" NORIA_VERSION "\",\"description\":"
@@ -38,27 +40,33 @@ static const char frame[] =
     "\"error-message\":{\"type\":\"string\"},\"error-info\":{\"type\":\"object\"}}}}}}}}}}}},"
     "\"schemas\":{}}}";
 
-/* The description at work. Its objects are borrowed from the document. */
+/*
+ * The OpenAPI description while it is being built. `paths` and `schemas` are borrowed from the JSON
+ * document.
+ */
 struct description {
     struct agent *agent;
     json_t *paths, *schemas;
     bool failed;
 };
 
-/* The place of a node: its path as a template, and the parameters in that. */
+/* The URL of a node: its path template, and the parameters that occur in the template. */
 struct place {
     char *path;
     json_t *parameters;
 };
 
-/* Pieces. */
+/* Building blocks of the document. */
 
 static json_t *new_reference(const char *kind, const char *name)
 {
     return json_pack("{ss+++}", "$ref", "#/components/", kind, "/", name);
 }
 
-/* @param schema Taken. @return The content of a body that has it below "module:name". */
+/*
+ * Return the OpenAPI "content" of a body that holds the schema under the member "module:name".
+ * Takes ownership of the schema.
+ */
 static json_t *new_content(const struct lys_module *module, const char *name, json_t *schema)
 {
     return json_pack("{s{s{sss{s++o}}}}", JSON_TYPE, "schema", "type", "object", "properties",
@@ -73,7 +81,12 @@ static json_t *new_resource(struct description *description, const struct lysc_n
     return new_content(node->module, node->name, schema);
 }
 
-/* @param body, answer Contents, or NULL; taken. @param status Of success without an answer. */
+/*
+ * Return an OpenAPI operation for a node.
+ * @param body, answer The "content" of the request and of the response. Either may be NULL. The
+ *     function takes ownership of both.
+ * @param status The HTTP status of a success without a response body, or NULL.
+ */
 static json_t *new_operation(const struct lysc_node *node, json_t *body, json_t *answer,
                              const char *status)
 {
@@ -87,7 +100,7 @@ static json_t *new_operation(const struct lysc_node *node, json_t *body, json_t 
                      body ? json_pack("{so}", "content", body) : NULL, "responses", responses);
 }
 
-/* @param operation Taken. */
+/* Add an HTTP method to the path of `place`. Takes ownership of the operation. */
 static void add_method(struct description *description, const struct place *place,
                        const char *method, json_t *operation)
 {
@@ -137,7 +150,10 @@ static void add_data(struct description *description, const struct place *place,
     add_method(description, place, "delete", new_operation(node, NULL, NULL, "204"));
 }
 
-/* Name a parameter "list-key"; a list within another of the same name gets a number, too. */
+/*
+ * Add a list key to a path as a parameter named "list-key". If an outer list has used that name
+ * already, a number is appended.
+ */
 static void add_key(const struct lysc_node *key, struct text *path, json_t *parameters)
 {
     char name[256];
@@ -152,7 +168,11 @@ static void add_key(const struct lysc_node *key, struct text *path, json_t *para
                                     "required", 1, "schema", openapi_value(key)));
 }
 
-/* @param[out] place To be freed. @return false for want of memory. */
+/*
+ * Compute the place of a node from its parent's place, `above`.
+ * @param[out] place The caller frees its members, also after a failure.
+ * @return false if out of memory.
+ */
 static bool enter(const struct place *above, const struct lysc_node *node, struct place *place)
 {
     struct text path = {0};

@@ -1,5 +1,6 @@
 /*
- * An OpenAPI 3.0 description of the server, made from the modules that the node serves. Any thread.
+ * An OpenAPI 3.0 description of the RESTCONF server, generated from the YANG modules that the node
+ * serves. Any thread.
  */
 #ifndef NORIA_RESTCONF_OPENAPI_H
 #define NORIA_RESTCONF_OPENAPI_H
@@ -8,24 +9,34 @@
 
 #include "agent/restconf/request.h"
 
-/** GET /restconf/openapi.json. */
+/** Serve GET /restconf/openapi.json. */
 enum outcome openapi_read(struct request *request);
 
-/* openapi_schema.c. Results are the caller's, and NULL for want of memory. */
+/*
+ * The following functions are in openapi_schema.c. The caller owns their results. They return NULL
+ * if out of memory.
+ */
 
-/** The schema of a leaf's value, as RFC 7951 writes it. */
+/** Return the schema of a leaf's value in the JSON encoding of RFC 7951. */
 json_t *openapi_value(const struct lysc_node *leaf);
 
 /**
- * The schema of the children of a container, a list entry, an input or an output.
- * @param schemas The components; gets one for each container and list below.
+ * Return the object schema for the children of a container, a list entry, an input or an output.
+ * @param schemas The document's component schemas. One is added for each container and list below
+ *     the node.
  */
 json_t *openapi_object(json_t *schemas, const struct lysc_node *node);
 
-/** A reference to the schema of a container or a list entry, which is made if it is new. */
+/**
+ * Return a "$ref" to the schema of a container or a list entry. The schema is added to `schemas` if
+ * it is not there yet.
+ */
 json_t *openapi_reference(json_t *schemas, const struct lysc_node *node);
 
-/** A node's name, with that of its module where that is not the parent's. To be freed. */
+/**
+ * Return a node's name, prefixed with "module:" unless its parent is in the same module. The caller
+ * frees the name.
+ */
 char *openapi_name(const struct lysc_node *node);
 
 #endif

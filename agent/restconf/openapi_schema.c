@@ -1,8 +1,9 @@
 /*
- * YANG's nodes and types as schemas of OpenAPI.
+ * Converts YANG nodes and types to OpenAPI schemas.
  *
- * Patterns are left out, as those of YANG are another dialect. Only keys and input are required:
- * a PATCH, a depth and access control each leave mandatory nodes out.
+ * Patterns are left out, because YANG uses another dialect of regular expressions. Only keys and
+ * mandatory input are marked as required, because a PATCH, the depth parameter and access control
+ * can each leave mandatory nodes out.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -28,7 +29,10 @@ static json_t *new_integer(const struct lysc_type *type)
     return json_pack("{sssIsI}", "type", "integer", "minimum", least, "maximum", most);
 }
 
-/* @param names A JSON object that gets each derived identity as a key, and so only once. */
+/*
+ * Add each identity derived from `base` as a key to the JSON object `names`. Using keys removes
+ * duplicates.
+ */
 static void add_derived(json_t *names, const struct lysc_ident *base)
 {
     for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(base->derived); i++) {
@@ -116,7 +120,7 @@ char *openapi_name(const struct lysc_node *node)
                : name;
 }
 
-/* @param schema Returned. */
+/* Add the node's description and read-only flag to a schema, and return the schema. */
 static json_t *describe(json_t *schema, const struct lysc_node *node)
 {
     if (node->dsc)
@@ -173,7 +177,10 @@ json_t *openapi_object(json_t *schemas, const struct lysc_node *node)
     return schema;
 }
 
-/* "module.container.list": a component's name may have no colon. */
+/*
+ * Write a node's component name as "module.container.list". Dots are used because OpenAPI allows no
+ * colon in such a name.
+ */
 static void write_component_name(const struct lysc_node *node, struct text *name)
 {
     const struct lysc_node *parent = node->parent;

@@ -1,8 +1,8 @@
 /*
  * GET and HEAD of data (RFC 8040, 4.3).
  *
- * agent/rpc reads the entries on the path, as far as the user may. The target is found in those
- * trees, reduced to what the query asks for, and printed.
+ * agent/rpc reads the entries on the request's path, as far as the user has access. This file finds
+ * the target in the resulting trees, reduces it to what the query asks for, and prints it.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -34,7 +34,10 @@ static struct view view_of(const struct request *request)
     view.nodes = is_given(request, QUERY_CONTENT, "config")      ? VIEW_CONFIG
                  : is_given(request, QUERY_CONTENT, "nonconfig") ? VIEW_STATE
                                                                  : VIEW_ALL;
-    /* A leaf gives its default (3.5.4), and so does the operational datastore (RFC 8342, 5.3). */
+    /*
+     * Report defaults when a leaf is read (RFC 8040, 3.5.4), for report-all, and by default in the
+     * operational datastore (RFC 8342, 5.3).
+     */
     if ((schema && schema->nodetype & LYD_NODE_TERM) ||
         (values[QUERY_WITH_DEFAULTS] ? is_given(request, QUERY_WITH_DEFAULTS, "report-all")
                                      : request->store == STORE_OPERATIONAL))
@@ -46,7 +49,10 @@ static struct view view_of(const struct request *request)
 
 /* Finding and printing. */
 
-/* The twin of an instance on the path among some top-level trees, or NULL. */
+/*
+ * Find the node in the top-level `trees` that corresponds to `instance`, a node of the request's
+ * path. Return NULL if there is none.
+ */
 static struct lyd_node *find_instance(struct lyd_node *trees, const struct lyd_node *instance)
 {
     if (lyd_parent(instance))
@@ -56,14 +62,20 @@ static struct lyd_node *find_instance(struct lyd_node *trees, const struct lyd_n
     return trees;
 }
 
-/* A container without presence is there, though empty, wherever its parent is. */
+/*
+ * Return whether the instance exists in the trees. A non-presence container exists, even if it is
+ * empty, whenever its parent does.
+ */
 static bool is_there(struct lyd_node *trees, const struct lyd_node *instance)
 {
     return !instance || find_instance(trees, instance) ||
            (lysc_is_np_cont(instance->schema) && is_there(trees, lyd_parent(instance)));
 }
 
-/* The target, or the first entry of a whole list; NULL: there is none. */
+/*
+ * Return the target's node, or the first entry if the target is a whole list. Return NULL if there
+ * is none.
+ */
 static struct lyd_node *find_target(struct lyd_node *trees, const struct target *target)
 {
     struct lyd_node *found = target->node ? find_instance(trees, target->node) : NULL;
@@ -75,7 +87,10 @@ static struct lyd_node *find_target(struct lyd_node *trees, const struct target 
     return found;
 }
 
-/* @param[in,out] node NULL if nothing is left of it. */
+/*
+ * Reduce a tree to the selected fields and to the view.
+ * @param[in,out] node Is set to NULL if nothing is left of the tree.
+ */
 static enum outcome reduce(const struct view *view, const struct fields *fields, uint32_t above,
                            struct lyd_node **node, struct error *err)
 {
@@ -100,8 +115,10 @@ static enum outcome print(struct request *request, const struct lyd_node *node, 
 }
 
 /*
- * One container, list entry or leaf. Where the query leaves nothing, the instance of the path is
- * shown. @param node Taken, unless it is a key; NULL is an empty container.
+ * Print one container, list entry or leaf. If the query filters out all of a container or list
+ * entry, print the bare instance from the request's path.
+ * @param node The function takes ownership, unless the node is a key. NULL stands for an empty
+ *     container.
  */
 static enum outcome show_instance(struct request *request, struct lyd_node *node,
                                   const struct view *view, const struct fields *fields)
@@ -144,7 +161,7 @@ static enum outcome show_list(struct request *request, struct lyd_node *node,
     return print(request, first, view_print_options(view) | LYD_PRINT_WITHSIBLINGS);
 }
 
-/* Add a top-level tree to the datastore's envelope. @param node Taken. */
+/* Print a top-level tree into the <data> wrapper of the reply. Takes ownership of the node. */
 static enum outcome show_top(struct request *request, struct lyd_node *node,
                              const struct view *view, const struct fields *fields)
 {
@@ -185,7 +202,10 @@ static enum outcome show_datastore(struct request *request, struct lyd_node **tr
     return outcome;
 }
 
-/* @param[in,out] trees What is left of them is the caller's to free. */
+/*
+ * Find the target in the trees, and print it.
+ * @param[in,out] trees The caller frees what is left of the trees.
+ */
 static enum outcome show_target(struct request *request, struct lyd_node **trees,
                                 const struct view *view, const struct fields *fields)
 {
@@ -200,7 +220,10 @@ static enum outcome show_target(struct request *request, struct lyd_node **trees
     return show_instance(request, node, view, fields);
 }
 
-/* @param trees, own Of the agent's modules and of RESTCONF's own; taken. */
+/*
+ * Print the reply to a read. Takes ownership of `trees`, the data of the agent's modules, and of
+ * `own`, the data of RESTCONF's own modules.
+ */
 static enum outcome show(struct request *request, struct lyd_node *trees, struct lyd_node *own)
 {
     const char *expression = request->query.values[QUERY_FIELDS];
@@ -235,12 +258,15 @@ static bool reads_state(const struct request *request)
            (request->store == STORE_DATA && !is_given(request, QUERY_CONTENT, "config"));
 }
 
-/* It is asked of the path, so the answer does not tell what exists. */
+/*
+ * Check that the target may be read. Access is checked on the path alone, so the reply does not
+ * reveal which data exist.
+ */
 static enum outcome check_target(struct request *request)
 {
     struct rpc *rpc = &request->rpc;
     const struct target *target = &request->target;
-    /* Rules look at the schema of a leaf, and at the keys above it. */
+    /* Access rules need only a leaf's schema and the keys above it, so a dummy node suffices. */
     const struct lyd_node leaf = {.schema = target->schema, .parent = (void *)target->node};
     const bool is_leaf = target->schema && target->schema->nodetype == LYS_LEAF;
     if (!access_reads(&rpc->access, is_leaf && !lysc_is_key(target->schema) ? &leaf : target->node))
@@ -256,7 +282,7 @@ static enum outcome check_target(struct request *request)
     return DONE;
 }
 
-/* The trees of the entries on the path, in rpc->output. */
+/* Read the entries on the request's path, and put their trees into rpc->output. */
 static enum outcome gather(struct request *request, const struct snapshot *running)
 {
     struct rpc *rpc = &request->rpc;
@@ -303,7 +329,10 @@ static enum outcome read_data(struct request *request, const struct snapshot *ru
     return show(request, trees, own);
 }
 
-/* The version covers only the running configuration, not state or other datastores. */
+/*
+ * Evaluate the request's preconditions against the configuration's version. The version covers only
+ * the running configuration, not state or other datastores.
+ */
 static enum outcome compare_version(struct request *request, const struct snapshot *running)
 {
     if ((request->store != STORE_DATA && request->store != STORE_RUNNING) ||
@@ -320,7 +349,7 @@ static enum outcome compare_version(struct request *request, const struct snapsh
 
 enum outcome request_read_data(struct request *request)
 {
-    /* Taken first, so that the version is never newer than the data. */
+    /* Take the snapshot before the read, so that the version is never newer than the data. */
     struct snapshot *running = agent_configured(request->rpc.agent);
     enum outcome outcome =
         request_check_access(request, reads_state(request) ? "get" : "get-config");

@@ -1,8 +1,8 @@
 /*
- * An HTTP request with its answer. Only the serving thread uses the request.
+ * An HTTP request with its reply. Only the thread that serves the request uses it.
  *
- * The functions that serve a method return DONE with request->answer, or REFUSED or FAILED with
- * request->rpc.error, of which answer_error() makes the answer.
+ * A function that serves a method returns DONE and fills request->answer, or returns REFUSED or
+ * FAILED and fills request->rpc.error. answer_error() turns that error into the reply.
  */
 #ifndef NORIA_RESTCONF_REQUEST_H
 #define NORIA_RESTCONF_REQUEST_H
@@ -14,7 +14,7 @@
 #include "agent/rpc/rpc.h"
 #include "base/log.h"
 
-/** The settings, and the root of all resources. */
+/** The YANG path of the RESTCONF settings, and the URL root of all resources. */
 #define RESTCONF "/noria-restconf:restconf"
 #define RESTCONF_ROOT "/restconf"
 
@@ -23,7 +23,7 @@
 extern struct log_area log_area_restconf;
 #define AREA_RESTCONF (&log_area_restconf)
 
-/** Methods. Bits, for sets of them; 0 is any other method. */
+/** HTTP methods, as bits so that they can form sets. 0 stands for any other method. */
 enum method {
     METHOD_GET = 1,
     METHOD_HEAD = 2,
@@ -34,9 +34,10 @@ enum method {
     METHOD_OPTIONS = 64,
 };
 
-/** Where data are read. Edits are always of running. */
+/** The datastore that a request reads. Edits always go to running. */
 enum store {
-    STORE_DATA, /**< /data: as NETCONF's get, or with content=config as its get-config. */
+    /** /data, which acts as NETCONF's <get>, or as <get-config> with content=config. */
+    STORE_DATA,
     STORE_RUNNING,
     STORE_CANDIDATE,
     STORE_STARTUP,
@@ -44,64 +45,75 @@ enum store {
     STORE_OPERATIONAL,
 };
 
-/** What the client gets. */
+/** The HTTP reply to the client. */
 struct answer {
-    unsigned status;     /**< 0 until it is known. */
-    struct text headers; /**< Names and values, each ended by a zero. */
-    const char *type;    /**< Of the body; NULL: that of the request's format. Static. */
+    unsigned status;     /**< The HTTP status; 0 until it is known. */
+    struct text headers; /**< Header names and values, each NUL-terminated. */
+    /** The body's media type, as a static string. NULL means the type of request->format. */
+    const char *type;
     struct text body;
 };
 
-/** A request. End it with request_release(). */
+/** A RESTCONF request. Free its contents with request_release(). */
 struct request {
-    struct rpc rpc; /**< Who asks, and the error. */
+    struct rpc rpc; /**< Holds the requester's identity and the error. */
     const struct models *models;
-    const char *texts[ASK_TEXTS]; /**< Borrowed; none is NULL. */
-    struct text content;          /**< The body, as it came. */
+    /** The method, the URI, headers and so on. The strings are borrowed, and none is NULL. */
+    const char *texts[ASK_TEXTS];
+    struct text content; /**< The raw request body. */
     enum method method;
-    enum format format; /**< Of the answer. */
-    bool acceptable;    /**< The client takes that format. */
-    char *uri;          /**< A copy, which is cut into pieces. */
+    enum format format; /**< The format of the reply. */
+    bool acceptable;    /**< The client's Accept header allows `format`. */
+    char *uri;          /**< A copy of the URI, which parsing splits in place. */
     enum store store;
-    const char *path; /**< Within the store. */
+    const char *path; /**< The path within the datastore. */
     struct target target;
     struct query query;
     struct body body;
     struct answer answer;
 };
 
-/* route.c */
+/* The following functions are in route.c. */
 
-/** Find the method, and the format of the answer, in request->texts. */
+/** Set the request's method and the format of its reply from request->texts. */
 void request_begin(struct request *request);
 
-/** Whether a request needs no login. */
+/** Return whether a request can be served without authentication. */
 bool request_is_public(const struct request *request);
 
-/** Serve a request, after its login. */
+/** Serve a request. Call it after authentication. */
 enum outcome request_serve(struct request *request);
 
-/** Read request->content into request->body. @param patch A YANG Patch is expected. */
+/**
+ * Parse request->content into request->body.
+ * @param patch Whether the body must be a YANG Patch.
+ */
 enum outcome request_read_body(struct request *request, bool patch);
 
-/** Check that the user may execute the NETCONF operation that does the same (RFC 8341, 3.2.3). */
+/**
+ * Check that the user may execute `operation`, the NETCONF equivalent of the request (RFC 8341,
+ * 3.2.3).
+ */
 enum outcome request_check_access(struct request *request, const char *operation);
 
 /** Free what a request owns. */
 void request_release(struct request *request);
 
-/* The methods, for a target that takes them. */
+/* The handlers of the HTTP methods. Call each only if the target allows its method. */
 
-/** GET and HEAD of data. read.c */
+/** Serve GET and HEAD of data. Defined in read.c. */
 enum outcome request_read_data(struct request *request);
 
-/** The same of a target in a given tree. @param tree Taken; NULL: there was no memory. */
+/**
+ * Serve GET and HEAD from a given tree instead of a datastore.
+ * @param tree The function takes ownership. NULL is reported as out of memory.
+ */
 enum outcome request_read_tree(struct request *request, struct lyd_node *tree);
 
-/** POST, PUT, PATCH and DELETE of data. edit.c */
+/** Serve POST, PUT, PATCH and DELETE of data. Defined in edit.c. */
 enum outcome request_edit(struct request *request);
 
-/** POST to an rpc or an action. invoke.c */
+/** Serve a POST to an rpc or an action. Defined in invoke.c. */
 enum outcome request_invoke(struct request *request);
 
 #endif

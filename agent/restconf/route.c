@@ -1,5 +1,5 @@
 /*
- * From a request's method and URI to the function that serves it.
+ * Routes a request, by its method and URI, to the function that serves it.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +13,7 @@
 #define READING (METHOD_GET | METHOD_HEAD)
 #define SELECTING (QUERY_BIT(QUERY_DEPTH) | QUERY_BIT(QUERY_FIELDS))
 
-/* In the order of the bits. */
+/* The names of the methods, in the order of the bits of enum method. */
 static const char *const methods[] = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"};
 
 #define METHODS (sizeof(methods) / sizeof(*methods))
@@ -23,7 +23,7 @@ static const struct document {
     const char *path;
     enum outcome (*read)(struct request *request);
     unsigned parameters;
-    bool has_own_type; /* Accept has no say. */
+    bool has_own_type; /* The Accept header is ignored. */
 } documents[] = {
     {HOST_META, api_read_host_meta, 0, true},
     {RESTCONF_ROOT, api_read_root, SELECTING, false},
@@ -70,7 +70,10 @@ static void add_patch_types(struct answer *answer)
                   "application/yang-patch+json, application/yang-patch+xml");
 }
 
-/* Answer OPTIONS, or refuse a method that is not allowed. @param why A sentence, or "". */
+/*
+ * Reply to OPTIONS, or reject a method that is not allowed.
+ * @param why A sentence to append to the error message, or "".
+ */
 static enum outcome tell_methods(struct request *request, unsigned allowed, const char *why)
 {
     char names[64] = "", *end = names;
@@ -189,7 +192,10 @@ static enum outcome serve_data(struct request *request, const char *path, char *
                             !editable            ? "Only the datastore running can be edited."
                             : allowed == READING ? "It is state."
                                                  : "");
-    /* An empty variable in a script must not make the parent the target. */
+    /*
+     * Reject a trailing slash. Otherwise an empty variable in a client's script would make the
+     * request replace or delete the parent.
+     */
     if (request->method & (METHOD_PUT | METHOD_DELETE) && *path && path[strlen(path) - 1] == '/')
         return answer_refuse(request, 400, TAG_INVALID_VALUE,
                              "The path ends with a slash: remove it, or name what is below it.");
@@ -221,7 +227,10 @@ static enum outcome serve_rpc(struct request *request, const char *path, char *q
                          "This is no rpc. Data and actions are below " RESTCONF_ROOT "/data.");
 }
 
-/* What follows some whole segments at the beginning of a path; NULL: it begins otherwise. */
+/*
+ * If the path starts with the whole segments of `beginning`, return the rest of the path. Otherwise
+ * return NULL.
+ */
 static char *behind(char *path, const char *beginning)
 {
     const size_t length = strlen(beginning);

@@ -9,9 +9,12 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Clients hold this very certificate, so each renewal is work for all of them. */
+/*
+ * The lifetime is long because clients pin this certificate, so each renewal means work for all of
+ * them.
+ */
 #define LIFETIME_DAYS 3650
-#define ADDRESSES_MAX 64 /* a director may have thousands */
+#define ADDRESSES_MAX 64 /* in the certificate; a load balancer may have thousands */
 #define SERIAL_BITS 127
 
 static void add_name(struct text *names, const char *kind, const char *name)
@@ -74,7 +77,10 @@ static bool add_names(X509 *certificate, const char *address)
     return added;
 }
 
-/* It is valid from yesterday on, for clients whose clocks are behind. It can issue no other. */
+/*
+ * Fill in and sign the certificate. It is valid from yesterday, for clients whose clocks are
+ * behind. It is not a CA certificate.
+ */
 static bool fill(X509 *certificate, EVP_PKEY *key, const char *address)
 {
     BIGNUM *serial = BN_new();

@@ -18,14 +18,14 @@
 #include "base/milliseconds.h"
 #include "base/thread.h"
 
-#define STOP_MS 5000  /* for requests at the agent's end */
-#define JOBS_MAX 1024 /* threads, whatever the child sends */
+#define STOP_MS 5000  /* how long the agent's shutdown waits for requests */
+#define JOBS_MAX 1024 /* the limit on request threads, whatever the child sends */
 
-/* A request on its thread. */
+/* A request that is being served on its own thread. */
 struct job {
     struct restconf_server *server;
     struct exchange *exchange;
-    const char *user; /* The exchange's, while the job counts for that user. */
+    const char *user; /* Points to exchange->user while the job counts towards that user's limit. */
     struct job *next;
 };
 
@@ -34,14 +34,14 @@ struct restconf_server {
     struct models models;
     struct gate *gate;
     struct companion *child;
-    int socket;  /* To the child. */
-    int stop[2]; /* A pipe that hangs up at the end. */
+    int socket;  /* The socket to noria-restconf. */
+    int stop[2]; /* A pipe whose write end is closed when the server stops. */
     uv_thread_t thread;
     struct restconf_terms terms;
-    bool told;            /* The child has got the terms, or will. */
-    bool silent;          /* The child takes no messages. */
-    atomic_bool unfit;    /* The child cannot use the identity. */
-    pthread_mutex_t lock; /* Guards what follows. */
+    bool told;            /* The current `terms` have been sent to the child. */
+    bool silent;          /* The child is not reading its messages. */
+    atomic_bool unfit;    /* The child cannot use the certificate. */
+    pthread_mutex_t lock; /* Guards the following members. */
     pthread_cond_t idle;
     struct job *jobs;
     unsigned job_count;
@@ -50,7 +50,10 @@ struct restconf_server {
 
 /* Jobs. */
 
-/* @param user NULL: the job counts for nobody any more. @return How many jobs the user has now. */
+/*
+ * Count the job towards a user's limit, or towards nobody's if `user` is NULL.
+ * @return The number of jobs that the user has now.
+ */
 static unsigned count_for(struct job *job, const char *user)
 {
     unsigned count = 0;
@@ -114,7 +117,7 @@ static bool add_job(struct restconf_server *server, struct job *job)
     return room;
 }
 
-/* The server may be freed as soon as this returns. */
+/* Remove a job from the list. Another thread may free the server as soon as this returns. */
 static void remove_job(struct restconf_server *server, const struct job *job)
 {
     pthread_mutex_lock(&server->lock);
@@ -140,7 +143,7 @@ static void *run_job(void *arg)
     return NULL;
 }
 
-/* The child. */
+/* Communication with noria-restconf. */
 
 static void take_request(struct restconf_server *server, struct ipc_message *message)
 {
@@ -224,7 +227,7 @@ const char *restconf_server_fault(const struct restconf_server *server)
     return server->unfit ? "noria-restconf cannot use the certificate; the log says why." : NULL;
 }
 
-/* The start and the end. */
+/* Starting and stopping. */
 
 static void server_free(struct restconf_server *server)
 {

@@ -1,42 +1,57 @@
 /*
- * The server at work: noria-restconf, a thread that hears it, and a thread for each request.
+ * The running RESTCONF server: the child process noria-restconf, a thread that receives its
+ * messages, and a thread for each request.
  *
- * So a request that waits, for a commit or an operation, delays no other. The functions are for the
- * core thread.
+ * A request that waits for a commit or an operation therefore delays no other request. Call the
+ * functions on the core thread.
  */
 #ifndef NORIA_RESTCONF_SERVER_H
 #define NORIA_RESTCONF_SERVER_H
 
 #include "agent/core/agent.h"
 
-/** A server. */
+/** A running RESTCONF server. */
 struct restconf_server;
 
-/** How new clients are served. */
+/** The settings with which the server accepts new clients. */
 struct restconf_terms {
-    int socket;   /**< It listens; -1: there are no new clients. Borrowed until the next terms. */
-    int identity; /**< Of identity_read(). Likewise. */
+    /**
+     * The listening socket, or -1 to accept no new clients. The server borrows it until the next
+     * restconf_server_set_terms().
+     */
+    int socket;
+    int identity; /**< The certificate file from identity_read(). Borrowed like `socket`. */
     unsigned connections, login_seconds;
 };
 
-/** Start the child and the thread. @return NULL with errno. */
+/**
+ * Start noria-restconf and the thread that receives its messages.
+ * @return NULL with errno set on failure.
+ */
 struct restconf_server *restconf_server_new(struct agent *agent);
 
-/** Serve by some terms from now on, also after a restart of the child. */
+/** Apply new settings to the server. They stay in force when noria-restconf restarts. */
 void restconf_server_set_terms(struct restconf_server *server, const struct restconf_terms *terms);
 
-/** Tell the child what its full socket has not taken. To be called every few seconds. */
+/**
+ * Send the settings to noria-restconf if an earlier attempt found its socket full. Call it every
+ * few seconds.
+ */
 void restconf_server_catch_up(struct restconf_server *server);
 
-/** Why no client is served. @return A static sentence; NULL: they are. */
+/** Return a static sentence that says why clients are not served, or NULL if they are. */
 const char *restconf_server_fault(const struct restconf_server *server);
 
-/** End and free a server unless a request is at work. @return Whether it was ended. */
+/**
+ * Stop and free the server unless a request is in progress.
+ * @return Whether the server was stopped.
+ */
 bool restconf_server_end_if_idle(struct restconf_server *server);
 
 /**
- * End a server when the core runs no more transactions, and wait some seconds for its requests.
- * @return false: a request still runs, so the caller must not free the agent's data.
+ * Stop and free the server, after waiting a few seconds for its requests to finish. Call it when
+ * the core runs no more transactions.
+ * @return false if a request is still running. The caller must then not free the agent's data.
  */
 bool restconf_server_end(struct restconf_server *server);
 

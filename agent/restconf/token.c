@@ -12,7 +12,7 @@
 #include "agent/restconf/request.h"
 #include "base/clock.h"
 
-#define PREFIX "noria-" /* so that a scanner of secrets can know one */
+#define PREFIX "noria-" /* lets secret scanners recognise a token */
 #define OCTETS SHA256_DIGEST_LENGTH
 #define HEX_SIZE (2 * OCTETS + 1)
 
@@ -25,7 +25,7 @@ static void write_hex(const unsigned char octets[OCTETS], char hex[HEX_SIZE])
     *hex = '\0';
 }
 
-/* A token is random, so a quick hash without salt is enough. */
+/* Hash a token. Tokens are random, so a fast hash without salt is enough. */
 static bool make_hash(const char *token, char hash[HEX_SIZE])
 {
     unsigned char digest[OCTETS];
@@ -56,7 +56,10 @@ const char *token_find_user(const struct schema *schema, const struct snapshot *
     return NULL;
 }
 
-/* @param expires "": never. */
+/*
+ * Commit a new token to the running configuration.
+ * @param expires "" means that the token never expires.
+ */
 static enum outcome commit_entry(struct agent *agent, struct backend_call *call, const char *hash,
                                  const char *expires)
 {

@@ -1,17 +1,24 @@
 /*
- * Tokens, by which scripts log in. The configuration holds their hashes, so the members of a device
- * group share them, and the history tells who made and revoked them. Any thread but the core's.
+ * Bearer tokens, with which scripts log in. The configuration holds their hashes, so the members of
+ * a device group share the tokens, and the commit history shows who created and revoked them. Any
+ * thread except the core thread.
  */
 #ifndef NORIA_RESTCONF_TOKEN_H
 #define NORIA_RESTCONF_TOKEN_H
 
 #include "agent/core/backend.h"
 
-/** The name of the user of a token. @return Borrowed from running; NULL: it is unknown or over. */
+/**
+ * Return the name of a token's user, or NULL if the token is unknown or has expired. The name is
+ * borrowed from `running`.
+ */
 const char *token_find_user(const struct schema *schema, const struct snapshot *running,
                             const char *token);
 
-/** The rpc create-token, as a backend_operation that reads. */
+/**
+ * Serve the rpc create-token. It is registered as a backend_operation that reads, so it runs on the
+ * requester's thread.
+ */
 void token_create(struct backend *backend, struct backend_call *call);
 
 #endif

@@ -10,7 +10,10 @@
 #define DATE "%a, %d %b %Y %H:%M:%S GMT"
 #define TAG_SIZE 64
 
-/* With the time, as a restore can bring a revision's number back. */
+/*
+ * Build the ETag. It includes the commit time, because a revision number can recur after a restore
+ * from backup.
+ */
 static const char *tag_of(const struct snapshot *running, enum format format, char tag[TAG_SIZE])
 {
     snprintf(tag, TAG_SIZE, "\"%" PRIu64 "-%" PRIx64 "-%s\"", running->revision,
@@ -40,7 +43,9 @@ static bool matches(const char *header, const struct snapshot *running, enum for
     return !strcmp(header, "*") ? exists : strstr(header, tag_of(running, format, tag)) != NULL;
 }
 
-/* @return false: there is no date, and so no condition. */
+/*
+ * Parse an HTTP date. Return false if the header holds no date, in which case it sets no condition.
+ */
 static bool read_date(const char *header, time_t *date)
 {
     struct tm parts = {0};

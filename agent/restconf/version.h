@@ -1,24 +1,31 @@
 /*
- * The version of running as ETag and Last-Modified, and requests that depend on it (RFC
- * 8040, 3.4.1; RFC 7232). The datastore's version stands for that of each resource. On the
- * request's thread.
+ * The ETag and Last-Modified of the running configuration, and conditional requests (RFC 8040,
+ * 3.4.1; RFC 7232). Every resource has the version of the whole datastore. Call the functions on
+ * the request's thread.
  */
 #ifndef NORIA_RESTCONF_VERSION_H
 #define NORIA_RESTCONF_VERSION_H
 
 #include "agent/restconf/request.h"
 
-/** Add the headers ETag and Last-Modified to the answer. */
+/** Add the headers ETag and Last-Modified to the reply. */
 void version_tell(struct request *request, const struct snapshot *running);
 
-/** What the headers If-Match, If-None-Match and If-...-Since say. */
+/**
+ * The result of evaluating the headers If-Match, If-None-Match, If-Modified-Since and
+ * If-Unmodified-Since.
+ */
 enum precondition {
     PRECONDITION_HOLDS,
-    PRECONDITION_KNOWN,  /**< The client has this version: 304 for a read, 412 for an edit. */
-    PRECONDITION_FAILED, /**< 412. */
+    /** The client already has this version. A read gets status 304, an edit 412. */
+    PRECONDITION_KNOWN,
+    PRECONDITION_FAILED, /**< The request gets status 412. */
 };
 
-/** Evaluate them. @param exists Whether the target does, for "*". */
+/**
+ * Evaluate the conditional headers of a request.
+ * @param exists Whether the target exists, which decides whether "*" matches.
+ */
 enum precondition version_compare(const struct request *request, const struct snapshot *running,
                                   bool exists);
 

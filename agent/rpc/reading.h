@@ -1,11 +1,12 @@
 /*
- * Reading: from datastores and the server's own state to replies (get, get-config, get-data).
+ * Reads datastores and the server's own state into replies (get, get-config, get-data).
  *
- * All data goes into a reply by one function (add_entry() in reading.c): what is asked for of an
- * entry is selected, then reduced to what the view shows, then printed into rpc->data.
+ * All data enters a reply through one function, add_entry() in reading.c. It selects the requested
+ * part of an entry, reduces that part to what the view shows, and prints it into rpc->data.
  *
- * With a filter of a path, rpc->output gets the top-level trees in its place. They hold what the
- * user may read of the entries on that path; the caller finds the node, and applies the view.
+ * With a path filter, nothing is printed, and rpc->output gets the top-level trees instead. They
+ * hold what the user may read of the entries on the path. The caller then finds the node and
+ * applies the view.
  */
 #ifndef NORIA_RPC_READING_H
 #define NORIA_RPC_READING_H
@@ -14,15 +15,15 @@
 #include "agent/rpc/selection/filter.h"
 #include "agent/rpc/selection/view.h"
 
-/** What is asked for. */
+/** The parameters of a read: which data to select, and how to show them. */
 struct reading {
     struct filter filter;
     struct view view;
 };
 
 /**
- * Set a view to the mode of the parameter with-defaults (RFC 6243, 4.5.1).
- * @param fallback LYD_PRINT_WD_* where there is no such parameter.
+ * Set a view's handling of defaults from the request's parameter with-defaults (RFC 6243, 4.5.1).
+ * @param fallback The LYD_PRINT_WD_* mode to use if the parameter is absent.
  */
 void reading_defaults(const struct rpc *rpc, uint32_t fallback, struct view *view);
 
@@ -30,30 +31,42 @@ void reading_defaults(const struct rpc *rpc, uint32_t fallback, struct view *vie
 enum outcome reading_config(struct rpc *rpc, const struct reading *reading,
                             enum datastore datastore);
 
-/** Read the configuration that a snapshot has into rpc->data. */
+/** Read the configuration of a snapshot into rpc->data. */
 enum outcome reading_snapshot(struct rpc *rpc, const struct reading *reading,
                               const struct snapshot *snapshot);
 
-/** Read the operational state into rpc->data: running, with state, and the server's own. */
+/**
+ * Read the operational data into rpc->data: the running configuration with its state, and the
+ * server's own state.
+ */
 enum outcome reading_operational(struct rpc *rpc, const struct reading *reading);
 
-/** State of the server that is no unit of the configuration: whole top-level trees. */
+/**
+ * A source of server state that lies outside the configuration's entries, and consists of whole
+ * top-level trees.
+ */
 struct extra_state {
-    const char *module; /**< NULL ends a list. */
-    /** @param[out] tree The first of them, to be freed with lyd_free_all(). */
+    const char *module; /**< The YANG module of the state. NULL terminates an array of sources. */
+    /**
+     * Read the state.
+     * @param[out] tree The first top-level tree. The caller frees the trees with lyd_free_all().
+     */
     enum outcome (*read)(struct rpc *rpc, struct lyd_node **tree);
 };
 
-/** All such state (agent/parts.c). */
+/** All sources of extra state. Defined in agent/parts.c. */
 extern const struct extra_state extra_states[];
 
-/** The streams of events (RFC 5277, 3.2.5.1), as extra_state.read. */
+/** Read the list of event streams (RFC 5277, 3.2.5.1). This is an extra_state.read callback. */
 enum outcome streams_read(struct rpc *rpc, struct lyd_node **tree);
 
-/** The YANG library (RFC 8525), as extra_state.read. library.c */
+/** Read the YANG library (RFC 8525). This is an extra_state.read callback, defined in library.c. */
 enum outcome library_read(struct rpc *rpc, struct lyd_node **tree);
 
-/** The content-id of the library of a struct agent. @return To be freed; NULL: no memory. */
+/**
+ * Return the content-id of the YANG library, or NULL if out of memory. The caller frees it.
+ * @param agent A struct agent.
+ */
 char *library_content_id(void *agent);
 
 #endif

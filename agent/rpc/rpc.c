@@ -12,7 +12,7 @@ static enum outcome emit_self_test(struct rpc *rpc)
     return DONE;
 }
 
-/* The operations that are no backend's. */
+/* The operations that the agent serves itself, without a backend. */
 static const struct operation {
     const char *module;
     const char *name;

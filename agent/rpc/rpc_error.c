@@ -1,5 +1,5 @@
 /*
- * Errors as XML (RFC 6241, 4.3 and appendix B; RFC 7950, 15; RFC 8040, 7.1).
+ * Writes errors as XML (RFC 6241, 4.3 and appendix B; RFC 7950, 15; RFC 8040, 7.1).
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +11,7 @@
 
 #define YANG "urn:ietf:params:xml:ns:yang:1"
 
-/* The most bytes of a name that a client gave, and of a path. */
+/* The maximum number of bytes that an error reports of a name from the client, and of a path. */
 #define NAME_MOST 255
 #define PATH_MOST 4096
 
@@ -51,7 +51,10 @@ static void add_element(struct text *text, const char *name, const char *value)
 /* -- Paths ---------------------------------------------------------------------------------------
  */
 
-/* How much of a path is told: all, or what leads to a node above whose keys are not too long. */
+/*
+ * Return how many bytes of a path to report. A path that is too long is cut back to the deepest
+ * ancestor that fits PATH_MOST.
+ */
 static size_t reported_length(const char *path)
 {
     size_t length = strlen(path), told = 0;
@@ -69,7 +72,7 @@ static size_t reported_length(const char *path)
     return told;
 }
 
-/* Whether a name stands as a prefix before a place in the path already. */
+/* Return whether the name at `at` already occurs as a prefix earlier in the path. */
 static bool is_declared(const char *path, const char *at, size_t length)
 {
     for (const char *c = path; c < at; c++)
@@ -78,7 +81,10 @@ static bool is_declared(const char *path, const char *at, size_t length)
     return false;
 }
 
-/* Declare the names of modules that are prefixes in a path, also in keys that are identities. */
+/*
+ * Write an xmlns declaration for each module name that is a prefix in the path, including prefixes
+ * of identities in keys.
+ */
 static void declare_prefixes(struct text *text, const struct ly_ctx *ctx, const char *path,
                              size_t size)
 {
@@ -101,7 +107,10 @@ static void declare_prefixes(struct text *text, const struct ly_ctx *ctx, const 
     }
 }
 
-/* An element whose value is a path; namespace NULL: that of NETCONF. */
+/*
+ * Write an element whose value is a path. If `namespace` is NULL, the element stays in the default
+ * namespace.
+ */
 static void add_path(struct text *text, const struct ly_ctx *ctx, const char *name,
                      const char *namespace, const char *path)
 {
@@ -124,8 +133,9 @@ static void add_path(struct text *text, const struct ly_ctx *ctx, const char *na
 }
 
 /*
- * A path as an instance-identifier, where each name has a prefix (RFC 7950, 9.13.2): libyang leaves
- * it out where it is that of the node above. To be freed; NULL for want of memory.
+ * Convert a path to an instance-identifier, in which every name has a prefix (RFC 7950, 9.13.2).
+ * libyang omits a prefix that equals the parent's.
+ * @return The new path, which the caller frees, or NULL if out of memory.
  */
 static char *with_all_prefixes(const char *path)
 {
@@ -155,7 +165,10 @@ static char *with_all_prefixes(const char *path)
 /* -- error-info ----------------------------------------------------------------------------------
  */
 
-/* bad-element is asked for by the tag: the last node of the path, if nothing else is known. */
+/*
+ * Return the value of <bad-element>, which some error tags require. If the error names no element,
+ * use the last node of its path.
+ */
 static const char *bad_element(const struct error *err, char *room, size_t size)
 {
     if (err->element)
@@ -176,7 +189,7 @@ static const char *bad_element(const struct error *err, char *room, size_t size)
     return room;
 }
 
-/* What appendix A asks for with a tag. */
+/* Add the error-info elements that RFC 6241, appendix A requires for the error's tag. */
 static void add_what_is_bad(struct text *info, const struct error *err)
 {
     char room[128], session[16];
@@ -197,7 +210,7 @@ static void add_what_is_bad(struct text *info, const struct error *err)
         add_element(info, "bad-namespace", detail);
 }
 
-/* What RFC 7950, 15.1 and 15.6, ask for. */
+/* Add <non-unique> and <missing-choice>, as RFC 7950, 15.1 and 15.6 require. */
 static void add_broken_rule(struct text *info, const struct ly_ctx *ctx, const struct error *err)
 {
     if (err->missing_choice) {
@@ -222,7 +235,7 @@ static void add_broken_rule(struct text *info, const struct ly_ctx *ctx, const s
 const char *rpc_error_type(const struct error *err, bool protocol)
 {
     if (err->tag == TAG_MALFORMED_MESSAGE || err->tag == TAG_TOO_BIG ||
-        (err->tag == TAG_MISSING_ATTRIBUTE && protocol)) /* of the message-id */
+        (err->tag == TAG_MISSING_ATTRIBUTE && protocol)) /* The message-id is missing. */
         return "rpc";
     if (err->tag == TAG_LOCK_DENIED)
         return "protocol";
@@ -240,7 +253,9 @@ char *rpc_error_path(const struct error *err)
     return path;
 }
 
-/* RESTCONF's error-path is an instance-identifier, NETCONF's is any XPath. */
+/*
+ * Write the error-path. RESTCONF requires an instance-identifier, while NETCONF allows any XPath.
+ */
 static void add_error_path(struct text *text, const struct ly_ctx *ctx, const struct error *err,
                            enum rpc_error_form form)
 {

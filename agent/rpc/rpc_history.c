@@ -1,5 +1,5 @@
 /*
- * get-revision, compare-revision and rollback (noria-history).
+ * The operations get-revision, compare-revision and rollback of the YANG module noria-history.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,7 +10,7 @@
 #include "agent/rpc/reading.h"
 #include "agent/schema/libyang.h"
 
-/* The revision that the request names. */
+/* Get the revision number from the request. */
 static enum outcome read_number(struct rpc *rpc, uint64_t *number)
 {
     const char *value = rpc_value(rpc, "number", NULL);
@@ -30,7 +30,7 @@ static enum outcome fetch(struct rpc *rpc, struct snapshot **snapshot)
                            : outcome;
 }
 
-/* What the user can read of a snapshot, as XML in rpc->data. */
+/* Print the part of a snapshot that the user may read into rpc->data, as XML. */
 static enum outcome print(struct rpc *rpc, const struct snapshot *snapshot)
 {
     struct reading reading = {0};
@@ -53,7 +53,10 @@ enum outcome rpc_get_revision(struct rpc *rpc)
     return outcome;
 }
 
-/* What was read anew may lack defaults that the other one has: the explicit values count. */
+/*
+ * Return whether the two sides of a change differ in their explicit values. Defaults are ignored,
+ * because an entry that was read from the history may lack some that the other entry has.
+ */
 static bool differs(const struct change *change)
 {
     const char *before = change->before ? entry_text(change->before) : NULL;
@@ -62,7 +65,10 @@ static bool differs(const struct change *change)
            (strcmp(before, after) != 0 && !entry_same(change->before, change->after));
 }
 
-/* What one side has of the entries that differ. */
+/*
+ * Add one side (before or after) of the entries that differ to the reply, as the output node
+ * `name`.
+ */
 static enum outcome print_side(struct rpc *rpc, const struct change_set *changes, bool after,
                                const char *name)
 {
@@ -84,7 +90,7 @@ static enum outcome print_side(struct rpc *rpc, const struct change_set *changes
     if (outcome == DONE && libyang_add_any(rpc->output, name, rpc->data, LYD_ANYDATA_XML))
         outcome = fail_memory(&rpc->error);
     else if (outcome == DONE)
-        rpc->data = NULL; /* it is the node's */
+        rpc->data = NULL; /* The output node has taken ownership. */
     snapshot_unref(side);
     snapshot_unref(empty);
     free(puts);

@@ -1,5 +1,6 @@
 /*
- * Shared defaults. The pointer 'priv' of a list's schema leads to them.
+ * Default values that the instances of a list share. The `priv` pointer of the list's schema node
+ * points to them.
  */
 #include "agent/schema/defaults.h"
 
@@ -22,7 +23,10 @@ static struct lysc_node *long_list(const struct ly_ctx *ctx)
     return (struct lysc_node *)lys_find_path(ctx, NULL, LONG_LIST, 0);
 }
 
-/* Whether libyang may add a node that nobody has given. A choice counts, for its default case. */
+/*
+ * Return whether libyang may add this node although nobody has set it. A choice counts, because it
+ * may have a default case.
+ */
 static bool is_implicit(const struct lysc_node *schema)
 {
     if (!(schema->flags & LYS_CONFIG_W) || lysc_is_key(schema))
@@ -100,7 +104,7 @@ void defaults_free(const struct ly_ctx *ctx)
     lyd_free_siblings(list->priv);
 }
 
-/* The first of some siblings that has a schema, or NULL. */
+/* Return the first node with the given schema among `node` and its following siblings, or NULL. */
 static const struct lyd_node *find(const struct lyd_node *node, const struct lysc_node *schema)
 {
     while (node && node->schema != schema)

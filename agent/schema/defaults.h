@@ -1,13 +1,13 @@
 /*
- * Defaults that all instances of a very long list share.
+ * Default values that all instances of a very long list share.
  *
- * Two of three nodes of a usual virtual server are defaults. Its entry leaves out those that hold
- * whatever else is configured, of the virtual server itself and of the lists right below it. The
- * schema keeps one node for each, where child_node() and leaf_value() find it. Such a node has no
- * parent, and so no path. A loop over children and libyang's searches do not see it: they need
- * entry_copy().
+ * Two thirds of the nodes of a typical virtual server are defaults. Its entry omits the defaults
+ * that do not depend on other configuration, both in the virtual server itself and in the lists
+ * directly below it. The schema keeps one shared node for each of these defaults, and child_node()
+ * and leaf_value() find it there. A shared node has no parent, and so no path. Loops over children
+ * and libyang's searches do not see shared nodes, and must work on an entry_copy().
  *
- * Made with the schema and constant from then on: any thread may read them.
+ * The shared nodes are created with the schema and never change, so any thread may read them.
  */
 #ifndef NORIA_SCHEMA_DEFAULTS_H
 #define NORIA_SCHEMA_DEFAULTS_H
@@ -21,7 +21,7 @@
  */
 bool defaults_share(const struct ly_ctx *ctx);
 
-/** Free them, before the context. */
+/** Free the shared defaults. Call it before the context is destroyed. */
 void defaults_free(const struct ly_ctx *ctx);
 
 /** Whether the instances of a list share defaults. */
@@ -30,16 +30,22 @@ static inline bool defaults_are_shared(const struct lysc_node *list)
     return list->priv;
 }
 
-/** The first shared default of a node's children; the others follow by 'next'. NULL: none. */
+/**
+ * Return the first shared default among a node's children, or NULL if there is none. The others are
+ * linked by `next`.
+ */
 static inline const struct lyd_node *defaults_of(const struct lyd_node *node)
 {
     return node->schema ? node->schema->priv : NULL;
 }
 
-/** Free the nodes of an instance that shared defaults stand for. */
+/** Free the default nodes of a list instance that the shared defaults replace. */
 void defaults_leave_out(struct lyd_node *instance);
 
-/** Give an instance a node for each shared default in use. @return false for want of memory. */
+/**
+ * Give a list instance its own copy of each shared default that it uses. Return false if out of
+ * memory.
+ */
 bool defaults_put_back(struct lyd_node *instance);
 
 #endif

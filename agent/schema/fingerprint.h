@@ -1,7 +1,8 @@
 /*
- * A fingerprint of the YANG modules: what was valid under modules with the same one still is.
+ * A fingerprint of the YANG modules. Data that were valid under modules with the same fingerprint
+ * are still valid.
  *
- * Made once with the schema; any thread may read it.
+ * The fingerprint is computed once, with the schema. Any thread may read it.
  */
 #ifndef NORIA_DATASTORE_FINGERPRINT_H
 #define NORIA_DATASTORE_FINGERPRINT_H
@@ -11,13 +12,13 @@
 #include "agent/schema/modules.h"
 #include "base/outcome.h"
 
-/** Octets of a fingerprint as text: 32 hexadecimal digits and the zero byte that ends it. */
+/** The size of a fingerprint string: 32 hexadecimal digits and the terminating NUL. */
 #define FINGERPRINT_SIZE 33
 
 /**
- * Take the fingerprint of all modules of a context: their texts, their features, whether they are
- * implemented, and the version of the agent, which reads them.
- * @return DONE; FAILED if a module's file cannot be read any more.
+ * Compute the fingerprint of all modules in a context. It covers their texts, their features,
+ * whether they are implemented, and the version of the agent, which interprets them.
+ * @return DONE, or FAILED if a module's file can no longer be read.
  */
 enum outcome fingerprint_take(const struct ly_ctx *ctx, const struct modules *modules,
                               char text[FINGERPRINT_SIZE], struct error *err);

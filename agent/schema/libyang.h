@@ -1,6 +1,6 @@
 /*
- * What differs between the major versions of libyang: libyang_2.c and libyang_3.c, of which the one
- * that fits the installed libyang is built. All else is the same in both.
+ * Hides the differences between the major versions of libyang. The build uses either libyang_2.c or
+ * libyang_3.c, to match the installed library. All other code is the same for both versions.
  */
 #ifndef NORIA_SCHEMA_LIBYANG_H
 #define NORIA_SCHEMA_LIBYANG_H
@@ -8,49 +8,56 @@
 #include <libyang/libyang.h>
 #include <stdbool.h>
 
-/** Have libyang write to our log, in the area of YANG. Before other threads use libyang. */
+/**
+ * Redirect libyang's messages to the agent's log, in the log area for YANG. Call it before other
+ * threads use libyang.
+ */
 void libyang_begin_log(void);
 
 /**
- * The path of the data that an error is about, "/module:container/list[key='x']"; what is missing
- * in them may be at its end.
- * @return To be freed; NULL: libyang tells none, or there is no memory.
+ * Return the path of the data that a libyang error is about, such as
+ * "/module:container/list[key='x']". If the error is about a missing node, the path may end in that
+ * node.
+ * @return The path, which the caller frees. NULL if libyang reports none, or if out of memory.
  */
 char *libyang_data_path(const struct ly_err_item *item);
 
-/** The path of the schema node that an error is about, if it is about no data. @return As above. */
+/**
+ * Return the schema path of a libyang error that is not about particular data.
+ * @return The path, which the caller frees. NULL if libyang reports none, or if out of memory.
+ */
 char *libyang_schema_path(const struct ly_err_item *item);
 
 /**
- * The node that an error says is missing, or the choice of which nothing is there.
- * @return NULL: the error is about something else.
+ * Return the mandatory node or choice that a libyang error reports as missing. Return NULL if the
+ * error is about something else.
  */
 const struct lysc_node *libyang_missing(const struct ly_ctx *ctx, const struct ly_err_item *item);
 
 /**
- * Parse an operation from XML as lyd_parse_op() does, without losing memory where it fails.
+ * Parse an operation from XML like lyd_parse_op(), but without leaking memory on failure.
  * @param type LYD_TYPE_RPC_NETCONF or LYD_TYPE_RPC_YANG.
- * @param[out] tree, operation As those of lyd_parse_op(); to be freed, also after an error.
+ * @param[out] tree, operation As in lyd_parse_op(). The caller frees them, also after an error.
  */
 LY_ERR libyang_parse_operation(const struct ly_ctx *ctx, const char *xml, enum lyd_type type,
                                struct lyd_node **tree, struct lyd_node **operation);
 
 /**
  * Add an anydata or anyxml node to the output of an operation.
- * @param value Of the given type; the node owns it if it is made.
+ * @param value A value of the given type. On success, the new node takes ownership of it.
  */
 LY_ERR libyang_add_any(struct lyd_node *output, const char *name, void *value,
                        LYD_ANYDATA_VALUETYPE type);
 
-/** Add a leaf to a node. @param value In its canonical form, which is not checked. */
+/** Add a leaf to a node. @param value Must be in canonical form, which is not checked. */
 LY_ERR libyang_add_canonical(struct lyd_node *parent, const char *name, const char *value);
 
-/** Whether a node has metadata, beside what libyang keeps there for itself. */
+/** Return whether a node has metadata other than libyang's internal ones. */
 bool libyang_has_metadata(const struct lyd_node *node);
 
 /**
- * Take from a node what libyang keeps to insert further instances of its list in their order: it is
- * made anew when it is needed.
+ * Free the internal data that libyang keeps on a node for inserting further list instances in
+ * sorted order. libyang rebuilds these data when it needs them.
  */
 void libyang_drop_order(struct lyd_node *node);
 

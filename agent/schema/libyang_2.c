@@ -1,5 +1,5 @@
 /*
- * libyang 2.1.
+ * The implementation of libyang.h for libyang 2.1.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +13,10 @@ void libyang_begin_log(void)
     ly_set_log_clb(yang_log, 1);
 }
 
-/* libyang says 'Data location "/m:a/b", line number 3.', or 'Schema location "/m:a/b/c".' */
+/*
+ * Extract the quoted path from an error's location, which libyang writes as 'Data location
+ * "/m:a/b", line number 3.' or 'Schema location "/m:a/b/c".'
+ */
 static char *path_behind(const struct ly_err_item *item, const char *beginning)
 {
     size_t length = strlen(beginning);
@@ -33,7 +36,7 @@ char *libyang_schema_path(const struct ly_err_item *item)
     return path_behind(item, "Schema location \"");
 }
 
-/* Its place in the schema is told. */
+/* libyang 2.1 reports the schema path of the missing node. */
 const struct lysc_node *libyang_missing(const struct ly_ctx *ctx, const struct ly_err_item *item)
 {
     bool missing = !strncmp(item->msg, "Mandatory ", strlen("Mandatory "));
@@ -70,7 +73,7 @@ bool libyang_has_metadata(const struct lyd_node *node)
     return node->meta != NULL;
 }
 
-/* It keeps nothing. */
+/* libyang 2.1 keeps no data for sorting, so there is nothing to free. */
 void libyang_drop_order(struct lyd_node *node)
 {
 }

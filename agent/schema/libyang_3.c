@@ -1,5 +1,5 @@
 /*
- * libyang 3.
+ * The implementation of libyang.h for libyang 3.
  */
 #include <stdint.h>
 #include <stdio.h>
@@ -11,14 +11,20 @@
 #include "base/text.h"
 #include "base/xml_scan.h"
 
-/* After libyang's headers, which it does not include itself. */
+/* This header must follow libyang's other headers, because it does not include them itself. */
 #include <libyang/hash_table.h>
 #include <libyang/plugins_types.h>
 
-/* The metadata of the first instance of a list or leaf-list that libyang orders. */
+/*
+ * The name of the internal metadata that libyang puts on the first instance of a list or leaf-list
+ * that it sorts.
+ */
 #define ORDER "lyds_tree"
 
-/* How much longer split_content() may make a request: each piece repeats a start tag. */
+/*
+ * The maximum number of bytes by which split_content() may lengthen a request. Each piece that it
+ * makes repeats a start tag.
+ */
 #define SPLIT_GROWTH_MAX (1 << 20)
 
 static void log_message(LY_LOG_LEVEL level, const char *message, const char *data_path,
@@ -32,7 +38,10 @@ void libyang_begin_log(void)
     ly_set_log_clb(log_message);
 }
 
-/* @return The name of what an error says is missing, to be freed; NULL: nothing is. */
+/*
+ * Return the name of the node that an error reports as missing, or NULL for any other error. The
+ * caller frees the name.
+ */
 static char *missing_name(const struct ly_err_item *item)
 {
     char *name = NULL;
@@ -40,8 +49,8 @@ static char *missing_name(const struct ly_err_item *item)
 }
 
 /*
- * Of what is missing libyang tells the node that lacks it, and of metadata the node with their name
- * behind it, "/m:a/@m:b".
+ * For a missing node, libyang reports the parent's path, so append the node's name. For metadata,
+ * it reports "/m:a/@m:b", so remove the last step.
  */
 char *libyang_data_path(const struct ly_err_item *item)
 {
@@ -49,7 +58,8 @@ char *libyang_data_path(const struct ly_err_item *item)
         return NULL;
     char *name = missing_name(item), *path;
     const char *last = strrchr(item->data_path, '/');
-    bool metadata = last && last[1] == '@' && !strchr(last, '\''); /* which ends a key */
+    /* With a quote, the "/@" is inside a key's value. */
+    bool metadata = last && last[1] == '@' && !strchr(last, '\'');
     if (!name && metadata)
         return strndup(item->data_path, (size_t)(last - item->data_path));
     if (!name)
@@ -65,7 +75,7 @@ char *libyang_schema_path(const struct ly_err_item *item)
     return item->schema_path ? strdup(item->schema_path) : NULL;
 }
 
-/* A node of that name, also in choices. */
+/* Find a mandatory child by name, also inside choices. */
 static const struct lysc_node *find_mandatory(const struct lysc_node *parent, const char *name)
 {
     const struct lysc_node *child, *found = NULL;
@@ -92,13 +102,16 @@ const struct lysc_node *libyang_missing(const struct ly_ctx *ctx, const struct l
     return node;
 }
 
-/* The start tag of <config> or <filter> in an operation where that is anyxml; NULL: it has none. */
+/*
+ * Return the start tag of <config> or <filter>, if the operation is one in which that element is
+ * anyxml. Otherwise return NULL.
+ */
 static const char *find_content(const char *xml, const char *end, enum lyd_type type)
 {
     static const char *const operations[] = {"edit-config", "copy-config", "validate",
                                              "get",         "get-config",  "create-subscription"};
     const char *tag = xml_first_tag(xml, end);
-    if (tag && type == LYD_TYPE_RPC_NETCONF) /* behind <rpc> */
+    if (tag && type == LYD_TYPE_RPC_NETCONF) /* Skip <rpc>. */
         tag = xml_first_tag(xml_behind_tag(tag, end, &(struct xml_tag){0}), end);
     bool known = false;
     for (size_t i = 0; tag && i < sizeof(operations) / sizeof(*operations); i++)
@@ -109,13 +122,13 @@ static const char *find_content(const char *xml, const char *end, enum lyd_type 
 }
 
 /*
- * Where parsing fails inside anyxml, libyang 3.12 frees the first element that it has read there
- * and loses the others (lydxml_subtree_any()), which may be a whole configuration. So each element
- * gets an anyxml node of its own: <config><a/><b/></config> becomes
- * <config><a/></config><config><b/>...
+ * Work around a memory leak in libyang 3.12. If parsing fails inside anyxml, lydxml_subtree_any()
+ * frees only the first element that it has read there, and leaks the others, which may be a whole
+ * configuration. This function therefore gives each element its own anyxml node:
+ * <config><a/><b/></config> becomes <config><a/></config><config><b/>...
  * @param content The start tag of the anyxml node in the request.
- * @param[in,out] split Empty; the new request, if there is one.
- * @return How many anyxml nodes the new request has more.
+ * @param[in,out] split Must be empty. Receives the new request, if any node was added.
+ * @return The number of anyxml nodes added.
  */
 static size_t split_content(const char *xml, const char *content, const char *end,
                             struct text *split)
@@ -125,7 +138,9 @@ static size_t split_content(const char *xml, const char *content, const char *en
     size_t tag_length = (size_t)(at - content), name_length = strcspn(content + 1, " \t\r\n/>");
     size_t depth = !outer.empty, elements = 0, added = 0;
     while (depth) {
-        /* Text between the elements is a mistake, at which libyang stops, too. */
+        /*
+         * Stop at text between the top-level elements. It is an error, at which libyang stops too.
+         */
         at += depth == 1 ? strspn(at, " \t\r\n") : strcspn(at, "<");
         if (*at != '<' || !at[1])
             break;

@@ -1,11 +1,12 @@
 /*
- * Which rules of the YANG modules reach beyond one entry.
+ * Finds the constraints of the YANG modules that involve more than one entry of the datastore.
  *
- * Most rules are about one entry and are checked on it alone. Of the others some are kept as
- * indexes: "unique", references to the key of another entry, and the number of entries. Units with
- * any other rule are gathered in one tree, with all that such rules may look at.
+ * Most constraints concern a single entry, and are checked on that entry alone. Three kinds of the
+ * others are checked with indexes: "unique", references to the key of another entry, and the number
+ * of entries. Units with any other such constraint are gathered into one tree for validation,
+ * together with all data that those constraints may read.
  *
- * Made once with the schema and constant from then on: any thread may read it.
+ * The result is computed once with the schema and never changes, so any thread may read it.
  */
 #ifndef NORIA_DATASTORE_RULES_H
 #define NORIA_DATASTORE_RULES_H
@@ -21,24 +22,31 @@ struct unit;
 /** A leafref whose target is the key of an entry. */
 struct reference_rule {
     const struct lysc_node *leaf; /**< A leaf or leaf-list somewhere in the unit. */
-    const struct unit *target;    /**< A unit of a list with one key, to which the leaf refers. */
+    const struct unit *target; /**< The unit that the leaf refers to. It is a list with one key. */
 };
 
-/** The rules of a unit that reach beyond one entry. */
+/** The constraints of a unit that involve more than one entry. */
 struct unit_rules {
     struct reference_rule *references; /**< Owned. */
     size_t reference_count;
-    bool whole;    /**< A change of the unit is validated with all units that are gathered. */
-    bool gathered; /**< A rule of a unit that is whole may look at this one, or it is whole. */
+    /**
+     * A change of this unit must be validated in one tree with all units that have `gathered` set.
+     */
+    bool whole;
+    /**
+     * The unit belongs in the common validation tree: it has `whole` set, or a constraint of such a
+     * unit may read it.
+     */
+    bool gathered;
 };
 
 /**
- * Find the rules of all units.
- * @param[out] rules By the units' rank; to be freed with rules_free().
+ * Find the constraints of all units.
+ * @param[out] rules An array indexed by the units' rank. Free it with rules_free().
  */
 enum outcome rules_find(const struct schema *schema, struct unit_rules **rules, struct error *err);
 
-/** Free the rules of so many units; NULL is legal. */
+/** Free an array of `count` unit_rules. The array may be NULL. */
 void rules_free(struct unit_rules *rules, size_t count);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * Whole numbers, which are decimal in XML whatever they begin with (RFC 7950, 9.2.1).
+ * Makes libyang parse integers in data as decimal, even with leading zeros (RFC 7950, 9.2.1).
  *
- * libyang 2.1 takes octal and hexadecimal ones in data, as it does in defaults of modules: it
- * refuses 0080, and reads 0010 as 8.
+ * libyang 2.1 accepts octal and hexadecimal numbers in data, as it does in the default values of
+ * modules. It therefore rejects 0080, and reads 0010 as 8.
  */
 #include "agent/schema/libyang_fields.h"
 #include "agent/schema/schema.h"

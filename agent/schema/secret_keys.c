@@ -2,10 +2,13 @@
 
 #include <string.h>
 
-/* The only list whose key is a secret; a predicate follows. */
+/* The path of the only list whose key is a secret, up to the start of the key predicate. */
 static const char list[] = "/noria-agent:snmp-agent/community[";
 
-/* A key may have quotes and brackets, and the list has only leaves: the last step is what stays. */
+/*
+ * The key may itself contain quotes and brackets, so it is not parsed. The list has only leaves, so
+ * everything up to the path's last step can be removed.
+ */
 void secret_keys_remove(char *path)
 {
     if (!path || strncmp(path, list, strlen(list)) != 0)

@@ -4,7 +4,10 @@
 
 #include "base/log.h"
 
-/* A quoted value may have quotes itself: it ends with the last one. */
+/*
+ * Log an error without its quoted value and list keys. The value may contain quotes itself, so it
+ * extends to the last quote.
+ */
 static void log_error_line(const char *message, const char *path)
 {
     size_t before = strcspn(message, "\"");

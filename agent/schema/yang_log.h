@@ -1,5 +1,5 @@
 /*
- * What libyang says, in our log.
+ * Writes libyang's messages to the agent's log.
  */
 #ifndef NORIA_SCHEMA_YANG_LOG_H
 #define NORIA_SCHEMA_YANG_LOG_H
@@ -7,10 +7,9 @@
 #include <libyang/libyang.h>
 
 /**
- * Log a message of libyang. Errors quote data, which may be a secret: what is in quotes, and the
- * keys of lists, are left out. Whoever sent the data is told more (schema_told_of_value()). Any
- * thread.
- * @param path What the message is about, or NULL.
+ * Log a message from libyang. Errors quote data that may be secret, so quoted text and list keys
+ * are omitted. The client that sent the data gets more detail (schema_told_of_value()). Any thread.
+ * @param path The path that the message is about, or NULL.
  */
 void yang_log(LY_LOG_LEVEL level, const char *message, const char *path);
 

@@ -1,8 +1,9 @@
 /*
- * Access: which managers may read, by their communities and addresses.
+ * SNMP access control: decides which managers may read, by their communities and addresses.
  *
- * SNMPv1 and v2c are decided here, for Net-SNMP's tables know no secrets that are not written into
- * a configuration line; SNMPv3 is left to Net-SNMP's VACM (RFC 3415). On the SNMP thread.
+ * This file decides for SNMPv1 and v2c, because Net-SNMP's tables accept a community only from a
+ * configuration line. SNMPv3 is left to Net-SNMP's VACM (RFC 3415). Call the functions on the SNMP
+ * thread.
  */
 #ifndef NORIA_SNMP_ACCESS_H
 #define NORIA_SNMP_ACCESS_H
@@ -14,28 +15,38 @@
 #include "agent/snmp/settings.h"
 
 /**
- * Decide about requests from now on; after init_agent().
- * @param settings Where the settings in force are found at each request; NULL there admits no one.
+ * Register the callbacks that check the access of each request. Call it after init_agent().
+ * @param settings Points to the current settings, and is read at each request. While *settings is
+ *     NULL, no manager is admitted.
  */
 void snmp_access_register(struct snmp_settings *const *settings);
 
-/** Take back what was for init_snmp() alone; after it. */
+/**
+ * Remove the placeholder VACM entry that was only needed during init_snmp(). Call it after
+ * init_snmp().
+ */
 void snmp_access_registered(void);
 
-/** Decide no longer; before Net-SNMP is shut down, which frees what callbacks were given. */
+/**
+ * Unregister the access callbacks. Call it before Net-SNMP's shutdown, which would free the
+ * callbacks' arguments.
+ */
 void snmp_access_forget(struct snmp_settings *const *settings);
 
 /**
- * As whom a request may write: the login name that access control (NACM) knows the manager by.
- * @return Belongs to the settings; NULL: the manager only reads.
+ * Return the user as whom a request may write: the login name by which access control (NACM) knows
+ * the manager.
+ * @return The name, which the settings own, or NULL if the manager may only read.
  */
 const char *snmp_access_writer(const struct snmp_settings *settings, const netsnmp_pdu *pdu);
 
-/** Whether a manager sees all that is below an OID, for sure; once it is let in. */
+/**
+ * Return whether a manager that has been admitted can certainly see the whole subtree below an OID.
+ */
 bool snmp_access_sees_all(const struct snmp_settings *settings, const netsnmp_pdu *pdu,
                           const oid *root, size_t length);
 
-/** The address that a request comes from, as text; "" if it has none. */
+/** Write the source address of a request to `host` as text, or "" if the request has none. */
 void snmp_access_host(const netsnmp_pdu *pdu, char *host, size_t size);
 
 #endif

@@ -1,29 +1,29 @@
 /*
- * Actions: operations of backends (RFC 7950, 7.14 and 7.15) that a SET asks for.
+ * Runs the rpcs and actions of backends (RFC 7950, 7.14 and 7.15) that an SNMP SET requests.
  *
- * With no more input than one leaf, and without output; as the user that the manager writes as. On
- * the SNMP thread.
+ * Such an operation has at most one input leaf, and no output. It runs as the user that the manager
+ * writes as. Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_ACTION_H
 #define NORIA_SNMP_ACTION_H
 
 #include "agent/core/agent.h"
 
-/** What is asked for. */
+/** An operation that a SET requests. */
 struct snmp_action {
-    const char *path;  /**< Of the node of the action or the rpc. */
-    const char *leaf;  /**< Of its input; NULL: there is none. */
-    const char *value; /**< Of that leaf. */
+    const char *path;  /**< The path of the action or rpc. */
+    const char *leaf;  /**< The name of the input leaf, or NULL if there is none. */
+    const char *value; /**< The value of the input leaf. */
 };
 
 /**
- * Whether a user may have an action run.
- * @return REFUSED (access-denied), counted, if not.
+ * Check that a user may run an action.
+ * @return REFUSED with access-denied if the user may not. The denial is counted.
  */
 enum outcome snmp_action_check(struct agent *agent, const struct origin *origin,
                                const struct snmp_action *action, struct error *err);
 
-/** Have an action run, and wait for its end. */
+/** Run an action, and wait until it has finished. */
 enum outcome snmp_action_run(struct agent *agent, const struct origin *origin,
                              const struct snmp_action *action, struct error *err);
 

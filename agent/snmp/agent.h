@@ -1,7 +1,7 @@
 /*
- * The SNMP agent (Net-SNMP's agent library), on a thread of its own.
+ * The SNMP agent, which runs Net-SNMP's agent library on a thread of its own.
  *
- * Net-SNMP is not thread-safe: all calls of it are made on that thread, and in this folder.
+ * Net-SNMP is not thread-safe, so it is called only on that thread, and only from this folder.
  */
 #ifndef NORIA_SNMP_AGENT_H
 #define NORIA_SNMP_AGENT_H
@@ -11,10 +11,10 @@
 /** The backend that applies /noria-agent:snmp-agent: addresses, communities, mode. */
 extern const struct backend_ops snmp_agent_backend;
 
-/** Begin to serve what running says. Core thread. */
+/** Start serving SNMP as the running configuration specifies. Core thread. */
 enum outcome snmp_agent_start(struct agent *agent, struct error *err);
 
-/** End the thread and free everything. Core thread. */
+/** Stop the SNMP thread and free everything. Core thread. */
 void snmp_agent_stop(struct agent *agent);
 
 #endif

@@ -15,7 +15,7 @@
 
 #define FILE_NAME "boots"
 
-/* A count of Net-SNMP that is further ahead of ours is damaged. */
+/* Net-SNMP's boot count is regarded as corrupt if it exceeds the agent's copy by more than this. */
 #define AHEAD_MAX 1000
 
 void snmp_boots_keep(const char *folder)
@@ -26,7 +26,10 @@ void snmp_boots_keep(const char *folder)
     if (fd >= 0 && !checked_number_read(fd, FILE_NAME, &boots))
         log_warning(AREA_SNMP, "%s/" FILE_NAME " is damaged: Net-SNMP's own count takes its place",
                     folder);
-    /* Net-SNMP's file has no check. It is ahead only after starts that could not write ours. */
+    /*
+     * Net-SNMP's file has no checksum. Its count can only be ahead after starts that failed to
+     * write the agent's copy.
+     */
     const uint64_t counted = snmpv3_local_snmpEngineBoots();
     if (boots && (counted <= boots || counted > boots + AHEAD_MAX))
         snmp_library_boot_after(boots);

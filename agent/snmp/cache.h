@@ -1,10 +1,11 @@
 /*
- * The cache: the rows of all tables, read from the operational state when a manager asks.
+ * The cache of the rows of all MIB tables. Rows are read from the operational state when a manager
+ * requests them.
  *
- * Tables whose rows come from the same top-level container are read together. What was read is
- * served for a second, or for twenty times as long as the reading took, so that walking a large
- * table is cheap and sees rows of one moment. Tables of thousands of entries are read by pages
- * (pages.h), so that the first answer comes soon. On the SNMP thread.
+ * Tables whose rows come from the same top-level container are read together. The rows stay valid
+ * for one second, or for twenty times as long as reading them took. A walk of a large table is
+ * therefore cheap, and sees consistent rows. Tables with thousands of entries are read in pages
+ * (pages.h), so that the first reply comes quickly. Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_CACHE_H
 #define NORIA_SNMP_CACHE_H
@@ -15,41 +16,48 @@
 struct snmp_cache;
 
 /**
- * Make a cache for some tables; nothing is read yet.
- * @param tables Ended by NULL; not copied.
- * @param[out] cache To be freed with snmp_cache_free(). On failure there is none.
+ * Create an empty cache for the given tables.
+ * @param tables A NULL-terminated array, which is not copied.
+ * @param[out] cache Free it with snmp_cache_free(). On failure, no cache is created.
  */
 enum outcome snmp_cache_new(struct agent *agent, const struct snmp_table *const *tables,
                             struct snmp_cache **cache, struct error *err);
 
-/** Free a cache; NULL is legal. */
+/** Free a cache. The cache may be NULL. */
 void snmp_cache_free(struct snmp_cache *cache);
 
-/** Read the clock by which the next calls judge the age of rows: once for all variables. */
+/**
+ * Read the clock once for all variables of a request. The following calls use this time to decide
+ * whether rows are too old.
+ */
 void snmp_cache_begin_request(struct snmp_cache *cache);
 
 /**
- * The rows of a table among which an instance is, if there is one; read anew if they are too old.
- * If that fails, it is logged and the rows are those of before.
- * @param suffix The OID behind that of the table or group.
- * @return Belongs to the cache, unchanged until the next call.
+ * Return the rows of a table that contain the given instance, if it exists. Rows that are too old
+ * are read again. If that fails, the failure is logged and the old rows are returned.
+ * @param suffix The part of the instance's OID after the OID of the table or group.
+ * @return The rows, which the cache owns. They stay unchanged until the next call.
  */
 const struct snmp_rows *snmp_cache_rows(struct snmp_cache *cache, const struct snmp_table *table,
                                         const oid *suffix, size_t length);
 
 /**
- * snmp_rows_next() over all rows of a table, as snmp_cache_rows() reads them.
- * @return The rows in which *at is; NULL: there is no next instance.
+ * Find the next instance as snmp_rows_next() does, but in all rows of a table. The rows are read as
+ * by snmp_cache_rows().
+ * @return The rows that contain *at, or NULL if there is no next instance.
  */
 const struct snmp_rows *snmp_cache_next(struct snmp_cache *cache, const struct snmp_table *table,
                                         const oid *suffix, size_t length, bool inclusive,
                                         struct snmp_instance *at);
 
-/** The rows of a table as they were last read; of none, if they never were, or by pages. */
+/**
+ * Return a table's rows as they were last read, without reading them again. The result has no rows
+ * if the table was never read, or is read in pages.
+ */
 const struct snmp_rows *snmp_cache_last(const struct snmp_cache *cache,
                                         const struct snmp_table *table);
 
-/** Have all rows read anew when they are next asked for. */
+/** Mark all rows as stale, so that the next request reads them again. */
 void snmp_cache_expire(struct snmp_cache *cache);
 
 #endif

@@ -19,16 +19,22 @@
 #include "base/log.h"
 #include "base/stall.h"
 
-/* Microseconds that the next message is waited for. */
+/* The timeout for receiving the next message, in microseconds. */
 #define WAIT 5000
 
-/* Seconds that the process gets to take an answer. */
+/* The timeout for sending a reply to noria-snmp, in seconds. */
 #define SEND_SECONDS 5
 
-/* Nanoseconds that no second process is there after, if it is what it should be. */
+/*
+ * The minimum time between two SNMP_HELLO messages, in nanoseconds. A genuine noria-snmp never
+ * restarts faster.
+ */
 #define HELLO_APART UINT64_C(300000000)
 
-/* Notifications that wait for a process that is not there. */
+/*
+ * Notifications are dropped while this many instructions are queued, as when noria-snmp is not
+ * running.
+ */
 #define WAITING_MAX 1000
 
 struct snmp_child {
@@ -39,20 +45,24 @@ struct snmp_child {
     struct instructions instructions;
     void (*introduce)(void *owner);
     void *owner;
-    bool woken;                 /* It has been told to fetch. */
-    bool settled;               /* It has done all. */
-    netsnmp_session *session;   /* Whose PDUs the agent library answers; NULL: it is down. */
+    bool woken;   /* The process has been told to fetch instructions. */
+    bool settled; /* The process has carried out all instructions. */
+    /* The session through which the agent library answers PDUs; NULL while SNMP is down. */
+    netsnmp_session *session;
     struct snmp_tables *tables; /* The MIB tables; NULL while SNMP is down. */
-    bool settling;              /* Requests have to wait: a transaction waits for this thread. */
-    bool answered;              /* The request at hand. */
-    struct octets_head head;    /* Of what was received last. */
+    bool settling; /* Requests are deferred, because a transaction is waiting for this thread. */
+    bool answered; /* The current request has been answered. */
+    struct octets_head head; /* The header of the last message received. */
     struct octets question, answer;
     struct ipc_message message;
 };
 
 /* --- the agent library --- */
 
-/* In place of BER. The library is given one octet, for it compares lengths. */
+/*
+ * Net-SNMP's encoding hook: serialise the PDU for noria-snmp instead of encoding it in BER. The
+ * library gets one dummy byte, because it compares lengths.
+ */
 static int build(netsnmp_session *session, netsnmp_pdu *pdu, u_char **packet, size_t *size,
                  size_t *length)
 {
@@ -81,7 +91,7 @@ static int send_answer(netsnmp_transport *transport, const void *octets, int len
     return length;
 }
 
-/* The library does not read itself. */
+/* A dummy callback: the library never reads from this transport itself. */
 static int receive(netsnmp_transport *transport, void *octets, int size, void **ends,
                    int *ends_length)
 {
@@ -94,7 +104,7 @@ static int forget_socket(netsnmp_transport *transport)
     return 0;
 }
 
-/* As Net-SNMP's transports write it, for TCP wrappers. */
+/* Format the peer's address as Net-SNMP's own transports do, for TCP wrappers. */
 static char *write_address(netsnmp_transport *transport, const void *ends, int length)
 {
     const struct sockaddr *peer = ends;
@@ -205,16 +215,19 @@ void snmp_child_notify(struct snmp_child *child, const netsnmp_variable_list *va
     wake(child);
 }
 
-/* --- questions --- */
+/* --- messages from noria-snmp --- */
 
-/* What the process before had to know, this one has to know, too. Notifications come after that. */
+/*
+ * Answer the greeting of a newly started process. Queue everything that the previous process knew,
+ * and then the pending notifications.
+ */
 static void answer_hello(struct snmp_child *child)
 {
     if (child->clock.boots && uv_hrtime() - child->clock.since < HELLO_APART) {
         send_message(child, SNMP_NOTHING, -1);
         return;
     }
-    if (child->clock.boots) { /* for managers, it is another boot */
+    if (child->clock.boots) { /* A restart of the process counts as a new boot for managers. */
         snmp_library_boot_after(snmpv3_local_snmpEngineBoots());
         snmp_boots_keep(get_persistent_directory());
         snmp_store(netsnmp_ds_get_string(NETSNMP_DS_LIBRARY_ID, NETSNMP_DS_LIB_APPTYPE));
@@ -224,7 +237,7 @@ static void answer_hello(struct snmp_child *child)
     octets_put_data(&child->answer, child->id->octets, child->id->length);
     octets_put(&child->answer, child->clock.boots);
     send_message(child, SNMP_ENGINE, -1);
-    child->woken = true; /* it fetches */
+    child->woken = true; /* The new process fetches without being told. */
     child->settled = false;
     child->introduce(child->owner);
     instructions_return(&child->instructions, waiting, SNMP_NOTIFY);
@@ -242,11 +255,14 @@ static void answer_fetch(struct snmp_child *child)
     const struct octets_head head = {instruction->kind, child->head.number, instruction->file};
     if (!octets_send(child->socket, &head, &instruction->octets, &child->message))
         log_error(AREA_SNMP, "noria-snmp does not take what it fetches: %s", strerror(errno));
-    explicit_bzero(child->message.texts, child->message.length); /* keys */
+    explicit_bzero(child->message.texts, child->message.length); /* The message may hold keys. */
     instruction_free(instruction);
 }
 
-/* TCP wrappers; Net-SNMP counts who passes, which the process does. */
+/*
+ * Check a manager's address with TCP wrappers. Net-SNMP counts each admitted packet, but so does
+ * noria-snmp, so that count is undone.
+ */
 static void answer_admit(struct snmp_child *child)
 {
     size_t length;
@@ -276,7 +292,7 @@ static void answer_request(struct snmp_child *child)
     }
     precedence_yield(child->precedence);
     netsnmp_pdu *pdu = pdu_get_request(&child->question);
-    if (pdu && pdu->command != SNMP_MSG_SET) /* a SET waits for its commit */
+    if (pdu && pdu->command != SNMP_MSG_SET) /* A SET waits for its commit, which is not a stall. */
         stall_work_begin("SNMP");
     child->answered = pdu && child->tables && snmp_tables_walk(child->tables, pdu, &child->answer);
     if (child->answered)
@@ -292,7 +308,7 @@ static void answer_request(struct snmp_child *child)
         octets_clear(&child->answer);
         send_message(child, SNMP_NOTHING, -1);
     }
-    child->answered = true; /* what comes later is none */
+    child->answered = true; /* Discard any later reply from the library. */
 }
 
 static void log_statement(struct octets *statement, bool of_library)
@@ -312,7 +328,7 @@ static void log_statement(struct octets *statement, bool of_library)
     free(line);
 }
 
-/* @return Whether it was a manager's request. */
+/* Answer one message from noria-snmp. Return whether it was a manager's request. */
 static bool answer_question(struct snmp_child *child)
 {
     octets_clear(&child->answer);
@@ -367,7 +383,7 @@ enum outcome snmp_child_settle(struct snmp_child *child, unsigned milliseconds, 
                       "noria-snmp, which speaks with managers, does not answer: the log says why");
 }
 
-/* --- */
+/* --- accessors, creation and destruction --- */
 
 int snmp_child_socket(const struct snmp_child *child)
 {

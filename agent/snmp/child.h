@@ -1,11 +1,13 @@
 /*
- * The agent's end of noria-snmp, the process that speaks with managers and targets.
+ * The agent's side of the connection to noria-snmp, the child process that talks to managers and
+ * notification targets.
  *
- * It reads requests and answers them by Net-SNMP's agent library, without BER and keys. What the
- * process has to know or do is kept in a queue, from which it fetches one thing after the other. A
- * process that comes after another one knows nothing: then the owner queues everything once more.
+ * This code receives decoded requests and answers them with Net-SNMP's agent library, so it handles
+ * neither BER nor keys. Instructions for the process wait in a queue, from which the process
+ * fetches them one by one. A restarted process knows nothing, so the owner then queues everything
+ * again.
  *
- * On the SNMP thread, while Net-SNMP is up as master.
+ * Call the functions on the SNMP thread, while Net-SNMP runs as master agent.
  */
 #ifndef NORIA_SNMP_CHILD_H
 #define NORIA_SNMP_CHILD_H
@@ -17,60 +19,70 @@
 struct snmp_child;
 struct snmp_tables;
 
-/** What time the engine has (RFC 3414, 2.2): that of the process. */
+/**
+ * The boot count and start time of the SNMP engine (RFC 3414, 2.2). They are those of the process
+ * noria-snmp.
+ */
 struct snmp_clock {
     uint32_t boots;
-    uint64_t since; /**< By uv_hrtime(). */
+    uint64_t since; /**< The start time, from uv_hrtime(). */
 };
 
 /**
- * Make it.
- * @param socket To the process; borrowed.
- * @param precedence Whom requests let go first, for a moment; borrowed.
- * @param introduce Queues all that a new process has to know.
- * @return NULL for want of memory.
+ * Create the agent's side of the connection to noria-snmp.
+ * @param socket The socket to the process. Borrowed.
+ * @param precedence Makes SNMP requests yield briefly to requests that have priority. Borrowed.
+ * @param introduce A callback that queues everything that a new process must know.
+ * @return NULL if out of memory.
  */
 struct snmp_child *snmp_child_new(int socket, const struct snmp_engine_id *id,
                                   struct precedence *precedence, void (*introduce)(void *owner),
                                   void *owner);
 
-/** Free it; NULL is legal. */
+/** Free the connection's state. `child` may be NULL. */
 void snmp_child_free(struct snmp_child *child);
 
-/** Begin, once Net-SNMP is up. @param tables Borrowed until snmp_child_close(). */
+/**
+ * Open the Net-SNMP session that answers requests. Call it once Net-SNMP is running.
+ * @param tables Borrowed until snmp_child_close().
+ */
 enum outcome snmp_child_open(struct snmp_child *child, struct snmp_tables *tables,
                              struct error *err);
 
-/** End, before Net-SNMP is brought down, and have the process forget everything. */
+/** Close the Net-SNMP session that answers requests. Call it before Net-SNMP is shut down. */
 void snmp_child_close(struct snmp_child *child);
 
-/** The engine's clock. Borrowed. */
+/** Return the SNMP engine's boot count and start time. The result is borrowed. */
 const struct snmp_clock *snmp_child_clock(const struct snmp_child *child);
 
-/** Have it know the users and targets of settings, and no others. */
+/** Make noria-snmp replace its users and targets with those in the settings. */
 void snmp_child_set_managers(struct snmp_child *child, const struct snmp_settings *settings);
 
-/** Have it serve a socket. @param socket Borrowed until it is closed there. */
+/**
+ * Make noria-snmp serve a listening socket.
+ * @param socket Borrowed until snmp_child_close_socket() closes it in the process.
+ */
 void snmp_child_serve_socket(struct snmp_child *child, int socket, uint32_t number);
 
-/** Have it close a socket, of which it may not know. */
+/** Make noria-snmp close a socket. The process need not have received the socket yet. */
 void snmp_child_close_socket(struct snmp_child *child, uint32_t number);
 
-/** Have it send a notification to all targets. */
+/** Make noria-snmp send a notification to all targets. */
 void snmp_child_notify(struct snmp_child *child, const netsnmp_variable_list *variables);
 
 /**
- * Answer it until it has done all that, for some time at most.
- * @return FAILED if it has not.
+ * Answer noria-snmp's messages until it has carried out all queued instructions, or until the
+ * timeout.
+ * @return FAILED on a timeout.
  */
 enum outcome snmp_child_settle(struct snmp_child *child, unsigned milliseconds, struct error *err);
 
-/** The socket to wait for. */
+/** Return the socket to poll for messages from noria-snmp. */
 int snmp_child_socket(const struct snmp_child *child);
 
 /**
- * Wait some milliseconds for a question of noria-snmp, and answer it.
- * @return Whether a manager's request was answered.
+ * Wait a few milliseconds for a message from noria-snmp, and answer it.
+ * @return Whether the message was a manager's request.
  */
 bool snmp_child_read(struct snmp_child *child);
 

@@ -1,7 +1,8 @@
 /*
- * Destinations: who is sent notifications, as /noria-agent:snmp-agent/target configures them.
+ * The destinations of notifications, as configured in /noria-agent:snmp-agent/target.
  *
- * Part of the settings: made on the core thread, constant from then on.
+ * They are part of the SNMP settings, which are created on the core thread and never change
+ * afterwards.
  */
 #ifndef NORIA_SNMP_DESTINATION_H
 #define NORIA_SNMP_DESTINATION_H
@@ -10,31 +11,39 @@
 
 /** One destination, as it is configured. */
 struct snmp_destination {
-    char *name;                   /**< Owned. */
-    char *address;                /**< Owned. */
-    uint16_t port;                /**< Of UDP. */
-    char *community;              /**< A secret; NULL: SNMPv3. Owned. */
-    char *user;                   /**< Of ours, of SNMPv3, or NULL. Owned. */
-    struct snmp_user remote;      /**< Of the target's; its name is NULL if there is none. */
-    struct snmp_engine_id engine; /**< The target's, where there is such a user. */
-    bool inform;                  /**< Ask for an answer (RFC 3416, 4.2.7). */
-    unsigned timeout;             /**< Seconds that an answer is waited for. */
+    char *name;      /**< Owned. */
+    char *address;   /**< Owned. */
+    uint16_t port;   /**< The UDP port. */
+    char *community; /**< The community, which is a secret. NULL for SNMPv3. Owned. */
+    char *user;      /**< The name of one of the agent's own SNMPv3 users, or NULL. Owned. */
+    /** A user of the target's SNMP engine. Its name is NULL if there is none. */
+    struct snmp_user remote;
+    struct snmp_engine_id engine; /**< The target's engine ID, if `remote` is set. */
+    bool inform;      /**< Send informs, which the target acknowledges (RFC 3416, 4.2.7). */
+    unsigned timeout; /**< Seconds to wait for an acknowledgement. */
     unsigned retries;
 };
 
-/** Read a destination. On failure it is to be cleared, too. */
+/**
+ * Read a destination from its configuration node. Call snmp_destination_clear() after a failure
+ * too.
+ */
 enum outcome snmp_destination_read(struct snmp_destination *destination,
                                    const struct lyd_node *node, struct error *err);
 
 struct snmp_settings;
 
-/** Whom a destination is sent notifications as; NULL: as nobody, there is a community. */
+/**
+ * Return the SNMPv3 user as whom notifications are sent to a destination, or NULL if the
+ * destination uses a community.
+ */
 const struct snmp_user *snmp_destination_user(const struct snmp_destination *destination,
                                               const struct snmp_settings *settings);
 
 /**
- * Whether users of targets' engines keep out of the way of our own, and of each other.
- * @param id Our engine's.
+ * Check the users of the targets' engines. None may name the agent's own engine, and two targets
+ * must not give the same user different keys.
+ * @param id The agent's own engine ID.
  */
 enum outcome snmp_destinations_check(const struct snmp_settings *settings,
                                      const struct snmp_engine_id *id, struct error *err);

@@ -1,7 +1,8 @@
 /*
- * The engine: Net-SNMP's agent library, brought up, changed and brought down.
+ * The SNMP engine: starts, reconfigures and stops Net-SNMP's agent library.
  *
- * Its state is the process's, so there is one engine at a time. On the SNMP thread.
+ * The library's state is global to the process, so only one engine can exist at a time. Call the
+ * functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_ENGINE_H
 #define NORIA_SNMP_ENGINE_H
@@ -15,58 +16,68 @@
 #include "agent/snmp/table.h"
 #include "agent/snmp/usm.h"
 
-/** The engine; zero-initialise before use, but for agent and what is the owner's. */
+/**
+ * The SNMP engine. Before use, set `agent` and the members that the owner supplies, and zero the
+ * rest.
+ */
 struct snmp_engine {
     struct agent *agent;
-    char *directory;                 /**< Where it keeps its boots and its engine ID. Owned. */
-    struct snmp_settings *settings;  /**< In force; NULL: none yet. Owned. */
-    enum snmp_mode mode;             /**< What Net-SNMP runs as; a disabled master stays up. */
-    bool host_mibs;                  /**< And whether it has what answers for the node. */
+    char *directory; /**< The folder that stores the boot count and the engine ID. Owned. */
+    /** The current settings; NULL before the first are applied. Owned. */
+    struct snmp_settings *settings;
+    /** The mode that Net-SNMP runs in. A master agent keeps running when SNMP is disabled. */
+    enum snmp_mode mode;
+    bool host_mibs;                  /**< Whether Net-SNMP's MIB modules for the host are loaded. */
     struct snmp_cache *cache;        /**< Owned. */
     struct snmp_set *set;            /**< Owned. */
-    const struct snmp_table **known; /**< All tables, ended by NULL. Owned. */
-    struct snmp_tables *tables;      /**< The same, as Net-SNMP has them. Owned. */
-    /** As in struct snmp_set_context. */
+    const struct snmp_table **known; /**< All tables, NULL-terminated. Owned. */
+    struct snmp_tables *tables;      /**< The tables as registered with Net-SNMP. Owned. */
+    /** The callbacks around a change by SET, and their argument. See struct snmp_set_context. */
     bool (*begin_change)(void *owner);
     void (*end_change)(void *owner);
     void *owner;
     struct snmp_child *child; /**< Owned. */
-    int health_child_socket;  /**< To noria-snmp. */
+    int health_child_socket;  /**< The socket to noria-snmp. */
     struct snmp_listeners listeners;
     struct snmp_notifier *notifier; /**< Owned. */
-    int wake;                       /**< Eventfd of the thread. */
-    struct pollfd *polled;          /**< What is waited for, the eventfd first. Owned. */
+    int wake;                       /**< The eventfd that wakes the SNMP thread. */
+    struct pollfd *polled; /**< The descriptors to poll, starting with the eventfd. Owned. */
     size_t polled_count, polled_room;
-    size_t listening; /**< How many of them are the listeners', behind the eventfd. */
-    int busy;         /**< The socket that was read last. */
-    unsigned ahead; /**< Requests that may be read ahead there before anything else is looked at. */
+    /** The number of the listeners' descriptors in `polled`. They follow the eventfd. */
+    size_t listening;
+    int busy; /**< The socket that was read last. */
+    /** How many more requests may be read from `busy` before all descriptors are polled again. */
+    unsigned ahead;
     struct snmp_engine_id id;
-    const struct snmp_settings *served; /**< Whose users and targets are at work; only compared. */
+    /** The settings whose users and targets noria-snmp has been given. */
+    const struct snmp_settings *served;
 };
 
 /**
- * Work by other settings.
- * @param settings Taken on success, and on failure freed.
- * @param strict Whether an address that is new and cannot be had is a failure; on failure the
- *        settings of before are in force again. Else it is left for snmp_engine_retry().
+ * Apply new settings.
+ * @param settings The engine keeps them on success, and frees them on failure.
+ * @param strict If true, a new address that cannot be opened is a failure, and the previous
+ *     settings are restored. If false, the address is left for snmp_engine_retry().
  */
 enum outcome snmp_engine_apply(struct snmp_engine *engine, struct snmp_settings *settings,
                                bool strict, struct error *err);
 
 /**
- * Try what could not be had before.
- * @param[out] err Why something is still missing.
- * @return DONE if nothing is.
+ * Retry the parts of the settings that could not be applied, such as an address that could not be
+ * opened.
+ * @param[out] err Why a part still fails.
+ * @return DONE if all settings are now in force.
  */
 enum outcome snmp_engine_retry(struct snmp_engine *engine, struct error *err);
 
 /**
- * Wait for requests, or until it is woken or some time has passed; answer them.
- * @return Whether it is time to look for orders: it has looked at everything.
+ * Wait for requests and answer them. The wait also ends on a wake-up or a timeout.
+ * @return true if all descriptors were polled, so that the caller should check for orders from
+ *     other threads.
  */
 bool snmp_engine_serve(struct snmp_engine *engine, unsigned milliseconds);
 
-/** Bring Net-SNMP down and free what the engine owns. */
+/** Shut Net-SNMP down, and free what the engine owns. */
 void snmp_engine_close(struct snmp_engine *engine);
 
 #endif

@@ -16,7 +16,10 @@
 #define BARE_FILE "engine-id"
 #define CHECKED_FILE "engine-id.checked"
 
-/* RFC 3411, SnmpEngineID: the enterprise's number with the first bit set, a format, and octets. */
+/*
+ * An SnmpEngineID (RFC 3411) consists of the enterprise number with its top bit set, a format byte,
+ * and further octets.
+ */
 #define PREFIX_SIZE 5
 #define OCTETS_FORMAT 5
 #define RANDOM_OCTETS 12
@@ -43,7 +46,10 @@ static bool is_blank(const unsigned char *octets, size_t size)
     return (*octets == 0 || *octets == 0xff) && !memcmp(octets, octets + 1, size - 1);
 }
 
-/* What the octets alone can show. An operator may have put another agent's ID there. */
+/*
+ * Return whether bytes without a checksum look like a valid engine ID. An ID with a foreign prefix
+ * is accepted, because an operator may have copied it from another agent.
+ */
 static bool is_plausible(const unsigned char *octets, size_t size)
 {
     unsigned char own[PREFIX_SIZE];
@@ -73,7 +79,7 @@ static enum found read_id(const char *folder, bool checked, struct snmp_engine_i
     return whole ? WHOLE : DAMAGED;
 }
 
-/* @return false with errno. */
+/* Write both files of the engine ID. Return false with errno set on failure. */
 static bool store(const char *folder, const struct snmp_engine_id *id)
 {
     char record[RECORD_HEADER_SIZE + SNMP_ENGINE_ID_MAX], *octets = record + RECORD_HEADER_SIZE;

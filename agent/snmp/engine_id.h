@@ -1,7 +1,8 @@
 /*
- * The ID of the SNMP engine. Users' keys are valid for one ID alone, so it is stored twice:
- * 'engine-id' has the bare octets, as backups and earlier releases know them, and
- * 'engine-id.checked' has them in a record. Each file repairs the other. Any thread.
+ * Loads and stores the SNMP engine ID. The users' keys are valid for only one ID, so it is stored
+ * twice. The file 'engine-id' holds the bare bytes, which backups and earlier releases expect, and
+ * 'engine-id.checked' holds them in a checksummed record. Each file is used to repair the other.
+ * Any thread.
  */
 #ifndef NORIA_SNMP_ENGINE_ID_H
 #define NORIA_SNMP_ENGINE_ID_H
@@ -9,8 +10,9 @@
 #include "agent/snmp/settings.h"
 
 /**
- * Read the ID from a folder, or make one and store it. Damage and failed writes are logged.
- * @return FAILED if the kernel gives no random numbers.
+ * Read the engine ID from a folder, or generate and store a new one. Corrupt files and failed
+ * writes are logged.
+ * @return FAILED if the kernel provides no random numbers.
  */
 enum outcome snmp_engine_id_load(const char *folder, struct snmp_engine_id *id, struct error *err);
 

@@ -1,48 +1,56 @@
 /*
- * Instructions: what noria-snmp is to know or to do, in the order in which it fetches them.
+ * The queue of instructions for noria-snmp: settings to learn and things to do, in the order in
+ * which the process fetches them.
  */
 #ifndef NORIA_SNMP_INSTRUCTION_H
 #define NORIA_SNMP_INSTRUCTION_H
 
 #include "agent/snmp/messages.h"
 
-/** An instruction. */
+/** One queued message for noria-snmp. */
 struct instruction {
     struct instruction *next;
     enum snmp_message kind;
-    uint32_t number; /**< Of a socket. */
-    int file;        /**< Borrowed, or -1. */
+    uint32_t number; /**< The number of the socket that the instruction is about. */
+    int file;        /**< A borrowed descriptor to pass along, or -1. */
     struct octets octets;
 };
 
-/** A queue; to begin with instructions_clear(). */
+/** A queue of instructions. Zero it and call instructions_clear() before use. */
 struct instructions {
     struct instruction *first, **last;
     size_t count;
 };
 
-/** Free all. */
+/** Free all instructions, and leave the queue empty. */
 void instructions_clear(struct instructions *instructions);
 
-/** Add an instruction. @return To be filled, owned by the queue; NULL for want of memory. */
+/**
+ * Append an empty instruction for the caller to fill in. The queue owns it.
+ * @return NULL if out of memory.
+ */
 struct instruction *instructions_add(struct instructions *instructions, enum snmp_message kind);
 
-/** Take the first. @return To be freed with instruction_free(), or NULL. */
+/**
+ * Remove and return the first instruction, or NULL if the queue is empty. Free it with
+ * instruction_free().
+ */
 struct instruction *instructions_take(struct instructions *instructions);
 
-/** Drop those of a kind and number. @return Whether there was one. */
+/** Drop the instructions with the given kind and number. Return whether there were any. */
 bool instructions_drop(struct instructions *instructions, enum snmp_message kind, uint32_t number);
 
-/** Take all. @return The first, for instructions_return(). */
+/** Remove all instructions from the queue, and return them as a list for instructions_return(). */
 struct instruction *instructions_take_all(struct instructions *instructions);
 
-/** Add those of a kind, behind all others, and free the rest. @param first Of
- * instructions_take_all().
+/**
+ * Append the instructions of one kind from a list to the queue, and free the rest of the list.
+ * @param first The list from instructions_take_all().
  */
 void instructions_return(struct instructions *instructions, struct instruction *first,
                          enum snmp_message kind);
 
-/** Overwrite and free one; NULL is legal. */
+/** Wipe and free an instruction. It may be NULL. */
 void instruction_free(struct instruction *instruction);
 
 #endif

@@ -1,9 +1,10 @@
 /*
- * Listeners: the sockets that managers ask at, opened and closed one by one. noria-snmp reads them;
- * connections by TCP are accepted here.
+ * The sockets on which managers send requests. They are opened and closed individually. noria-snmp
+ * reads from them, but TCP connections are accepted here.
  *
- * Anybody can open connections, so that there are no more than a number: where that is reached, the
- * one that was silent longest makes room if it was for a while. On the SNMP thread.
+ * Anybody can open connections, so their number is limited. At the limit, the connection that has
+ * been idle longest is closed to make room, provided that it has been idle for a while. Call the
+ * functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_LISTENER_H
 #define NORIA_SNMP_LISTENER_H
@@ -12,25 +13,25 @@
 
 #include "agent/snmp/child.h"
 
-/** The agent has other use for descriptors. */
+/** The limit on TCP connections, which leaves descriptors for the rest of the agent. */
 #define SNMP_CONNECTIONS_MAX 100
 
-/** An open address. */
+/** A listening socket. */
 struct snmp_listener {
-    char *spec; /**< As in the settings. Owned. */
+    char *spec; /**< The address as the settings write it. Owned. */
     int socket; /**< Owned. */
     int type;   /**< SOCK_DGRAM or SOCK_STREAM. */
     uint32_t number;
 };
 
-/** A connection that was accepted. */
+/** An accepted TCP connection. */
 struct snmp_connection {
-    int socket; /**< Of which noria-snmp has a copy. Owned. */
+    int socket; /**< Owned. noria-snmp has a duplicate. */
     uint32_t number;
-    uint32_t listener; /**< Its number. */
+    uint32_t listener; /**< The number of the listener that accepted it. */
 };
 
-/** All open addresses; zero-initialise before use, but for child. */
+/** All listening sockets and their connections. Before use, set `child` and zero the rest. */
 struct snmp_listeners {
     struct snmp_child *child;
     size_t count;
@@ -38,33 +39,41 @@ struct snmp_listeners {
     size_t connection_count;
     struct snmp_connection connections[SNMP_CONNECTIONS_MAX];
     uint32_t last_number;
-    bool said; /**< That there are too many connections. */
+    bool said; /**< It has been logged that there are too many connections. */
 };
 
-/** Close what settings do not have, with the connections that it has accepted. */
+/**
+ * Close the listeners that are not in the settings, with the connections that they have accepted.
+ */
 void snmp_listeners_close_others(struct snmp_listeners *listeners,
                                  const struct snmp_settings *settings);
 
 /**
- * Open one address unless it is open.
- * @return FAILED with the path of its entry if it cannot be had.
+ * Start listening on an address, unless it is open already.
+ * @return FAILED, with the path of the address's configuration entry, if it cannot be opened.
  */
 enum outcome snmp_listeners_open(struct snmp_listeners *listeners,
                                  const struct snmp_address *address, struct error *err);
 
-/** Hand all to a new noria-snmp; connections have ended with that before. */
+/**
+ * Pass the listening sockets to a newly started noria-snmp. The TCP connections have ended with the
+ * previous process.
+ */
 void snmp_listeners_introduce(struct snmp_listeners *listeners);
 
-/** How many sockets to wait for. */
+/** Return the number of sockets to poll. */
 size_t snmp_listeners_poll_count(const struct snmp_listeners *listeners);
 
-/** Write them. @param polled Room for as many. */
+/**
+ * Fill `polled` with the sockets to poll. It must have room for snmp_listeners_poll_count()
+ * entries.
+ */
 void snmp_listeners_poll(const struct snmp_listeners *listeners, struct pollfd *polled);
 
 /** After poll(2), accept connections, and forget those that have ended. */
 void snmp_listeners_look(struct snmp_listeners *listeners, const struct pollfd *polled);
 
-/** Close all. */
+/** Close all listeners and connections. */
 void snmp_listeners_close(struct snmp_listeners *listeners);
 
 #endif

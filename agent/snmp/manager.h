@@ -1,7 +1,8 @@
 /*
- * Managers: SNMPv3 users and views, as /noria-agent:snmp-agent configures them.
+ * SNMPv3 users and views, as configured in /noria-agent:snmp-agent.
  *
- * Part of the settings: made on the core thread, constant from then on.
+ * They are part of the SNMP settings, which are created on the core thread and never change
+ * afterwards.
  */
 #ifndef NORIA_SNMP_MANAGER_H
 #define NORIA_SNMP_MANAGER_H
@@ -12,27 +13,31 @@
 
 #include "agent/datastore/snapshot.h"
 
-/** The longest localized key: that of SHA-512. */
+/** The maximum length of a localised key in bytes, which is the length for SHA-512. */
 #define SNMP_KEY_MAX 64
 
-/** Octets of a key for AES-128 (RFC 3826). */
+/** The length of an AES-128 key in bytes (RFC 3826). */
 #define SNMP_KEY_AES 16
 
-/** A localized key (RFC 3414, 2.6), a secret. */
+/** A localised key (RFC 3414, 2.6). It is a secret. */
 struct snmp_key {
-    size_t length; /**< 0: there is none. */
+    size_t length; /**< 0 means that there is no ID. */
     unsigned char octets[SNMP_KEY_MAX];
 };
 
-/** A part of the tree of objects; or several, where any number stands for some of its own. */
+/**
+ * A subtree of OIDs in a view. If some positions of the OID are wildcards, it stands for a family
+ * of subtrees.
+ */
 struct snmp_subtree {
-    oid name[MAX_OID_LEN]; /**< 0 where any will do. */
-    bool any[MAX_OID_LEN]; /**< The mask (RFC 3415, 5), inverted. */
+    oid name[MAX_OID_LEN]; /**< 0 at the wildcard positions. */
+    /** True at the wildcard positions. This is the inverse of the mask of RFC 3415, 5. */
+    bool any[MAX_OID_LEN];
     size_t length;
     bool excluded;
 };
 
-/** A view: what of the tree can be seen (RFC 3415). */
+/** A view, which defines the OIDs that a manager can see (RFC 3415). */
 struct snmp_view {
     char *name; /**< Owned. */
     size_t count;
@@ -42,54 +47,56 @@ struct snmp_view {
 /** A user of SNMPv3 (RFC 3414). */
 struct snmp_user {
     char *name; /**< Owned. */
-    char *hash; /**< Of the authentication, "sha256"; NULL: none. Owned. */
+    char *hash; /**< The authentication hash, such as "sha256", or NULL for none. Owned. */
     struct snmp_key auth, privacy;
-    int level;    /**< The least that requests must have, SNMP_SEC_LEVEL_*. */
-    char *view;   /**< Name of what it sees; NULL: everything. Owned. */
-    char *writer; /**< As whom it writes; NULL: it only reads. Owned. */
+    int level; /**< The minimum SNMP_SEC_LEVEL_* of the user's requests. */
+    /** The name of the user's view. NULL means that the user sees everything. Owned. */
+    char *view;
+    /** The login name under which the user writes, or NULL if the user may only read. Owned. */
+    char *writer;
 };
 
-/** The longest identity of an SNMP engine (RFC 3411). */
+/** The maximum length of an SNMP engine ID in bytes (RFC 3411). */
 #define SNMP_ENGINE_ID_MAX 32
 
-/** The identity of an engine. */
+/** An SNMP engine ID. */
 struct snmp_engine_id {
-    size_t length; /**< 0: there is none. */
+    size_t length; /**< 0 means that there is no ID. */
     unsigned char octets[SNMP_ENGINE_ID_MAX];
 };
 
-/** Read an engine's identity, "80:00:..."; of none if text is NULL. */
+/** Parse an engine ID such as "80:00:...". If `text` is NULL, the ID gets length 0. */
 void snmp_engine_id_read(const char *text, struct snmp_engine_id *id);
 
-/** Whether two are the same. */
+/** Return whether two engine IDs are equal. */
 bool snmp_engine_id_is(const struct snmp_engine_id *a, const struct snmp_engine_id *b);
 
-/** Read a user. On failure it is to be cleared, too. */
+/** Read a user from its configuration node. Call snmp_user_clear() after a failure too. */
 enum outcome snmp_user_read(struct snmp_user *user, const struct lyd_node *node, struct error *err);
 
 /** Free what a user owns. */
 void snmp_user_clear(struct snmp_user *user);
 
-/** Read a view. On failure it is to be cleared, too. */
+/** Read a view from its configuration node. Call snmp_view_clear() after a failure too. */
 enum outcome snmp_view_read(struct snmp_view *view, const struct lyd_node *node, struct error *err);
 
 /** Free what a view owns. */
 void snmp_view_clear(struct snmp_view *view);
 
-/** What a view says of an OID and all that is below it. */
+/** How much of the subtree below an OID a view includes. */
 enum snmp_sight {
-    SIGHT_NONE, /**< Nothing of it is seen. */
-    SIGHT_PART, /**< Some of what is below is seen otherwise than the rest. */
+    SIGHT_NONE, /**< Nothing of the subtree is visible. */
+    SIGHT_PART, /**< The view treats some parts of the subtree differently from the rest. */
     SIGHT_ALL,
 };
 
 /**
- * What a view says of an OID: the longest subtree that it is in decides, and of equally long ones
- * the last in the order of OIDs. NULL sees all.
+ * Return how much of the subtree below an OID a view includes. The longest matching subtree of the
+ * view decides, and among equally long ones the last in OID order. A NULL view includes everything.
  */
 enum snmp_sight snmp_view_sight(const struct snmp_view *view, const oid *name, size_t length);
 
-/** Whether a view has an OID itself, whatever it says of what is below it. */
+/** Return whether a view includes the OID itself, regardless of the OIDs below it. */
 bool snmp_view_sees(const struct snmp_view *view, const oid *name, size_t length);
 
 #endif

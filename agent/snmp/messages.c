@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* More than anybody configures. */
+/* A sanity limit on the number of users or targets, far above any real configuration. */
 #define COUNT_MAX 100000
 
 /* --- users and targets --- */
@@ -83,7 +83,10 @@ void messages_put_managers(struct octets *octets, const struct snmp_settings *se
         put_destination(octets, &settings->destinations[i]);
 }
 
-/* @return Room for as many as are written next; NULL makes octets bad. */
+/*
+ * Read the length of a list, and allocate room for that many items. On failure, mark `octets` as
+ * bad and return NULL.
+ */
 static void *get_list(struct octets *octets, size_t size, size_t *count)
 {
     *count = octets_get(octets);
@@ -121,7 +124,7 @@ struct snmp_settings *messages_get_managers(struct octets *octets)
 
 void messages_put_counters(struct octets *octets)
 {
-    static u_int told[COUNTERS]; /* There is one thread with Net-SNMP in a process. */
+    static u_int told[COUNTERS]; /* Safe, because only one thread of a process uses Net-SNMP. */
     for (int i = 0; i < COUNTERS; i++) {
         u_int counted = snmp_get_statistic(i);
         if (counted == told[i])

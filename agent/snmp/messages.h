@@ -1,13 +1,16 @@
 /*
- * What the agent and noria-snmp say to each other, as octets.h has messages.
+ * The messages between the agent and noria-snmp. octets.h defines their encoding.
  *
- * noria-snmp speaks SNMP with managers and targets: transport, BER, message processing and the
- * User-based Security Model. What is asked for is answered by the agent, which looks at community,
- * user, address and view. noria-snmp asks, and the agent answers with the number of the question.
- * The agent never asks, so the two cannot wait for each other. When the agent has orders, it
- * sends SNMP_WAKE, and noria-snmp fetches one order after the other. The agent believes it that a
- * user has the keys that it was given, and how many messages of which kind there were; nothing
- * else.
+ * noria-snmp speaks SNMP with managers and targets: it handles transport, BER, message processing
+ * and the User-based Security Model. The agent answers the requests, after checking community,
+ * user, address and view.
+ *
+ * noria-snmp sends numbered questions, and the agent's reply carries the question's number. The
+ * agent never sends a question, so the two cannot deadlock. When the agent has instructions, it
+ * sends SNMP_WAKE, and noria-snmp fetches them one by one.
+ *
+ * The agent trusts noria-snmp in only two things: that a user has the keys which the agent
+ * supplied, and the counts of SNMP messages.
  */
 #ifndef NORIA_SNMP_MESSAGES_H
 #define NORIA_SNMP_MESSAGES_H
@@ -17,39 +20,47 @@
 
 /** Kinds of messages. */
 enum snmp_message {
-    /** Questions of noria-snmp. */
-    SNMP_HELLO = 1, /**< A new process: it knows nothing. Answer: SNMP_ENGINE. */
-    SNMP_FETCH,     /**< The next order; the one before has been carried out. */
-    SNMP_ADMIT,     /**< May this host ask? An address. Answer: SNMP_YES or SNMP_NOTHING. */
-    SNMP_REQUEST,   /**< Counters, then a PDU. Answer: SNMP_RESPONSE, SNMP_LATER or SNMP_NOTHING. */
+    /** Questions from noria-snmp, to which the agent replies. */
+    SNMP_HELLO = 1, /**< A new process has started, and knows nothing. The reply is SNMP_ENGINE. */
+    SNMP_FETCH, /**< Requests the next instruction, and confirms that the previous one is done. */
+    /**
+     * Carries an address, and asks whether that host may send requests. The reply is SNMP_YES or
+     * SNMP_NOTHING.
+     */
+    SNMP_ADMIT,
+    /** Carries counters and then a PDU. The reply is SNMP_RESPONSE, SNMP_LATER or SNMP_NOTHING. */
+    SNMP_REQUEST,
 
-    /** Statements of noria-snmp. */
-    SNMP_LOG,         /**< A level of log.h, and a line. */
-    SNMP_LIBRARY_LOG, /**< The same, of Net-SNMP's. */
+    /** Messages from noria-snmp that get no reply. */
+    SNMP_LOG,         /**< Carries a log level (log.h) and a line. */
+    SNMP_LIBRARY_LOG, /**< Like SNMP_LOG, for a line from Net-SNMP. */
 
-    /** Of the agent. */
-    SNMP_WAKE,     /**< Fetch. */
-    SNMP_NOTHING,  /**< There is nothing to fetch, or no answer. */
-    SNMP_ENGINE,   /**< The engine's identity and the number of this boot. */
-    SNMP_MANAGERS, /**< Users and targets, those of before being void. */
-    SNMP_SOCKET,   /**< Of UDP or of a connection, with a number, an enum snmp_socket. */
-    SNMP_CLOSE,    /**< The number of a socket. */
-    SNMP_NOTIFY,   /**< Variables, for all targets. */
+    /** Messages from the agent. */
+    SNMP_WAKE,     /**< Tells noria-snmp to fetch instructions. */
+    SNMP_NOTHING,  /**< There is no instruction to fetch, or no response to send. */
+    SNMP_ENGINE,   /**< Carries the engine ID and the boot count. */
+    SNMP_MANAGERS, /**< Carries all users and targets, which replace the previous ones. */
+    SNMP_SOCKET,   /**< Carries a UDP socket or a TCP connection, and its number. */
+    SNMP_CLOSE,    /**< Carries the number of a socket to close. */
+    SNMP_NOTIFY,   /**< Carries the variables of a notification for all targets. */
     SNMP_YES,
-    SNMP_RESPONSE, /**< An error and variables. */
-    SNMP_LATER,    /**< Fetch first, then ask again: settings are being changed. */
+    SNMP_RESPONSE, /**< Carries an error status and variables. */
+    SNMP_LATER,    /**< The settings are being changed: fetch instructions, then ask again. */
 };
 
-/** Write what noria-snmp needs to know of users and targets. */
+/** Serialise what noria-snmp needs to know about the users and targets. */
 void messages_put_managers(struct octets *octets, const struct snmp_settings *settings);
 
-/** Read that. @return Settings with nothing else; NULL if octets are bad. */
+/**
+ * Parse the output of messages_put_managers().
+ * @return Settings that hold only users and targets, or NULL if the message is malformed.
+ */
 struct snmp_settings *messages_get_managers(struct octets *octets);
 
-/** Write what has been counted since the last time (snmp_get_statistic()). */
+/** Serialise the increase of Net-SNMP's counters (snmp_get_statistic()) since the last call. */
 void messages_put_counters(struct octets *octets);
 
-/** Read that, and add it to what this process has counted. */
+/** Parse the output of messages_put_counters(), and add it to the counters of this process. */
 void messages_get_counters(struct octets *octets);
 
 #endif

@@ -1,9 +1,10 @@
 /*
- * The notifier: sends SNMP notifications of the agent's events (RFC 3416, 4.2.6 and 4.2.7).
+ * The notifier sends SNMP notifications for the agent's events (RFC 3416, 4.2.6 and 4.2.7).
  *
- * It subscribes to events as every wire does. What it sends is limited: what comes faster is
- * counted, and told by one notification when there is room again. All are kept in a log, which
- * begins with events of before the start. On the SNMP thread.
+ * It subscribes to events as the other protocols do. Sending is rate-limited: excess events are
+ * counted, and a single notification reports the count once the rate allows it. All notifications
+ * are kept in the notification log, which also holds events from before the agent's start. Call the
+ * functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_NOTIFIER_H
 #define NORIA_SNMP_NOTIFIER_H
@@ -15,32 +16,35 @@
 struct snmp_notifier;
 
 /**
- * Subscribe.
+ * Create a notifier, and subscribe it to events.
  * @param wake An eventfd that is written to when there is something to send.
- * @return NULL for want of memory.
+ * @return NULL if out of memory.
  */
 struct snmp_notifier *snmp_notifier_new(struct agent *agent, int wake);
 
 /**
- * Have Net-SNMP serve the log of notifications until it is shut down.
- * @param id The engine's; borrowed.
+ * Make Net-SNMP serve the notification log until Net-SNMP is shut down.
+ * @param id The engine ID. Borrowed.
  */
 void snmp_notifier_register(struct snmp_notifier *notifier, const struct snmp_engine_id *id);
 
-/** End the subscription and free it, after snmp_notifier_close(); NULL is legal. */
+/**
+ * Unsubscribe and free the notifier. Call snmp_notifier_close() first. The notifier may be NULL.
+ */
 void snmp_notifier_free(struct snmp_notifier *notifier);
 
 /**
- * Send to the destinations of settings from now on; tells them of the agent's start once.
- * @param child Who sends, and knows the destinations. Borrowed.
+ * Start sending to the destinations in the settings. They are notified of the agent's start once.
+ * @param child The connection to noria-snmp, which knows the destinations and does the sending.
+ *     Borrowed.
  */
 void snmp_notifier_open(struct snmp_notifier *notifier, const struct snmp_settings *settings,
                         struct snmp_child *child);
 
-/** Send to nobody any more; before Net-SNMP is shut down. NULL is legal. */
+/** Stop sending notifications. Call it before Net-SNMP is shut down. The notifier may be NULL. */
 void snmp_notifier_close(struct snmp_notifier *notifier);
 
-/** Send what there is. */
+/** Send the notifications for the pending events. */
 void snmp_notifier_run(struct snmp_notifier *notifier);
 
 #endif

@@ -5,22 +5,26 @@
 
 #include "base/log.h"
 
-/* Fewer entries are read at once. */
+/* A table with fewer entries than this is read as a whole, not in pages. */
 #define ENTRIES_MIN 500
 
 /*
- * Entries of a page: so few that a backend asks its engine for them alone. With more of them, ipvs
- * would read the kernel's whole table, again and again where that takes long.
+ * The number of entries in a page. It is small enough for a backend to query its engine for just
+ * these entries. With more, the IPVS backend would read the kernel's whole table for every page,
+ * which is slow.
  */
 #define PAGE_ENTRIES 16
 
-/* How long pages are served: a second, or a multiple of the time that it took to read them. */
+/*
+ * Pages stay valid for one second (in nanoseconds), or for a multiple of the time that reading them
+ * took.
+ */
 #define LIFETIME_MIN UINT64_C(1000000000)
 #define LIFETIME_PER_COST 20
 
-/* The rows of some entries. */
+/* The rows of up to PAGE_ENTRIES consecutive entries. */
 struct snmp_page {
-    struct snmp_rows rows; /* Its leaves are those of the model. */
+    struct snmp_rows rows; /* rows.leaves is borrowed from snmp_pages.model. */
 };
 
 /* The list whose instances give the first part of the index. */
@@ -78,7 +82,7 @@ static int compare_places(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Put the entries in order. */
+/* Allocate the slots, and sort the unit's entries by number. */
 static bool find_places(struct snmp_pages *pages, size_t first, size_t count)
 {
     pages->places = calloc(count, sizeof(*pages->places));
@@ -133,7 +137,10 @@ static int compare_keys(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* Read the state of entries that stand together, of those that may have rows, and make these. */
+/*
+ * Read the state of `count` consecutive entries, and fill `rows` from it. Entries that cannot have
+ * rows are skipped.
+ */
 static enum outcome read_entries(struct snmp_pages *pages, size_t first, size_t count,
                                  struct snmp_rows *rows, struct error *err)
 {
@@ -158,7 +165,10 @@ static enum outcome read_entries(struct snmp_pages *pages, size_t first, size_t 
     free(choices);
     if (outcome != DONE)
         return outcome;
-    /* One that was deleted and made again meanwhile has another number, and another place. */
+    /*
+     * Skip an entry that has been deleted and recreated meanwhile. It has a new number, and so
+     * belongs to another page.
+     */
     for (size_t i = 0; i < state.count; i++) {
         uint32_t number = state.entries[i]->number;
         if (number < pages->places[first].number ||
@@ -170,7 +180,7 @@ static enum outcome read_entries(struct snmp_pages *pages, size_t first, size_t 
     return outcome;
 }
 
-/* The page of a slot, read if it has not been; NULL for want of memory. */
+/* Return the page in a slot, reading it first if necessary. Return NULL if out of memory. */
 static const struct snmp_page *page_at(struct snmp_pages *pages, size_t slot)
 {
     struct error err = {0};
@@ -207,12 +217,15 @@ static const struct snmp_page *page_at(struct snmp_pages *pages, size_t slot)
     return page;
 }
 
-/* The slot of the first entry whose number is not below one; slot_count: there is none. */
+/*
+ * Return the slot of the first entry whose number is at least `number`, or slot_count if there is
+ * none.
+ */
 static size_t slot_of(const struct snmp_pages *pages, oid number)
 {
     size_t low = 0, high = pages->count;
 
-    if (pages->last < pages->slot_count) { /* a walk goes on where it was */
+    if (pages->last < pages->slot_count) { /* A walk usually continues in the last slot. */
         size_t first = pages->last * PAGE_ENTRIES, end = first + PAGE_ENTRIES;
         if (pages->places[first].number <= number && end < pages->count &&
             number < pages->places[end].number) {
@@ -232,7 +245,10 @@ static size_t slot_of(const struct snmp_pages *pages, oid number)
 
 const struct snmp_rows *snmp_pages_rows(struct snmp_pages *pages, const oid *suffix, size_t length)
 {
-    /* Behind a table's OID are those of its entry and of a column; where no row is, any will do. */
+    /*
+     * The suffix is the entry's sub-identifier, the column, and then the index. If no row matches,
+     * any page will do.
+     */
     size_t slot = length > 2 ? slot_of(pages, suffix[2]) : 0;
     const struct snmp_page *page =
         pages->slot_count ? page_at(pages, slot < pages->slot_count ? slot : 0) : NULL;
@@ -240,7 +256,7 @@ const struct snmp_rows *snmp_pages_rows(struct snmp_pages *pages, const oid *suf
     return page ? &page->rows : NULL;
 }
 
-/* The first instance of a column from a slot on. */
+/* Find the next instance in one column, searching the pages from `slot` onwards. */
 static const struct snmp_rows *next_in_column(struct snmp_pages *pages, size_t column, size_t slot,
                                               const oid *suffix, size_t length, bool inclusive,
                                               struct snmp_instance *at)

@@ -1,10 +1,10 @@
 /*
- * Pages: the rows of a large table, read some entries at a time.
+ * Reads the rows of a large MIB table in pages of a few configuration entries each.
  *
- * To read the state of a hundred thousand virtual servers takes seconds, and no manager waits so
- * long for its first answer. Where the index of a table begins with the number of an entry, the
- * entries are put in the order of their numbers, and a request reads those that it comes to, a few
- * at a time. On the SNMP thread.
+ * Reading the state of a hundred thousand virtual servers takes seconds, and no manager waits that
+ * long for its first reply. If a table's index starts with the number of an entry, the entries are
+ * sorted by number, and a request reads only the pages that it reaches. Call the functions on the
+ * SNMP thread.
  */
 #ifndef NORIA_SNMP_PAGES_H
 #define NORIA_SNMP_PAGES_H
@@ -12,53 +12,71 @@
 #include "agent/core/agent.h"
 #include "agent/snmp/rows.h"
 
-/** An entry in the order of its number. */
+/** A configuration entry with its number, by which it is sorted. */
 struct snmp_place {
     uint32_t number;
     const struct entry *entry; /**< Borrowed. */
 };
 
-/** The pages of a table; zero-initialise before use. Read what is described, and change nothing. */
+/**
+ * The pages of a table. Zero-initialise before use. Other code may read the documented members, but
+ * must not change any.
+ */
 struct snmp_pages {
-    const struct unit *unit;       /**< Whose entries' numbers begin the index; NULL: none's. */
-    const struct snmp_rows *model; /**< The table's rows as they were prepared. */
+    /**
+     * The unit whose entry numbers are the first part of the table's index. NULL if there is none,
+     * so that the table cannot be paged.
+     */
+    const struct unit *unit;
+    /** The table's rows as snmp_rows_init() has prepared them, the template for each page. */
+    const struct snmp_rows *model;
     struct agent *agent;
-    struct snapshot *running;  /**< From which the entries are. One reference, or NULL. */
-    struct snmp_place *places; /**< All of them, by number. Owned. */
+    struct snapshot *running;  /**< A reference to the snapshot that holds the entries, or NULL. */
+    struct snmp_place *places; /**< All entries of the unit, sorted by number. Owned. */
     size_t count;
-    struct snmp_page **slots; /**< The page of so many entries in turn, or NULL. Owned. */
+    /** One page for every PAGE_ENTRIES entries, NULL until it is read. Owned. */
+    struct snmp_page **slots;
     size_t slot_count;
-    size_t last;      /**< The slot that was asked for last. */
-    uint64_t cost;    /**< Nanoseconds that reading took so far. */
-    uint64_t expires; /**< By uv_hrtime(). */
-    bool failed;      /**< A page could not be read; it is logged once. */
+    size_t last;      /**< The slot that was used last. */
+    uint64_t cost;    /**< Nanoseconds spent on reading so far. */
+    uint64_t expires; /**< When the pages become stale, on the clock of uv_hrtime(). */
+    bool failed;      /**< A page could not be read. This is logged only once. */
 };
 
-/** Prepare pages. @param model Prepared rows; borrowed. */
+/**
+ * Initialise the pages of a table.
+ * @param model Rows that snmp_rows_init() has prepared. Borrowed.
+ */
 void snmp_pages_init(struct snmp_pages *pages, struct agent *agent, const struct snmp_rows *model);
 
 /**
- * Begin anew with what is running.
- * @return Whether there are so many entries that the table is to be read by pages; else, and where
- *         memory is wanting, there are none.
+ * Discard all pages, and start again from the current running configuration.
+ * @return Whether the table has enough entries to be read in pages. If it has not, or if memory has
+ *     run out, the result is false and there are no pages.
  */
 bool snmp_pages_begin(struct snmp_pages *pages);
 
-/** Free what the pages own. They may begin anew. */
+/** Free what the pages own. snmp_pages_begin() may be called again afterwards. */
 void snmp_pages_end(struct snmp_pages *pages);
 
 /**
- * The rows among which an instance is, if there is one.
- * @param suffix The OID behind that of the table.
- * @return Belongs to the pages; NULL: there is none.
+ * Return the rows of the page that would contain the given instance.
+ * @param suffix The part of the instance's OID after the table's OID.
+ * @return The rows, which the pages own, or NULL if there is no page.
  */
 const struct snmp_rows *snmp_pages_rows(struct snmp_pages *pages, const oid *suffix, size_t length);
 
-/** snmp_rows_next() over all pages. @return The rows in which *at is; NULL: there is none. */
+/**
+ * Find the next instance as snmp_rows_next() does, but across all pages.
+ * @return The rows that contain *at, or NULL if there is no next instance.
+ */
 const struct snmp_rows *snmp_pages_next(struct snmp_pages *pages, const oid *suffix, size_t length,
                                         bool inclusive, struct snmp_instance *at);
 
-/** Fill rows, and let their table look at what is configured meanwhile. */
+/**
+ * Call snmp_rows_fill(), and let the table's `look` callback see the running configuration during
+ * the call.
+ */
 enum outcome snmp_pages_fill(struct agent *agent, struct snmp_rows *rows,
                              const struct operational *state, struct error *err);
 

@@ -1,8 +1,9 @@
 /*
- * Rows: the values of one table at one moment, in the order of SNMP.
+ * The values of one MIB table at one moment, in OID order.
  *
- * Rows are filled from the operational data, sorted once, and then only searched: any instance, and
- * the one after any OID, is found by bisection. Nothing here calls Net-SNMP's agent. One thread.
+ * The rows are filled from the operational data, sorted once, and then only searched. A binary
+ * search finds any instance, or the instance after any OID. This code does not call Net-SNMP's
+ * agent library. Only one thread may use a set of rows.
  */
 #ifndef NORIA_SNMP_ROWS_H
 #define NORIA_SNMP_ROWS_H
@@ -14,98 +15,112 @@
 #include "agent/core/operational.h"
 #include "agent/mib/table.h"
 
-/** Bits in a word of the presence bits. */
+/** The number of bits in one word of snmp_rows.present. */
 #define SNMP_WORD_BITS 64
 
-/** What stands for a value in a row: the number, or where the text is. */
+/** One value of a row: either the number itself, or the position of a string in snmp_rows.texts. */
 typedef uint64_t snmp_cell;
 
 /** The rows of a table; zero-initialise before use. */
 struct snmp_rows {
     const struct snmp_table *table;
-    const struct lysc_node *schema; /**< Of table->row. */
-    const struct lysc_node *other;  /**< Of table->other_row, or NULL. */
-    const struct lysc_node *third;  /**< Of table->third_row, or NULL. */
-    bool asked;                     /**< Since they were filled; for who fills them. */
-    bool filled;                    /**< Whether they are those of a state. */
-    struct snmp_leaf *leaves;       /**< Which leaf feeds which column, by schema. Owned. */
+    const struct lysc_node *schema; /**< The schema node of table->row. */
+    const struct lysc_node *other;  /**< The schema node of table->other_row, or NULL. */
+    const struct lysc_node *third;  /**< The schema node of table->third_row, or NULL. */
+    /**
+     * The rows were requested since they were filled. The code that fills them maintains this flag.
+     */
+    bool asked;
+    bool filled; /**< The rows have been filled from operational state. */
+    /** Maps the schema's leaves to the columns that they supply. Owned. */
+    struct snmp_leaf *leaves;
     size_t leaf_count;
-    size_t count;          /**< Rows. */
-    size_t capacity;       /**< Rows that there is room for. */
-    struct snmp_row *rows; /**< By index. Owned. */
-    snmp_cell *cells;      /**< Those of one column together, each capacity long. Owned. */
-    size_t word_count;     /**< Words in the presence bits of one column. */
-    uint64_t *present;     /**< A bit a row, column after column. Owned. */
-    unsigned char *texts;  /**< Length and octets, one after another. Owned. */
+    size_t count;          /**< The number of rows. */
+    size_t capacity;       /**< The number of rows that fit in the arrays. */
+    struct snmp_row *rows; /**< Sorted by index. Owned. */
+    /** The values, column by column, with `capacity` cells for each column. Owned. */
+    snmp_cell *cells;
+    size_t word_count; /**< The number of words that one column takes in `present`. */
+    /** For each column, one bit per row that says whether the row has a value. Owned. */
+    uint64_t *present;
+    /** The string values, packed one after another, each as its length and its bytes. Owned. */
+    unsigned char *texts;
     size_t text_size, text_capacity;
-    uint32_t *indexes; /**< Those that the table makes, one after another. Owned. */
+    /** The indexes that the table computes itself, packed one after another. Owned. */
+    uint32_t *indexes;
     size_t index_size, index_capacity;
 };
 
 /** The index of a row and where its values are. */
 struct snmp_row {
-    uint32_t index[SNMP_INDEX_MAX]; /**< Or, of one that the table makes: its place and length. */
-    uint32_t cell;                  /**< Its place in each column. */
+    /**
+     * The row's index. If the table computes its indexes, this is the offset and length in
+     * snmp_rows.indexes.
+     */
+    uint32_t index[SNMP_INDEX_MAX];
+    uint32_t cell; /**< The row's position in each column's cells. */
 };
 
-/** An instance that was found. */
+/** The position of an object instance in a table's rows. */
 struct snmp_instance {
-    size_t column; /**< Place in table->columns. */
-    size_t row;    /**< Place in rows->rows. */
+    size_t column; /**< An index into table->columns. */
+    size_t row;    /**< An index into rows->rows. */
 };
 
-/** What a search says of an exact OID (RFC 3416, 4.2.1). */
+/** The result of looking up an exact OID (RFC 3416, 4.2.1). */
 enum snmp_found { FOUND, NO_SUCH_OBJECT, NO_SUCH_INSTANCE };
 
 /**
- * Prepare for the rows of a table.
- * @return FAILED if the module has no such row or leaf: a mistake in the table's data.
+ * Initialise empty rows for a table.
+ * @return FAILED if the YANG module lacks a node that the table names, which is a bug in the
+ *     table's definition.
  */
 enum outcome snmp_rows_init(struct snmp_rows *rows, const struct snmp_table *table,
                             const struct ly_ctx *ctx, struct error *err);
 
 /**
- * Whether rows may come from a node that holds configuration alone. False only where rows are
- * configuration, too, and there are none.
+ * Return whether a configuration node may yield rows once its state is read. The result is false
+ * only if the table's rows come from configuration, and the node has none of them.
  */
 bool snmp_rows_may_have(const struct snmp_rows *rows, const struct lyd_node *node);
 
-/** Forget the rows. */
+/** Remove all rows. */
 void snmp_rows_empty(struct snmp_rows *rows);
 
 /** Free what rows own, and empty them. */
 void snmp_rows_free(struct snmp_rows *rows);
 
-/** Replace the rows by those of a state that was read. On failure there are none. */
+/** Replace the rows with those built from operational state. On failure, no rows are left. */
 enum outcome snmp_rows_fill(struct snmp_rows *rows, const struct operational *state,
                             struct error *err);
 
 /**
- * Find an instance.
- * @param suffix The OID behind that of the table or group.
- * @param[in,out] at Where to look first, as what was found last; it may be anything. What was
- *        found, if FOUND is returned.
+ * Find the instance with exactly the given OID.
+ * @param suffix The part of the OID after the OID of the table or group.
+ * @param[in,out] at On entry, a hint where to search first, such as the previous result; any value
+ *     is safe. If FOUND is returned, it holds the instance.
  */
 enum snmp_found snmp_rows_find(const struct snmp_rows *rows, const oid *suffix, size_t length,
                                struct snmp_instance *at);
 
 /**
- * Find the first instance behind an OID (RFC 3416, 4.2.2).
- * @param inclusive Whether the OID itself will do (RFC 2741, 7.2.3.2).
- * @param[in,out] at As in snmp_rows_find(): a walk goes on where it was.
- * @return Whether there is one.
+ * Find the first instance after an OID (RFC 3416, 4.2.2).
+ * @param inclusive Whether the OID itself counts as a match (RFC 2741, 7.2.3.2).
+ * @param[in,out] at A hint and the result, as in snmp_rows_find(). The hint lets a walk continue
+ *     where it was.
+ * @return Whether there is such an instance.
  */
 bool snmp_rows_next(const struct snmp_rows *rows, const oid *suffix, size_t length, bool inclusive,
                     struct snmp_instance *at);
 
 /**
- * The OID of an instance behind that of the table or group.
- * @param[out] suffix Room for the longest index of the table, and 2.
- * @return Its length.
+ * Write the part of an instance's OID that follows the OID of the table or group.
+ * @param[out] suffix Must have room for the table's longest index plus 2 sub-identifiers.
+ * @return The number of sub-identifiers written.
  */
 size_t snmp_rows_suffix(const struct snmp_rows *rows, const struct snmp_instance *at, oid *suffix);
 
-/** The index of a row. @param[out] length How many numbers it has. */
+/** Return the index of a row. @param[out] length The number of sub-identifiers in the index. */
 const uint32_t *snmp_rows_index(const struct snmp_rows *rows, const struct snmp_row *row,
                                 size_t *length);
 
@@ -115,7 +130,7 @@ const struct lysc_node *snmp_rows_leaf(const struct snmp_rows *rows, size_t colu
 /** Whether the row of an instance has a value in the instance's column. */
 bool snmp_rows_has(const struct snmp_rows *rows, const struct snmp_instance *at);
 
-/** The value of an instance that was found. */
+/** Get the value of an instance that a search has found. */
 void snmp_rows_value(const struct snmp_rows *rows, const struct snmp_instance *at,
                      struct snmp_value *value);
 

@@ -1,11 +1,16 @@
 /*
- * SET: all variables of a PDU are one transaction (RFC 3416, 4.2.5).
+ * Handles SNMP SET. All variables of a PDU form one transaction (RFC 3416, 4.2.5).
  *
- * Net-SNMP goes through phases, in each of which it calls every table that has variables in the
- * PDU. RESERVE1 looks at each variable alone; RESERVE2 asks whether all of them together could be
- * committed; ACTION commits them; COMMIT has nothing left to do; UNDO, for the sake of another
- * subagent's variables (AgentX), commits what was there before. The commit is that of any other
- * client: under access control, validated, journalled and told. On the SNMP thread.
+ * Net-SNMP runs a SET in phases, and in each phase calls every table that has variables in the PDU:
+ * - RESERVE1 checks each variable on its own.
+ * - RESERVE2 checks whether all of them together could be committed.
+ * - ACTION commits them.
+ * - COMMIT has nothing left to do.
+ * - UNDO commits the previous values again. It is needed when another AgentX subagent's variables
+ *   fail.
+ *
+ * The commit is like any other client's: it is subject to access control, validated, journalled and
+ * reported. Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_SET_H
 #define NORIA_SNMP_SET_H
@@ -17,27 +22,32 @@
 
 struct snmp_set;
 
-/** What a SET needs from its surroundings. */
+/** What the SET handler needs from the rest of the agent. */
 struct snmp_set_context {
     struct agent *agent;
-    struct snmp_cache *cache;              /**< Read anew after a commit. */
-    struct snmp_settings *const *settings; /**< Those in force; NULL there lets nobody write. */
-    /** Before a call of the transactions, which may wait for them. @return Whether it may. */
+    struct snmp_cache *cache; /**< Its rows are read again after a commit. */
+    /** Points to the current settings. While *settings is NULL, nobody may write. */
+    struct snmp_settings *const *settings;
+    /**
+     * Called before the SNMP thread starts a transaction, which may block it.
+     * @return Whether the transaction may start.
+     */
     bool (*begin_change)(void *owner);
-    void (*end_change)(void *owner); /**< After it. */
+    void (*end_change)(void *owner); /**< Called after the transaction. */
     void *owner;
 };
 
-/** Make what carries SETs out. @return NULL for want of memory. */
+/** Create the SET handler. Return NULL if out of memory. */
 struct snmp_set *snmp_set_new(const struct snmp_set_context *context);
 
-/** Free it; NULL is legal. */
+/** Free the SET handler. It may be NULL. */
 void snmp_set_free(struct snmp_set *set);
 
 /**
- * Carry a phase out for the variables of one table.
+ * Run one phase of a SET for the variables of one table.
  * @param root The table's OID.
- * @return An SNMP error that is of no variable alone; those of variables are set in requests.
+ * @return An SNMP error that concerns no particular variable. An error of one variable is set in
+ *     `requests`.
  */
 int snmp_set_phase(struct snmp_set *set, const struct snmp_rows *rows, const oid *root,
                    size_t root_length, netsnmp_agent_request_info *info,

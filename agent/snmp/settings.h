@@ -1,7 +1,8 @@
 /*
- * Settings: what /noria-agent:snmp-agent asks for, in the form that the SNMP thread works with.
+ * The configuration of /noria-agent:snmp-agent, converted to the form that the SNMP thread uses.
  *
- * Made on the core thread and constant from then on; any thread may read them.
+ * The settings are created on the core thread and never change afterwards, so any thread may read
+ * them.
  */
 #ifndef NORIA_SNMP_SETTINGS_H
 #define NORIA_SNMP_SETTINGS_H
@@ -11,13 +12,13 @@
 #include "agent/snmp/destination.h"
 #include "agent/snmp/manager.h"
 
-/** Who answers managers. */
+/** How SNMP is served: not at all, as a master agent, or as an AgentX subagent. */
 enum snmp_mode { SNMP_OFF, SNMP_MASTER, SNMP_AGENTX };
 
 /** One address to listen on. */
 struct snmp_address {
-    char *path; /**< Of its entry, for errors. Owned. */
-    char *spec; /**< As Net-SNMP writes it, "udp6:[::1]:161". Owned. */
+    char *path; /**< The path of the address's configuration entry, for errors. Owned. */
+    char *spec; /**< The address in Net-SNMP's notation, such as "udp6:[::1]:161". Owned. */
     int socktype;
     socklen_t length;
     union {
@@ -27,30 +28,36 @@ struct snmp_address {
     } socket;
 };
 
-/** A network that managers are in. */
+/** A network from which managers may send requests. */
 struct snmp_network {
     int family;
-    unsigned prefix;       /**< Bits of the address that count. */
-    unsigned char net[16]; /**< In network order. */
+    unsigned prefix;       /**< The prefix length in bits. */
+    unsigned char net[16]; /**< The address, in network byte order. */
 };
 
 /** One community string. */
 struct snmp_community {
-    char *name;    /**< The string, a secret. Owned. */
-    char *writer;  /**< As whom it writes; NULL: it only reads. Owned. */
-    char *view;    /**< Name of what it sees; NULL: everything. Owned. */
-    size_t length; /**< Its length. */
+    char *name; /**< The community string, which is a secret. Owned. */
+    /** The login name under which the community writes, or NULL if it may only read. Owned. */
+    char *writer;
+    char *view; /**< The name of the community's view. NULL means that it sees everything. Owned. */
+    size_t length; /**< The length of `name`. */
     size_t source_count;
-    struct snmp_network *sources; /**< None: it may come from anywhere. Owned. */
+    /** The allowed source networks. If there are none, any source is allowed. Owned. */
+    struct snmp_network *sources;
 };
 
-/** All settings. */
+/** All SNMP settings. */
 struct snmp_settings {
     enum snmp_mode mode;
     char *agentx_socket; /**< Owned. */
-    char *agentx_writer; /**< As whom the master's managers write; NULL: they only read. Owned. */
-    char *contact;       /**< sysContact, or NULL. Owned. */
-    char *location;      /**< sysLocation, or NULL. Owned. */
+    /**
+     * The login name under which the master agent's managers write, or NULL if they may only read.
+     * Owned.
+     */
+    char *agentx_writer;
+    char *contact;  /**< sysContact, or NULL. Owned. */
+    char *location; /**< sysLocation, or NULL. Owned. */
     size_t address_count;
     struct snmp_address *addresses; /**< Owned. */
     size_t community_count;
@@ -59,40 +66,46 @@ struct snmp_settings {
     struct snmp_user *users; /**< Owned. */
     size_t destination_count;
     struct snmp_destination *destinations; /**< Owned. */
-    unsigned rate;                         /**< Notifications a second, in the long run. */
-    unsigned foreign;                      /**< Those of other MIBs: enum snmp_foreign. */
-    bool host_mibs;                        /**< Answer for the node, too. */
+    unsigned rate;    /**< The maximum sustained rate of notifications per second. */
+    unsigned foreign; /**< Which notifications of other MIBs to send, from enum snmp_foreign. */
+    bool host_mibs;   /**< Serve the host's standard MIBs too. */
     size_t view_count;
     struct snmp_view *views; /**< Owned. */
 };
 
 /**
- * The settings that a snapshot asks for.
- * @param[out] settings To be freed with snmp_settings_free().
+ * Create the SNMP settings from a snapshot of the configuration.
+ * @param[out] settings Free them with snmp_settings_free().
  */
 enum outcome snmp_settings_new(const struct schema *schema, const struct snapshot *snapshot,
                                struct snmp_settings **settings, struct error *err);
 
-/** Free settings; NULL is legal. */
+/** Free the settings. They may be NULL. */
 void snmp_settings_free(struct snmp_settings *settings);
 
-/** Whether settings have an address that is written so; settings may be NULL, which has none. */
+/**
+ * Return whether the settings have a listening address with the given `spec`. NULL settings have
+ * none.
+ */
 bool snmp_settings_have(const struct snmp_settings *settings, const char *spec);
 
 /**
- * The community that lets a manager read, by its name and the address that it asks from.
- * @param from The address; NULL if it has none.
- * @return NULL: it may not.
+ * Find the community that admits a manager, by the community string and the manager's address.
+ * @param from The source address, or NULL if the request has none.
+ * @return NULL if the manager is not admitted.
  */
 const struct snmp_community *snmp_settings_admit(const struct snmp_settings *settings,
                                                  const unsigned char *community, size_t length,
                                                  const struct sockaddr *from);
 
-/** The user of SNMPv3 with a name, or NULL. */
+/** Return the SNMPv3 user with the given name, or NULL. */
 const struct snmp_user *snmp_settings_user(const struct snmp_settings *settings, const char *name,
                                            size_t length);
 
-/** The view with a name; NULL for the name NULL, and where there is none. */
+/**
+ * Return the view with the given name. Return NULL if the name is NULL, or if there is no such
+ * view.
+ */
 const struct snmp_view *snmp_settings_view(const struct snmp_settings *settings, const char *name);
 
 #endif

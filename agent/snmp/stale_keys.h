@@ -1,5 +1,5 @@
 /*
- * Keys of SNMPv3 that a change makes useless. Core thread.
+ * Detects SNMPv3 keys that a configuration change would make useless. Core thread.
  */
 #ifndef NORIA_SNMP_STALE_KEYS_H
 #define NORIA_SNMP_STALE_KEYS_H
@@ -7,8 +7,9 @@
 #include "agent/datastore/snapshot.h"
 
 /**
- * A key is made for one authentication protocol and one engine. Refuse a user, of the agent or of a
- * target, who gets another protocol or engine and keeps a key.
+ * Reject a change that gives a user another authentication protocol or engine ID but keeps an old
+ * key. A key is valid for only one protocol and one engine. The check covers the agent's users and
+ * those of targets.
  */
 enum outcome snmp_refuse_stale_keys(const struct change_set *changes, struct error *err);
 

@@ -5,13 +5,15 @@
 #include <net-snmp/net-snmp-includes.h>
 #include <stdio.h>
 
-/* Net-SNMP finds no configuration there, and can make no folder. */
+/*
+ * An impossible path, so that Net-SNMP can neither find configuration there nor create the folder.
+ */
 #define NO_DIRECTORY "/dev/null/none"
 
-/* An empty list: nobody needs names for the numbers of objects. */
+/* Load no MIB files, because nothing needs the names of OIDs. */
 static char no_mibs[] = "mibs :";
 
-/* No installed header declares it. It sets the number of boots to the next one. */
+/* This Net-SNMP function sets the boot count to `number` + 1. No installed header declares it. */
 void engineBoots_conf(const char *word, char *number);
 
 void snmp_library_configure(const struct snmp_engine_id *id, const char *directory)

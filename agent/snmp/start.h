@@ -1,6 +1,7 @@
 /*
- * How Net-SNMP is started in the agent and in noria-snmp: with one engine, and without the host's
- * files. On the SNMP thread, which noria-snmp has alone.
+ * Net-SNMP start-up code that the agent and noria-snmp share. Both use the same engine ID, and
+ * neither reads the host's Net-SNMP files. Call the functions on the SNMP thread, which in
+ * noria-snmp is the only thread.
  */
 #ifndef NORIA_SNMP_START_H
 #define NORIA_SNMP_START_H
@@ -8,12 +9,13 @@
 #include "agent/snmp/manager.h"
 
 /**
- * Configure what both have alike; before init_snmp().
- * @param directory Where Net-SNMP keeps its state, or NULL: nowhere.
+ * Apply the Net-SNMP configuration that the agent and noria-snmp have in common. Call it before
+ * init_snmp().
+ * @param directory The folder for Net-SNMP's persistent state, or NULL to store nothing.
  */
 void snmp_library_configure(const struct snmp_engine_id *id, const char *directory);
 
-/** Set the number of the engine's boots (RFC 3414, 2.2.2) to the one after a number. */
+/** Set the engine's boot count (RFC 3414, 2.2.2) to `boots` + 1. */
 void snmp_library_boot_after(unsigned long boots);
 
 #endif

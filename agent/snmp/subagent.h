@@ -1,9 +1,10 @@
 /*
- * The subagent: what the mode agentx needs beside the tables (RFC 2741). On the SNMP thread.
+ * The AgentX subagent (RFC 2741): what the mode agentx needs in addition to the tables. Call the
+ * functions on the SNMP thread.
  *
- * A master agent asks for one variable at a time, also where its manager asks for many, and each
- * time Net-SNMP's subagent hands the request to its agent through pipes. So what asks for tables
- * alone is answered at once; the rest is left to Net-SNMP.
+ * A master agent requests one variable at a time, even if its manager requests many, and Net-SNMP's
+ * subagent passes each request through pipes internally. To save that cost, a request that concerns
+ * only Noria's tables is answered directly. All other requests are left to Net-SNMP.
  */
 #ifndef NORIA_SNMP_SUBAGENT_H
 #define NORIA_SNMP_SUBAGENT_H
@@ -11,25 +12,33 @@
 #include "agent/snmp/table.h"
 #include "base/outcome.h"
 
-/** Say where the master agent is; between init_agent() and init_snmp(), which connects. */
+/**
+ * Set the master agent's socket. Call it after init_agent() and before init_snmp(), which connects.
+ */
 void snmp_subagent_configure(const char *socket);
 
-/** @return DONE while a master agent is connected, else FAILED and what to do. */
+/** Return DONE if a master agent is connected. Otherwise return FAILED, with advice in `err`. */
 enum outcome snmp_subagent_check(const char *socket, struct error *err);
 
-/** Answer requests for tables of the master agent that is connected, if one is. */
+/**
+ * Start answering the master agent's requests for the tables directly. Do nothing if no master
+ * agent is connected.
+ */
 void snmp_subagent_adopt(struct snmp_tables *tables);
 
-/** The connection with the master agent; NULL: there is none. */
+/** Return the connection to the master agent, or NULL if there is none. */
 struct netsnmp_transport_s *snmp_subagent_transport(void);
 
-/** Whether the last request was answered at once; else something of Net-SNMP's may still wait. */
+/**
+ * Return whether the last request was answered directly. If not, Net-SNMP may still have work
+ * pending.
+ */
 bool snmp_subagent_answered(void);
 
-/** Do not wait for the master agent any longer; before Net-SNMP is shut down. */
+/** Stop waiting for the master agent. Call it before Net-SNMP is shut down. */
 void snmp_subagent_forget(void);
 
-/** After Net-SNMP was shut down. */
+/** Clean up the subagent's state. Call it after Net-SNMP has been shut down. */
 void snmp_subagent_end(void);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * The objects that every SNMP agent serves: the system group of SNMPv2-MIB (RFC 3418), and what
- * Net-SNMP brings for itself. On the SNMP thread.
+ * The objects that every SNMP agent serves: the system group of SNMPv2-MIB (RFC 3418), and
+ * Net-SNMP's objects about itself. Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_SYSTEM_H
 #define NORIA_SNMP_SYSTEM_H
@@ -8,16 +8,22 @@
 #include "agent/snmp/child.h"
 
 /**
- * Register them with Net-SNMP; between init_agent() and init_snmp().
- * @param settings Where the settings at hand are; NULL there: none.
- * @param clock The engine's; borrowed.
+ * Register the system objects with Net-SNMP. Call it between init_agent() and init_snmp().
+ * @param settings Points to the current settings. *settings is NULL while there are none.
+ * @param clock The engine's boot count and start time. Borrowed.
  */
 void snmp_system_register(struct snmp_settings *const *settings, const struct snmp_clock *clock);
 
-/** Name our MIBs in sysORTable, which may be a master agent's; between the same two. */
+/**
+ * List Noria's MIBs in sysORTable, which for a subagent is the master agent's table. Call it
+ * between init_agent() and init_snmp().
+ */
 void snmp_system_register_mibs(bool subagent);
 
-/** Take back what of it Net-SNMP does not take back itself; before it is shut down. */
+/**
+ * Unregister those system objects that Net-SNMP does not unregister itself. Call it before Net-SNMP
+ * is shut down.
+ */
 void snmp_system_forget(void);
 
 #endif

@@ -1,7 +1,8 @@
 /*
- * Tables in Net-SNMP's agent: a handler that looks instances up and sends their values.
+ * Serves the MIB tables through Net-SNMP's agent, with a handler that looks up instances and
+ * returns their values.
  *
- * On the SNMP thread.
+ * Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_TABLE_H
 #define NORIA_SNMP_TABLE_H
@@ -10,42 +11,47 @@
 #include "agent/snmp/set.h"
 #include "agent/snmp/wire/octets.h"
 
-/** Registered tables. */
+/** The set of tables that are registered with Net-SNMP. */
 struct snmp_tables;
 
 /**
  * Register tables with Net-SNMP.
- * @param set Carries SETs out; not copied.
- * @param settings Where the settings in force are found at each request.
- * @param tables Ended by NULL; not copied.
- * @param[out] registered To be freed with snmp_tables_free().
+ * @param set The SET handler. Borrowed.
+ * @param settings Points to the current settings, and is read at each request.
+ * @param tables A NULL-terminated array. Borrowed.
+ * @param[out] registered Free it with snmp_tables_free().
  */
 enum outcome snmp_tables_register(struct snmp_cache *cache, struct snmp_set *set,
                                   struct snmp_settings *const *settings,
                                   const struct snmp_table *const *tables,
                                   struct snmp_tables **registered, struct error *err);
 
-/** Whether all variables of a request are in tables, so that snmp_tables_answer() knows them. */
+/**
+ * Return whether all variables of a request lie in registered tables, so that snmp_tables_answer()
+ * can answer them.
+ */
 bool snmp_tables_have(struct snmp_tables *registered, const netsnmp_variable_list *variables);
 
 /**
- * Put an answer in place of a variable of a request, as Net-SNMP's agent would.
- * @param next Whether the one behind it is asked for, up to the OID that is the variable's value
- *        (RFC 2741, 5.2); endOfMibView says that there is none. Its type is ASN_PRIV_INCL_RANGE if
- *        it may be the one itself.
+ * Replace a variable of a request with its answer, as Net-SNMP's agent would.
+ * @param next Whether to return the next instance instead of the named one. The variable's value
+ *     then holds the OID at which the search ends (RFC 2741, 5.2), and the type ASN_PRIV_INCL_RANGE
+ *     means that the named instance itself may match. The answer is endOfMibView if there is no
+ *     next instance.
  */
 void snmp_tables_answer(struct snmp_tables *registered, netsnmp_variable_list *variable, bool next);
 
 /**
- * Answer a GETBULK of one column as Net-SNMP's agent would, which takes twice as long.
- * @param answer Gets the answer (wire/pdu.h), or else is left empty.
- * @return false: that agent has to answer, as the manager does not see the whole table, or the
- *         repetitions lead out of it.
+ * Answer a GETBULK of one column directly. Net-SNMP's agent would give the same reply, but take
+ * twice as long.
+ * @param answer Receives the reply (wire/pdu.h). It is left empty if the function returns false.
+ * @return false if Net-SNMP's agent must answer, because the manager cannot see the whole table, or
+ *     the repetitions run past its end.
  */
 bool snmp_tables_walk(struct snmp_tables *registered, const netsnmp_pdu *request,
                       struct octets *answer);
 
-/** Forget registered tables after Net-SNMP has been shut down; NULL is legal. */
+/** Free the registered tables, after Net-SNMP has been shut down. `registered` may be NULL. */
 void snmp_tables_free(struct snmp_tables *registered);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * The tables that are served: those that the parts of the agent and the engines bring.
+ * Collects the MIB tables to serve from the agent's own parts and from the backends.
  */
 #ifndef NORIA_SNMP_TABLES_H
 #define NORIA_SNMP_TABLES_H
@@ -7,7 +7,10 @@
 #include "agent/mib/table.h"
 #include "base/outcome.h"
 
-/** Gather the tables of all backends. @param[out] tables Ended by NULL; to be freed with free(). */
+/**
+ * Collect the tables of all backends.
+ * @param[out] tables A NULL-terminated array. Free it with free().
+ */
 enum outcome snmp_tables_gather(const struct snmp_table ***tables, struct error *err);
 
 #endif

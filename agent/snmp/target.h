@@ -1,7 +1,8 @@
 /*
- * Targets: what of the configuration a variable of a SET stands for.
+ * Maps a variable of an SNMP SET to its target, the configuration node that it stands for.
  *
- * On the SNMP thread; they belong to one PDU, and see the configuration as it was at its begin.
+ * The targets belong to one PDU, and see the configuration as it was when that PDU arrived. Call
+ * the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_TARGET_H
 #define NORIA_SNMP_TARGET_H
@@ -9,56 +10,58 @@
 #include "agent/core/agent.h"
 #include "agent/snmp/rows.h"
 
-/** The rows that a PDU can name; zero-initialise before use. */
+/**
+ * The configuration entries that the variables of one SET can refer to. Zero-initialise before use.
+ */
 struct snmp_targets {
-    struct snapshot *running;     /**< One reference. */
-    const struct unit *unit;      /**< That of which the entries are. */
-    const struct entry **entries; /**< By number. Owned. */
+    struct snapshot *running;     /**< A reference to the running configuration. */
+    const struct unit *unit;      /**< The unit that `entries` belong to. */
+    const struct entry **entries; /**< Sorted by entry number. The array is owned. */
     size_t count;
 };
 
-/** Begin with what is configured now. */
+/** Initialise the targets from the current running configuration. */
 void snmp_targets_begin(struct snmp_targets *targets, struct agent *agent);
 
-/** Give back what targets hold, and empty them. */
+/** Release what the targets hold, and empty them. */
 void snmp_targets_clear(struct snmp_targets *targets);
 
 /**
- * The column that an OID behind a table's is of.
- * @return SNMP_ERR_NOERROR if it can be written, else why not.
+ * Find the column that an OID refers to. `suffix` is the part of the OID after the table's OID.
+ * @return SNMP_ERR_NOERROR if the column is writable, and otherwise the SNMP error to report.
  */
 int snmp_target_column(const struct snmp_rows *rows, const oid *suffix, size_t length,
                        size_t *column);
 
 /**
- * The value of a variable as text of the column's leaf.
- * @param[out] text Room for SNMP_TEXT_MAX + 1; empty of KIND_ENUM_OR_NONE: none, and of
- * KIND_ACTION: nothing is to be done.
- * @return SNMP_ERR_NOERROR, _WRONGTYPE, _WRONGLENGTH or _WRONGVALUE.
+ * Convert a variable's value to the text form of the column's leaf.
+ * @param[out] text Must have room for SNMP_TEXT_MAX + 1 bytes. An empty result means "no value" for
+ *     KIND_ENUM_OR_NONE, and "do nothing" for KIND_ACTION.
+ * @return SNMP_ERR_NOERROR, SNMP_ERR_WRONGTYPE, SNMP_ERR_WRONGLENGTH or SNMP_ERR_WRONGVALUE.
  */
 int snmp_target_value(const struct snmp_rows *rows, size_t column, const netsnmp_variable_list *var,
                       char *text);
 
 /**
- * Find the column's leaf, or its action, in the row that an OID names.
- * @param[out] path Of the leaf; to be freed.
- * @param[out] before The value that was set of it, to be freed; NULL: none was.
- * @return Whether there is such a row, and memory.
+ * Find the column's leaf or action in the row that an OID names.
+ * @param[out] path The path of the leaf. The caller frees it.
+ * @param[out] before The leaf's explicitly set value, or NULL if it has none. The caller frees it.
+ * @return false if there is no such row, or if out of memory.
  */
 bool snmp_target_find(struct snmp_targets *targets, const struct snmp_rows *rows, size_t column,
                       const oid *suffix, size_t length, char **path, char **before);
 
-/** Whether a column stands for an rpc, which snmp_target_rpc() finds. */
+/** Return whether a column stands for an rpc. For such a column, use snmp_target_rpc(). */
 bool snmp_target_is_rpc(const struct snmp_rows *rows, size_t column);
 
 /**
- * Find what a column's rpc is asked with in the row that an OID names: a row of the state, which
- * need not be configured.
- * @param rows As they are now.
- * @param[out] path Of the rpc; to be freed.
- * @param[out] value Of its input's leaf, whose name is behind the last slash of the column's leaf;
- *        to be freed.
- * @return Whether there is such a row, and memory.
+ * Find a column's rpc and its input for the row that an OID names. The row comes from the
+ * operational state, and need not be configured.
+ * @param rows The table's current rows.
+ * @param[out] path The path of the rpc. The caller frees it.
+ * @param[out] value The value for the rpc's input leaf, whose name is the last step of the column's
+ *     leaf path. The caller frees it.
+ * @return false if there is no such row, or if out of memory.
  */
 bool snmp_target_rpc(const struct snmp_rows *rows, size_t column, const oid *suffix, size_t length,
                      char **path, char **value);

@@ -1,8 +1,8 @@
 /*
- * The SNMP thread: the one on which Net-SNMP runs.
+ * The SNMP thread, on which Net-SNMP runs.
  *
- * The core thread hands settings over and is told by its event loop what became of them; neither
- * thread waits for the other, but for snmp_thread_stop().
+ * The core thread submits settings, and learns the result through its event loop. Neither thread
+ * waits for the other, except in snmp_thread_stop().
  */
 #ifndef NORIA_SNMP_THREAD_H
 #define NORIA_SNMP_THREAD_H
@@ -12,41 +12,43 @@
 
 struct snmp_thread;
 
-/** What the thread has to tell. */
+/** What the SNMP thread reports to the core thread. */
 struct snmp_report {
-    bool finished;        /**< Whether settings have been dealt with since the last report. */
-    enum outcome outcome; /**< What became of them. */
-    struct error error;   /**< Why. To be cleared. */
+    bool finished; /**< Whether submitted settings have been processed since the last report. */
+    enum outcome outcome; /**< The result of applying the settings. */
+    struct error error;   /**< Why the settings were not applied. The receiver clears it. */
     bool up;              /**< Whether all that the settings ask for is served. */
-    char *reason;         /**< Why not, or NULL. To be freed. */
+    char *reason;         /**< Why `up` is false, or NULL. The receiver frees it. */
 };
 
 /**
- * Start the thread. Core thread.
- * @param settings To begin with; taken, also on failure.
- * @param child Socket to noria-snmp; borrowed.
- * @param wake_up Sent whenever there is something to report.
- * @param[out] thread To be ended with snmp_thread_stop().
+ * Start the SNMP thread. Core thread.
+ * @param settings The initial settings. The function takes ownership, also on failure.
+ * @param child The socket to noria-snmp. Borrowed.
+ * @param wake_up Is signalled whenever the thread has something to report.
+ * @param[out] thread Stop it with snmp_thread_stop().
  */
 enum outcome snmp_thread_start(struct agent *agent, const struct snmp_engine_id *id,
                                struct snmp_settings *settings, int child, uv_async_t *wake_up,
                                struct snmp_thread **thread, struct error *err);
 
 /**
- * Hand settings over; the one before must have been reported. Core thread.
+ * Submit new settings to the SNMP thread. The result of the previous settings must have been
+ * reported. Core thread.
  *
- * While the thread waits for the transaction of a SET, nobody may wait for the thread: then the
- * settings are taken when that has ended, and what cannot be had of them is the agent's status.
- * @param settings Taken.
+ * While the SNMP thread waits for the transaction of a SET, nobody may wait for that thread. In
+ * that case the settings are applied after the transaction, and a failure shows only in the SNMP
+ * agent's status.
+ * @param settings The function takes ownership.
  * @param strict As in snmp_engine_apply().
- * @return Whether it will be reported that the thread has finished with them.
+ * @return Whether a report will say that the thread has finished with these settings.
  */
 bool snmp_thread_submit(struct snmp_thread *thread, struct snmp_settings *settings, bool strict);
 
-/** Take the report. Core thread. */
+/** Fetch the SNMP thread's report. Core thread. */
 void snmp_thread_collect(struct snmp_thread *thread, struct snmp_report *report);
 
-/** End the thread and free it; NULL is legal. Core thread. */
+/** Stop and free the SNMP thread. `thread` may be NULL. Core thread. */
 void snmp_thread_stop(struct snmp_thread *thread);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * USM: the engine's users, and how a password becomes a key (RFC 3414, RFC 7860).
+ * The User-based Security Model: the engine's users, and the conversion of passwords to keys (RFC
+ * 3414, RFC 7860).
  */
 #ifndef NORIA_SNMP_USM_H
 #define NORIA_SNMP_USM_H
@@ -7,16 +8,16 @@
 #include "agent/snmp/settings.h"
 
 /**
- * Make the localized key of a password. Any thread; takes some milliseconds.
- * @param hash "sha1", "sha224", "sha256", "sha384", "sha512".
- * @return false if there is no such hash.
+ * Derive the localised key from a password, which takes a few milliseconds. Any thread.
+ * @param hash "sha1", "sha224", "sha256", "sha384" or "sha512".
+ * @return false if the hash is unknown.
  */
 bool snmp_usm_localize(const struct snmp_engine_id *id, const char *hash, const char *password,
                        struct snmp_key *key);
 
 /**
- * Have the users of settings, and those of targets' engines, and no others, be known to Net-SNMP.
- * SNMP thread.
+ * Replace Net-SNMP's users with those in the settings, including the users of the targets' engines.
+ * Call it on the SNMP thread.
  */
 enum outcome snmp_usm_apply(const struct snmp_engine_id *id, const struct snmp_settings *settings,
                             struct error *err);

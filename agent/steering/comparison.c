@@ -1,6 +1,6 @@
 /*
- * This node's orders against another member's, for a join and a sync. A list of orders is a book
- * with one slot on each page.
+ * Compares this node's orders with another member's, when a member joins the group or is
+ * synchronised. A list of orders is represented as an order_book with one slot on each page.
  */
 #include <stdio.h>
 #include <string.h>
@@ -9,7 +9,7 @@
 #include "agent/steering/shared.h"
 #include "base/clock.h"
 
-/* A list does not say which member gave an order. */
+/* A placeholder for the member that gave an order, which a list of orders does not record. */
 #define ANY_MEMBER 1
 
 struct listing {
@@ -22,7 +22,8 @@ struct listing {
 struct comparison {
     struct steering *steering;
     enum orders_rule rule;
-    struct text *lines; /* NULL: the orders are changed */
+    /* Receives a description of the differences. If NULL, the differences are applied instead. */
+    struct text *lines;
     const char *user;
 };
 
@@ -90,7 +91,10 @@ static void describe(struct text *lines, const struct order_page *page, const st
     text_add_string(lines, line);
 }
 
-/* @param own, theirs One of them may be NULL. */
+/*
+ * Compare this node's order for a target with the other member's, and describe or apply the
+ * difference. Either `own` or `theirs` may be NULL.
+ */
 static void compare_orders(const struct comparison *comparison, const struct order_page *page,
                            const struct order *own, const struct order *theirs)
 {

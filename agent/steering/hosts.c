@@ -1,9 +1,9 @@
 /*
- * Orders for a host: all real servers of an address drain, in all virtual servers.
+ * Orders for a host, which drain all real servers with the host's address, in all virtual servers.
  *
- * Such an order holds on each real server that has no other one that keeps clients away, as one of
- * its own; so it does on those that are configured later, and after another order has ended
- * (maintenance.c, configured.c). What is on a real server from its host has the host's time.
+ * A host order is copied to each of these real servers, unless the real server's own order already
+ * keeps clients away. It also applies to real servers that are configured later, and to those whose
+ * own order ends (maintenance.c, configured.c). The copies have the timestamp of the host order.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -25,7 +25,10 @@
 
 enum { HOST_NONE, HOST_DRAIN };
 
-/* A mark: the drain waits for clients that persistence ties to a real server. */
+/*
+ * A bit in order.marks: the drain also waits for clients that IPVS persistence ties to a real
+ * server.
+ */
 #define TIES 1
 
 static struct host *find(const struct steering *steering, const char *address)
@@ -56,9 +59,12 @@ bool hosts_order(const struct steering *steering, const char *address, struct st
     return host;
 }
 
-/* What holds. */
+/* Applying host orders. */
 
-/* Whether an order on a real server keeps clients away, so that the host's need not. */
+/*
+ * Return whether a real server's order already keeps clients away, which makes the host order
+ * unnecessary there.
+ */
 static bool keeps_away(const struct steering_order *order)
 {
     return order->kind == STEERING_ORDER_DOWN || order->kind == STEERING_ORDER_DRAIN ||
@@ -73,7 +79,10 @@ bool hosts_overrule(const struct steering *steering, const char *address,
            clock_restated(host->order.since) >= clock_restated(order->since);
 }
 
-/* The order for a host has changed: bring it about on a real server. */
+/*
+ * Apply a changed host order to one of the host's real servers. Always return false, so that
+ * each_real() continues.
+ */
 static bool renew(void *arg, const struct steering_key *key)
 {
     struct steering *steering = arg;
@@ -82,7 +91,10 @@ static bool renew(void *arg, const struct steering_key *key)
     steering_read(steering->agent, key, &now);
     if (!now.order.host && (!find(steering, key->address) || keeps_away(&now.order)))
         return false;
-    /* Orders of other members may come in another order than they were given in. */
+    /*
+     * In a device group, orders may arrive out of sequence, so keep an operator's order on the real
+     * server if it is the newer one.
+     */
     if (steering->agent->group && group_self(steering->agent->group) &&
         steering_is_operators(&now.order) && !hosts_overrule(steering, key->address, &now.order))
         return false;
@@ -97,7 +109,10 @@ static bool is_there(void *arg, const struct steering_key *key)
     return true;
 }
 
-/* Go through the real servers of an address until a function returns true. @return If one did. */
+/*
+ * Call a function for each real server with the given address, until it returns true. Return
+ * whether it did.
+ */
 static bool each_real(const struct agent *agent, const struct snapshot *running,
                       const char *address,
                       bool (*function)(void *arg, const struct steering_key *key), void *arg)
@@ -117,7 +132,10 @@ static bool each_real(const struct agent *agent, const struct snapshot *running,
     return false;
 }
 
-/* @return false for want of memory. */
+/*
+ * Store a host's order in memory, or remove it if order->kind is HOST_NONE. Return false if out of
+ * memory.
+ */
 static bool put(struct steering *steering, const char *address, const struct order *order,
                 bool told)
 {
@@ -143,7 +161,7 @@ static bool hold(void *arg, const char *address, const struct order *order, enum
     struct steering *steering = arg;
     if (!put(steering, address, order, cause == ORDER_STORED))
         return false;
-    /* After a start steering_maintain_all() does the rest. */
+    /* For an order loaded at start-up, steering_maintain_all() updates the real servers. */
     if (cause != ORDER_STORED)
         each_real(steering->agent, steering->agent->running, address, renew, steering);
     workplaces_notify(steering);
@@ -169,13 +187,16 @@ bool hosts_open(struct steering *steering)
     return steering->hosts.orders;
 }
 
-/* How far it has come. */
+/* Progress of a host's drain. */
 
 struct progress {
     uint64_t all, drained, connections;
 };
 
-/* Lock held, or the core thread. */
+/*
+ * Count a host's real servers, those that have drained, and the remaining connections. Call it with
+ * the lock held, or on the core thread.
+ */
 static struct progress look_at(const struct steering *steering, const char *address)
 {
     struct progress progress = {0};
@@ -285,7 +306,7 @@ const struct shared_scope shared_hosts = {shared_held, shared_each, shared_put};
 
 /* The rpcs. */
 
-/* An order on its way to stable storage. */
+/* A host order that is being written to stable storage. */
 struct host_giving {
     struct backend_call *call;
     struct steering *steering;

@@ -1,7 +1,7 @@
 /*
- * What steering tells: the notifications of noria-operations, and lines in the log.
+ * Steering's reports: the notifications of noria-operations, and log lines.
  *
- * Any thread. Without events (unit tests) nothing is emitted.
+ * Any thread. If the agent has no event service, as in unit tests, no notification is emitted.
  */
 #ifndef NORIA_STEERING_NOTICES_H
 #define NORIA_STEERING_NOTICES_H
@@ -9,15 +9,19 @@
 #include "agent/steering/steering.h"
 
 /**
- * order-change.
- * @param key Without an address: all real servers of the virtual server.
- * @param order What holds now.
- * @param owner Who did it; NULL: the order's time was over.
+ * Emit the notification order-change.
+ * @param key A key without an address stands for all real servers of the virtual server.
+ * @param order The order that is now in force.
+ * @param owner The user who made the change, or NULL if the order has expired.
  */
 void notice_order(struct agent *agent, const struct steering_key *key,
                   const struct steering_order *order, const char *owner);
 
-/** drain-progress. @param event Its name in YANG. @param connections Those left; -1: unknown. */
+/**
+ * Emit the notification drain-progress.
+ * @param event The name of the event in the YANG module.
+ * @param connections The number of remaining connections, or -1 if it is unknown.
+ */
 void notice_drain(struct agent *agent, const struct steering_key *key,
                   enum steering_order_kind kind, const char *event, int64_t connections);
 

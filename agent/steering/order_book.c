@@ -27,7 +27,10 @@ static struct order_page *page_for(struct order_book *book, enum order_scope sco
     return page;
 }
 
-/* A new one has the stamp 0. @param page May be NULL. */
+/*
+ * Return a member's slot, and create it with the stamp 0 if it is missing. Return NULL if `page` is
+ * NULL, or if out of memory.
+ */
 static struct order_slot *slot_for(struct order_page *page, uint32_t member)
 {
     for (size_t i = 0; page && i < page->count; i++)
@@ -76,7 +79,7 @@ struct order_page *order_book_give(struct order_book *book, enum order_scope sco
         page->slots[i].fate = ORDER_REVOKED;
     *own = (struct order_slot){member, order->since > next ? order->since : next,
                                order->kind ? ORDER_LIVE : ORDER_REVOKED, *order};
-    yang_string_mend(own->order.owner); /* it may have been cut in a character */
+    yang_string_mend(own->order.owner); /* Truncation may have split a UTF-8 character. */
     yang_string_mend(own->order.reason);
     page->settled = page->in_force = false;
     return page;

@@ -1,6 +1,6 @@
 /*
- * Replies to orders on real servers and hosts. A reply waits until the backends have carried the
- * order out, so that its reader may stop the server at once.
+ * Replies to orders on real servers and hosts. A reply is delayed until the backends have carried
+ * the order out, so that the client may stop the server as soon as it has the reply.
  */
 #include <stdlib.h>
 
@@ -12,7 +12,8 @@ void replies_add(struct steering *steering, struct backend_call *call)
     struct replies *replies = &steering->replies;
     if (!array_grow(&replies->calls, replies->count, &replies->room,
                     sizeof(struct backend_call *))) {
-        call_done(call, DONE); /* the order holds, so an early reply is better than an error */
+        /* The order is in force, so an early reply is better than an error. */
+        call_done(call, DONE);
         return;
     }
     replies->calls[replies->count++] = call;

@@ -1,6 +1,7 @@
 /*
- * The orders serve and stand-by. An order is stored, then waits, then comes into force together
- * with all others that wait; its giver is answered when the backends have followed.
+ * The orders serve and stand-by on virtual servers. An order is first stored, and then waits. All
+ * waiting orders come into force together, and the client gets its reply once the backends have
+ * applied them.
  */
 #include "agent/steering/serving.h"
 
@@ -26,12 +27,12 @@ static const struct order_kind kinds[] = {[RELEASE] = {.name = "none"},
 /* A virtual server with an order. */
 struct target {
     struct hash_link link;
-    unsigned in_force; /* Written under the lock of steering. */
+    unsigned in_force; /* Written with steering->lock held. */
     unsigned stored;
     char *name; /* Owned. */
 };
 
-/* A call that waits for its answer. */
+/* A call that gives orders, and is waiting for its reply. */
 struct giving {
     struct serving *serving;
     struct backend_call *call;
@@ -51,9 +52,9 @@ struct underway {
 struct serving {
     struct steering *steering;
     struct orders *orders;
-    struct hash_table targets; /* Changed under the lock of steering. */
-    bool due;                  /* An order may be waiting. */
-    struct giving *givings;    /* Those whose orders are stored. */
+    struct hash_table targets; /* Changed with steering->lock held. */
+    bool due;                  /* An order may be waiting to come into force. */
+    struct giving *givings;    /* The calls whose orders have been stored. */
     struct underway *underway;
     struct serving_follower *followers;
 };
@@ -124,7 +125,7 @@ static bool is_changing(const struct serving *serving, const char *name)
     return false;
 }
 
-/* Coming into force. */
+/* Putting orders into force. */
 
 static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
 {
@@ -147,7 +148,10 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
     return true;
 }
 
-/* @return The entry of the virtual server if it begins or ends to be served; else NULL. */
+/*
+ * Put a target's stored order into force. Return the virtual server's entry if this starts or stops
+ * serving it, and otherwise NULL.
+ */
 static const struct entry *enforce(struct serving *serving, struct target *target)
 {
     const struct entry *entry = find(serving, serving->steering->agent->running, target->name);
@@ -174,7 +178,10 @@ static bool waits(const struct giving *giving)
     return false;
 }
 
-/* Answer those whose orders are in force. @param err What the backends could not do, or zeroed. */
+/*
+ * Reply to the calls whose orders are in force.
+ * @param err The error of a backend that failed to apply the orders, or a zeroed error.
+ */
 static void answer(struct serving *serving, const struct error *err)
 {
     for (struct giving **at = &serving->givings, *giving; (giving = *at);) {
@@ -201,7 +208,7 @@ void serving_enforce(struct steering *steering)
     size_t count = 0;
     if (!entries) {
         if (serving->due)
-            steering_soon(steering); /* the next turn of the loop may have memory */
+            steering_soon(steering); /* Out of memory: retry in the next iteration of the loop. */
         return;
     }
     serving->due = false;
@@ -221,15 +228,19 @@ void serving_enforce(struct steering *steering)
         error_clear(&own);
     }
     for (size_t i = 0; i < count; i++)
-        steering_forget_of(steering, entries[i]); /* real servers that were leaving have left */
+        /* Real servers that were being removed are gone now. */
+        steering_forget_of(steering, entries[i]);
     answer(serving, &err);
     error_clear(&err);
     free(entries);
 }
 
-/* Giving. */
+/* Giving orders. */
 
-/* In a device group, a member that is not ready does not join one that serves. */
+/*
+ * In a device group, reject the order if this member is not ready and another node may be serving,
+ * unless the request has "force".
+ */
 static enum outcome ask_readiness(const struct giving *giving, const struct lyd_node *server,
                                   struct error *err)
 {
@@ -241,7 +252,7 @@ static enum outcome ask_readiness(const struct giving *giving, const struct lyd_
     return DONE;
 }
 
-/* The orders of one call are all given, or none. */
+/* Check all virtual servers of a call first, so that either all of its orders are given or none. */
 static enum outcome check(const struct giving *giving, unsigned kind, struct error *err)
 {
     const struct serving *serving = giving->serving;
@@ -350,7 +361,7 @@ enum outcome serving_add_state(struct steering *steering, struct lyd_node *serve
     return order_add_state(&order, kinds[order.kind].name, server, err);
 }
 
-/* Who follows. */
+/* Followers. */
 
 void serving_follow(struct agent *agent, struct serving_follower *follower)
 {
@@ -370,7 +381,7 @@ void serving_unfollow(struct agent *agent, struct serving_follower *follower)
         *at = follower->next;
 }
 
-/* Start and end. */
+/* Starting and stopping. */
 
 bool serving_open(struct steering *steering)
 {

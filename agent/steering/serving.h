@@ -1,10 +1,11 @@
 /*
- * Whether this node serves a virtual server: as its leaf "enabled" says, unless an order says
- * otherwise. A cluster manager gives such orders, so that all nodes can keep one configuration.
+ * Decides whether this node serves a virtual server. The leaf "enabled" decides, unless an order
+ * overrides it. A cluster manager gives such orders, so that all nodes can have the same
+ * configuration.
  *
- * An order on a virtual server waits until no transaction changes that virtual server, so the
- * answer of steering_serves() holds from a backend's prepare to its release. Core thread, where
- * nothing else is said.
+ * An order on a virtual server takes effect only when no transaction is changing that virtual
+ * server. The result of steering_serves() therefore stays the same from a backend's prepare to its
+ * release. Core thread, unless stated otherwise.
  */
 #ifndef NORIA_STEERING_SERVING_H
 #define NORIA_STEERING_SERVING_H
@@ -21,28 +22,36 @@ struct lyd_node;
 /** Whether this node serves an instance of the list virtual-server. Any thread. */
 bool steering_serves(struct agent *agent, const struct lyd_node *server);
 
-/** A backend that acts on steering_serves(). Entries are those of running, and borrowed. */
+/**
+ * The callbacks of a backend that acts on steering_serves(). The entries passed to them are
+ * borrowed from the running configuration.
+ */
 struct serving_follower {
     /**
-     * Check virtual servers that an order is to put into service; change nothing.
-     * @return REFUSED as a commit that enables them.
+     * Check the virtual servers that an order is about to put into service, without changing
+     * anything.
+     * @return REFUSED if a commit that enabled them would be refused.
      */
     enum outcome (*check)(void *arg, const struct entry *const *entries, size_t count,
                           struct error *err);
     /**
-     * Start or end the work for virtual servers of which steering_serves() has changed.
-     * @return FAILED: the giver of the order is told, and the order holds all the same.
+     * Start or stop serving the virtual servers for which the result of steering_serves() has
+     * changed.
+     * @return FAILED is reported to the client that gave the order, but the order stays in force.
      */
     enum outcome (*changed)(void *arg, const struct entry *const *entries, size_t count,
                             struct error *err);
     void *arg;
-    struct serving_follower *next; /**< Steering's. */
+    struct serving_follower *next; /**< Private to steering. */
 };
 
-/** Be called from now on, after those who follow already. @param follower Borrowed. */
+/**
+ * Register a follower. It is called after the followers that are registered already.
+ * @param follower Borrowed.
+ */
 void serving_follow(struct agent *agent, struct serving_follower *follower);
 
-/** Be called no more; legal for one that does not follow. */
+/** Unregister a follower. It is safe to pass one that is not registered. */
 void serving_unfollow(struct agent *agent, struct serving_follower *follower);
 
 #endif

@@ -1,8 +1,9 @@
 /*
- * Shared orders, on the channel RING_ORDERS:
+ * Shares orders between the members of a device group, with these messages on the channel
+ * RING_ORDERS:
  *
- *     {"slots": [...], "serial": N}      pages of the sender's book; without a serial, all of it
- *     {"stored": N, "for": MEMBER}       they hold here, and are stored if the disk allows
+ *     {"slots": [...], "serial": N}   pages of the sender's book; without a serial, the whole book
+ *     {"stored": N, "for": MEMBER}    pages N are in force here, and stored if the disk allows
  */
 #include "agent/steering/shared.h"
 
@@ -16,7 +17,7 @@
 
 #define ANSWER_MS 2000
 
-/* Ended orders are forgotten only when all members have been together for a while. */
+/* Ended orders are pruned only after all members have been present for this long. */
 #define TOGETHER_MS 60000
 #define PRUNE_MS 3600000
 
@@ -25,20 +26,23 @@ static const struct shared_scope *const scopes[ORDER_SCOPES] = {
 
 /* A call that waits for the other members. */
 struct sharing {
-    struct state_file_waiter waiter; /* first */
+    struct state_file_waiter waiter; /* Must be the first member. */
     struct sharing *next;
     struct shared_orders *shared;
     struct backend_call *call;
     json_int_t serial;
-    uint64_t due; /* by uv_now() */
+    uint64_t due; /* The deadline, on the clock of uv_now(). */
     bool stored;
     uint32_t holders[GROUP_MEMBERS_MAX];
     size_t holder_count;
 };
 
-/* Another member's pages, on their way to stable storage. */
+/*
+ * Pages from another member that are being written to stable storage, and are acknowledged
+ * afterwards.
+ */
 struct receipt {
-    struct state_file_waiter waiter; /* first */
+    struct state_file_waiter waiter; /* Must be the first member. */
     struct shared_orders *shared;
     uint32_t sender;
     json_int_t serial;
@@ -50,17 +54,17 @@ struct shared_orders {
     struct steering *steering;
     struct order_book book;
     struct state_file *file;
-    bool member;  /* the node is in a group, and its own orders are in the book */
-    bool waiting; /* some pages could not be settled */
-    bool retry;   /* and a transaction has ended since */
+    bool member;  /* The node is in a group, and its own orders are in the book. */
+    bool waiting; /* Some pages could not be applied yet. */
+    bool retry;   /* A transaction has ended since the last attempt to apply them. */
     json_int_t serial;
-    struct sharing *sharings; /* oldest first */
+    struct sharing *sharings; /* The waiting calls, oldest first. */
     struct transactions_follower follower;
     uv_timer_t answer, prune;
     int open_timers;
 };
 
-/* @param message Taken. */
+/* Send a message to the group. Takes ownership of the message. */
 static bool send_json(struct shared_orders *shared, json_t *message)
 {
     struct group *group = shared->steering->agent->group;
@@ -71,7 +75,7 @@ static bool send_json(struct shared_orders *shared, json_t *message)
     return sent;
 }
 
-/* From the book to what holds. */
+/* Applying the book to this node. */
 
 static void receipt_stored(void *arg, enum outcome outcome, struct error *err)
 {
@@ -107,7 +111,10 @@ static void log_rivals(const struct order_page *page, const struct order_slot *w
                        page->slots[i].order.owner, winner->order.owner, winner->order.owner);
 }
 
-/* @param receipt Waits until the result is stored; or NULL. */
+/*
+ * Bring the order in force on this node into line with a page of the book.
+ * @param receipt The acknowledgement that must wait until the result is stored, or NULL.
+ */
 static void settle(struct shared_orders *shared, struct order_page *page, struct receipt *receipt)
 {
     struct order_slot *winner = order_page_winner(page);
@@ -160,7 +167,7 @@ void shared_orders_turn(struct steering *steering)
         settle_all(shared, NULL);
 }
 
-/* From what holds to the book. */
+/* Recording this node's orders in the book. */
 
 void shared_orders_note(struct steering *steering, enum order_scope scope, const char *target,
                         int64_t since)
@@ -191,7 +198,10 @@ struct importing {
     enum order_scope scope;
 };
 
-/* An order from before the group, or one that a crash has kept out of the book. */
+/*
+ * Add a local order to the book if it is missing there: it was given before the node joined the
+ * group, or a crash came before the book was stored.
+ */
 static void import(void *arg, const char *target)
 {
     const struct importing *importing = arg;
@@ -248,7 +258,10 @@ static bool is_holder(const struct sharing *sharing, uint32_t member)
     return false;
 }
 
-/* End the call, unless it has to wait. @return Whether it has ended. */
+/*
+ * Complete the call, unless it must still wait for the book to be stored or for other members.
+ * Return whether it was completed.
+ */
 static bool try_to_answer(struct sharing *sharing)
 {
     struct agent *agent = sharing->shared->steering->agent;
@@ -289,7 +302,10 @@ static void answer_calls(uv_timer_t *timer)
     }
 }
 
-/* The order itself is stored already, and the book is made whole from it at the next start. */
+/*
+ * A failure to store the book is ignored. The order itself is stored already, and the next start
+ * adds it to the book again.
+ */
 static void sharing_stored(struct state_file_waiter *waiter, enum outcome outcome,
                            struct error *err)
 {
@@ -298,7 +314,10 @@ static void sharing_stored(struct state_file_waiter *waiter, enum outcome outcom
     answer_calls(&sharing->shared->answer);
 }
 
-/* @return The pages as JSON; NULL for want of memory. */
+/*
+ * Record an order for each target in the book, and apply it. Return the pages as JSON, or NULL if
+ * out of memory.
+ */
 static json_t *enter_orders(struct shared_orders *shared, enum order_scope scope,
                             const char *targets, size_t size, const struct order *order)
 {
@@ -324,7 +343,7 @@ void shared_orders_give(struct steering *steering, struct backend_call *call,
     struct shared_orders *shared = steering->shared;
     const char *why =
         orders_why_unstored(scope == ORDER_ON_HOST ? steering->hosts.orders : steering->orders);
-    if (why) /* without memory for the leaf, the alarm still says it */
+    if (why) /* If there is no memory for this leaf, an alarm still reports the problem. */
         lyd_new_term(call->reply, NULL, "not-stored", why, 1, NULL);
     if (!shared || !shared->member || !steering->agent->group || !size) {
         replies_add(steering, call);
@@ -368,11 +387,11 @@ void shared_orders_impose(struct steering *steering, enum order_scope scope, con
     state_file_changed(shared->file);
 }
 
-/* The ring. */
+/* Messages from the group. */
 
 static void book_stored(struct state_file_waiter *waiter, enum outcome outcome, struct error *err)
 {
-    receipt_stored(waiter, DONE, err); /* the orders hold anyway */
+    receipt_stored(waiter, DONE, err); /* Ignore a failure: the orders are in force anyway. */
 }
 
 static void take_pages(struct shared_orders *shared, uint32_t sender, json_t *message)
@@ -434,7 +453,7 @@ static void on_changed(void *arg, const uint32_t *present, size_t count)
     answer_calls(&shared->answer);
 }
 
-/* Start and end. */
+/* Starting and stopping. */
 
 static bool write_book(FILE *stream, const void *arg)
 {
@@ -473,7 +492,10 @@ bool shared_orders_open(struct steering *steering)
     struct shared_orders *shared = calloc(1, sizeof(*shared));
     if (!shared)
         return false;
-    /* An answer to a call of before a restart is not taken for one of now. */
+    /*
+     * Start the serial numbers from the clock, so that an acknowledgement from before a restart
+     * cannot match a new call.
+     */
     *shared = (struct shared_orders){.steering = steering, .serial = clock_now(), .open_timers = 2};
     shared->file = state_file_open(&file_type, &agent->loop, agent->options.state_dir, shared);
     if (!shared->file) {
@@ -509,7 +531,7 @@ void shared_orders_close(struct steering *steering)
     replica_set_orders(steering->agent->replica, NULL);
     steering->shared = NULL;
     state_file_close(shared->file);
-    answer_calls(&shared->answer); /* the group has ended, so none waits any more */
+    answer_calls(&shared->answer); /* The group has stopped, so no call has to wait any more. */
     transactions_unfollow(steering->agent->transactions, &shared->follower);
     uv_close((uv_handle_t *)&shared->answer, on_closed);
     uv_close((uv_handle_t *)&shared->prune, on_closed);

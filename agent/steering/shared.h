@@ -1,9 +1,10 @@
 /*
- * Shared orders: in a device group, orders on real servers and hosts hold on all members.
+ * Shares orders in a device group, so that orders on real servers and hosts apply on all members.
  *
- * The giver's member holds and stores an order as a single node does, notes it in its order book,
- * and sends the page. The others merge it, hold and store the order, and answer. Members that meet
- * send their whole books. Nobody vetoes, and no majority is needed.
+ * The member that receives an order applies and stores it as a single node would, records it in its
+ * order book (order_book.h), and sends the book's page to the others. They merge the page, apply
+ * and store the order, and acknowledge it. When members reconnect, they exchange their whole books.
+ * No member can veto an order, and no majority is needed.
  *
  * Core thread.
  */
@@ -16,23 +17,35 @@
 struct backend_call;
 struct steering;
 
-/** The book, and its way to the other members. */
+/** The order book, and the state of its exchange with the other members. */
 struct shared_orders;
 
-/** Read the book, and listen to the ring. Once agent->group is set. @return false: no memory. */
+/**
+ * Load the order book, and start listening to the group's messages. Call it once agent->group is
+ * set.
+ * @return false if out of memory.
+ */
 bool shared_orders_open(struct steering *steering);
 
-/** Answer who waits, and store the book. After the orders are closed. */
+/**
+ * Complete the waiting calls, and store the order book. Call it after the orders have been closed.
+ */
 void shared_orders_close(struct steering *steering);
 
-/** Bring about orders that have waited for their real servers. Once a turn of the loop. */
+/**
+ * Apply the orders that were waiting for their real servers to be configured. Call it once per
+ * iteration of the event loop.
+ */
 void shared_orders_turn(struct steering *steering);
 
-/** Note what holds for a target from now on. @param since Of an operator's order; 0: none holds. */
+/**
+ * Record which order is now in force for a target.
+ * @param since The timestamp of the operator's order in force, or 0 if there is none.
+ */
 void shared_orders_note(struct steering *steering, enum order_scope scope, const char *target,
                         int64_t since);
 
-/** Note that an order is forgotten with its real server. */
+/** Record that an order has been dropped together with its real server. */
 void shared_orders_forget(struct steering *steering, const char *target, bool is_elsewhere);
 
 /** A real server has got its order by a rename: enter it under that target, and tell the members.
@@ -40,42 +53,48 @@ void shared_orders_forget(struct steering *steering, const char *target, bool is
 void shared_orders_adopt(struct steering *steering, const char *target);
 
 /**
- * Share what a call has ordered, which holds here and is stored, and end the call: when all members
- * that are present hold it, or after two seconds, and the backends here have carried it out. Its
- * output names the members that lack it.
- * @param targets One after another, each ended by a zero; `size` octets in all.
+ * Send the order of a call to the other members, and complete the call. The order must already be
+ * in force and stored on this node.
+ *
+ * The call completes when the local backends have carried the order out, and either all present
+ * members have acknowledged it or two seconds have passed. The call's output names the members that
+ * lack the order.
+ * @param targets Consecutive NUL-terminated strings, `size` bytes in total.
  */
 void shared_orders_give(struct steering *steering, struct backend_call *call,
                         enum order_scope scope, const char *targets, size_t size,
                         const struct order *order);
 
-/** The book. Borrowed. */
+/** Return the order book. The result is borrowed. */
 const struct order_book *shared_orders_book(const struct steering *steering);
 
-/** Hold an order, or end one with kind ORDER_NONE, and tell the other members. Nobody waits. */
+/**
+ * Put an order into force, or end one if the kind is ORDER_NONE, and send it to the other members
+ * without waiting for them.
+ */
 void shared_orders_impose(struct steering *steering, enum order_scope scope, const char *target,
                           const struct order *order);
 
-/** The orders for a join and a sync (comparison.c). */
+/** The callbacks that compare orders when a member joins or is synchronised (comparison.c). */
 extern const struct replica_orders shared_comparison;
 
-/** What became of another member's order here. */
+/** The result of applying another member's order on this node. */
 enum shared_result {
     SHARED_HELD,
-    SHARED_LATER,     /**< The real server is not configured here, or it leaves. */
-    SHARED_OVERRULED, /**< Its time is over, or a later order for its host takes its place. */
+    SHARED_LATER,     /**< The real server is not configured on this node, or is being removed. */
+    SHARED_OVERRULED, /**< The order has expired, or a later order for its host replaces it. */
 };
 
-/** How the orders of one scope are read and brought about. */
+/** The callbacks that read and apply the orders of one scope: hosts or real servers. */
 struct shared_scope {
-    /** The order of an operator that holds for a target. @return false: none does. */
+    /** Get the operator's order that is in force for a target. Return false if there is none. */
     bool (*held)(struct steering *steering, const char *target, struct order *order);
-    /** Call a function for each target that may have one. */
+    /** Call a function for each target that may have an order. */
     void (*each)(struct steering *steering, void (*function)(void *arg, const char *target),
                  void *arg);
     /**
-     * Hold an order at once, or end the one that holds with kind ORDER_NONE.
-     * @param done As of orders_set(); called only with SHARED_HELD.
+     * Put an order into force immediately. The kind ORDER_NONE ends the current order.
+     * @param done As in orders_set(). It is called only if the result is SHARED_HELD.
      */
     enum shared_result (*put)(struct steering *steering, const char *target,
                               const struct order *order,
@@ -83,7 +102,7 @@ struct shared_scope {
                               void *arg);
 };
 
-/** Those of hosts (hosts.c) and of real servers (orders.c). */
+/** The callbacks for hosts (hosts.c) and for real servers (orders.c). */
 extern const struct shared_scope shared_hosts, shared_reals;
 
 #endif

@@ -1,20 +1,23 @@
 /*
- * Steering: what is to hold for real servers beside their configuration.
+ * Steering holds the run-time state that, besides the configuration, decides how real servers are
+ * used.
  *
- * Health checks give check results and operators give orders; the engine that forwards (IPVS) asks
- * for the sum of both. None of them knows another: they meet here. Check results and orders outlive
- * a restart of the agent, so that nothing flaps; an order is on stable storage before its giver is
- * told so.
+ * Health checks supply check results, operators give orders, and the forwarding engine (IPVS) reads
+ * the combination of both. These three know only steering, not each other. Check results and orders
+ * survive a restart of the agent, so that nothing flaps. An order is written to stable storage
+ * before the client gets its reply.
  *
- * What is said of a virtual server or a real server that is not configured is dropped, and what is
- * known of one that is deleted is forgotten.
+ * Reports about a virtual or real server that is not configured are dropped, and the state of a
+ * deleted server is discarded.
  *
- * The core thread writes; any thread may read. Changes are told to those who follow once per turn
- * of the event loop, so that thousands of check results make one batch. A check result that changes
- * the table is stored at once, others every few seconds and at the end.
+ * Only the core thread writes, but any thread may read. Followers are notified of changes once per
+ * iteration of the event loop, so that thousands of check results form one batch. A check result
+ * that changes the table is stored immediately. Other check results are stored every few seconds,
+ * and at shutdown.
  *
- * What is said while a transaction runs may be of servers that it configures: it is kept, and
- * dropped at the transaction's end if they are not configured then.
+ * A report that arrives during a transaction may be about a server that the transaction creates. It
+ * is therefore kept, and dropped at the end of the transaction if the server is not configured by
+ * then.
  */
 #ifndef NORIA_STEERING_STEERING_H
 #define NORIA_STEERING_STEERING_H
@@ -30,51 +33,63 @@ struct change_set;
 struct lyd_node;
 struct steering;
 
-/** Room for the address of a real server, with its ending zero. */
+/** The buffer size for a real server's address, including the terminating NUL. */
 #define STEERING_ADDRESS_SIZE 48
 
-/** Room for who gave an order, and why. */
+/** The buffer sizes for the name of the user who gave an order, and for the reason. */
 #define STEERING_OWNER_SIZE 64
 #define STEERING_REASON_SIZE 256
 
-/** The weight is the one that is configured. */
+/** A special weight, which means that the configured weight applies. */
 #define STEERING_WEIGHT_CONFIGURED (-1)
 
-/** Names a real server, or, without an address, its virtual server. Keys of the lists. */
+/**
+ * Identifies a real server by its YANG list keys. Without an address, it identifies the virtual
+ * server.
+ */
 struct steering_key {
     const char *virtual_server;
-    const char *address; /**< As configured (canonical); NULL: the virtual server itself. */
+    /** In canonical form, as configured. NULL stands for the virtual server itself. */
+    const char *address;
     uint16_t port;
 };
 
-/** What the checks of a real server say. */
+/** The health of a real server according to its checks. */
 enum steering_health {
-    STEERING_UNCHECKED, /**< Nobody checks it: it serves. */
+    STEERING_UNCHECKED, /**< The server has no check, so it serves. */
     STEERING_UP,
     STEERING_DOWN,
 };
 
-/** A check result on a real server. */
+/** The check result of a real server. */
 struct steering_verdict {
     enum steering_health health;
-    int32_t weight; /**< While it is up: dynamic weights, slow start; or as configured. */
-    bool inhibit;   /**< While it is down: stay in the kernel with weight 0. */
-    int64_t since;  /**< Of health, in nanoseconds since 1970 UTC. */
-    bool otherwise; /**< Not by checks that are configured: it holds without any. */
-    bool fresh;     /**< It is up by checks that have passed since the agent started. */
+    /** The weight while up: a dynamic or slow-start weight, or STEERING_WEIGHT_CONFIGURED. */
+    int32_t weight;
+    bool inhibit;  /**< While the server is down, keep it in the kernel with weight 0. */
+    int64_t since; /**< When `health` last changed, in nanoseconds since 1970 UTC. */
+    /** The result does not come from configured checks, so it stays valid without any. */
+    bool otherwise;
+    /** The server is up according to checks that have passed since the agent started. */
+    bool fresh;
 };
 
 /** What an operator has ordered for a real server. */
 enum steering_order_kind {
     STEERING_ORDER_NONE,
-    STEERING_ORDER_UP,     /**< Serve, whatever the checks say. */
-    STEERING_ORDER_DOWN,   /**< Do not serve, at once. */
-    STEERING_ORDER_DRAIN,  /**< Weight 0 until its connections have ended, then as DOWN. */
-    STEERING_ORDER_WEIGHT, /**< Serve with this weight while the checks do not say down. */
+    STEERING_ORDER_UP,   /**< Serve, regardless of the check results. */
+    STEERING_ORDER_DOWN, /**< Stop serving immediately. */
     /**
-     * It is gone from the configuration, or not enabled any more: weight 0 as long as the engine
-     * has it, until its connections have ended. Given by the engine itself; it ends when the real
-     * server is configured again, or its virtual server is not.
+     * Use weight 0 until the server's connections have ended, and then act as STEERING_ORDER_DOWN.
+     */
+    STEERING_ORDER_DRAIN,
+    /** Serve with the order's weight, unless the checks report the server down. */
+    STEERING_ORDER_WEIGHT,
+    /**
+     * The real server has been removed from the configuration, or disabled. While the engine still
+     * has it, it gets weight 0 until its connections have ended. The engine gives this order
+     * itself. The order ends when the real server is configured again, or when its virtual server
+     * is removed.
      */
     STEERING_ORDER_LEAVE,
 };
@@ -82,57 +97,64 @@ enum steering_order_kind {
 /** An order on a real server. */
 struct steering_order {
     enum steering_order_kind kind;
-    int32_t weight; /**< Of STEERING_ORDER_WEIGHT. */
-    bool drained;   /**< A drain has come to its end. */
-    int64_t since;  /**< Nanoseconds since 1970 UTC. */
+    int32_t weight; /**< The weight for STEERING_ORDER_WEIGHT. */
+    bool drained;   /**< The drain has finished. */
+    int64_t since;  /**< When the order was given, in nanoseconds since 1970 UTC. */
     /**
-     * When it ends by itself, or 0. Of DRAIN and LEAVE: when waiting ends; the engine that counts
-     * the connections sees to that.
+     * When the order expires, or 0 for never. For DRAIN and LEAVE, it is the deadline for waiting
+     * on connections, which the engine that counts them enforces.
      */
     int64_t until;
-    char owner[STEERING_OWNER_SIZE];   /**< Login name of who gave it. */
-    char reason[STEERING_REASON_SIZE]; /**< Why, in the giver's words. */
-    bool configured;                   /**< The configuration gives it (maintenance). */
-    bool host;                         /**< It is one for all of the host. */
-    uint64_t begun; /**< When it was put, or read after a restart (uv_hrtime()). Steering's. */
-    uint64_t due;   /**< Likewise of until; 0: it has none. Steering's. */
-    bool ties;      /**< A drain waits for clients that persistence ties to the server, too. */
+    char owner[STEERING_OWNER_SIZE];   /**< The login name of the user who gave the order. */
+    char reason[STEERING_REASON_SIZE]; /**< The reason that the user gave. */
+    bool configured; /**< The order comes from the configuration (the node "maintenance"). */
+    bool host;       /**< The order comes from an order for the whole host. */
+    /** When the order was set, or loaded after a restart, from uv_hrtime(). Steering sets it. */
+    uint64_t begun;
+    /** `until` on the clock of uv_hrtime(), or 0 if there is none. Steering sets it. */
+    uint64_t due;
+    bool ties; /**< The drain also waits for clients that IPVS persistence ties to the server. */
 };
 
-/** All that is known of a real server. */
+/** Everything that steering knows about a real server. */
 struct steering_server {
     struct steering_verdict verdict;
     struct steering_order order;
-    int64_t connections; /**< While it drains: those that are left; -1: not counted yet. */
+    /** During a drain, the number of remaining connections; -1 until they are counted. */
+    int64_t connections;
 };
 
 /** What the engine is to do with a real server. */
 struct steering_sum {
-    bool present;   /**< To be in the engine's table. */
-    int32_t weight; /**< Or STEERING_WEIGHT_CONFIGURED. */
-    bool inhibited; /**< It is down, and present for connections that it has, with weight 0. */
+    bool present;   /**< The server belongs in the engine's table. */
+    int32_t weight; /**< May be STEERING_WEIGHT_CONFIGURED. */
+    /** The server is down, but stays in the table with weight 0 for its existing connections. */
+    bool inhibited;
 };
 
-/** The sum of check result and order: a pure function. Any thread. */
+/**
+ * Combine a real server's check result and order into what the engine must do. The function is
+ * pure. Any thread.
+ */
 struct steering_sum steering_sum(const struct steering_server *server);
 
-/** The name of a kind of order, as noria-operations has it ("drain"). A static string. */
+/** Return the name of a kind of order in noria-operations, such as "drain", as a static string. */
 const char *steering_order_name(enum steering_order_kind kind);
 
-/** Begin, with what was stored. Sets agent->steering. Core thread. */
+/** Start steering from its stored state, and set agent->steering. Core thread. */
 enum outcome steering_start(struct agent *agent, struct error *err);
 
-/** Store what is left, and end. After all who follow. */
+/** Store pending changes, and stop steering. Call it after all followers have stopped. */
 void steering_stop(struct agent *agent);
 
 /**
- * What is known of a real server. Any thread.
- * @param[out] server Zeroed (unchecked, no order, weights as configured) if nothing is known.
+ * Get what steering knows about a real server. Any thread.
+ * @param[out] server If nothing is known, it says: unchecked, no order, weights as configured.
  */
 void steering_read(struct agent *agent, const struct steering_key *key,
                    struct steering_server *server);
 
-/** steering_sum() of what is known of a real server, without copying it. Any thread. */
+/** Return steering_sum() for a real server, without copying its state. Any thread. */
 struct steering_sum steering_sum_of(struct agent *agent, const struct steering_key *key);
 
 /** Whether a virtual server, or one of its real servers, may have a check result or an order. */
@@ -146,24 +168,24 @@ struct steering_row {
 };
 
 /**
- * The real servers of a virtual server that have an order, also those that are leaving and so are
- * in no configuration. Any thread.
- * @param[out] rows To be freed; NULL if there are none.
- * @return false for want of memory; then none are given.
+ * List the real servers of a virtual server that have an order. This includes those that are being
+ * removed, and so are no longer configured. Any thread.
+ * @param[out] rows An array that the caller frees, or NULL if there are none.
+ * @return false if out of memory. No rows are returned then.
  */
 bool steering_orders(struct agent *agent, const char *virtual_server, struct steering_row **rows,
                      size_t *count);
 
 /**
- * The virtual servers with an order of some kind. Any thread.
- * @param kind STEERING_ORDER_NONE: of any kind.
- * @param[out] names To be freed with steering_names_free().
- * @return false for want of memory; then none are given.
+ * List the virtual servers that have a real server with an order of the given kind. Any thread.
+ * @param kind STEERING_ORDER_NONE matches every kind.
+ * @param[out] names Free them with steering_names_free().
+ * @return false if out of memory. No names are returned then.
  */
 bool steering_ordered(struct agent *agent, enum steering_order_kind kind, char ***names,
                       size_t *count);
 
-/** Free a list of names; NULL is legal. */
+/** Free a list of names. It may be NULL. */
 void steering_names_free(char **names, size_t count);
 
 /**
@@ -172,28 +194,32 @@ void steering_names_free(char **names, size_t count);
  */
 bool steering_quorum_lost(struct agent *agent, const char *virtual_server);
 
-/** Set the check result on a real server. Core thread. */
+/** Set the check result of a real server. Core thread. */
 void steering_set_verdict(struct agent *agent, const struct steering_key *key,
                           const struct steering_verdict *verdict);
 
 /**
  * Set whether the quorum of a virtual server is lost. Core thread.
- * @param otherwise As of a check result.
+ * @param otherwise True if the value does not come from configured checks, as in struct
+ *     steering_verdict.
  */
 void steering_set_quorum_lost(struct agent *agent, const char *virtual_server, bool lost,
                               bool otherwise);
 
 /**
- * All that is checked has been told since the start: what else is known by checks from before it is
- * forgotten. A crash may have come between the end of the checks and the storing of it.
+ * Discard the check results from before the restart that no check has claimed since. Call it once
+ * all configured checks have been started. Such stale results exist if the agent crashed after a
+ * check was removed, but before that was stored.
  */
 void steering_forget_unchecked(struct agent *agent);
 
 /**
- * Give an order, or take it back with STEERING_ORDER_NONE. It holds at once; done() is called when
- * it is on stable storage, and from the event loop; if that fails, what held before holds again.
- * Orders of one turn of the loop are stored at once. Core thread.
- * @param done May be NULL. The error is the caller's to take or leave.
+ * Give an order, or revoke one with STEERING_ORDER_NONE. If `done` is NULL or the kind is
+ * STEERING_ORDER_LEAVE, the order takes effect immediately, and is stored soon. Otherwise it takes
+ * effect when its write has ended. An order that cannot be stored takes effect anyway. Orders from
+ * one iteration of the event loop are stored together. Core thread.
+ * @param done Called from the event loop after the write, or immediately if the order is refused.
+ *     It may take over the error. May be NULL.
  */
 void steering_set_order(struct agent *agent, const struct steering_key *key,
                         const struct steering_order *order,
@@ -201,103 +227,125 @@ void steering_set_order(struct agent *agent, const struct steering_key *key,
                         void *arg);
 
 /**
- * The order that the running configuration gives on a real server, or else one for its host, which
- * holds where no other one does. Core thread.
- * @param[out] order Kind NONE: it gives none.
+ * Get the order that the running configuration gives for a real server, or else the order of its
+ * host, which applies where there is no other. Core thread.
+ * @param[out] order Has the kind STEERING_ORDER_NONE if there is neither.
  */
 void steering_configured_order(const struct agent *agent, const struct steering_key *key,
                                struct steering_order *order);
 
 /**
- * Whether a node with the grouping drain-end of noria-operations has a drain wait for clients that
- * persistence ties to a real server. Any thread.
+ * Return whether a drain must also wait for clients that IPVS persistence ties to the real server.
+ * `drain` is a node that uses the grouping drain-end of noria-operations. Any thread.
  */
 bool steering_waits_for_ties(const struct lyd_node *drain);
 
-/** Whether a real server is draining, for an order or because it leaves. */
+/** Return whether a real server is draining, because of an order or because it is being removed. */
 static inline bool steering_drains(const struct steering_order *order)
 {
     return (order->kind == STEERING_ORDER_DRAIN || order->kind == STEERING_ORDER_LEAVE) &&
            !order->drained;
 }
 
-/** Say how many connections of a real server that drains are left. Core thread; the engine's. */
+/**
+ * Report how many connections a draining real server still has. The forwarding engine calls it.
+ * Core thread.
+ */
 void steering_set_connections(struct agent *agent, const struct steering_key *key,
                               uint64_t connections);
 
 /**
- * A drain has come to its end: a DRAIN becomes drained, a LEAVE is taken back. Core thread; the
- * engine's.
- * @param timed_out Its time is over; else all of its connections have ended.
+ * Report that a drain has finished. A DRAIN order is marked as drained, and a LEAVE order is
+ * removed. The forwarding engine calls it. Core thread.
+ * @param timed_out True if the drain's deadline has passed, false if all connections have ended.
  */
 void steering_end_drain(struct agent *agent, const struct steering_key *key, bool timed_out);
 
-/** What rises whenever anything changes that followers are told of. Core thread. */
+/**
+ * Return a counter that increases with every change that is reported to the followers. Core thread.
+ */
 uint64_t steering_generation(const struct agent *agent);
 
 /**
- * An engine that gives work to machines by other ways than virtual servers. An order for a host is
- * for this work, too: the host has drained when none is left.
+ * The callbacks of an engine that gives work to hosts without virtual servers, such as batch jobs.
+ * A host order covers this work too: the host has drained only when none is left.
  */
 struct steering_workplace {
-    bool (*has)(void *arg, const char *address);  /**< Whether the machine is its. Core thread. */
-    bool (*busy)(void *arg, const char *address); /**< Whether it has work left. Any thread. */
-    void (*ordered)(void *arg); /**< Orders for hosts have changed. Core thread. */
+    /** Return whether the engine manages the host. Core thread. */
+    bool (*has)(void *arg, const char *address);
+    /** Return whether the host has work left. Any thread. */
+    bool (*busy)(void *arg, const char *address);
+    void (*ordered)(void *arg); /**< Called when the orders for hosts have changed. Core thread. */
     void *arg;
-    struct steering_workplace *next; /**< Steering's. */
+    struct steering_workplace *next; /**< Private to steering. */
 };
 
-/** Make an engine known. Core thread. @param workplace Borrowed until it is removed. */
+/**
+ * Register an engine that gives work to hosts. Core thread.
+ * @param workplace Borrowed until steering_remove_workplace().
+ */
 void steering_add_workplace(struct agent *agent, struct steering_workplace *workplace);
 
-/** Forget it. Core thread. */
+/** Unregister an engine that steering_add_workplace() has registered. Core thread. */
 void steering_remove_workplace(struct agent *agent, struct steering_workplace *workplace);
 
-/** Work on some machine has ended. Core thread. */
+/**
+ * Report that work on some host has ended, so that steering checks the hosts' drains. Core thread.
+ */
 void steering_work_ended(struct agent *agent);
 
-/** Whether a host is to drain. Core thread. @param[out] reason Why. */
+/**
+ * Return whether a host has an order to drain. Core thread.
+ * @param[out] reason The order's reason.
+ */
 bool steering_host_drains(const struct agent *agent, const char *address,
                           char reason[STEERING_REASON_SIZE]);
 
-/** Who wants to know what has changed. */
+/** A subscriber to changes of check results and orders. */
 struct steering_follower {
-    /** @param names Virtual servers of which anything changed, each once. Core thread. */
+    /**
+     * Called with the names of the virtual servers in which anything has changed, each name once.
+     * Core thread.
+     */
     void (*changed)(void *arg, const char *const *names, size_t count);
     /**
-     * A check result on a real server has become fresh. Called at once, also if nothing else
-     * changes; it must not call steering. May be NULL. @param name Of the virtual server.
+     * Called immediately when a real server's check result becomes `fresh`, even if nothing else
+     * changes. The callback must not call steering. May be NULL.
+     * @param name The name of the virtual server.
      */
     void (*proven)(void *arg, const char *name);
-    /** The health checks' part of steering_check_now(). May be NULL. */
+    /** The health checks implement steering_check_now() with this callback. May be NULL. */
     bool (*check_now)(void *arg, const char *name, uint64_t since);
     void *arg;
     /**
-     * Set by a follower that carries changes out after changed() has returned. Replies to orders
-     * wait until it calls steering_followed().
+     * A follower sets this flag if it applies changes after changed() has returned. Replies to
+     * orders then wait until the follower calls steering_followed().
      */
     bool busy;
-    struct steering_follower *next; /**< Steering's. */
+    struct steering_follower *next; /**< Private to steering. */
 };
 
-/** Be told of changes from now on. Core thread. @param follower Borrowed until unfollowed. */
+/**
+ * Subscribe to steering's changes. Core thread.
+ * @param follower Borrowed until steering_unfollow().
+ */
 void steering_follow(struct agent *agent, struct steering_follower *follower);
 
-/** The moment for steering_check_now() with which a result of any age will do. */
+/** The value of `since` with which steering_check_now() accepts a result of any age. */
 #define STEERING_ANY_RESULT 1
 
 /**
- * Run those checks of a virtual server at once that have no result since a moment. Call it again
- * until it returns true. Core thread.
- * @param since By uv_hrtime().
- * @return Whether each real server has such a result, and the engines have followed it.
+ * Immediately run those checks of a virtual server that have no result newer than `since`. Call it
+ * repeatedly until it returns true. Core thread.
+ * @param since A time from uv_hrtime().
+ * @return Whether every real server has such a result, and the engines have applied it.
  */
 bool steering_check_now(struct agent *agent, const char *virtual_server, uint64_t since);
 
-/** A busy follower has carried out all changes. Core thread. */
+/** Report that a busy follower has applied all changes. Core thread. */
 void steering_followed(struct agent *agent, struct steering_follower *follower);
 
-/** Be told no more. Core thread. */
+/** Unsubscribe from steering's changes. Core thread. */
 void steering_unfollow(struct agent *agent, struct steering_follower *follower);
 
 #endif

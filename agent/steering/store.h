@@ -1,13 +1,13 @@
 /*
- * What the files of steering hold: "orders" (agent/orders/orders.h) and "verdicts" in the state
- * folder. Both are lines,
+ * The format of steering's files in the state folder: "orders" (agent/orders/orders.h), and
+ * "verdicts" for the check results. They consist of these lines:
  *
  *     order KIND WEIGHT MARKS SINCE UNTIL TARGET LENGTH OWNER LENGTH REASON
- *     check result HEALTH WEIGHT MARKS SINCE TARGET
+ *     verdict HEALTH WEIGHT MARKS SINCE TARGET
  *     lost LENGTH NAME              a virtual server whose quorum is lost
- *     otherwise-lost LENGTH NAME    the same, not by checks that are configured
+ *     otherwise-lost LENGTH NAME    a quorum that is lost, but not through configured checks
  *
- * where a TARGET is a real server: PORT LENGTH ADDRESS LENGTH NAME.
+ * A TARGET is a real server, written as PORT LENGTH ADDRESS LENGTH NAME.
  */
 #ifndef NORIA_STEERING_STORE_H
 #define NORIA_STEERING_STORE_H
@@ -17,30 +17,34 @@
 #include "agent/orders/orders.h"
 #include "agent/steering/table.h"
 
-/** Room for the names of a key. */
+/** Buffers for the strings of a struct steering_key. */
 struct steering_names {
     char address[STEERING_ADDRESS_SIZE];
     char service[256];
 };
 
-/** A real server as the target of an order. */
+/** Write a real server's key as the target string of an order. */
 void steering_target_of_key(const struct steering_key *key, char target[ORDER_TARGET_SIZE]);
 
-/** The real server that a target is. @param[out] key Borrows from names. @return false: none. */
+/**
+ * Parse the target string of an order into a real server's key.
+ * @param[out] key Its strings point into `names`.
+ * @return false if the target is not a real server.
+ */
 bool steering_key_of_target(const char *target, struct steering_names *names,
                             struct steering_key *key);
 
-/** An order as a line: struct orders_type. */
+/** Print and parse an order as one line. These are callbacks for struct orders_type. */
 void steering_print_order(FILE *stream, const char *target, const struct order *order);
 const char *steering_parse_order(const char *line, const char *end, char target[ORDER_TARGET_SIZE],
                                  struct order *order);
 
-/** Print all check results and lost quorums. @return false for want of memory. */
+/** Print all check results and lost quorums. Return false if out of memory. */
 bool steering_write_verdicts(FILE *stream, const struct steering_table *table);
 
 /**
- * Add what the lines of check results say to a table.
- * @return FAILED if one is not understood; what was read until then is in the table.
+ * Parse stored check results, and add them to a table.
+ * @return FAILED if a line is invalid. The lines before it stay in the table.
  */
 enum outcome steering_read_verdicts(struct steering_table *table, const char *data, size_t size,
                                     struct error *err);

@@ -1,7 +1,7 @@
 /*
- * What steering knows, found by key: two hash tables, of virtual servers and of real servers.
+ * Steering's state, in two hash tables: one of virtual servers and one of real servers.
  *
- * No thread of its own; whoever has a table guards it.
+ * The functions do no locking. The owner of a table must do it.
  */
 #ifndef NORIA_STEERING_TABLE_H
 #define NORIA_STEERING_TABLE_H
@@ -11,54 +11,63 @@
 
 struct steering_service;
 
-/** A real server of which something is known. */
+/** The state of a real server about which steering knows something. */
 struct steering_record {
     struct hash_link link;
-    struct steering_service *service; /**< This, address and port are its key. */
-    char *address;                    /**< Owned. */
+    /** The virtual server. With address and port, it forms the key. */
+    struct steering_service *service;
+    char *address; /**< Owned. */
     uint16_t port;
-    bool unconfirmed; /**< It was last spoken of while a transaction ran. */
+    bool unconfirmed; /**< The last report about the server came during a transaction. */
     struct steering_record *next_of_service;
-    struct steering_record **at_service; /**< What points to it in that list. */
+    /** The pointer to this record in its virtual server's list. */
+    struct steering_record **at_service;
     struct steering_verdict verdict;
-    bool recalled;                /**< The check result is of before a restart. */
-    struct steering_order *order; /**< NULL: none. Owned. */
-    int64_t connections;          /**< While it drains; -1: not counted yet. */
-    uint64_t told;                /**< When its drain was last told of (uv_hrtime()). */
-    bool ended;                   /**< Its drain has ended, and that was told. */
+    bool recalled;                /**< The check result was loaded from before a restart. */
+    struct steering_order *order; /**< NULL if there is no order. Owned. */
+    /** During a drain, the remaining connections; -1 until they are counted. */
+    int64_t connections;
+    uint64_t told; /**< When the drain's progress was last reported, from uv_hrtime(). */
+    bool ended;    /**< The drain has ended, and that has been reported. */
 };
 
-/** A virtual server of which, or of whose real servers, something is known. */
+/** A virtual server for which steering has state, of its own or of its real servers. */
 struct steering_service {
     struct hash_link link;
     char *name;       /**< Owned. */
-    bool unconfirmed; /**< As of a record. */
+    bool unconfirmed; /**< The last report about the server came during a transaction. */
     bool quorum_lost;
-    bool otherwise; /**< Likewise, as of a check result. */
-    bool recalled;  /**< It is of before a restart. */
-    bool changed;   /**< It is to be told of. */
+    bool otherwise; /**< `quorum_lost` does not come from configured checks. */
+    bool recalled;  /**< `quorum_lost` was loaded from before a restart. */
+    bool changed;   /**< The followers must be notified of a change. */
     struct steering_service *next_changed;
     struct steering_record *records;
 };
 
-/** The tables; {0} is empty. Go through them by hash_table_next(); change them by the functions. */
+/**
+ * Steering's hash tables. {0} is empty. Iterate with hash_table_next(), but change them only with
+ * the functions below.
+ */
 struct steering_table {
-    struct hash_table services; /**< Of struct steering_service. */
-    struct hash_table records;  /**< Of struct steering_record. */
+    struct hash_table services; /**< Holds struct steering_service. */
+    struct hash_table records;  /**< Holds struct steering_record. */
 };
 
-/** The virtual server with a name, or NULL. */
+/** Return the virtual server with the given name, or NULL. */
 struct steering_service *steering_table_service(const struct steering_table *table,
                                                 const char *name);
 
-/** The same, made if it is not there. @return NULL for want of memory. */
+/**
+ * Return the virtual server with the given name, adding it if it is missing. Return NULL if out of
+ * memory.
+ */
 struct steering_service *steering_table_add_service(struct steering_table *table, const char *name);
 
-/** The real server with a key (with an address), or NULL. */
+/** Return the record of a real server, or NULL. The key must have an address. */
 struct steering_record *steering_table_find(const struct steering_table *table,
                                             const struct steering_key *key);
 
-/** The same, made if it is not there. @return NULL for want of memory. */
+/** Return the record of a real server, adding it if it is missing. Return NULL if out of memory. */
 struct steering_record *steering_table_add(struct steering_table *table,
                                            const struct steering_key *key);
 
@@ -68,16 +77,22 @@ void steering_table_remove(struct steering_table *table, struct steering_record 
 /** Remove a virtual server that has no records. */
 void steering_table_remove_service(struct steering_table *table, struct steering_service *service);
 
-/** The key of a record; borrows from it. */
+/** Return the key of a record. Its strings are borrowed from the record. */
 struct steering_key steering_record_key(const struct steering_record *record);
 
-/** What is known, as a plain value. @param record NULL: nothing is known. */
+/**
+ * Copy a record's state to `server`. A NULL record gives the state of a server about which nothing
+ * is known.
+ */
 void steering_record_read(const struct steering_record *record, struct steering_server *server);
 
-/** Set or take away (kind NONE) the order of a record. @return false for want of memory. */
+/**
+ * Set a record's order, or remove it if the kind is STEERING_ORDER_NONE. Return false if out of
+ * memory.
+ */
 bool steering_record_order(struct steering_record *record, const struct steering_order *order);
 
-/** Whether nothing is known of a record, so that it need not be kept. */
+/** Return whether a record holds no information, so that it can be removed. */
 bool steering_record_is_empty(const struct steering_record *record);
 
 /** Free what a table owns, and empty it. */

@@ -1,8 +1,9 @@
 /*
- * Ways: a list in the order of their keys, another in that of their marks, and a file.
+ * The ways (ways.h) are kept in two arrays, one sorted by key and one by firewall mark, and in a
+ * file.
  *
- * Each line of the file is a mark, and whose it is: "268435456 web 10.0.0.1 80". The last line
- * about a real server holds; mark 0 says that it has no way any more.
+ * Each line of the file has a mark and its real server: "268435456 web 10.0.0.1 80". The last line
+ * about a real server counts, and the mark 0 means that its way has been removed.
  */
 #include "agent/steering/ways.h"
 
@@ -18,17 +19,18 @@
 #include "base/log.h"
 
 #define FILE_NAME "check-marks"
-#define STALE_LINES 1000 /* beside as many as there are ways, until the file is written anew */
+/* The file is rewritten when its obsolete lines outnumber the ways by this many. */
+#define STALE_LINES 1000
 
 struct ways {
     const char *folder;
-    struct way **by_key, **by_mark; /* Owned, and each way once. Those without mark are in the first
-                                       alone. */
+    /* Both arrays are owned, and point to the same ways. A way without a mark is only in by_key. */
+    struct way **by_key, **by_mark;
     size_t count, room, marked, marked_room;
-    uint32_t first, last, next; /* Marks of the range, and the one that is tried next. */
-    FILE *file;                 /* Open to append; NULL: not yet. */
+    uint32_t first, last, next; /* The range of marks, and the mark to try next. */
+    FILE *file;                 /* Open for appending; NULL until the first write. */
     size_t lines;
-    bool broken; /* The file cannot be written; that is tried again now and then. */
+    bool broken; /* The file cannot be written. Writing is retried now and then. */
 };
 
 /* -- Lists ------------------------------------------------------------------------------------ */
@@ -41,7 +43,10 @@ static int compare(const struct steering_key *key, const struct way *way)
     return order || !key->address ? order : (int)key->port - (int)way->port;
 }
 
-/* Where a way is, or would be. Without an address: the first one of the virtual server. */
+/*
+ * Return the index in by_key where a key is or would be inserted. A key without an address gives
+ * the virtual server's first way.
+ */
 static size_t place_of(const struct ways *ways, const struct steering_key *key)
 {
     size_t low = 0, high = ways->count;
@@ -125,7 +130,7 @@ static bool write_line(FILE *file, const struct way *way, uint32_t mark)
                    way->port) > 0;
 }
 
-/* Write the file anew, without what does not hold any more. */
+/* Rewrite the file without its obsolete lines. */
 static bool write_all(struct ways *ways)
 {
     char path[PATH_MAX], fresh[PATH_MAX];
@@ -143,7 +148,7 @@ static bool write_all(struct ways *ways)
         fclose(ways->file);
     ways->file = fopen(path, "ae");
     if (ways->file)
-        setlinebuf(ways->file); /* a mark is noted before the kernel has its service */
+        setlinebuf(ways->file); /* A mark must reach the file before the kernel gets its service. */
     ways->lines = ways->marked;
     return ways->file;
 }
@@ -182,7 +187,7 @@ static bool set_mark(struct ways *ways, struct way *way, uint32_t mark)
     return true;
 }
 
-/* The next mark that no way has. @return 0: there is none. */
+/* Return the next mark that no way uses, or 0 if all are taken. */
 static uint32_t free_mark(struct ways *ways)
 {
     uint64_t size = (uint64_t)ways->last - ways->first + 1;
@@ -229,7 +234,7 @@ static void free_way(struct way *way)
     free(way);
 }
 
-/* A way without a mark. */
+/* Add a way that has no firewall mark yet. */
 static struct way *add_unmarked(struct ways *ways, const struct steering_key *key)
 {
     struct way *way = calloc(1, sizeof(*way));
@@ -274,7 +279,10 @@ void ways_remove(struct ways *ways, struct way *way)
     take_away(ways, way);
 }
 
-/* A line that is not whole is of a way that was never ready. */
+/*
+ * Parse one line of the file. An incomplete line can be ignored, because its way never became
+ * ready.
+ */
 static void read_line(struct ways *ways, const char *line)
 {
     char name[65], address[STEERING_ADDRESS_SIZE];
@@ -325,14 +333,14 @@ void ways_close(struct ways *ways)
     free(ways);
 }
 
-/* -- The agent's ------------------------------------------------------------------------------ */
+/* -- The agent's set of ways ------------------------------------------------------------------ */
 
 struct ways *steering_ways(const struct agent *agent)
 {
     return agent->steering ? agent->steering->ways : NULL;
 }
 
-/* Have the engine look at the ways of a virtual server. */
+/* Notify the forwarding engine that the ways of a virtual server have changed. */
 static void notify_engine(struct agent *agent, const char *name)
 {
     uv_mutex_lock(&agent->steering->lock);
@@ -350,7 +358,7 @@ void steering_want_way(struct agent *agent, const struct steering_key *key)
     struct ways *ways = steering_ways(agent);
     struct way *way = ways ? ways_add(ways, key) : NULL;
     if (!way)
-        return; /* the check says that it has no way */
+        return; /* The check will report that it has no way to the server. */
     way->wanted = true;
     way->settled = false;
     notify_engine(agent, key->virtual_server);

@@ -1,5 +1,5 @@
 /*
- * Engines that give work to machines by other ways than virtual servers: jobs, for one.
+ * Engines that give work, such as batch jobs, to hosts without using virtual servers.
  */
 #include <string.h>
 

@@ -11,22 +11,26 @@
 
 struct candidate {
     struct agent *agent;
-    struct private_candidates *privates; /* owned by the shared one; NULL in a private one */
+    /* Owned by the shared candidate. NULL in a private candidate. */
+    struct private_candidates *privates;
     struct transactions_follower follower;
-    uv_mutex_t committing; /* held from begin to end of a commit; taken before the others */
-    uv_mutex_t editing;    /* held from begin to end of an edit; guards the next four */
-    bool whole;            /* that edit replaces all */
-    /* The edits of the commit that runs. Until its end, later edits keep their base: running may
-     * or may not have these. One reference, or NULL. */
+    uv_mutex_t committing; /* Held throughout a commit. Lock it before the other mutexes. */
+    uv_mutex_t editing;    /* Held throughout an edit. It guards the next four members. */
+    bool whole;            /* The current edit replaces the whole configuration. */
+    /*
+     * A reference to the edited snapshot that is being committed, or NULL. Until the commit ends,
+     * later edits keep their base, because running may or may not include the commit yet.
+     */
     struct snapshot *in_commit;
     struct candidate_edits saved;
     size_t saved_editors;
-    uv_mutex_t lock; /* guards the rest; edits change only with both mutexes */
+    uv_mutex_t lock; /* Guards the remaining members. To change `edits`, hold `editing` too. */
     struct candidate_edits edits;
-    struct snapshot *pin; /* what it takes for running; one reference, or NULL */
-    bool taken_back;      /* candidate_has_taken_back() */
+    struct snapshot *pin; /* A reference to the snapshot that stands in for running, or NULL. */
+    bool taken_back;      /* See candidate_has_taken_back(). */
     struct conflict_log log;
-    struct candidate_editor *editors; /* since it was running */
+    /* The users who have edited the candidate since it last equalled running. */
+    struct candidate_editor *editors;
     size_t editor_count;
     size_t editor_room;
 };
@@ -109,7 +113,7 @@ void candidate_free(struct candidate *candidate)
 
 /* The pin. */
 
-/* @param pin Taken; may be NULL. */
+/* Replace the pin, taking over the reference. `pin` may be NULL. */
 static void set_pin(struct candidate *candidate, struct snapshot *pin)
 {
     uv_mutex_lock(&candidate->lock);
@@ -139,7 +143,7 @@ void candidate_unpin(struct candidate *candidate)
     set_pin(candidate, NULL);
 }
 
-/* What the candidate takes for running. @return One reference. */
+/* Return a new reference to the pinned snapshot, or to running if there is no pin. */
 static struct snapshot *running_of(struct candidate *candidate)
 {
     uv_mutex_lock(&candidate->lock);
@@ -161,8 +165,10 @@ void candidate_get(struct candidate *candidate, struct candidate_edits *edits)
     uv_mutex_unlock(&candidate->lock);
 }
 
-/* Running with the edits; without memory for that, the edits on their own base.
- * @param[out] clean Whether the result has all that running and the edits have changed. */
+/*
+ * Return running with the edits merged in. If memory runs out, return the edited snapshot as it is.
+ * @param[out] clean Whether the result includes all changes of both running and the edits.
+ */
 static struct snapshot *show(const struct candidate_edits *edits, const struct snapshot *running,
                              bool *clean)
 {
@@ -200,7 +206,10 @@ void candidate_edits_append(struct candidate_edits *edits, const struct candidat
     *edits = both;
 }
 
-/* @param[out] running What the result was made from, with one reference. */
+/*
+ * Return the candidate's content.
+ * @param[out] running A new reference to the running snapshot that the content is based on.
+ */
 static struct snapshot *read_beside(struct candidate *candidate, struct snapshot **running)
 {
     struct candidate_edits edits;
@@ -264,7 +273,10 @@ bool candidate_has_other_editor(struct candidate *candidate, const char *user)
 
 /* Edits. */
 
-/* An edit is not refused because there is no memory for its user's name. */
+/*
+ * Record a user as an editor. Running out of memory is ignored, because it is no reason to refuse
+ * the edit.
+ */
 static void note_editor(struct candidate *candidate, const char *user)
 {
     struct candidate_editor *editors = candidate->editors;
@@ -283,14 +295,18 @@ static void note_editor(struct candidate *candidate, const char *user)
     candidate->editors[i].last = clock_now();
 }
 
-/* Put other edits in place; taken. @param user Who has made them, or NULL. */
+/*
+ * Replace the candidate's edits, taking over the references in `edits`.
+ * @param user Who made the edits, or NULL.
+ */
 static void replace(struct candidate *candidate, struct candidate_edits edits, const char *user)
 {
     uv_mutex_lock(&candidate->lock);
     struct candidate_edits before = candidate->edits;
     candidate->edits = edits;
     candidate->taken_back = candidate->taken_back && edits.edited;
-    if (user && candidate->whole && !candidate->saved.edited) /* the edits of others are gone */
+    /* The other users' edits have been overwritten. */
+    if (user && candidate->whole && !candidate->saved.edited)
         keep_editors(candidate, 0);
     if (edits.edited && user)
         note_editor(candidate, user);
@@ -314,7 +330,7 @@ void candidate_begin(struct candidate *candidate, bool whole, struct candidate_e
         candidate_move_pin(candidate);
     struct candidate_edits fresh = {.base = running_of(candidate), .rollback = begun->rollback};
     fresh.edited = show(begun, fresh.base, &clean);
-    if (!clean && !whole) { /* a new base would hide the conflict */
+    if (!clean && !whole) { /* Keep the old base, because a new one would hide the conflict. */
         candidate_edits_clear(&fresh);
         return;
     }
@@ -329,7 +345,8 @@ void candidate_end(struct candidate *candidate, struct candidate_edits *begun,
     if (changed || (edited && candidate->whole)) {
         struct candidate_edits next = {snapshot_ref(begun->base), snapshot_ref(edited),
                                        origin->rollback};
-        if (!origin->rollback && begun->rollback) /* no edit passes the guards as a rollback */
+        /* An edited rollback must not bypass the safety checks that a pure rollback skips. */
+        if (!origin->rollback && begun->rollback)
             next.rollback = changed ? ROLLBACK_EDITED : begun->rollback;
         if (!candidate->in_commit && !(changed && begun->edited == begun->base) &&
             !merge_snapshots_differ(next.base, edited))

@@ -1,9 +1,11 @@
 /*
- * The candidate datastore: edits, and the running configuration that they began from. Any thread.
+ * The candidate datastore: a set of edits, with the running configuration that they started from.
+ * Any thread.
  *
- * The candidate follows running in every node that it has not changed itself. Where both have
- * changed a node, the candidate shows its own value, and its commit is refused (datastore/merge.h).
- * A pinned candidate shows running as it was then; only its commit sees the present one.
+ * The candidate follows running in every node that it has not changed itself. If both have changed
+ * a node, the candidate shows its own value, and its commit is refused (datastore/merge.h). A
+ * pinned candidate keeps showing running as it was at the time of pinning, and only its commit sees
+ * the current running.
  */
 #ifndef NORIA_TRANSACTION_CANDIDATE_H
 #define NORIA_TRANSACTION_CANDIDATE_H
@@ -13,80 +15,104 @@
 struct candidate;
 struct private_candidates;
 
-/** The edits of a candidate at one moment. End with candidate_edits_clear(). */
+/** The edits of a candidate at one moment. Release them with candidate_edits_clear(). */
 struct candidate_edits {
-    struct snapshot *base;       /**< What they began from. One reference. */
-    struct snapshot *edited;     /**< The edited configuration; NULL: no edits. One reference. */
-    enum rollback_kind rollback; /**< Whether it is an old revision, or was made from one. */
+    struct snapshot *base; /**< A reference to the configuration that the edits started from. */
+    /** A reference to the edited configuration, or NULL if there are no edits. */
+    struct snapshot *edited;
+    /** Whether `edited` is an old revision, or was derived from one. */
+    enum rollback_kind rollback;
 };
 
-/** Give the references back. */
+/** Release the snapshots of the edits, and zero the struct. */
 void candidate_edits_clear(struct candidate_edits *edits);
 
-/** The present running configuration with edits. @return One reference; never NULL. */
+/**
+ * Return the current running configuration with the edits merged in. The result is a new reference,
+ * and never NULL.
+ */
 struct snapshot *candidate_edits_on_running(struct agent *agent,
                                             const struct candidate_edits *edits);
 
-/** Make later edits on top of earlier ones. Where they conflict, the later ones win. */
+/** Merge the `later` edits into `edits`. Where they conflict, the later ones win. */
 void candidate_edits_append(struct candidate_edits *edits, const struct candidate_edits *later);
 
-/** Make the shared candidate, without edits. Core thread. @return NULL for want of memory. */
+/** Create the shared candidate, without edits. Core thread. @return NULL if out of memory. */
 struct candidate *candidate_new(struct agent *agent);
 
-/** Make a private one (private_candidates.h). @return NULL for want of memory. */
+/** Create a private candidate (private_candidates.h). Return NULL if out of memory. */
 struct candidate *candidate_new_private(struct agent *agent);
 
-/** Free it; NULL is legal. The shared one: on the core thread, before the queue of transactions. */
+/**
+ * Free a candidate, which may be NULL. Free the shared candidate on the core thread, before the
+ * transaction queue is freed.
+ */
 void candidate_free(struct candidate *candidate);
 
-/** The private candidates beside the shared one. Borrowed. */
+/** Return the set of private candidates, which the shared candidate owns. */
 struct private_candidates *candidate_privates(const struct candidate *shared);
 
-/** Whether it is a private one. */
+/** Return whether a candidate is private rather than the shared one. */
 bool candidate_is_private(const struct candidate *candidate);
 
-/** What the candidate shows: running with the edits. @return One reference; never NULL. */
+/**
+ * Return the candidate's content: running with the edits merged in. The result is a new reference,
+ * and never NULL.
+ */
 struct snapshot *candidate_show(struct candidate *candidate);
 
-/** Whether the edits change what it shows. */
+/**
+ * Return whether the candidate's content differs from the running configuration that it follows or
+ * is pinned to.
+ */
 bool candidate_differs(struct candidate *candidate);
 
-/** Stop following running, from its present revision on. */
+/** Pin the candidate to the current revision of running, so that it stops following running. */
 void candidate_pin(struct candidate *candidate);
 
-/** Move the pin to the present revision of running, if there is a pin. */
+/** If the candidate is pinned, move the pin to the current revision of running. */
 void candidate_move_pin(struct candidate *candidate);
 
-/** Follow running again. */
+/** Remove the pin, so that the candidate follows running again. */
 void candidate_unpin(struct candidate *candidate);
 
-/* A private candidate; the thread of its session. */
+/* The following three functions are for a private candidate. Call them on its session's thread. */
 
-/** Pin it to a revision of running, and replace its edits by what it is to show. Both borrowed. */
+/**
+ * Pin the candidate to the snapshot `running`, and replace its edits so that its content is
+ * `shown`. Both snapshots are borrowed.
+ */
 void candidate_rebase(struct candidate *candidate, const struct snapshot *running,
                       const struct snapshot *shown);
 
-/** Put the edits of a commit that was taken back below its own, and pin it to their base. */
+/**
+ * Put the edits of a commit that was rolled back into the candidate again, beneath its newer edits.
+ * Pin the candidate to the base of those restored edits.
+ */
 void candidate_take_back(struct candidate *candidate, const struct candidate_edits *tried,
                          const char *user);
 
-/** Whether it has edits from candidate_take_back(), and has not been without edits since. */
+/**
+ * Return whether the candidate got edits from candidate_take_back(), and has not been empty since.
+ */
 bool candidate_has_taken_back(const struct candidate *candidate);
 
 /* Edits. */
 
 /**
- * Begin an edit; other edits wait until candidate_end().
- * @param whole The edit replaces all. That ends every conflict of the shared candidate.
- * @param[out] begun Its member edited is what is to be edited, and never NULL.
+ * Begin an edit. Other edits wait until candidate_end().
+ * @param whole The edit replaces the whole configuration. That resolves every conflict of the
+ *     shared candidate.
+ * @param[out] begun begun->edited is the snapshot to edit, and is never NULL.
  */
 void candidate_begin(struct candidate *candidate, bool whole, struct candidate_edits *begun);
 
 /**
- * End an edit. A candidate that equals running afterwards has no edits.
- * @param begun Cleared.
- * @param edited What the edit has made; taken. NULL leaves the candidate as it was.
- * @param origin Who made it, and whether it is an old revision.
+ * End an edit. A candidate that then equals running has no edits.
+ * @param begun The result of candidate_begin(), which this function clears.
+ * @param edited The result of the edit. The function takes over the reference. NULL leaves the
+ *     candidate unchanged.
+ * @param origin Who made the edit, and whether it loads an old revision.
  */
 void candidate_end(struct candidate *candidate, struct candidate_edits *begun,
                    struct snapshot *edited, const struct origin *origin);
@@ -94,46 +120,54 @@ void candidate_end(struct candidate *candidate, struct candidate_edits *begun,
 /** Drop all edits. */
 void candidate_discard(struct candidate *candidate);
 
-/** Remember the present edits for candidate_revert(), until a commit or a discard. */
+/** Save the current edits for candidate_revert(). A commit or a discard drops the saved edits. */
 void candidate_save(struct candidate *candidate);
 
-/** Go back to the saved edits; if none are saved, drop all. */
+/** Restore the edits that candidate_save() has saved. If there are none, drop all edits. */
 void candidate_revert(struct candidate *candidate);
 
-/** Somebody whose edits may be in the candidate. */
+/** A user whose edits may be in the candidate. */
 struct candidate_editor {
     char *user;   /**< Login name. */
-    int64_t last; /**< The last edit, in nanoseconds since 1970 UTC. */
+    int64_t last; /**< The time of the user's last edit, in nanoseconds since 1970 UTC. */
 };
 
-/** All of them. @return How many; the array, and each name, are to be freed. */
+/**
+ * List the users whose edits may be in the candidate, and return their number. The caller frees the
+ * array and each name.
+ */
 size_t candidate_editors(struct candidate *candidate, struct candidate_editor **editors);
 
-/** Whether a user is among them. */
+/** Return whether the candidate may hold edits by this user. */
 bool candidate_has_editor(struct candidate *candidate, const char *user);
 
-/** Whether somebody other than a user is among them. */
+/** Return whether the candidate may hold edits by anybody other than this user. */
 bool candidate_has_other_editor(struct candidate *candidate, const char *user);
 
 /* Commits. */
 
-/** The present edits. */
+/** Get the candidate's current edits. Release them with candidate_edits_clear(). */
 void candidate_get(struct candidate *candidate, struct candidate_edits *edits);
 
-/** candidate_get() for a commit; other commits wait until candidate_end_commit(), edits do not. */
+/**
+ * Begin a commit, and get the edits as candidate_get() does. Other commits wait until
+ * candidate_end_commit(), but edits do not.
+ */
 void candidate_begin_commit(struct candidate *candidate, struct candidate_edits *edits);
 
 /**
- * End a commit, on the thread that began it. Edits that were made meanwhile stay.
- * @param committed Whether running has the edits now.
+ * End a commit, on the thread that began it. Edits that were made during the commit stay in the
+ * candidate.
+ * @param committed Whether the commit succeeded, so that running has the edits.
  */
 void candidate_end_commit(struct candidate *candidate, bool committed);
 
 /**
- * Make edits on top of a newer running configuration.
- * @param[out] merged With one reference, if DONE.
- * @param[out] conflict Refused with the node and who has changed it, if the two conflict.
- * @return DONE, also with a conflict; FAILED for want of memory.
+ * Merge edits into a newer running configuration.
+ * @param[out] merged A new reference to the result, if DONE is returned.
+ * @param[out] conflict If there is a conflict, it gets a refusal that names the node and who has
+ *     changed it.
+ * @return DONE, even if there is a conflict, or FAILED if out of memory.
  */
 enum outcome candidate_merge(struct candidate *candidate, const struct candidate_edits *edits,
                              const struct snapshot *running, struct snapshot **merged,

@@ -43,7 +43,10 @@ enum outcome candidate_check_change(struct agent *agent, const struct change_mak
     change.base = candidate_show(candidate);
     outcome = running_make_target(agent, maker, origin, change.base, &change.edited, err);
     if (outcome == DONE) {
-        /* The edit is allowed; what others have edited before is not this one's. */
+        /*
+         * The edit has passed access control. Skip that control for the whole result, which
+         * includes other users' earlier edits.
+         */
         struct origin allowed = *origin;
         allowed.recovery = true;
         candidate_get(candidate, &all);
@@ -85,7 +88,7 @@ enum outcome candidate_check_discard(struct agent *agent, const struct origin *o
     return outcome;
 }
 
-/* A commit of the candidate, or a check of one. */
+/* The state of a commit of the candidate, or of a dry run of one. */
 struct commit {
     struct agent *agent;
     struct candidate *candidate;
@@ -93,7 +96,10 @@ struct commit {
     struct candidate_edits edits;
 };
 
-/* Only a user who may make the changes learns where they conflict. */
+/*
+ * Reject a commit that conflicts with running. Access is checked first, so only a user who may make
+ * the changes learns where they conflict.
+ */
 static enum outcome refuse_conflict(const struct commit *commit, const struct snapshot *running,
                                     const struct snapshot *merged, struct error *conflict,
                                     struct error *err)
@@ -151,7 +157,9 @@ enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
         outcome = locks_check(agent->locks, DATASTORE_CANDIDATE, session, err);
     if (outcome != DONE)
         return outcome;
-    /* A candidate without edits is running; to commit it may still be to confirm. */
+    /*
+     * Commit even a candidate without edits, because that may confirm a pending confirmed commit.
+     */
     candidate_begin_commit(candidate, &commit.edits);
     commit.origin.rollback = commit.edits.rollback;
     const bool nothing_new = !commit.edits.edited || !candidate_has_editor(candidate, origin->user);
@@ -164,7 +172,7 @@ enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
     return outcome;
 }
 
-/* What a private candidate is to show after an update. */
+/* Compute the content of a private candidate after <update>, resolving conflicts as `mode` says. */
 static enum outcome resolve(const struct commit *commit, const struct snapshot *running,
                             enum resolution_mode mode, struct snapshot **shown, struct error *err)
 {

@@ -1,6 +1,7 @@
 /*
- * How a worker changes the candidate, and running by the candidate. Any thread but the core's. For
- * this folder alone; datastore_commit() and datastore_update() of operations.h are here, too.
+ * Edits and commits of the candidate, as a request's thread makes them. Any thread except the core
+ * thread. Only agent/transaction uses this header. candidate_change.c also implements
+ * datastore_commit() and datastore_update() of operations.h.
  */
 #ifndef NORIA_TRANSACTION_CANDIDATE_CHANGE_H
 #define NORIA_TRANSACTION_CANDIDATE_CHANGE_H
@@ -8,23 +9,27 @@
 #include "agent/transaction/running.h"
 
 /**
- * Change the candidate, if the asker may and no other session has locked it.
- * @param whole The maker replaces all that the candidate has.
+ * Change the candidate, if the requester has the access rights and no other session has locked it.
+ * @param whole Whether `maker` replaces the candidate's whole content.
  */
 enum outcome candidate_change(struct agent *agent, const struct change_maker *maker,
                               const struct origin *origin, bool whole, struct error *err);
 
-/** Only say whether the asker may make a change, and whether the result would be valid. */
+/**
+ * Check that the requester may make a change to the candidate, and that the result would be valid.
+ * Nothing is changed.
+ */
 enum outcome candidate_check_change(struct agent *agent, const struct change_maker *maker,
                                     const struct origin *origin, struct error *err);
 
-/** Only say whether a candidate could be committed. */
+/** Check that a candidate could be committed, without committing it. */
 enum outcome candidate_check(struct agent *agent, struct candidate *candidate,
                              const struct origin *origin, struct error *err);
 
 /**
- * Whether a user may discard the shared candidate: changes of others take the right to make them.
- * @return REFUSED (access-denied).
+ * Check that a user may discard the shared candidate. Discarding other users' changes requires the
+ * right to make those changes.
+ * @return REFUSED with access-denied if the user may not.
  */
 enum outcome candidate_check_discard(struct agent *agent, const struct origin *origin,
                                      struct error *err);

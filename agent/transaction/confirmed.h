@@ -1,13 +1,14 @@
 /*
- * Confirmed commits (RFC 6241, 8.4): a commit that is taken back unless it is confirmed in time.
+ * Confirmed commits (RFC 6241, 8.4), which are rolled back unless they are confirmed in time.
  *
- * There is at most one. What running is to become again is kept in the file 'confirm' of the state
- * folder (stored.h) from before the commit is durable until it is confirmed or taken back, so that
- * no crash can make it permanent; configuration_load() looks for it at the start. While one is
- * pending, running is changed by it alone: other commits and edits are refused, since they would be
- * taken back with it.
+ * At most one can be pending. The configuration to roll back to is kept in the file 'confirm' in
+ * the state folder (stored.h). That file exists from before the commit is durable until the commit
+ * is confirmed or rolled back, so no crash can make the commit permanent. configuration_load()
+ * checks for the file at start-up. While a confirmed commit is pending, unrelated commits and edits
+ * of running are refused, because a rollback would undo them too.
  *
- * State belongs to the core thread; it changes in the hooks of transactions, in their order.
+ * The state belongs to the core thread. It changes in the hooks of transactions, and so in
+ * transaction order.
  */
 #ifndef NORIA_TRANSACTION_CONFIRMED_H
 #define NORIA_TRANSACTION_CONFIRMED_H
@@ -16,88 +17,116 @@
 
 struct confirmed;
 
-/** So many members of a device group can be passed over. */
+/** The maximum number of group members that a commit can skip. */
 #define COMMIT_WITHOUT_MAX 7
 
-/** What a commit says of confirmation, and of the members that it needs. */
+/** The options of a commit: its confirmation, and the group members that it needs. */
 struct commit_terms {
-    bool confirmed;         /**< It is to be confirmed by a later one. */
-    uint32_t timeout;       /**< Seconds until it is taken back. */
-    const char *persist;    /**< Token with which any session may confirm; NULL: this session. */
-    const char *persist_id; /**< Token of the pending one, or NULL. */
-    /* In a device group: */
-    bool alone;                              /**< Less than half of the members will do. */
-    const char *without[COMMIT_WITHOUT_MAX]; /**< Members that are passed over; NULL: none. */
+    bool confirmed;   /**< A later commit must confirm this one. */
+    uint32_t timeout; /**< Seconds until the rollback. */
+    /** A token with which any session may confirm the commit. If NULL, only this session may. */
+    const char *persist;
+    const char *persist_id; /**< The token of the pending confirmed commit, or NULL. */
+    /* The following members apply in a device group. */
+    bool alone; /**< Commit even with fewer than half of the members. */
+    /** The names of the members to skip. Unused elements are NULL. */
+    const char *without[COMMIT_WITHOUT_MAX];
 };
 
-/** The part that a change of running plays; a plain value of its owner. */
+/**
+ * How one change of running relates to confirmed commits. The struct has no lock, and belongs to
+ * the code that requests the change.
+ */
 struct confirmed_part {
     struct confirmed *confirmed;
-    const struct commit_terms *terms; /**< NULL: an edit, not a commit. Borrowed. */
+    /** NULL if the change is an edit rather than a commit. Borrowed. */
+    const struct commit_terms *terms;
     uint32_t session;
-    bool nothing_new; /**< A commit of a candidate without edits of its user. */
-    bool locks;       /**< It changes nothing, and locks running for the session. */
-    /** The member of the device group that has checked the commit's rights; NULL: this one. */
+    /** The change commits a candidate that has no edits by the committing user. */
+    bool nothing_new;
+    bool locks; /**< The request changes nothing, and only locks running for the session. */
+    /** The group member that has checked the commit's access rights, or NULL for this member. */
     const char *member;
-    int role; /**< For confirmed.c alone, as those that follow. */
+    int role; /**< This member and the next are private to confirmed.c. */
     char *persist;
 };
 
-/** Begin without a pending one. Core thread. */
+/** Create the state for confirmed commits, with none pending. Core thread. */
 enum outcome confirmed_new(struct agent *agent, struct confirmed **confirmed, struct error *err);
 
-/** End the timer; the loop must run out before confirmed_free(). NULL is legal. Core thread. */
+/**
+ * Close the timer. The event loop must run to its end before confirmed_free(). `confirmed` may be
+ * NULL. Core thread.
+ */
 void confirmed_close(struct confirmed *confirmed);
 
-/** Free it, when no transaction runs; NULL is legal. */
+/** Free the state, when no transaction is running. `confirmed` may be NULL. */
 void confirmed_free(struct confirmed *confirmed);
 
 /**
- * Let a change of running be governed by what is pending. Any thread.
- * @param part Filled in up to locks; lives as long as the request, ended by
- *        confirmed_part_clear().
+ * Attach the hooks for confirmed commits to a request that changes running. Any thread.
+ * @param part The caller fills in the members up to `locks`. It must live as long as the request.
+ *     Release it with confirmed_part_clear().
  */
 enum outcome confirmed_govern(struct confirmed_part *part, struct transaction_request *request,
                               struct error *err);
 
-/** Free what a part owns. */
+/** Free what a struct confirmed_part owns. */
 void confirmed_part_clear(struct confirmed_part *part);
 
-/** Whether a commit is pending, so that all it has removed may be wanted again. Core thread. */
+/**
+ * Return whether a confirmed commit is pending, in which case a rollback may need everything that
+ * the commit has removed. Core thread.
+ */
 bool confirmed_is_pending(const struct confirmed *confirmed);
 
-/** Whether a commit is pending that has no token, so that only its session can confirm it. */
+/**
+ * Return whether a confirmed commit without a persist token is pending, so that only its own
+ * session can confirm it.
+ */
 bool confirmed_needs_session(const struct confirmed *confirmed);
 
-/** What running was before the pending commit; NULL if none is pending. Borrowed. Core thread. */
+/**
+ * Return the running configuration from before the pending confirmed commit, or NULL if none is
+ * pending. The result is borrowed. Core thread.
+ */
 const struct snapshot *confirmed_original(const struct confirmed *confirmed);
 
-/** Take the pending commit back, if there is one: it has ended on another member. Core thread. */
+/**
+ * Roll back the pending confirmed commit, if there is one, because it has ended on another member.
+ * Core thread.
+ */
 void confirmed_take_back(struct confirmed *confirmed);
 
-/** Whether the last one that has ended was taken back, and not confirmed. Core thread. */
+/**
+ * Return whether the last confirmed commit that has ended was rolled back rather than confirmed.
+ * Core thread.
+ */
 bool confirmed_was_taken_back(const struct confirmed *confirmed);
 
-/** A session is gone: what it did and nobody else may confirm is taken back. Core thread. */
+/**
+ * Handle the end of a session: roll back its pending confirmed commit, unless another session may
+ * confirm it. Core thread.
+ */
 void confirmed_session_ended(struct confirmed *confirmed, uint32_t session);
 
-/** Add the pending one to the node of /noria-agent:agent. Any thread. */
+/** Add the state of the pending confirmed commit to the node /noria-agent:agent. Any thread. */
 enum outcome confirmed_add_state(struct confirmed *confirmed, struct lyd_node *agent,
                                  struct error *err);
 
-/** Somebody who waits for a cancel-commit. */
+/** A <cancel-commit> request that waits for its result. */
 struct confirmed_cancel {
     struct confirmed *confirmed;
     uint32_t session;
     const char *persist_id; /**< May be NULL. */
-    /** The outcome. Core thread. */
+    /** Called with the result. Core thread. */
     void (*done)(struct confirmed_cancel *cancel, enum outcome outcome, struct error *err);
     void *arg;
-    const char *user; /**< Who asks. */
-    bool force;       /**< Neither the session nor the token has to fit. */
+    const char *user; /**< The requesting user. */
+    bool force;       /**< Cancel even if neither the session nor the token matches. */
 };
 
-/** Take the pending one back now. Core thread. */
+/** Roll back the pending confirmed commit now. Core thread. */
 void confirmed_cancel(struct confirmed_cancel *cancel);
 
 #endif

@@ -49,7 +49,10 @@ void conflict_log_clear(struct conflict_log *log)
     log->count = 0;
 }
 
-/* Who has last changed the node; else, as for another case of a choice, its entry. */
+/*
+ * Return who last changed the conflicting node. If the log has no such change, as when the conflict
+ * is with another case of a choice, return who last changed the node's entry.
+ */
 static const char *find_author(const struct conflict_log *log,
                                const struct merge_conflict *conflict)
 {

@@ -13,7 +13,11 @@ struct sequence {
     struct edit_steps *steps;
 };
 
-/* The twin of a node of an edit in an entry, or NULL. @param own The entry's node in the edit. */
+/*
+ * Find the node of a stored entry that corresponds to `node` of an edit. Return NULL if there is
+ * none.
+ * @param own The node of the edit that corresponds to the entry's root.
+ */
 static const struct lyd_node *find_twin(const struct entry *entry, const struct lyd_node *own,
                                         const struct lyd_node *node)
 {
@@ -56,7 +60,10 @@ static bool differ(const struct snapshot *a, const struct snapshot *b)
            memcmp(a->entries, b->entries, a->count * sizeof(*a->entries)) != 0;
 }
 
-/* Access control checks each edit, so an edit that a later edit undoes reveals no data. */
+/*
+ * Apply all edits in turn. Access is checked for each one, so an edit that a later edit undoes
+ * cannot be used to probe for data.
+ */
 static enum outcome make_all(const struct schema *schema, const struct snapshot *base,
                              const void *arg, struct snapshot **target, struct error *err)
 {
@@ -82,7 +89,7 @@ enum outcome datastore_edit_steps(struct agent *agent, const struct origin *orig
 {
     const struct sequence sequence = {agent, origin, steps};
     const struct change_maker maker = {make_all, &sequence, NULL};
-    steps->made = steps->count; /* a lock refuses no single edit */
+    steps->made = steps->count; /* If the lock refuses the request, no single edit is to blame. */
     const enum outcome outcome = locks_check(agent->locks, DATASTORE_RUNNING, origin->session, err);
     return outcome == DONE ? running_change(agent, &maker, origin, NULL, false, err) : outcome;
 }

@@ -1,7 +1,7 @@
 /*
- * Several edits of running in one commit, each made on the result of the one before (RFC 8072).
+ * Makes several edits of running in one commit, each on the result of the previous one (RFC 8072).
  *
- * Any thread but the core's, as operations.h.
+ * Any thread except the core thread, as in operations.h.
  */
 #ifndef NORIA_TRANSACTION_EDIT_STEPS_H
 #define NORIA_TRANSACTION_EDIT_STEPS_H
@@ -10,11 +10,12 @@
 
 /** One edit. */
 struct edit_step {
-    struct lyd_node *edit; /**< As of datastore_edit(). The caller's. */
+    struct lyd_node *edit; /**< The edit tree, as for datastore_edit(). The caller owns it. */
     enum default_operation operation;
-    const struct lyd_node *target; /**< A node of the edit that has a schema, or NULL. */
-    bool must_exist;               /**< Without the target, the edit is refused: data-missing. */
-    bool existed;                  /**< Result: the target was there before this edit. */
+    /** The node of `edit` whose existence is checked, or NULL. It must have a schema. */
+    const struct lyd_node *target;
+    bool must_exist; /**< Refuse the edit with data-missing if the target does not exist. */
+    bool existed;    /**< Output: whether the target existed before this edit. */
 };
 
 /** The edits of one commit. */
@@ -22,16 +23,20 @@ struct edit_steps {
     struct edit_step *all;
     size_t count;
     /**
-     * A last check of the asker, while no other wire can commit. May be NULL.
-     * @param base Running, before the first edit.
+     * The requester's final check, which runs while no other client can commit. May be NULL.
+     * @param base The running configuration before the first edit.
      */
     enum outcome (*check)(void *arg, const struct snapshot *base, struct error *err);
     void *arg;
-    size_t made;       /**< Result: how many edits were made; the next one, if any, was refused. */
-    uint64_t revision; /**< Result of DONE: running holds the edits, and nothing newer, in this. */
+    /** Output: the number of edits made. The next edit, if there is one, was refused. */
+    size_t made;
+    /** Output on DONE: the revision of running that has these edits and nothing newer. */
+    uint64_t revision;
 };
 
-/** Make all edits, or none. The result is validated, applied and durable on return. */
+/**
+ * Make all the edits, or none. On return, the result has been validated, applied and made durable.
+ */
 enum outcome datastore_edit_steps(struct agent *agent, const struct origin *origin,
                                   struct edit_steps *steps, struct error *err);
 

@@ -24,7 +24,10 @@ static void touch(struct touched *touched, const struct entry *entry)
         touched->failed = true;
 }
 
-/* A change of the list of nodes may give or take all of its container. */
+/*
+ * Return whether a change affects the list of nodes that a top-level container is for. Such a
+ * change can add or remove the whole container on this node.
+ */
 static bool names_nodes(const struct effective_view *view, const struct change *change)
 {
     const char *among = view->sharing->rules[change->unit->rank]->among;
@@ -58,7 +61,10 @@ static void find_touched(const struct effective_view *view, const struct change_
               entry_compare_pointed);
 }
 
-/* A container is always there: without its content. */
+/*
+ * Create an empty version of a top-level container's entry. Unlike a list entry, a container cannot
+ * be left out.
+ */
 static enum outcome empty_like(const struct entry *entry, struct entry **empty, struct error *err)
 {
     struct lyd_node *tree = NULL;
@@ -67,12 +73,12 @@ static enum outcome empty_like(const struct entry *entry, struct entry **empty, 
     return entry_new(entry->unit, tree, entry, empty, err);
 }
 
-/* What is to be changed of a snapshot. */
+/* The entries to put into and delete from the effective snapshot. */
 struct overlay {
-    struct entry **puts; /* one reference each */
+    struct entry **puts; /* Each holds a reference. */
     const struct entry **dels;
     size_t put_count, del_count;
-    bool differs; /* from running */
+    bool differs; /* Some effective entry differs from running's. */
 };
 
 static enum outcome lay_over(const struct effective_view *view, const struct change_set *changes,

@@ -1,28 +1,30 @@
 /*
- * The effective configuration: what one node's engines hold of running.
+ * The effective configuration, which is the part of running that one node's engines get.
  *
- * It is running with the node's member values, and without the entries that are for other members
- * (member_rows.h, sharing.h). Entries that are the same in both are the same pointers, and where
- * all are, so are the snapshots. Pure functions; any thread.
+ * It is running with the node's member-specific values applied, and without the entries that are
+ * for other members (member_rows.h, sharing.h). An entry that is the same in both configurations is
+ * the same object. If all entries are, the two snapshots are the same object too. The functions are
+ * pure. Any thread.
  */
 #ifndef NORIA_TRANSACTION_EFFECTIVE_H
 #define NORIA_TRANSACTION_EFFECTIVE_H
 
 #include "agent/core/sharing.h"
 
-/** Whose effective configuration it is. All is borrowed. */
+/** Identifies the node whose effective configuration is computed. All pointers are borrowed. */
 struct effective_view {
     const struct schema *schema;
     const struct sharing *sharing;
     const char *member;
-    bool grouped; /**< The node is in a group, so that entries for other nodes are left out. */
+    bool grouped; /**< The node is in a device group, so entries for other nodes are left out. */
 };
 
 /**
- * The effective configuration after a change of running. The work grows with the change.
- * @param effective Before the change.
- * @param all The view has changed, too.
- * @param[out] result Valid, with one reference, and with the revision of the change.
+ * Compute the effective configuration after a change of running. The cost is proportional to the
+ * size of the change.
+ * @param effective The effective configuration before the change.
+ * @param all Recompute all entries, because the view has changed too.
+ * @param[out] result A new reference to the validated result, which has the change's revision.
  */
 enum outcome effective_follow(const struct effective_view *view, const struct change_set *changes,
                               const struct snapshot *effective, bool all, struct snapshot **result,

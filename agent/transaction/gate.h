@@ -1,11 +1,11 @@
 /*
- * The gate: how a device group holds a transaction between its phases, until the other members are
- * as far (agent/replica).
+ * The gate lets a device group pause a transaction between its phases, until the other members have
+ * reached the same point (agent/replica).
  *
- *     prepare ── prepared() ── transaction_apply() ── apply ── applied() ── transaction_store()
- *                    └───────────── transaction_abandon() ────────┘
+ *     prepare -- prepared() -- transaction_apply() -- apply -- applied() -- transaction_store()
+ *                    +------------- transaction_abandon() --------+
  *
- * Nothing else runs or is stored meanwhile. Core thread.
+ * No other transaction runs or is stored during a pause. Core thread.
  */
 #ifndef NORIA_TRANSACTION_GATE_H
 #define NORIA_TRANSACTION_GATE_H
@@ -15,65 +15,85 @@
 
 struct transaction;
 
-/** Whether a transaction changes the node's membership, and so what its engines get. */
+/**
+ * Whether a transaction makes the node join or leave a device group, which changes the
+ * configuration that its engines get.
+ */
 enum membership_change { MEMBERSHIP_STAYS, MEMBERSHIP_BEGINS, MEMBERSHIP_ENDS };
 
-/** The gate of one request. Its owner keeps it until the request has finished. */
+/**
+ * The gate callbacks of one request. The owner must keep the struct until the request has finished.
+ */
 struct transaction_gate {
     /**
-     * All backends have prepared.
-     * @param changes Of running; valid until the transaction ends.
-     * @param common The bits of the engines that change and whose state nodes share (sharing.h).
+     * Called when all backends have prepared.
+     * @param changes The changes of running, valid until the transaction ends.
+     * @param common A bit for each changed engine whose state is shared between nodes (sharing.h).
      */
     void (*prepared)(struct transaction_gate *gate, struct transaction *transaction,
                      const struct change_set *changes, uint32_t common);
-    /** All have applied. */
+    /** Called when all backends have applied the change. */
     void (*applied)(struct transaction_gate *gate);
-    /** The journal has room for the commit. Only after transaction_reserve(). */
+    /** Called after transaction_reserve(), when the journal has room for the commit. */
     void (*reserved)(struct transaction_gate *gate);
-    bool late; /**< A catch-up or a merge, which may destroy nothing. */
+    bool late; /**< The change is a catch-up or a merge, and so must not destroy anything. */
     enum membership_change membership;
 };
 
 /**
- * After prepared(): make sure that the commit can be stored. reserved() follows, or the request
- * finishes with the disk's error.
- * @param attachment The size of the text that transaction_store() will get.
+ * Reserve disk space for the commit. Call it after prepared(). Either reserved() is called next, or
+ * the request finishes with the disk's error.
+ * @param attachment The size of the text that will be passed to transaction_store().
  */
 void transaction_reserve(struct transaction *transaction, size_t attachment);
 
-/** Go on after prepared(). The masks have the engines that other members change before, after. */
+/**
+ * Continue a transaction after prepared(). `before` and `after` are masks of the engines that other
+ * members change before and after this member.
+ */
 void transaction_apply(struct transaction *transaction, uint32_t before, uint32_t after);
 
-/** Go on after applied(). @param attachment For the journal, or NULL. Borrowed until the end. */
+/**
+ * Continue a transaction after applied(), by storing it.
+ * @param attachment Extra text for the journal record, or NULL. It is borrowed until the
+ *     transaction ends.
+ */
 void transaction_store(struct transaction *transaction, const char *attachment);
 
-/** Take back what was applied, and end as stale. */
+/** Revert what the transaction has applied, and end it as stale. */
 void transaction_abandon(struct transaction *transaction);
 
 /**
- * Have requests offered before they are queued.
- * @param take Whether it takes the request, to pass it to transactions_enqueue() later. NULL: none.
+ * Install a callback that sees each request before it is queued.
+ * @param take Returns true if it takes the request over, to pass it to transactions_enqueue()
+ *     later. NULL removes the callback.
  */
 void transactions_intercept(struct transactions *queue,
                             bool (*take)(void *arg, struct transaction_request *request),
                             void *arg);
 
-/** transactions_submit() that is not intercepted. */
+/** Like transactions_submit(), but bypass the callback of transactions_intercept(). */
 void transactions_enqueue(struct transactions *queue, struct transaction_request *request);
 
-/** This node's view of running. Its member and its rules are constant, and for any thread. */
+/**
+ * Return the view from which this node's effective configuration is computed. Its member name and
+ * sharing rules never change, so any thread may read them.
+ */
 const struct effective_view *transactions_view(const struct transactions *queue);
 
 /**
- * Make the agent's effective configuration of its running one, before the backends start.
+ * Compute the agent's effective configuration from running. Call it before the backends start.
  * @param grouped Whether the node is in a device group.
- * @param member Its name there; NULL: the host name. Copied.
+ * @param member The node's name in the group, or NULL for the host name. It is copied.
  */
 enum outcome transactions_begin(struct transactions *queue, bool grouped, const char *member,
                                 struct error *err);
 
-/** Have folds keep what the journal's attachments come to. @param whole Returns text to be freed.
+/**
+ * Install a callback that preserves the journal's attachments when the journal is folded
+ * (compacted).
+ * @param whole Returns one text that sums up all attachments so far. The caller of `whole` frees
+ *     it.
  */
 void transactions_fold_with(struct transactions *queue, char *(*whole)(void *arg), void *arg);
 

@@ -1,5 +1,5 @@
 /*
- * The history of running as state, and the commit that waits to be confirmed.
+ * Provides the revision history of running, and the pending confirmed commit, as state data.
  */
 #include "agent/transaction/history_state.h"
 
@@ -31,7 +31,7 @@ static enum outcome add_revision(struct lyd_node *history, const struct revision
     snprintf(number, sizeof(number), "%" PRIu64, revision->number);
     if (lyd_new_list(history, NULL, "revision", 0, &node, number))
         return fail_memory(err);
-    char time[CLOCK_TEXT_SIZE]; /* as it is stored, whatever the clock was set to since */
+    char time[CLOCK_TEXT_SIZE]; /* Show the time as stored, even if the clock has been set since. */
     enum outcome outcome = state_add(node, "committed", clock_text(revision->committed, time), err);
     for (size_t i = 0; i < sizeof(texts) / sizeof(*texts) && outcome == DONE; i++)
         if (*texts[i].value)
@@ -45,7 +45,7 @@ static enum outcome add_history(const struct backend *backend, const struct stat
     struct revision_list *list = NULL;
     struct error cause = {0};
     enum outcome outcome = DONE;
-    /* It is not to keep the rest of the state from who asks for all. */
+    /* Only log a failure, so that a client that reads all state still gets the rest. */
     if (history_list(backend->agent->options.state_dir, request->running->revision, &list, &cause))
         log_warning(AREA_AGENT, "the history is left out: %s", error_message(&cause));
     error_clear(&cause);

@@ -1,12 +1,13 @@
 /*
- * The inside of transactions, for the files that make them up.
+ * Internal declarations that the files of the transaction code share.
  *
- *     waiting ──► running ──► applied ──► being stored ──► published
- *     (queue)     (steps)     (store.c: the journal writes all that wait at once)
+ *     waiting --> running --> applied --> being stored --> published
+ *     (queue)     (steps)     (store.c: the journal writes all waiting ones together)
  *
- * While some are being stored, the next one runs on top of what they applied: the newest snapshot,
- * which readers do not see yet. If the journal fails, all that was applied and is not stored is
- * taken back, newest first. Core thread, but where it is said.
+ * While some transactions are being stored, the next one runs on top of their result. That result
+ * is the newest snapshot, which readers do not see yet. If the journal write fails, all
+ * transactions that are applied but not stored are reverted, newest first. Core thread, unless
+ * stated otherwise.
  */
 #ifndef NORIA_TRANSACTION_INTERNAL_H
 #define NORIA_TRANSACTION_INTERNAL_H
@@ -21,86 +22,95 @@
 struct transaction_part {
     struct backend_step step;
     struct change_set changes;
-    uint32_t common; /**< The bits of its changes' rules (sharing.h). */
+    uint32_t common; /**< The combined bits of the sharing rules of its changes (sharing.h). */
     bool prepared, applied;
 };
 
-/** What a transaction is at. */
+/** The current phase of a transaction. */
 enum transaction_phase { PREPARING, APPLYING, STORING, REVERTING };
 
 /** A transaction, from its submission to its end. */
 struct transaction {
     struct transactions *queue;
     struct transaction_request *request;
-    struct transaction *next;       /**< In the list that it is in. */
-    struct snapshot *after;         /**< The target with its revision. One reference. */
-    struct change_set changes;      /**< Of running. Owned. */
-    struct snapshot *effective;     /**< What the engines get of after. One reference. */
-    struct snapshot *replaced;      /**< The former effective snapshot. One reference. */
-    struct change_set effects;      /**< From replaced to effective. Owned. */
-    struct change_set joined;       /**< The effects by renames_join(). Owned. */
-    bool applies;                   /**< Its first apply has begun. */
-    struct transaction_part *parts; /**< As in agent->backends; those without changes are passed
-                                         over. Owned. */
-    size_t at;                      /**< The part whose step runs. */
-    bool indexed;                   /**< The indexes have the change. */
-    bool begun;                     /**< The hooks know of it. */
-    bool alone;                     /**< Nothing else is stored with it or runs on top of it. */
+    struct transaction *next; /**< The next transaction in the same list. */
+    struct snapshot *after; /**< A reference to the new running configuration, with its revision. */
+    struct change_set changes; /**< The changes of running. Owned. */
+    /** A reference to the effective configuration for `after`, which the engines get. */
+    struct snapshot *effective;
+    struct snapshot *replaced; /**< A reference to the previous effective configuration. */
+    struct change_set effects; /**< The changes from `replaced` to `effective`. Owned. */
+    struct change_set joined;  /**< The effects by renames_join(). Owned. */
+    bool applies;              /**< Its first apply has begun. */
+    /**
+     * One for each backend, in the order of agent->backends. Parts without changes are skipped.
+     * Owned.
+     */
+    struct transaction_part *parts;
+    size_t at;    /**< The index of the part whose step is running. */
+    bool indexed; /**< The indexes include the change. */
+    bool begun;   /**< The request's hooks have been told that it has begun. */
+    bool alone;   /**< No other transaction is stored with this one or runs on top of it. */
     bool journaled;
-    bool stale; /**< To be made anew: what it was made on top of is no more. */
+    /** The change must be built again, because the snapshot that it was based on is obsolete. */
+    bool stale;
     enum transaction_phase phase;
     enum outcome outcome;
     struct error error;
-    struct error unmet; /**< Where engines could not follow a rollback. */
+    struct error unmet; /**< What the engines could not restore in a rollback. */
 };
 
-/** Transactions in order. */
+/** A FIFO list of transactions. */
 struct transaction_list {
     struct transaction *first, *last;
 };
 
-/** The rules between the entries of a snapshot. */
+/** The indexes that enforce the constraints between the entries of a snapshot. */
 struct entry_indexes {
     struct unique_index unique;
     struct reference_index references;
     bool built;
 };
 
-/** All transactions. */
+/** The transaction queue, with all transactions in progress. */
 struct transactions {
     struct agent *agent;
     struct transactions_follower *followers;
     struct rename_follower *rename_followers;
-    uv_sem_t turn; /**< Who makes a target has it until that is applied, or is not. */
+    /** A client holds it from building its new snapshot until that is applied or rejected. */
+    uv_sem_t turn;
     struct entry_indexes indexes, effective_indexes;
     struct sharing sharing;
-    char member[65]; /**< The node's name at the start. */
+    char member[65]; /**< The node's member name when the agent started. */
     struct effective_view view;
-    struct snapshot *newest_effective; /**< What the engines get of newest. One reference. */
-    bool (*take)(void *arg, struct transaction_request *request); /**< transactions_intercept() */
+    /** A reference to the effective configuration for `newest`. */
+    struct snapshot *newest_effective;
+    /** Set by transactions_intercept(). */
+    bool (*take)(void *arg, struct transaction_request *request);
     void *take_arg;
-    char *(*whole)(void *arg); /**< transactions_fold_with() */
+    char *(*whole)(void *arg); /**< Set by transactions_fold_with(). */
     void *whole_arg;
     struct transaction_list waiting;
-    struct transaction *running;     /**< The one whose steps run, or NULL. */
-    struct transaction_list applied; /**< They wait for the journal. */
-    struct transaction_list writing; /**< The journal has them in hand. */
-    struct transaction_list undoing; /**< The journal failed; the last one is reverted next. */
-    bool failed;                     /**< There is something to be undone. */
-    uv_mutex_t newest_lock;          /**< Guards the two pointers that follow. */
-    char *notes;                     /**< See transactions_notes(). Owned; or NULL. */
-    struct snapshot *newest;         /**< Running, stored or not. One reference. */
+    struct transaction *running;     /**< The transaction whose steps are running, or NULL. */
+    struct transaction_list applied; /**< Applied, and waiting for the journal. */
+    struct transaction_list writing; /**< Being written to the journal. */
+    struct transaction_list undoing; /**< To be reverted after a journal failure, last one first. */
+    bool failed;             /**< A journal write has failed, and reverting is not finished. */
+    uv_mutex_t newest_lock;  /**< Guards `notes` and `newest`. */
+    char *notes;             /**< See transactions_notes(). Owned. May be NULL. */
+    struct snapshot *newest; /**< A reference to running with all applied changes, stored or not. */
     uv_work_t store_work;
-    bool flushing;  /**< store_work writes what the journal has deferred, or reserves room. */
+    bool flushing;  /**< store_work is writing the journal's deferred data, or reserving room. */
     bool reserving; /**< The running transaction waits for room in the journal. */
-    size_t attachment_size; /**< Of that transaction. */
+    size_t attachment_size; /**< The attachment size of the transaction that waits for room. */
     struct {
         uv_timer_t timer;
         unsigned ticks;
-        int error; /**< The fault that the alarm tells: state_folder_fault(). */
+        int error; /**< The fault that the alarm reports, from state_folder_fault(). */
         const char *name;
-    } watch;                /**< storage_watch.c */
-    bool may_fold, rotated; /**< To and from the helper that stores. */
+    } watch; /**< The state of storage_watch.c. */
+    /** Input to, and output from, the helper thread that writes the journal. */
+    bool may_fold, rotated;
     bool folding;
     uv_work_t fold_work;
     struct journal_fold_job fold;
@@ -109,40 +119,49 @@ struct transactions {
 /** Append to a list. */
 void transaction_list_add(struct transaction_list *list, struct transaction *transaction);
 
-/** Take the first of a list; NULL if it is empty. */
+/** Remove and return the first transaction of a list, or NULL if the list is empty. */
 struct transaction *transaction_list_take(struct transaction_list *list);
 
-/* transaction.c */
+/* The following functions are in transaction.c. */
 
 /** Begin the next transaction if it may run now. */
 void transaction_start_next(struct transactions *queue);
 
-/** Revert what a transaction applied, release its plans and end it. It is in no list. */
+/**
+ * Revert what a transaction has applied, release its plans, and end it. The transaction must not be
+ * in any list.
+ */
 void transaction_undo(struct transaction *transaction);
 
-/** End a transaction: release, publish or take out of the indexes, and tell who asked. Frees it. */
+/**
+ * End and free a transaction. Release its plans, either publish its changes or remove them from the
+ * indexes, and notify the requester.
+ */
 void transaction_finish(struct transaction *transaction);
 
-/** Take another snapshot for the newest. */
+/** Replace the newest snapshot and its effective configuration. */
 void transactions_set_newest(struct transactions *queue, struct snapshot *newest,
                              struct snapshot *effective);
 
-/** The done() of each step. */
+/** The done() callback of every backend step. */
 void transaction_step_ended(struct backend_step *step, enum outcome outcome);
 
-/** Whether a transaction has something for the journal. Any thread. */
+/** Return whether a transaction has anything to write to the journal. Any thread. */
 static inline bool transaction_writes(const struct transaction *transaction)
 {
     return transaction->changes.count || transaction->changes.attachment;
 }
 
-/* set_up.c */
+/* The following functions are in set_up.c. */
 
-/** Index all entries of a snapshot. @return REFUSED if they break a rule. */
+/** Index all entries of a snapshot. Return REFUSED if they violate a constraint. */
 enum outcome indexes_build(struct entry_indexes *indexes, const struct schema *schema,
                            const struct snapshot *snapshot, struct error *err);
 
-/** Take a change into indexes. @return REFUSED if it breaks a rule; they are unchanged then. */
+/**
+ * Update the indexes for a change. If the change violates a constraint, return REFUSED and leave
+ * the indexes unchanged.
+ */
 enum outcome indexes_change(struct entry_indexes *indexes, const struct schema *schema,
                             const struct change_set *changes, struct error *err);
 
@@ -155,35 +174,47 @@ enum outcome transaction_set_up(struct transaction *transaction, struct error *e
 /** Take a transaction's changes out of the indexes again. */
 void transaction_unindex(struct transaction *transaction);
 
-/** Give numbers to the entries that a transaction creates. */
+/** Assign numbers to the entries that a transaction creates. */
 void transaction_number(struct transaction *transaction);
 
-/* store.c */
+/* The following functions are in store.c. */
 
-/** Whether anything waits for the journal or is in its hands. */
+/** Return whether any transaction is waiting for the journal or being written. */
 bool store_is_busy(const struct transactions *queue);
 
-/** Whether what is stored now lets nothing run on top of it. */
+/** Return whether a transaction that is being stored forbids others to run on top of it. */
 bool store_wants_quiet(const struct transactions *queue);
 
-/** Hand over an applied transaction, the newest; it is stored with all that wait by then. */
+/**
+ * Queue the newest applied transaction for the journal. It is written together with all others that
+ * are waiting by then.
+ */
 void store_add(struct transaction *transaction);
 
-/** Go on taking back what could not be stored: the running transaction or one undone has ended. */
+/**
+ * Continue reverting the transactions that could not be stored. Call it when the running
+ * transaction, or one that was being reverted, has ended.
+ */
 void store_undo_next(struct transactions *queue);
 
-/** Refuse a change before the engines get it, if the state folder is known to take no writes. */
+/** Refuse a change before the engines get it, if the state folder is known to be unwritable. */
 enum outcome store_admit(const struct transaction *transaction, struct error *err);
 
 /** Write what the journal has deferred, unless the journal is busy. */
 void store_deferred(struct transactions *queue);
 
-/* fold.c */
+/* The following functions are in fold.c. */
 
-/** Begin a new journal after a revision, if the present one has grown long. Helper thread. */
+/**
+ * If the journal has grown long, start a new one after the given revision. Call it on the helper
+ * thread.
+ */
 void fold_prepare(struct transactions *queue, uint64_t revision);
 
-/** Fold the journal in the background after fold_prepare(). Nothing may be in the store's hands. */
+/**
+ * Fold (compact) the old journal in the background, after fold_prepare(). No transaction may be
+ * being stored.
+ */
 void fold_if_long(struct transactions *queue);
 
 #endif

@@ -6,8 +6,8 @@
 #include "base/clock.h"
 
 struct datastore_locks {
-    uv_mutex_t changing[DATASTORE_COUNT]; /* held from begin to end of a change */
-    uv_mutex_t lock;                      /* guards the rest */
+    uv_mutex_t changing[DATASTORE_COUNT]; /* Held throughout a change of the datastore. */
+    uv_mutex_t lock;                      /* Guards the remaining members. */
     bool held[DATASTORE_COUNT];
     uint32_t holder[DATASTORE_COUNT];
     int64_t since[DATASTORE_COUNT];
@@ -92,7 +92,10 @@ enum outcome locks_check_free(struct datastore_locks *locks, enum datastore data
                : DONE;
 }
 
-/* @param[out] holder The session that has the lock now. @return Whether the lock was taken. */
+/*
+ * Take the lock if it is free, and return whether it was taken.
+ * @param[out] holder The session that holds the lock afterwards.
+ */
 static bool take_if_free(struct datastore_locks *locks, enum datastore datastore, uint32_t session,
                          uint32_t *holder)
 {
@@ -112,7 +115,10 @@ enum outcome locks_take(struct datastore_locks *locks, enum datastore datastore,
                         struct error *err)
 {
     uint32_t holder;
-    /* Whoever has it may be long at a change: nobody waits for that only to be refused. */
+    /*
+     * Check first without the mutex. The lock's holder may be in a long change, and there is no
+     * point in waiting only to be refused.
+     */
     enum outcome outcome = locks_check_free(locks, datastore, err);
     if (outcome != DONE)
         return outcome;

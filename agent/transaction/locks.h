@@ -1,5 +1,5 @@
 /*
- * The locks that sessions take of datastores (RFC 6241, 7.5). Any thread.
+ * The locks that sessions take on datastores (RFC 6241, 7.5). Any thread.
  */
 #ifndef NORIA_TRANSACTION_LOCKS_H
 #define NORIA_TRANSACTION_LOCKS_H
@@ -8,19 +8,19 @@
 
 struct datastore_locks;
 
-/** Make the locks, all free. @return NULL for want of memory. */
+/** Create the locks, all unlocked. Return NULL if out of memory. */
 struct datastore_locks *locks_new(void);
 
-/** Free them; NULL is legal. */
+/** Free the locks. `locks` may be NULL. */
 void locks_free(struct datastore_locks *locks);
 
-/** Refuse (in-use) if another session than this one has locked the datastore. */
+/** Refuse with in-use if a session other than `session` has locked the datastore. */
 enum outcome locks_check(struct datastore_locks *locks, enum datastore datastore, uint32_t session,
                          struct error *err);
 
 /**
- * Begin a change of the candidate or of startup; neither another change nor a lock comes before
- * locks_end_change(). Refuses at once (in-use) if another session has locked the datastore.
+ * Begin a change of the candidate or of startup. Other changes and attempts to lock wait until
+ * locks_end_change(). If another session has locked the datastore, refuse immediately with in-use.
  */
 enum outcome locks_begin_change(struct datastore_locks *locks, enum datastore datastore,
                                 uint32_t session, struct error *err);
@@ -28,25 +28,25 @@ enum outcome locks_begin_change(struct datastore_locks *locks, enum datastore da
 /** End a change for which locks_begin_change() returned DONE, on the same thread. */
 void locks_end_change(struct datastore_locks *locks, enum datastore datastore);
 
-/** Refuse (lock-denied) if the datastore is locked, by whomever. */
+/** Refuse with lock-denied if any session has locked the datastore. */
 enum outcome locks_check_free(struct datastore_locks *locks, enum datastore datastore,
                               struct error *err);
 
 /**
- * Lock for a session, when a change that goes on has ended; refuse at once (lock-denied) if it is
- * locked, also by this session.
+ * Lock a datastore for a session, after waiting for any change in progress. If it is locked
+ * already, even by this session, refuse immediately with lock-denied.
  */
 enum outcome locks_take(struct datastore_locks *locks, enum datastore datastore, uint32_t session,
                         struct error *err);
 
-/** Unlock; refuse if the session does not hold the lock. */
+/** Unlock a datastore. Refuse if the session does not hold the lock. */
 enum outcome locks_release(struct datastore_locks *locks, enum datastore datastore,
                            uint32_t session, struct error *err);
 
 /**
- * Who has locked a datastore.
- * @param[out] since When, in nanoseconds since 1970 UTC.
- * @return Whether it is locked.
+ * Get the session that has locked a datastore.
+ * @param[out] since When it took the lock, in nanoseconds since 1970 UTC.
+ * @return Whether the datastore is locked.
  */
 bool locks_holder(struct datastore_locks *locks, enum datastore datastore, uint32_t *session,
                   int64_t *since);
@@ -54,10 +54,14 @@ bool locks_holder(struct datastore_locks *locks, enum datastore datastore, uint3
 /** Whether a session holds the lock. */
 bool locks_held_by(struct datastore_locks *locks, enum datastore datastore, uint32_t session);
 
-/** Be told when running is unlocked. @param released Any thread; may not use locks. Or NULL. */
+/**
+ * Set the callback that is called when running is unlocked.
+ * @param released May be called on any thread, and must not call the locks_* functions. May be
+ *     NULL.
+ */
 void locks_follow(struct datastore_locks *locks, void (*released)(void *arg), void *arg);
 
-/** Unlock if the session holds the lock. @return Whether it did. */
+/** Unlock a datastore if the session holds its lock. Return whether the session held it. */
 bool locks_drop(struct datastore_locks *locks, enum datastore datastore, uint32_t session);
 
 #endif

@@ -9,9 +9,9 @@
 
 struct member_check {
     char member[65];
-    struct snapshot *running, *effective; /* the last valid ones; one reference each */
-    bool has_rows;                        /* the member's rows are laid over the effective one */
-    struct entry_indexes indexes;         /* of the effective one */
+    struct snapshot *running, *effective; /* References to the last valid snapshots. */
+    bool has_rows;                /* `effective` already has the member-specific values applied. */
+    struct entry_indexes indexes; /* The indexes of `effective`. */
 };
 
 void member_check_free(struct member_check *check)
@@ -38,7 +38,10 @@ static struct member_check *check_new(const struct effective_view *view,
     return check;
 }
 
-/* The check stays as it is if the new running is refused. */
+/*
+ * Bring the cache up to a new running configuration, and validate it. The cache stays unchanged if
+ * that is refused.
+ */
 static enum outcome follow(struct member_check *check, const struct effective_view *view,
                            const struct snapshot *running, struct error *err)
 {
@@ -65,7 +68,10 @@ static enum outcome follow(struct member_check *check, const struct effective_vi
     return outcome;
 }
 
-/* An earlier version may have stored a fault, which must not stop the commits of other entries. */
+/*
+ * Return whether the same fault existed before the change. An earlier version of the agent may have
+ * stored it, and it must not block commits of other entries.
+ */
 static bool is_old_fault(struct member_check *check, const struct effective_view *view,
                          const struct snapshot *before, const struct error *fault)
 {
@@ -76,7 +82,7 @@ static bool is_old_fault(struct member_check *check, const struct effective_view
     return same;
 }
 
-/* A fault of running itself is no single member's. */
+/* Check the constraints on running itself, so that a fault there is not blamed on one member. */
 static enum outcome check_running(const struct schema *schema, const struct change_set *changes,
                                   struct error *err)
 {

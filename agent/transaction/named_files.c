@@ -9,10 +9,12 @@
 #include "agent/program/node_file.h"
 #include "base/command_line.h"
 
-/* So many good values are remembered: thousands of real servers name the same few programs. */
+/* The number of checked values to cache. Thousands of real servers name the same few programs. */
 #define KNOWN_MAX 16
 
-/* Those of the agent's own parts. An engine lists its leaves in backends/NAME/named_files.c. */
+/*
+ * The leaves of the agent's own modules. An engine lists its leaves in backends/NAME/named_files.c.
+ */
 static const struct named_leaf mail_leaves[] = {
     {NULL, "program", NAMED_PROGRAM},
     {NULL, "ca-file", NAMED_OWN_FILE},
@@ -54,7 +56,10 @@ static enum named_kind find_kind(const struct named_files *const *lists,
     return NAMED_NOTHING;
 }
 
-/* Most nodes are no text that begins with a slash, and cost no comparison. */
+/*
+ * Return what a node names. The tables are searched only for strings that start with a slash, which
+ * most nodes are not.
+ */
 static enum named_kind kind_of(const struct lyd_node *node)
 {
     const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node->schema;
@@ -72,7 +77,10 @@ static bool is_enabled(const struct lyd_node *node)
     return !node;
 }
 
-/* Whether an entry, which may be NULL, uses the same leaf with the same value. */
+/*
+ * Return whether an entry has the leaf at `path` enabled, and with the same value as `leaf`. The
+ * entry may be NULL.
+ */
 static bool has_same(const struct entry *entry, const struct lyd_node *leaf, const char *path)
 {
     struct lyd_node *found;
@@ -80,7 +88,10 @@ static bool has_same(const struct entry *entry, const struct lyd_node *leaf, con
            !strcmp(lyd_get_value(found), lyd_get_value(leaf)) && is_enabled(found);
 }
 
-/* @return Why a file cannot be used, to follow its name; NULL: it can. */
+/*
+ * Return why a file cannot be used, as a phrase to follow its name in a message. Return NULL if it
+ * can be used.
+ */
 static const char *find_fault(enum named_kind kind, const char *file)
 {
     struct stat status;
@@ -99,7 +110,11 @@ static const char *find_fault(enum named_kind kind, const char *file)
                               : NULL;
 }
 
-/* @param[out] good Whether the file can be used; one that was named before need not. */
+/*
+ * Refuse a leaf that names an unusable file, unless the leaf is disabled or named that file before
+ * the change.
+ * @param[out] good Whether the file can be used.
+ */
 static enum outcome check_leaf(const struct change *change, const struct lyd_node *leaf,
                                enum named_kind kind, bool *good, struct error *err)
 {
@@ -108,7 +123,10 @@ static enum outcome check_leaf(const struct change *change, const struct lyd_nod
     if (split && !words)
         return fail_memory(err);
     const char *file = words ? words[0] : lyd_get_value(leaf);
-    /* A backslash is left to keepalived, which has rules of its own for it. */
+    /*
+     * Do not check a path with a backslash, because keepalived has its own rules for that
+     * character.
+     */
     const char *fault = split && strchr(file, '\\') ? NULL : find_fault(kind, file);
     char *path = fault ? lyd_path(leaf, LYD_PATH_STD, NULL, 0) : NULL;
     enum outcome outcome = DONE;
@@ -121,7 +139,7 @@ static enum outcome check_leaf(const struct change *change, const struct lyd_nod
     return outcome;
 }
 
-/* Leaves whose files have been found good. */
+/* A cache of the leaves whose files have passed the check. */
 struct known {
     const struct lyd_node *leaves[KNOWN_MAX];
     size_t count;

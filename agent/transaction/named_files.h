@@ -1,5 +1,5 @@
 /*
- * Programs and files of the node that the configuration names. Core thread.
+ * Checks the programs and files on this node that the configuration refers to. Core thread.
  */
 #ifndef NORIA_TRANSACTION_NAMED_FILES_H
 #define NORIA_TRANSACTION_NAMED_FILES_H
@@ -8,35 +8,41 @@
 
 struct agent;
 
-/** What a leaf names. Watched files are none of these, as they may come and go. */
+/**
+ * What the path in a leaf refers to. Watched files have no kind here, because they may come and go.
+ */
 enum named_kind {
     NAMED_NOTHING,
-    NAMED_PROGRAM,  /**< A path. */
-    NAMED_COMMAND,  /**< A path with arguments. */
-    NAMED_HOOK,     /**< A command that can raise hook-failed. */
-    NAMED_OWN_FILE, /**< A file that the agent's libraries open by its path, in the sandbox. */
+    NAMED_PROGRAM, /**< The path of a program. */
+    NAMED_COMMAND, /**< The path of a program, with arguments. */
+    NAMED_HOOK,    /**< A command whose failure raises the alarm hook-failed. */
+    /** A file that the agent's libraries open by its path, inside the agent's sandbox. */
+    NAMED_OWN_FILE,
 };
 
 /** A leaf that names a program or a file. */
 struct named_leaf {
-    const char *parent; /**< The name of the node above it; NULL: any. */
-    const char *name;   /**< NULL ends a list. */
+    const char *parent; /**< The name of the parent node. NULL matches any parent. */
+    const char *name;   /**< NULL terminates an array of leaves. */
     enum named_kind kind;
 };
 
-/** Such leaves of one YANG module. An engine defines them in backends/NAME/named_files.c. */
+/**
+ * The leaves of one YANG module that name programs or files. An engine defines them in
+ * backends/NAME/named_files.c.
+ */
 struct named_files {
     const char *module;
     const struct named_leaf *leaves;
 };
 
-/** Those of the engines of this build, ended by NULL (backends/registry.cmake). */
+/** The named_files of all engines in this build, NULL-terminated (backends/registry.cmake). */
 extern const struct named_files *const named_files_registry[];
 
 /**
- * Check those that a change newly names or enables: one that has gone since its commit holds no
- * other change up.
- * @return REFUSED if a program is missing or not executable, or the agent cannot read a file.
+ * Check the programs and files that a change newly names or enables. Others are ignored, so that a
+ * file which has disappeared since its commit does not block unrelated changes.
+ * @return REFUSED if a program is missing or not executable, or if the agent cannot read a file.
  */
 enum outcome named_files_check(const struct change_set *changes, struct error *err);
 

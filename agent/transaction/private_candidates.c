@@ -16,19 +16,20 @@ struct private_candidate {
     char *user;
     struct candidate *candidate;
     struct datastore_locks *locks;
-    /* The set's lock guards the rest. */
-    bool pinned;                  /* it counts for the limits */
-    struct candidate_edits tried; /* what it has committed on trial */
-    bool taken_back;              /* and that is to return to it */
-    bool unaware;                 /* its session has not asked for the rollback, nor been told */
+    /* The lock of struct private_candidates guards the following members. */
+    bool pinned;                  /* The candidate is in use, and counts towards the limits. */
+    struct candidate_edits tried; /* The edits of its unconfirmed commit. */
+    bool taken_back;              /* `tried` was rolled back, and must return to the candidate. */
+    bool unaware; /* The session has neither requested the rollback nor been told of it. */
     struct private_candidate *next;
 };
 
 struct private_candidates {
-    uv_mutex_t lock; /* guards the rest; taken before the locks of a candidate */
+    uv_mutex_t lock; /* Guards the remaining members. Lock it before any mutex of a candidate. */
     struct private_candidate *first;
     struct private_usage usage;
-    struct conflict_log log; /* of all changes of running, while a candidate is pinned */
+    /* Records all changes of running while any private candidate is pinned. */
+    struct conflict_log log;
 };
 
 struct private_candidates *private_candidates_new(void)
@@ -56,7 +57,10 @@ static struct private_candidates *lock_all(struct agent *agent)
     return all;
 }
 
-/* With the lock. @return The link to a session's private candidate; it holds NULL without one. */
+/*
+ * Return the list pointer that points to a session's private candidate, or to NULL if it has none.
+ * Call it with the lock held.
+ */
 static struct private_candidate **place_of(struct private_candidates *all, uint32_t session)
 {
     struct private_candidate **place = &all->first;
@@ -65,7 +69,10 @@ static struct private_candidate **place_of(struct private_candidates *all, uint3
     return place;
 }
 
-/* With the lock. */
+/*
+ * Set whether a private candidate counts as pinned, and update the total. Call it with the lock
+ * held.
+ */
 static void count_pinned(struct private_candidates *all, struct private_candidate *own, bool pinned)
 {
     all->usage.count = all->usage.count - own->pinned + pinned;
@@ -116,7 +123,10 @@ void private_candidate_close(struct agent *agent, uint32_t session)
     free_private(own);
 }
 
-/* A session's private candidate, with the edits of a trial that was taken back; or NULL. */
+/*
+ * Return a session's private candidate, or NULL. If its confirmed commit has been rolled back,
+ * first put those edits back into it.
+ */
 static struct private_candidate *find(struct agent *agent, uint32_t session)
 {
     struct candidate_edits tried = {0};
@@ -126,7 +136,7 @@ static struct private_candidate *find(struct agent *agent, uint32_t session)
         tried = own->tried;
         own->tried = (struct candidate_edits){0};
         own->taken_back = false;
-        count_pinned(all, own, true); /* no limit may lose edits */
+        count_pinned(all, own, true); /* Ignore the limits here, so that no edits are lost. */
     }
     uv_mutex_unlock(&all->lock);
     if (tried.edited)
@@ -173,7 +183,7 @@ static uint64_t limit_of(struct agent *agent, const char *leaf)
     return limit;
 }
 
-/* With the lock. */
+/* Check that the limits allow a user one more private candidate. Call it with the lock held. */
 static enum outcome check_room(struct agent *agent, struct private_candidates *all,
                                const char *user, struct error *err)
 {
@@ -226,7 +236,7 @@ void private_candidate_release(struct agent *agent, uint32_t session)
         candidate_unpin(own->candidate);
 }
 
-/* The length of the XML of all entries that edits have created or changed. */
+/* Compute the size of edits: the XML length of all entries that they create or change. */
 static enum outcome measure(const struct snapshot *base, const struct snapshot *edited,
                             uint64_t *size, struct error *err)
 {

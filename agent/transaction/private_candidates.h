@@ -1,9 +1,10 @@
 /*
- * Private candidates (draft-ietf-netconf-privcand): which session has one, and their limits.
+ * Private candidates (draft-ietf-netconf-privcand): which sessions have one, and the limits on
+ * them.
  *
- * A private candidate is a candidate (candidate.h) that is pinned from its first use until its
- * commit, and has a lock of its own. What takes a session runs on that session's thread, unless it
- * says otherwise.
+ * A private candidate is a candidate (candidate.h) that has its own lock, and is pinned to one
+ * revision of running from its first use until its commit. Call a function that takes a session on
+ * that session's thread, unless its comment says otherwise.
  */
 #ifndef NORIA_TRANSACTION_PRIVATE_CANDIDATES_H
 #define NORIA_TRANSACTION_PRIVATE_CANDIDATES_H
@@ -14,85 +15,107 @@
 struct private_candidates;
 struct transaction_request;
 
-/** Make the empty set, which the shared candidate owns. @return NULL for want of memory. */
+/**
+ * Create the empty set of private candidates, which the shared candidate owns. Return NULL if out
+ * of memory.
+ */
 struct private_candidates *private_candidates_new(void);
 
-/** Free it, when all sessions have ended; NULL is legal. */
+/** Free the set, after all sessions have ended. It may be NULL. */
 void private_candidates_free(struct private_candidates *all);
 
-/** Give a session a private candidate, until private_candidate_close(). @return false: no memory.
+/**
+ * Give a session a private candidate, until private_candidate_close(). Return false if out of
+ * memory.
  */
 bool private_candidate_open(struct agent *agent, uint32_t session, const char *user);
 
 /** Drop a session's private candidate with its edits, if it has one. */
 void private_candidate_close(struct agent *agent, uint32_t session);
 
-/** The candidate of a session: its private one, or else the shared one. Borrowed. */
+/**
+ * Return a session's private candidate if it has one, and otherwise the shared candidate. The
+ * result is borrowed.
+ */
 struct candidate *candidate_of(struct agent *agent, uint32_t session);
 
 /**
- * candidate_of() for a read or an edit, which pins a private candidate.
- * @return REFUSED (resource-denied) if there are too many.
+ * Get a session's candidate for a read or an edit. Unlike candidate_of(), this pins a private
+ * candidate.
+ * @return REFUSED with resource-denied if too many private candidates are in use.
  */
 enum outcome candidate_enter(struct agent *agent, uint32_t session, struct candidate **candidate,
                              struct error *err);
 
-/** The locks that hold for a session's use of a datastore. Borrowed. */
+/**
+ * Return the locks that apply to a session's use of a datastore: a private candidate has its own.
+ * The result is borrowed.
+ */
 struct datastore_locks *locks_of(struct agent *agent, enum datastore datastore, uint32_t session);
 
-/** Unpin a session's private candidate, if it has one. It has no edits; its next use begins anew.
+/**
+ * Unpin a session's private candidate, if it has one. The candidate has no edits at this point, and
+ * its next use pins it to the then current running.
  */
 void private_candidate_release(struct agent *agent, uint32_t session);
 
 /**
- * Whether a session's private candidate may become so large. One that shrinks always may.
- * @param begun As candidate_begin() has given it.
- * @return REFUSED (too-big).
+ * Check that an edit keeps a session's private candidate within its size limit. An edit that does
+ * not enlarge it always passes.
+ * @param begun The result of candidate_begin().
+ * @return REFUSED with too-big otherwise.
  */
 enum outcome private_candidate_check_size(struct agent *agent, const struct candidate_edits *begun,
                                           const struct snapshot *edited, struct error *err);
 
 /**
- * What a commit by a session would make of running. Any thread, also after the session's end.
- * @param[out] rollback Whether that is an old revision; may be NULL.
- * @return One reference; never NULL.
+ * Return what running would be if the session committed its candidate. Any thread, even after the
+ * session has ended.
+ * @param[out] rollback Whether the result is an old revision. May be NULL.
+ * @return A new reference, never NULL.
  */
 struct snapshot *candidate_preview(struct agent *agent, uint32_t session,
                                    enum rollback_kind *rollback);
 
-/** How private candidates are used. */
+/** Usage statistics of the private candidates. */
 struct private_usage {
-    uint32_t count; /**< Those that are pinned. */
-    /** Refusals since the agent's start, by limit. */
+    uint32_t count; /**< The number of pinned private candidates. */
+    /** How often each limit has caused a refusal since the agent started. */
     uint32_t too_many, too_many_of_user, too_big;
 };
 
-/** Any thread. */
+/** Return the usage statistics of the private candidates. Any thread. */
 struct private_usage private_candidates_usage(struct agent *agent);
 
 /* Conflicts. */
 
-/** Note who has changed running. Core thread. */
+/** Record who has changed running, so that conflict errors can name the author. Core thread. */
 void private_candidates_note(struct private_candidates *all, const struct change_set *changes);
 
-/** Refuse a commit or an update of a private candidate for a conflict. Any thread. */
+/**
+ * Fill `err` with the refusal of a private candidate's commit or update that has a conflict. Any
+ * thread.
+ */
 void private_candidates_refuse(struct private_candidates *all,
                                const struct merge_conflict *conflict, struct error *err);
 
-/* Confirmed commits: the edits of one that is taken back return to their private candidate. */
+/*
+ * Confirmed commits. If one is rolled back, its edits return to the private candidate that they
+ * came from.
+ */
 
-/** A session's commit is on trial now. Core thread. */
+/** Record that a session has made a confirmed commit, which is now unconfirmed. Core thread. */
 void private_candidates_on_trial(struct agent *agent, const struct transaction_request *request);
 
 /**
- * The trial is over. Core thread.
- * @param canceller The session that has asked for the rollback, or 0.
+ * Record that the pending confirmed commit has been confirmed or rolled back. Core thread.
+ * @param canceller The session that requested the rollback, or 0.
  */
 void private_candidates_trial_ended(struct agent *agent, bool taken_back, uint32_t canceller);
 
 /**
- * Refuse, once, a commit that its session may take for a confirmation, while it would make again
- * what was taken back without that session's asking.
+ * Refuse the first commit after a rollback that the session did not request. The session may mean
+ * that commit as a confirmation, but it would apply the rolled-back edits again.
  */
 enum outcome private_candidate_check_aware(struct agent *agent, uint32_t session,
                                            struct error *err);

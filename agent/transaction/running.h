@@ -1,6 +1,7 @@
 /*
- * How a worker changes running: make the new snapshot, submit it, wait, and begin anew if running
- * has moved on meanwhile. Any thread but the core's. For this folder alone.
+ * Changes running from a request's thread: build the new snapshot, submit it, wait, and retry if
+ * running has changed meanwhile. Any thread except the core thread. Only agent/transaction uses
+ * this header.
  */
 #ifndef NORIA_TRANSACTION_RUNNING_H
 #define NORIA_TRANSACTION_RUNNING_H
@@ -9,50 +10,55 @@
 #include "agent/transaction/confirmed.h"
 #include "agent/transaction/operations.h"
 
-/** How to make the snapshot that a datastore is to become, from what it is. */
+/** A callback that builds a datastore's new snapshot from its current one. */
 struct change_maker {
     enum outcome (*make)(const struct schema *schema, const struct snapshot *base, const void *arg,
                          struct snapshot **target, struct error *err);
     const void *arg;
-    const struct lyd_node *edit; /**< What it is made from, if it is made by an edit; else NULL. */
+    const struct lyd_node *edit; /**< The edit tree if the change is an edit, and otherwise NULL. */
 };
 
 /**
- * Make a target of a datastore that holds base, if the asker may (RFC 8341). What is not allowed is
- * said before what is not valid, so that nobody learns from errors what he cannot read.
- * @param[out] target With one reference if DONE.
+ * Build a datastore's new snapshot from `base`, and check the requester's access rights (RFC 8341).
+ * An access error is reported in preference to a validation error, so that errors do not reveal
+ * data that the user cannot read.
+ * @param[out] target A new reference, if DONE is returned.
  */
 enum outcome running_make_target(struct agent *agent, const struct change_maker *maker,
                                  const struct origin *origin, const struct snapshot *base,
                                  struct snapshot **target, struct error *err);
 
-/** A default operation as edit_snapshot() takes it. operations.c */
+/** Convert a default operation to the enum that edit_snapshot() takes. Defined in operations.c. */
 enum edit_operation edit_operation_by_default(enum default_operation operation);
 
-/** A maker of a given snapshot, its arg. */
+/** A change_maker callback that returns the snapshot passed as `arg`. */
 enum outcome make_given(const struct schema *schema, const struct snapshot *base, const void *arg,
                         struct snapshot **target, struct error *err);
 
-/** A maker of running as it is: for a commit of a candidate without edits of its user. */
+/**
+ * A change_maker callback that leaves running unchanged. It serves the commit of a candidate that
+ * has no edits.
+ */
 enum outcome make_same(const struct schema *schema, const struct snapshot *base, const void *arg,
                        struct snapshot **target, struct error *err);
 
 /**
- * Change running.
- * @param terms Of a commit; NULL for an edit of running.
- * @param nothing_new The commit is one of a candidate without edits.
+ * Change running, and wait for the outcome.
+ * @param terms The options of a commit, or NULL for a direct edit of running.
+ * @param nothing_new The commit is of a candidate that has no edits by the committing user.
  */
 enum outcome running_change(struct agent *agent, const struct change_maker *maker,
                             const struct origin *origin, const struct commit_terms *terms,
                             bool nothing_new, struct error *err);
 
 /**
- * Lock running, when nothing of anybody else's is on its way to it: what a session finds after that
- * stays. Refused at once if it is locked, or a confirmed commit of another's is pending.
+ * Lock running, after all other sessions' changes in progress have ended, so that running stays as
+ * the session then finds it. Refuse immediately if running is locked already, or if another
+ * session's confirmed commit is pending.
  */
 enum outcome running_lock(struct agent *agent, const struct origin *origin, struct error *err);
 
-/** Only say whether running could be changed so. */
+/** Check that a change of running would succeed, without making it. */
 enum outcome running_check(struct agent *agent, const struct change_maker *maker,
                            const struct origin *origin, struct error *err);
 

@@ -1,6 +1,6 @@
 /*
- * Setting a transaction up: what it changes of running and of the effective configuration, the
- * rules between entries, and each backend's part.
+ * Sets up a transaction: computes its changes of running and of the effective configuration, checks
+ * the constraints between entries, and gives each backend its part.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 
-/* The rules between entries that are kept as indexes. */
+/* The indexes that enforce the constraints between entries. */
 
 enum outcome indexes_change(struct entry_indexes *indexes, const struct schema *schema,
                             const struct change_set *changes, struct error *err)
@@ -54,7 +54,10 @@ void indexes_free(struct entry_indexes *indexes)
     references_free(&indexes->references);
 }
 
-/* The effective configuration has indexes of its own from its first difference on. */
+/*
+ * Apply a transaction to the indexes of running and of the effective configuration. The latter are
+ * built only when that configuration first differs from running.
+ */
 static enum outcome index_both(struct transaction *transaction, struct error *err)
 {
     struct transactions *queue = transaction->queue;
@@ -98,7 +101,10 @@ enum outcome transactions_begin(struct transactions *queue, bool grouped, const 
     enum outcome outcome = sharing_init(&queue->sharing, agent->schema, err);
     if (outcome != DONE)
         return outcome;
-    /* Rows were valid for the name that the node had; with another they must not stop the start. */
+    /*
+     * The member-specific values were validated for the node's previous name. If they are invalid
+     * under a new name, the agent must still start.
+     */
     if (effective_follow(&queue->view, &none, agent->configured, true, &agent->running, &cause) !=
         DONE) {
         log_error(AREA_DATASTORE, "the member values of %s are left out, as they are not valid: %s",
@@ -149,7 +155,10 @@ static enum outcome share_out(struct transaction *transaction, struct error *err
     return DONE;
 }
 
-/* The member may have written data since it was last with the others. */
+/*
+ * Refuse a catch-up or merge that would destroy data, because this member may have written to them
+ * while it was cut off from the group.
+ */
 static enum outcome refuse_late_loss(const struct transaction *transaction, struct error *err)
 {
     for (size_t i = 0; i < transaction->effects.count; i++) {

@@ -7,7 +7,10 @@
 #define TICK_MS 1000
 #define TICKS_PER_PROBE 3
 
-/* For a read-only mount of a writable file system: the unit keeps its copy of that mount. */
+/*
+ * Advice for when the mount is read-only but the file system is writable. The systemd unit keeps
+ * its own copy of that mount, which a remount does not change.
+ */
 #define RESTART_ADVICE " If this alarm outlasts a remount, run 'systemctl restart noriad'."
 
 void storage_watch_judge(struct transactions *queue)
@@ -50,7 +53,7 @@ void storage_watch_start(struct transactions *queue)
     uv_timer_init(&queue->agent->loop, &queue->watch.timer);
     queue->watch.timer.data = queue;
     uv_timer_start(&queue->watch.timer, on_tick, TICK_MS, TICK_MS);
-    queue->watch.error = -1; /* an alarm may be left from an earlier run */
+    queue->watch.error = -1; /* Force an update, because an alarm may remain from an earlier run. */
     storage_watch_judge(queue);
 }
 

@@ -1,5 +1,5 @@
 /*
- * The watch on the state folder. It has the folder probed, raises and clears the alarm
+ * Watches the state folder. It probes the folder periodically, raises and clears the alarm
  * storage-failed, and lets the journal write what it has deferred. Core thread.
  */
 #ifndef NORIA_TRANSACTION_STORAGE_WATCH_H
@@ -7,13 +7,16 @@
 
 struct transactions;
 
-/** Begin, after the conditions. */
+/** Start watching the state folder. Call it after the conditions have been started. */
 void storage_watch_start(struct transactions *queue);
 
-/** Bring the alarm up to date now. */
+/** Update the alarm storage-failed immediately. */
 void storage_watch_judge(struct transactions *queue);
 
-/** End; the loop must run out afterwards. NULL is legal, and so is a watch that has not begun. */
+/**
+ * Stop watching the state folder. The event loop must run to its end afterwards. `queue` may be
+ * NULL, and the watch need not have been started.
+ */
 void storage_watch_stop(struct transactions *queue);
 
 #endif

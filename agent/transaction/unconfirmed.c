@@ -12,7 +12,7 @@ void unconfirmed_init(struct unconfirmed *unconfirmed)
     uv_mutex_init(&unconfirmed->lock);
 }
 
-/* With the lock held. */
+/* Clear the pending commit. Call it with the lock held. */
 static void forget(struct unconfirmed *unconfirmed)
 {
     free(unconfirmed->user);
@@ -52,7 +52,10 @@ enum outcome unconfirmed_add(struct unconfirmed *unconfirmed, struct lyd_node *a
 {
     enum outcome outcome = DONE;
     uv_mutex_lock(&unconfirmed->lock);
-    /* The clock may have been set since: only the rest of the time is sure. */
+    /*
+     * Compute the expiry from the remaining time, because the system clock may have been set since
+     * the commit.
+     */
     int64_t expires = clock_in((int64_t)(unconfirmed->end - uv_hrtime()));
     if (unconfirmed->pending)
         outcome = state_add_time(agent, "unconfirmed-commit/expires", expires, err);

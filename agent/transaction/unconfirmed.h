@@ -1,7 +1,7 @@
 /*
- * The commit that waits to be confirmed, as state: /noria-agent:agent/unconfirmed-commit.
+ * Provides the pending confirmed commit as state data, in /noria-agent:agent/unconfirmed-commit.
  *
- * confirmed.c writes it on the core thread; any thread reads.
+ * confirmed.c updates it on the core thread. Any thread may read it.
  */
 #ifndef NORIA_TRANSACTION_UNCONFIRMED_H
 #define NORIA_TRANSACTION_UNCONFIRMED_H
@@ -12,33 +12,35 @@
 
 #include "base/outcome.h"
 
-/** A plain value of its owner, begun by unconfirmed_init(). */
+/** What the state data show of the unconfirmed commit. Initialise it with unconfirmed_init(). */
 struct unconfirmed {
-    uv_mutex_t lock; /**< Guards what follows. */
+    uv_mutex_t lock; /**< Guards the following members. */
     bool pending;
     char *user, *host;
-    uint32_t session; /**< That alone can confirm it; 0: any session with the token. */
-    uint64_t end;     /**< When it is taken back, by uv_hrtime(). */
+    /** The only session that can confirm it, or 0 if any session with the token can. */
+    uint32_t session;
+    uint64_t end; /**< The time of the rollback, on the clock of uv_hrtime(). */
 };
 
-/** Begin without one. */
+/** Initialise the struct, with no commit pending. */
 void unconfirmed_init(struct unconfirmed *unconfirmed);
 
-/** Free what it owns. */
+/** Free what the struct owns. */
 void unconfirmed_clear(struct unconfirmed *unconfirmed);
 
 /**
- * Show a commit. What there is no memory for is left out.
- * @param host May be NULL, for a client on this node.
- * @param session 0 if a token confirms it.
+ * Show an unconfirmed commit in the state data. A string that cannot be copied because memory has
+ * run out is omitted.
+ * @param host NULL for a client on this node.
+ * @param session 0 if a token confirms the commit.
  */
 void unconfirmed_show(struct unconfirmed *unconfirmed, const char *user, const char *host,
                       uint32_t session, uint32_t seconds);
 
-/** It was confirmed or taken back. */
+/** Remove the commit from the state data, because it was confirmed or rolled back. */
 void unconfirmed_hide(struct unconfirmed *unconfirmed);
 
-/** Add it to the node of /noria-agent:agent, if there is one. */
+/** Add the unconfirmed commit, if there is one, to the node /noria-agent:agent. */
 enum outcome unconfirmed_add(struct unconfirmed *unconfirmed, struct lyd_node *agent,
                              struct error *err);
 

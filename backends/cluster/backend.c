@@ -1,5 +1,5 @@
 /*
- * The cluster backend.
+ * The cluster backend: its start and stop, and the handling of each new cluster state.
  */
 #include "backends/cluster/backend.h"
 
@@ -25,7 +25,10 @@ struct cluster_state *cluster_take_state(struct cluster *cluster)
     return state;
 }
 
-/* An engine that is silent is down; one that is not there is none. */
+/*
+ * Report the backend's status. It is down if a cluster engine does not respond, but not if there is
+ * no engine at all.
+ */
 static void report(struct cluster *cluster, const struct cluster_state *state)
 {
     if (state && state->reason)
@@ -34,7 +37,7 @@ static void report(struct cluster *cluster, const struct cluster_state *state)
         backend_report_up(cluster->backend);
 }
 
-/* A resource keeps its number for as long as it is there. */
+/* Number the resources of a new state. A resource keeps its number for as long as it exists. */
 static void give_numbers(struct cluster *cluster, struct cluster_state *state)
 {
     for (size_t i = 0; i < state->resource_count; i++) {
@@ -44,7 +47,7 @@ static void give_numbers(struct cluster *cluster, struct cluster_state *state)
     }
 }
 
-/* When a node was last fenced with success, or NULL. */
+/* Return the time at which a node was last fenced successfully, or NULL if it never was. */
 static const char *fenced_at(const struct cluster_state *state, const char *node)
 {
     for (size_t i = 0; state && i < state->fencing_count; i++) {
@@ -57,9 +60,9 @@ static const char *fenced_at(const struct cluster_state *state, const char *node
 }
 
 /*
- * pacemaker takes a node that was fenced for one that was stopped. So a node was fenced that was
- * unclean before it was offline, or has a new act of fencing; where the agent has not seen it
- * leave, any will do.
+ * Mark the offline nodes that were fenced, since pacemaker shows them like nodes that were stopped.
+ * A node counts as fenced if it was unclean before it went offline, or if it has a new fencing
+ * record. If the agent has not seen the node leave, any fencing record counts.
  */
 static void note_fenced(const struct cluster_state *before, struct cluster_state *state)
 {
@@ -161,7 +164,7 @@ static void cluster_stop(struct backend *backend)
 {
     struct cluster *cluster = backend->data;
     cluster->ending = true;
-    cluster->closing += 4; /* the timers */
+    cluster->closing += 4; /* the four timers below */
     readiness_unfollow(backend->agent, &cluster->maintenance.follower);
     cluster_founding_close(cluster);
     cluster_restoring_close(cluster);
@@ -204,7 +207,7 @@ const struct backend_ops cluster_backend = {
     .tables = cluster_tables,
     .notifications = cluster_notifications,
     .foreign_notifications = cluster_foreign_notifications,
-    .reports_restored = true, /* a start does not bring the configuration about */
+    .reports_restored = true, /* A restart does not apply the configuration to the cluster. */
     .start = cluster_start,
     .prepare = cluster_prepare,
     .apply = cluster_apply,

@@ -1,12 +1,12 @@
 /*
- * The cluster backend: the cluster that this node is a member of.
+ * The cluster backend, which manages the cluster that this node is a member of.
  */
 #ifndef NORIA_CLUSTER_BACKEND_H
 #define NORIA_CLUSTER_BACKEND_H
 
 #include "agent/core/backend.h"
 
-/** Claims /noria-cluster:cluster. */
+/** The cluster backend's operations. It claims /noria-cluster:cluster. */
 extern const struct backend_ops cluster_backend;
 
 #endif

@@ -1,8 +1,9 @@
 /*
- * Changes of configuration: what the cluster is to hold.
+ * Applies configuration changes to the cluster.
  *
- * Only what a commit changes is changed in the cluster: all its nodes share one configuration, and
- * what is stored on this node may be older than what another one's agent was told since.
+ * Only what a commit changes is written to the cluster. All nodes of a cluster share one
+ * configuration, and this node's stored copy may be older than what was committed through another
+ * node's agent since.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +12,10 @@
 #include "backends/cluster/founding.h"
 #include "backends/cluster/shared_storage.h"
 
-/* Nothing is started by a change of resources that was left to other members of the group. */
+/*
+ * Return whether a step may start the resource manager. It cannot if it changes only resources, and
+ * leaves them to other members of the group.
+ */
 static bool may_start_manager(const struct backend_step *step)
 {
     const struct cluster_changes *plan = step->plan;
@@ -19,7 +23,10 @@ static bool may_start_manager(const struct backend_step *step)
            cluster_engine_of(step->backend->data, plan->set.after)->engine->by_files;
 }
 
-/* A change that the cluster has rejected does not take effect here, either. */
+/*
+ * Finish an apply or revert step. If the cluster has rejected the change, it does not take effect
+ * in this backend either.
+ */
 static void end_change(struct backend_step *step, enum outcome outcome, bool back)
 {
     struct cluster *cluster = step->backend->data;
@@ -105,7 +112,10 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
              !cluster_has_nodes(cluster, step->changes->after))
         step->notes = strdup("Noria does not stop a cluster that the commit has started, and "
                              "leaves its files.\n");
-    /* After a crash, only the member that has patched the shared configuration takes that back. */
+    /*
+     * After a crash, only the member that has patched the cluster's shared configuration rolls that
+     * patch back.
+     */
     const bool follows =
         changes->peers.before && !seat->engine->by_files && cluster_is_for_manager(&changes->set);
     if (!step->ends_unconfirmed && !follows)

@@ -1,7 +1,7 @@
 /*
- * Drift: what the cluster holds is compared with the configuration whenever one of them has
- * changed. Nothing is brought about: all nodes share one cluster, and what is stored on this one
- * may be older than what another one's agent was told since.
+ * Drift detection compares the cluster with the configuration whenever either has changed.
+ * Differences are only reported, not corrected. All nodes share one cluster configuration, and this
+ * node's stored copy may be older than what was committed through another node's agent since.
  */
 #include "agent/core/agent.h"
 #include "agent/event/conditions.h"
@@ -13,7 +13,7 @@
 /* Changes of files cause no event, so the files are checked at this interval. */
 #define AGAIN_MS 30000
 
-/* Changes within this time are looked at together. */
+/* Changes within this time are batched into one comparison. */
 #define GATHER_MS 1000
 
 static void compare(struct cluster *cluster);
@@ -85,7 +85,10 @@ void cluster_drift_open(struct cluster *cluster)
     cluster->drift.due.data = cluster;
 }
 
-/* Until there is a coordinator, a node that starts may have an old copy of the configuration. */
+/*
+ * Schedule a comparison for a new cluster state. Wait until the cluster has a coordinator, because
+ * before that a starting node may have an old copy of the configuration.
+ */
 void cluster_drift_follow(struct cluster *cluster, const struct cluster_state *state)
 {
     struct cluster_drift *drift = &cluster->drift;
@@ -100,7 +103,7 @@ void cluster_drift_follow(struct cluster *cluster, const struct cluster_state *s
                 (state->coordinator || cluster->engine->by_files);
     bool was_ready = drift->ready;
     drift->ready = runs || state->manager == CLUSTER_SERVICE_STOPPED;
-    if (!runs && drift->differs) /* a restart of the manager does not clear the alarm */
+    if (!runs && drift->differs) /* A restart of the resource manager must not clear the alarm. */
         return;
     drift->again = true;
     if (was_ready)
@@ -115,7 +118,7 @@ void cluster_drift_hold(struct cluster *cluster)
     cluster->drift.outdated = true;
 }
 
-/* The time begins anew: a row of commits is not slowed down by looks between them. */
+/* Restart the timer, so that a series of commits is not slowed down by comparisons between them. */
 void cluster_drift_resume(struct cluster *cluster)
 {
     cluster->drift.commits--;

@@ -13,7 +13,10 @@
 #include "base/file.h"
 #include "base/state_folder.h"
 
-/* pacemaker waits 20 s for a coordinator before it elects one. */
+/*
+ * How long to wait for all nodes to come online. pacemaker alone waits 20 s for a coordinator
+ * before it elects one.
+ */
 #define ONLINE_MS 90000
 
 #define NOTE_FILE "cluster-first-commit"
@@ -21,11 +24,14 @@
 struct founding {
     struct backend_step *step;
     struct cluster_waiter waiter;
-    struct error failure; /* while the nodes are taken back */
+    struct error failure; /* The original error, kept while the nodes are reverted. */
     void (*done)(void *step, enum outcome outcome, struct error *err);
 };
 
-/* An agent that has died in such a commit has left its node running. */
+/*
+ * Return whether an earlier founding commit was left half done, because an agent died in it and
+ * left its node running.
+ */
 static bool is_half_built(const struct cluster *cluster, const struct cluster_changes *plan)
 {
     return plan->peers.grouped && cluster_manager_runs(cluster) &&
@@ -39,7 +45,10 @@ enum outcome cluster_founding_plan(struct backend_step *step)
     struct cluster_changes *plan = step->plan;
     const struct entry_list nodes =
         lookup_list(agent->schema, plan->set.after, CLUSTER_TOP "/node");
-    /* A member that becomes a node of the group's cluster finds nodes in agent->configured. */
+    /*
+     * This is not a founding if agent->configured has nodes already, as when this member joins the
+     * group's existing cluster.
+     */
     if (!nodes.count || cluster_has_nodes(cluster, agent->configured) || step->ends_unconfirmed ||
         !cluster_is_for_manager(&plan->set) ||
         cluster_engine_of(cluster, plan->set.after)->engine->by_files)
@@ -139,7 +148,11 @@ static bool is_given_up(const struct founding *founding)
     return agent->ending || replica_has_given_up(agent);
 }
 
-/* pacemaker ends only after its first election, and may miss an order that comes at its start. */
+/*
+ * Return whether to stop waiting for the nodes. If the commit was given up, still wait for a
+ * coordinator: pacemaker exits only after its first election, and may miss a stop request during
+ * its start.
+ */
 static bool ends_waiting(void *arg)
 {
     const struct founding *founding = arg;

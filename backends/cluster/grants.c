@@ -1,5 +1,5 @@
 /*
- * What clusters may do as root.
+ * The programs that the cluster backend may run as root, and the files that it may write as root.
  */
 #include "privilege/grants.h"
 

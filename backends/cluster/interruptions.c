@@ -41,7 +41,10 @@ struct survey {
 
 /* Replicated volumes. */
 
-/* Whether an instance that a volume begins to follow may have another master than its primary. */
+/*
+ * Return whether a volume may have to move because it starts to follow a VRRP instance whose master
+ * may not be the volume's primary.
+ */
 static bool may_move(const struct agent *agent, const struct lyd_node *before,
                      const struct lyd_node *after, bool primary_here)
 {
@@ -104,7 +107,9 @@ static enum outcome add_volume(const struct survey *survey, const struct change 
 
 /* Logical volumes. */
 
-/* Mounts that cannot be read may have the volume. */
+/*
+ * Return whether a logical volume is mounted. If the mount table cannot be read, assume that it is.
+ */
 static bool is_mounted(const char *group, const char *volume)
 {
     char path[PATH_MAX], *rest = NULL;
@@ -123,14 +128,21 @@ static bool is_mounted(const char *group, const char *volume)
     return found;
 }
 
-/* @param node NULL: one that the volume does not name. */
+/*
+ * Return a logical volume's activation on a node. NULL stands for any node that the volume does not
+ * list.
+ */
 static const char *activation_of(const struct lyd_node *volume, const char *node)
 {
     const struct lyd_node *own = node ? lookup_child(volume, "node", node) : NULL;
     return leaf_value_or(own ? own : volume, "activation", "none");
 }
 
-/* As plan.c of the storage backend decides it. @param after NULL: the volume is removed. */
+/*
+ * Return whether a change unmounts a logical volume on a node, by the rules of the storage
+ * backend's plan.c.
+ * @param after NULL if the volume is removed.
+ */
 static bool unmounts(const struct lyd_node *before, const struct lyd_node *after, const char *node)
 {
     const struct lyd_node *former = child_node(before, "file-system"),
@@ -143,7 +155,10 @@ static bool unmounts(const struct lyd_node *before, const struct lyd_node *after
                       !leaf_is(wanted, "type", leaf_value(former, "type"))));
 }
 
-/* The mounts of other members are not known, so their configuration counts. */
+/*
+ * Return whether a change unmounts a logical volume on any node. Other members' mounts are unknown,
+ * so the configuration decides.
+ */
 static bool unmounts_on_any_node(const struct lyd_node *before, const struct lyd_node *after)
 {
     const struct lyd_node *const sides[] = {before, after};

@@ -8,7 +8,7 @@
 #include "agent/core/backend.h"
 #include "agent/group/group.h"
 
-/** The leaf-list of the preview's reply. */
+/** The name of the leaf-list in the preview's reply that lists what is taken down. */
 #define CLUSTER_TAKEN_DOWN "taken-down"
 
 /** Resources whose volumes lose a mount or a service. Zero-initialise it, and free() its list. */

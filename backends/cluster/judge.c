@@ -8,17 +8,20 @@
 #include "backends/cluster/judge_resources.h"
 #include "backends/cluster/model/paths.h"
 
-/* Seconds for a node to join. pacemaker waits 20 s for a coordinator before it elects one. */
+/*
+ * The seconds that a node may take to join. pacemaker waits 20 s for an existing coordinator before
+ * it elects one.
+ */
 #define JOINING_S 45
 
-/* Seconds for the other nodes of a new cluster to start. */
+/* The seconds that the other nodes of a new cluster may take to start. */
 #define FOUNDING_S 180
 
 #define TOPIC_DRIFT 1
 
 #define NODE(NAME) cluster_status_path("node", NAME).text
 
-/* The columns of the table that go together. */
+/* Shorthands for fields that are set together in the table of condition kinds below. */
 #define ALARM(SEVERITY) .severity = (SEVERITY), .alarm = true
 #define PENDING(SECONDS) .delay = (SECONDS), .wait = WAIT_PENDING
 #define UNKNOWN .nature = CONDITION_UNKNOWN
@@ -136,20 +139,23 @@ static const struct lyd_node *settings_of(const struct cluster_facts *facts)
     return lookup_container(facts->schema, facts->configuration, CLUSTER_TOP);
 }
 
-/* The configured quorum device, or NULL. */
+/* Return the configured quorum device, or NULL if there is none. */
 static const struct lyd_node *device_of(const struct cluster_facts *facts)
 {
     return child_node(child_node(settings_of(facts), "quorum"), "device");
 }
 
-/* Keep the earlier conditions of the kinds from one on, as the state tells nothing of them. */
+/*
+ * Keep the previous conditions of the kinds from first up to, but not including, KIND_DRIFT. The
+ * current cluster state says nothing about those kinds.
+ */
 static void hold_from(enum cluster_kind first, struct judgement *judgement)
 {
     for (int kind = (int)first; kind < KIND_DRIFT; kind++)
         judgement_hold(judgement, kind, CLUSTER_TOP);
 }
 
-/* Nodes. */
+/* Judging the nodes. */
 
 static void add_inactive(const struct cluster_facts *facts, const char *name, const char *how,
                          struct judgement *judgement)
@@ -159,7 +165,10 @@ static void add_inactive(const struct cluster_facts *facts, const char *name, co
         ->delay = cluster_inactive_delay(facts);
 }
 
-/* pacemaker does not tell a node that was stopped from one that has never started. */
+/*
+ * Judge a node that is offline. pacemaker does not distinguish a node that was stopped from a node
+ * that has never started.
+ */
 static void judge_offline(const struct cluster_facts *facts, const struct cluster_node *node,
                           struct judgement *judgement)
 {
@@ -203,10 +212,16 @@ static void judge_node(const struct cluster_facts *facts, const struct cluster_n
     }
 }
 
-/* Heartbeat calls a node active at its first beat, which may have come by one link only. */
+/*
+ * The seconds that a link to an online node may be down before the alarm. Heartbeat calls a node
+ * active at its first heartbeat, which may have arrived on one link only.
+ */
 #define LINK_S 3
 
-/* One condition names all links to a node that are down. Those of a new member come up in turn. */
+/*
+ * Add one condition that names all failed links to a node. A node that is not online gets a longer
+ * delay, because the links of a new member come up one after the other.
+ */
 static void judge_links(const struct cluster_node *node, struct judgement *judgement)
 {
     char numbers[64] = "";
@@ -224,7 +239,10 @@ static void judge_links(const struct cluster_node *node, struct judgement *judge
             ->delay = node->state == CLUSTER_NODE_ONLINE ? LINK_S : PASSING_S;
 }
 
-/* Heartbeat writes names in lower case. */
+/*
+ * Return whether the cluster has a node of this name. Case is ignored, because Heartbeat writes
+ * names in lower case.
+ */
 static bool has_node(const struct cluster_state *state, const char *name)
 {
     for (size_t i = 0; i < state->node_count; i++)
@@ -257,7 +275,10 @@ static void judge_nodes(const struct cluster_facts *facts, struct judgement *jud
     }
 }
 
-/* The last act of fencing of a node counts: one that failed and then succeeded is done. */
+/*
+ * Report each node whose latest fencing attempt has failed. A failure that was followed by a
+ * success is ignored.
+ */
 static void judge_fencings(const struct cluster_state *state, struct judgement *judgement)
 {
     for (size_t i = 0; i < state->fencing_count; i++) {
@@ -272,9 +293,12 @@ static void judge_fencings(const struct cluster_state *state, struct judgement *
     }
 }
 
-/* The whole cluster. */
+/* Judging the cluster as a whole. */
 
-/* Only wait_for_all, which two_node turns on, withholds the quorum from enough votes. */
+/*
+ * Report that there is no quorum. If there are enough votes, the cause can only be corosync's
+ * option wait_for_all, which two_node turns on.
+ */
 static void judge_lost_quorum(const struct cluster_facts *facts, struct judgement *judgement)
 {
     const struct cluster_state *state = facts->state;
@@ -342,7 +366,10 @@ static void judge_running_manager(const struct cluster_facts *facts, struct judg
     cluster_judge_resources(facts, judgement);
 }
 
-/* Alarms stay as they are until the engine answers again. One without a reason is being asked. */
+/*
+ * Report that the engine does not reply, and keep the alarms as they are until it replies again. If
+ * state->reason is NULL, the query is still pending.
+ */
 static void judge_silence(const struct cluster_state *state, enum cluster_kind first_held,
                           struct judgement *judgement)
 {
@@ -396,7 +423,7 @@ void cluster_judge(const struct cluster_facts *facts, struct judgement *judgemen
                       "'systemctl start %s'.",
                       engine);
     if (!state || !state->engine) {
-        if (!configured && device_of(facts)) /* without nodes, it has no effect */
+        if (!configured && device_of(facts)) /* A quorum device has no effect without nodes. */
             judgement_saw(judgement, device_of(facts));
     } else if (state->membership == CLUSTER_SERVICE_RUNNING) {
         judge_membership(facts, judgement);

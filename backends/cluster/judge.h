@@ -1,8 +1,8 @@
 /*
- * The judge of a cluster: from the configuration and an engine's state to conditions.
+ * Derives a cluster's conditions, such as faults, from the configuration and an engine's state.
  *
- * Pure functions; any thread. Conditions of nodes and resources have their path below
- * /cluster/status, also if the cluster lacks the configured object.
+ * The functions are pure. Any thread. The path of a condition about a node or a resource is below
+ * /cluster/status, even if the cluster lacks the configured object.
  */
 #ifndef NORIA_CLUSTER_JUDGE_H
 #define NORIA_CLUSTER_JUDGE_H
@@ -12,7 +12,7 @@
 #include "backends/cluster/model/gaps.h"
 #include "backends/cluster/model/state.h"
 
-/** The rows of cluster_conditions. */
+/** The kinds of condition, as indexes into cluster_conditions. */
 enum cluster_kind {
     KIND_NOT_WATCHED,
     KIND_UNFINISHED,
@@ -23,7 +23,7 @@ enum cluster_kind {
     KIND_FILES_DIFFER,
     KIND_QUORUM_LOST,
     KIND_DEVICE_DOWN,
-    /* From here to KIND_DRIFT, the kinds need an answer of the resource manager. */
+    /* The kinds from here to KIND_DRIFT can be judged only if the resource manager responds. */
     KIND_MANAGER_DOWN,
     KIND_MANAGER_STUCK,
     KIND_NODES_DIFFER,
@@ -37,7 +37,7 @@ enum cluster_kind {
     KIND_MAINTENANCE,
     KIND_LINK_DOWN,
     KIND_FENCING_FAILED,
-    /* From here to KIND_DRIFT, they also need a coordinator. */
+    /* The kinds from here to KIND_DRIFT also need the cluster to have a coordinator. */
     KIND_FENCING_UNAVAILABLE,
     KIND_RESOURCE_MISSING,
     KIND_RESOURCE_BLOCKED,
@@ -54,7 +54,7 @@ enum cluster_kind {
     KIND_STOP_ORDERED,
     KIND_DEMOTION_ORDERED,
     KIND_UNMANAGED_ORDERED,
-    /* The topic of drift.c. */
+    /* The remaining kinds come from the drift detection in drift.c. */
     KIND_DRIFT,
     KIND_NOT_COMPARED,
     KIND_WRONG_PARAMETER,
@@ -65,38 +65,48 @@ enum cluster_kind {
 /** All kinds of conditions of a cluster. */
 extern const struct condition_table cluster_conditions;
 
-/** The lists whose entries cluster_judge() covers: backend_ops.objects. */
+/** The lists whose entries cluster_judge() covers. This is the value of backend_ops.objects. */
 extern const char *const cluster_objects[];
 
-/** What the judge is given. All pointers are borrowed. */
+/** The input of cluster_judge(). All pointers are borrowed. */
 struct cluster_facts {
     const struct schema *schema;
     const struct snapshot *configuration;
-    const struct cluster_state *state; /**< NULL: the cluster is not watched. */
-    const char *rival;                 /**< Another engine that runs here, too; or NULL. */
-    const char *exposed_key;           /**< The key's file, if others can read it; or NULL. */
-    const char *standby;               /**< A node whose standby the engine does not report. */
-    bool elects;                       /**< The engine needs a coordinator. */
-    bool had_quorum;                   /**< The node has had quorum since the engine's start. */
-    bool is_new;                       /**< The agent has just started a new cluster. */
-    bool unfinished;                   /**< An agent has ended during the first commit. */
-    bool committing;                   /**< The cluster may be ahead of the configuration. */
+    const struct cluster_state *state; /**< NULL if the cluster is not watched. */
+    const char *rival;                 /**< A second engine that also runs on this node, or NULL. */
+    /** The path of the key file if other users can read it, and otherwise NULL. */
+    const char *exposed_key;
+    const char *standby; /**< A node whose standby the engine does not report. */
+    bool elects;         /**< The engine needs a coordinator. */
+    bool had_quorum;     /**< The node has had quorum since the engine's start. */
+    bool is_new;         /**< The agent has just started a new cluster. */
+    bool unfinished;     /**< An agent has ended during the first commit. */
+    bool committing;     /**< The cluster may be ahead of the configuration. */
 };
 
-/** Whether a configuration has nodes or resources, so that a cluster has to run. */
+/**
+ * Return whether a configuration has nodes or resources, in which case a cluster must be running.
+ */
 bool cluster_is_configured(const struct schema *schema, const struct snapshot *configuration);
 
-/** Judge the whole cluster. @param judgement Has the table cluster_conditions. */
+/**
+ * Add the conditions of the whole cluster to a judgement.
+ * @param judgement Its table must be cluster_conditions.
+ */
 void cluster_judge(const struct cluster_facts *facts, struct judgement *judgement);
 
 /**
- * Judge a comparison of the cluster with the configuration. Sets the judgement's topic.
- * @param differences Their names; "": there are none.
- * @param failure Why there was no comparison, or NULL.
+ * Add the conditions for a comparison of the cluster with the configuration, and set the
+ * judgement's topic.
+ * @param differences The names of what differs, or "" if nothing does.
+ * @param failure Why the comparison failed, or NULL.
  */
 void cluster_judge_drift(const char *differences, const char *failure, struct judgement *judgement);
 
-/** Add what resources lack to the judgement of a comparison. */
+/**
+ * Add conditions for the gaps in the resources' settings, such as a missing monitor, to the
+ * judgement of a comparison.
+ */
 void cluster_judge_gaps(const struct cluster_gaps *gaps, struct judgement *judgement);
 
 #endif

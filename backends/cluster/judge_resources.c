@@ -1,6 +1,6 @@
 /*
- * A resource is well if it runs as often, and in the roles, as it should. Where it does not, an
- * order or another resource's start may explain that; else it is a fault.
+ * A resource is healthy if it has the intended number of instances, in the intended roles. Any
+ * shortfall is a fault, unless an operator's order or the start of another resource explains it.
  */
 #include "backends/cluster/judge_resources.h"
 
@@ -14,30 +14,36 @@
 
 #define RESOURCE(NAME) cluster_status_path("resource", NAME).text
 
-/* A resource of the state, and what the configuration says of it. */
+/* A resource that the cluster reports, together with its configuration. */
 struct subject {
     const struct cluster_resource *resource;
-    const struct lyd_node *configured; /* or NULL */
-    const struct lyd_node *clone;      /* the configured clone that it is in, or NULL */
-    /* What it needs, or it itself: */
-    const struct cluster_resource *disabled; /* one that is ordered to stop, or NULL */
-    const struct cluster_resource *changing; /* one that starts or stops, or NULL */
-    unsigned transition_s;                   /* how long that one may take */
+    const struct lyd_node *configured; /* NULL if it is not configured here. */
+    const struct lyd_node *clone; /* The configured clone that contains the resource, or NULL. */
+    /*
+     * Why the resource may not be running. The cause is the resource itself, or a resource that it
+     * depends on.
+     */
+    const struct cluster_resource *disabled; /* A resource that is ordered to stop, or NULL. */
+    const struct cluster_resource *changing; /* A resource that is starting or stopping, or NULL. */
+    unsigned transition_s;                   /* The seconds that the changing resource may take. */
 };
 
-/* One pass over the resources. */
+/* The context of one pass over the resources. */
 struct look {
     const struct cluster_facts *facts;
     const struct cluster_state *state;
     struct judgement *judgement;
-    struct subject *subjects; /* as the resources of the state */
-    struct subject **sorted;  /* by compare_names() */
+    struct subject *subjects; /* One for each element of state->resources, in the same order. */
+    struct subject **sorted;  /* The subjects, sorted with compare_names(). */
 };
 
-/* How many nodes could run a resource. Those that a constraint excludes are not counted. */
+/*
+ * The nodes that could run a resource, counted by their availability. Nodes that a constraint
+ * excludes are not counted.
+ */
 struct hosts {
     size_t usable, joining, ordered_out, lost;
-    const char *idle; /* a usable one where the resource does not run, or NULL */
+    const char *idle; /* A usable node where the resource does not run, or NULL. */
 };
 
 struct status_path cluster_status_path(const char *list, const char *name)
@@ -58,7 +64,10 @@ unsigned cluster_inactive_delay(const struct cluster_facts *facts)
 
 /* Finding resources. */
 
-/* The instances of a globally unique clone, "db:0" and "db:1", have the name "db". */
+/*
+ * Compare two resource names up to the colon, so that the instances "db:0" and "db:1" of a globally
+ * unique clone both match "db".
+ */
 static int compare_names(const char *a, const char *b)
 {
     const size_t left = strcspn(a, ":"), right = strcspn(b, ":");
@@ -71,7 +80,10 @@ static int compare_subjects(const void *a, const void *b)
                          (*(struct subject *const *)b)->resource->name);
 }
 
-/* The first place in look->sorted that has a name, or a later one. */
+/*
+ * Return the first index in look->sorted whose resource name does not sort before the given name (a
+ * binary search).
+ */
 static size_t first_named(const struct look *look, const char *name)
 {
     size_t low = 0, high = look->state->resource_count;
@@ -85,7 +97,7 @@ static size_t first_named(const struct look *look, const char *name)
     return low;
 }
 
-/* The subject at a place in look->sorted, if it has a name; else NULL. */
+/* Return look->sorted[at] if its resource has the given name, and NULL otherwise. */
 static struct subject *named_at(const struct look *look, size_t at, const char *name)
 {
     return at < look->state->resource_count &&
@@ -99,7 +111,10 @@ static bool is_in(const struct cluster_resource *resource, const char *container
     return container && resource->member_of && !strcmp(resource->member_of, container);
 }
 
-/* The resource of a name, or the first or last member of what has the name; or NULL. */
+/*
+ * Return the resource with the given name. If the name is that of a container, such as a group,
+ * return its first or last member. Return NULL if nothing matches.
+ */
 static struct subject *find(const struct look *look, const char *name, bool last)
 {
     const size_t count = look->state->resource_count;
@@ -111,7 +126,7 @@ static struct subject *find(const struct look *look, const char *name, bool last
     return found;
 }
 
-/* What is configured. */
+/* Matching the configured resources with those that the cluster reports. */
 
 static void add_missing(struct look *look, const char *name)
 {
@@ -146,7 +161,7 @@ static void match_members(struct look *look, const char *list, bool clones)
     }
 }
 
-/* What resources wait for. */
+/* Finding out what each resource waits for. */
 
 static bool is_changing(enum cluster_resource_state state)
 {
@@ -178,7 +193,11 @@ static void note_own_causes(struct subject *subject)
     }
 }
 
-/* Pass causes on to a resource that needs another one. @return Whether that was news. */
+/*
+ * Copy the reasons for not running (disabled, changing) from a needed resource to the resource that
+ * depends on it.
+ * @return Whether the subject has changed.
+ */
 static bool inherit(struct subject *subject, const struct subject *needed)
 {
     const bool disabled = subject && needed && needed->disabled && !subject->disabled;
@@ -192,7 +211,7 @@ static bool inherit(struct subject *subject, const struct subject *needed)
     return disabled || changing;
 }
 
-/* Whether a constraint makes one resource need another. */
+/* Return whether a constraint is mandatory, so that it makes one resource depend on another. */
 static bool is_mandatory(const struct lyd_node *constraint)
 {
     const char *score = leaf_value_or(constraint, "score", "INFINITY");
@@ -211,7 +230,11 @@ static bool inherit_by(struct look *look, const char *list, const char *needs, c
     return news;
 }
 
-/* A member needs those before it. The state has no constraints, so the configured ones count. */
+/*
+ * Find the reasons why each resource may not be running, and propagate them to the resources that
+ * depend on it. A member of a group depends on the members before it. The other dependencies come
+ * from the configured constraints, because the cluster state has none.
+ */
 static void find_causes(struct look *look)
 {
     bool news = false;
@@ -228,9 +251,12 @@ static void find_causes(struct look *look)
     }
 }
 
-/* Where resources can run. */
+/* Finding the nodes where a resource can run. */
 
-/* The ban that keeps a resource off a node, or NULL. One that is no order comes first. */
+/*
+ * Return the ban that keeps a resource off a node, or NULL. A ban that does not come from an
+ * operator's order takes precedence.
+ */
 static const struct cluster_ban *find_ban(const struct look *look,
                                           const struct cluster_resource *resource, const char *node,
                                           bool as_primary)
@@ -259,7 +285,10 @@ static struct hosts count_hosts(const struct look *look, const struct cluster_re
         const struct cluster_place *place = cluster_place_find(resource, node->name);
         const bool resting = node->state == CLUSTER_NODE_STANDBY || node->leaving ||
                              node->state == CLUSTER_NODE_MAINTENANCE;
-        /* A node that was shut down, or never ran, is no order that keeps a resource stopped. */
+        /*
+         * A node that was shut down, or has never run, does not count as an order that keeps the
+         * resource stopped.
+         */
         const bool stopped = node->state == CLUSTER_NODE_OFFLINE && node->planned && !node->fenced;
         if (node->remote || stopped || (ban && !ban->ordered))
             continue;
@@ -279,8 +308,9 @@ static struct hosts count_hosts(const struct look *look, const struct cluster_re
 }
 
 /*
- * Explain by an order or a start why a resource does less than it should.
- * @param kind What it is if it follows from an order.
+ * If an order or a pending start explains why a resource is not fully running, add a condition that
+ * says so.
+ * @param kind The kind of condition to add if an order is the cause.
  * @return Whether a condition was added.
  */
 static bool explain(struct look *look, const struct subject *subject, enum cluster_kind kind)
@@ -309,9 +339,12 @@ static bool explain(struct look *look, const struct subject *subject, enum clust
     return true;
 }
 
-/* Clones. */
+/* Judging clones. */
 
-/* How many primaries a clone is to have. pacemaker 1 calls the option master-max. */
+/*
+ * Return how many primaries a clone should have (the option promoted-max, which pacemaker 1 calls
+ * master-max).
+ */
 static size_t primaries_wanted(const struct lyd_node *clone)
 {
     const struct lyd_node *option = lookup_child(clone, "option", "promoted-max");
@@ -352,7 +385,10 @@ static bool is_colocated(const struct look *look, const char *name)
     return false;
 }
 
-/* Only the configuration tells whether something else than bans limits a clone's nodes. */
+/*
+ * Report a clone that runs on too few nodes. Only a clone that is configured here is checked,
+ * because only the configuration shows whether anything other than bans limits its nodes.
+ */
 static void judge_instances(struct look *look, const struct subject *subject)
 {
     const struct cluster_resource *resource = subject->resource;
@@ -367,7 +403,7 @@ static void judge_instances(struct look *look, const struct subject *subject)
                       running, resource->instances, idle);
 }
 
-/* Each resource. */
+/* Judging a single resource. */
 
 static const struct cluster_failure *failure_of(const struct cluster_state *state,
                                                 const char *resource)
@@ -393,7 +429,10 @@ static void add_failed(struct look *look, const char *name, const struct cluster
                       "Resource %s has failed.", name);
 }
 
-/* A mended failure stays in pacemaker's history, also while an order stops the resource. */
+/*
+ * Judge a stopped resource. Orders are checked before failures, because a repaired failure stays in
+ * pacemaker's history even while an order stops the resource.
+ */
 static void judge_stopped(struct look *look, const struct subject *subject)
 {
     const char *name = subject->resource->name;
@@ -459,7 +498,10 @@ static void judge_resource(struct look *look, const struct subject *subject)
         ->delay = cluster_inactive_delay(look->facts);
 }
 
-/* The state has no parameters, so a resource that is not configured here may have any volume. */
+/*
+ * Return whether the cluster may have a resource for the volume. The cluster state has no resource
+ * parameters, so a volume resource that is not configured here could be for any volume.
+ */
 static bool may_have_resource(const struct look *look, const char *volume)
 {
     for (size_t i = 0; i < look->state->resource_count; i++) {
@@ -474,7 +516,10 @@ static bool may_have_resource(const struct look *look, const char *volume)
     return false;
 }
 
-/* Nobody moves the role of such a volume, and its primary freezes when it loses its peer. */
+/*
+ * Report a volume that has a cluster-manager but no resource in the cluster. Nothing would fail the
+ * volume over, and its primary would freeze on losing its peer.
+ */
 static void judge_volumes(struct look *look)
 {
     EACH_ENTRY(look->facts->schema, look->facts->configuration, CLUSTER_VOLUME, entry) {

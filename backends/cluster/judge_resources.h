@@ -1,29 +1,39 @@
 /*
- * The part of the judge (judge.h) that looks at resources. Pure functions; any thread.
+ * The part of the cluster's judge (judge.h) that derives conditions from the state of the
+ * resources. Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_JUDGE_RESOURCES_H
 #define NORIA_CLUSTER_JUDGE_RESOURCES_H
 
 #include "backends/cluster/judge.h"
 
-/** Seconds that a condition may last while resources move or a node starts. */
+/**
+ * The seconds for which a condition is tolerated, because resources may be moving or a node
+ * starting.
+ */
 #define PASSING_S 15
 
-/** Seconds that a resource may take to start or stop, unless it has a longer time-out. */
+/** The seconds that a resource may take to start or stop, unless it has a longer timeout. */
 #define TRANSITION_S 120
 
-/** The path of a node or a resource in the state. */
+/** The YANG path of a node or a resource in the cluster's operational state. */
 struct status_path {
     char text[384];
 };
 
-/** Make such a path. @param list "node" or "resource". */
+/**
+ * Return the YANG path of the named node or resource in the operational state.
+ * @param list Either "node" or "resource".
+ */
 struct status_path cluster_status_path(const char *list, const char *name);
 
-/** The seconds after which a lasting order raises an alarm. */
+/**
+ * Return the seconds after which an order that is still in force, such as a standby, raises an
+ * alarm.
+ */
 unsigned cluster_inactive_delay(const struct cluster_facts *facts);
 
-/** Judge the configured resources and those of a resource manager that runs. */
+/** Judge the configured resources, and the resources that the running resource manager reports. */
 void cluster_judge_resources(const struct cluster_facts *facts, struct judgement *judgement);
 
 #endif

@@ -8,7 +8,9 @@
 #include "base/clock.h"
 #include "base/milliseconds.h"
 
-/* No user has a name with a space. */
+/*
+ * The owner of the standby order. It cannot clash with a user, since no user name contains a space.
+ */
 #define OWNER "device group"
 
 #define AGAIN_MS 2000
@@ -82,7 +84,10 @@ static void give(struct cluster *cluster, const char *node, bool standby)
         tell_engine(cluster);
 }
 
-/* pacemaker may name no node for a resource that is stopping. */
+/*
+ * Return whether any resource is stopping, on whichever node. pacemaker may not name the node of a
+ * resource that is stopping.
+ */
 static bool is_any_stopping(const struct cluster_state *state)
 {
     for (size_t i = 0; state && i < state->resource_count; i++)
@@ -91,7 +96,10 @@ static bool is_any_stopping(const struct cluster_state *state)
     return false;
 }
 
-/* @param local NULL: the resource manager does not show this node. */
+/*
+ * Report to the readiness module what this node has yet to hand over for its maintenance.
+ * @param local This node, or NULL if the resource manager does not list it.
+ */
 static void report_remaining(const struct cluster *cluster, const struct cluster_node *local,
                              bool has_taker)
 {
@@ -124,7 +132,9 @@ void cluster_maintenance_follow(void *arg)
         has_taker |= !node->local && node->state == CLUSTER_NODE_ONLINE;
     }
     report_remaining(cluster, local, has_taker);
-    /* Heartbeat has no lasting standby. A pacemaker without a coordinator may have an old CIB. */
+    /*
+     * Heartbeat has no persistent standby. Without a coordinator, pacemaker may have a stale CIB.
+     */
     const bool lasts = !cluster->engine->by_files;
     if (!local || (lasts ? !state->coordinator : !has_taker))
         return;

@@ -1,8 +1,8 @@
 /*
- * Keeps the node in standby while its member of the device group is in maintenance.
+ * Keeps this cluster node in standby while this member of the device group is in maintenance.
  *
- * The standby is a stored order like an operator's, with an owner of its own. The end of the
- * maintenance ends only that order. Core thread.
+ * The standby is stored as an order, like an operator's, but with a special owner. When the
+ * maintenance ends, only that order is cancelled. Core thread.
  */
 #ifndef NORIA_CLUSTER_MAINTENANCE_H
 #define NORIA_CLUSTER_MAINTENANCE_H
@@ -12,16 +12,21 @@
 
 struct cluster;
 
-/** The order that is under way, or was the last. */
+/** The standby order that is being carried out, or else the most recent one. */
 struct cluster_maintenance {
     struct readiness_follower follower;
     char node[ORDER_TARGET_SIZE];
     bool standby; /**< The node goes into standby; false: the node leaves standby. */
     bool busy;
-    int64_t again; /**< The same order is not repeated before, by milliseconds_now(). */
+    /** The earliest time to repeat the same order, on the clock of milliseconds_now(). */
+    int64_t again;
 };
 
-/** Give the order that the present state needs, and report what remains. @param arg The cluster. */
+/**
+ * Put the node into standby or back online, as the maintenance state requires, and report what the
+ * node has yet to hand over.
+ * @param arg The struct cluster.
+ */
 void cluster_maintenance_follow(void *arg);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Figures of the cluster that this node belongs to, if it belongs to one.
+ * The metrics of the cluster that this node belongs to, if any.
  */
 #include "backends/cluster/metrics.h"
 

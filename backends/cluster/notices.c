@@ -13,7 +13,10 @@ static struct lyd_node *begin(const struct cluster *cluster, const char *name)
     return notice_new(cluster->backend->agent, "noria-cluster", name);
 }
 
-/* A node joined or left, or, without a node, the quorum changed. */
+/*
+ * Log and emit the event that a node has joined or left. If node is NULL, the event is that the
+ * quorum has changed.
+ */
 static void notify_membership(struct cluster *cluster, const struct cluster_state *now,
                               const struct cluster_node *node)
 {
@@ -54,7 +57,7 @@ static void notify_links(struct cluster *cluster, const struct cluster_node *bef
                 notify_link(cluster, now, &now->links[i]);
 }
 
-/* What corosync knows. */
+/* Emit events for the changes that corosync reports: membership, links and quorum. */
 static void notify_members(struct cluster *cluster, const struct cluster_state *before,
                            const struct cluster_state *now)
 {
@@ -106,7 +109,10 @@ static void notify_resource(struct cluster *cluster, const char *resource, const
     event_emit(cluster->backend->agent, notice);
 }
 
-/* A resource is stopped on a node where it is not reported. */
+/*
+ * Return the state of a resource on a node. A resource that is not reported on the node counts as
+ * stopped there.
+ */
 static enum cluster_resource_state state_on(const struct cluster_resource *resource,
                                             const char *node)
 {
@@ -132,7 +138,10 @@ static bool same(const char *a, const char *b)
     return a && b ? !strcmp(a, b) : a == b;
 }
 
-/* Members of a group start in the order that they have there, and stop in the opposite one. */
+/*
+ * Emit events for the resources that have stopped. The members of a group are reported in reverse
+ * order, because that is the order in which they stop.
+ */
 static void notify_stops(struct cluster *cluster, const struct cluster_state *before,
                          const struct cluster_state *now)
 {
@@ -147,7 +156,10 @@ static void notify_stops(struct cluster *cluster, const struct cluster_state *be
     }
 }
 
-/* Stops come first, so that the events of a move are in the order in which they happen. */
+/*
+ * Emit events for the resources whose state has changed. Stops come first, so that the events of a
+ * move appear in their real order.
+ */
 static void notify_resources(struct cluster *cluster, const struct cluster_state *before,
                              const struct cluster_state *now)
 {

@@ -1,9 +1,9 @@
 /*
- * Gathers the facts for the judge, and publishes its judgement.
+ * Gathers the facts that the cluster's judge needs, and publishes the resulting conditions.
  *
- * Engines report changes by themselves. A timer covers what sends no event: the rights of the key's
- * file, and a resource manager that hangs. The latter costs a process, so only a configured
- * cluster is asked.
+ * Engines report changes by themselves. A timer covers two things that cause no event: the
+ * permissions of the key file, and a resource manager that hangs. Querying the resource manager
+ * costs a process, so only a configured cluster is queried.
  */
 #include <sys/stat.h>
 
@@ -15,7 +15,10 @@
 
 #define AGAIN_MS 25000
 
-/* An answer may take 15 s. After that, the engine itself reports that it has got none. */
+/*
+ * How long a cluster state counts as fresh. This allows for the 15 s that a reply may take, after
+ * which the engine itself reports the timeout.
+ */
 #define FRESH_MS (AGAIN_MS + 20000)
 
 static void on_due(uv_timer_t *timer)
@@ -34,7 +37,10 @@ static const char *find_exposed_key(const struct cluster *cluster)
     return !stat(key, &file) && file.st_mode & (S_IRGRP | S_IROTH) ? key : NULL;
 }
 
-/* Heartbeat moves the resources away, and does not remember the order. */
+/*
+ * Return the Heartbeat node that has a stored standby order, or NULL. Heartbeat moves the resources
+ * away, but does not remember the order itself.
+ */
 static const char *find_standby(const struct cluster *cluster)
 {
     for (size_t i = 0; cluster->engine->by_files && i < cluster->state->node_count; i++) {
@@ -47,7 +53,10 @@ static const char *find_standby(const struct cluster *cluster)
     return NULL;
 }
 
-/* When the state is too old; 0: the engine is not asked, or has said that it knows nothing. */
+/*
+ * Return the time at which the cluster state becomes stale. Return 0 (never) if the engine is not
+ * being polled, or has reported that the state is unknown.
+ */
 static int64_t find_fresh_until(struct cluster *cluster)
 {
     struct cluster_seat *seat = cluster->seats;
@@ -62,7 +71,7 @@ static int64_t find_fresh_until(struct cluster *cluster)
 void cluster_observe(struct cluster *cluster)
 {
     const struct cluster_state *state = cluster->state;
-    if (cluster->ending || (cluster->watcher && !state)) /* the engines have not reported yet */
+    if (cluster->ending || (cluster->watcher && !state)) /* The engines have not reported yet. */
         return;
     const bool runs = state && state->engine;
     struct snapshot *running =

@@ -1,6 +1,6 @@
 /*
- * A cluster that has taken an order need not have obeyed it: a resource may be unmanaged, or have
- * no node to run on.
+ * Checks whether an order had the intended effect. A cluster may accept an order and still not obey
+ * it, for example because a resource is unmanaged or has no node to run on.
  */
 #include "backends/cluster/order_result.h"
 
@@ -22,7 +22,7 @@ bool cluster_has_target(const struct cluster_state *state, const char *target)
     return false;
 }
 
-/* The first warning stays. */
+/* Set the result's warning, unless it already has one. */
 __attribute__((format(printf, 2, 3))) static void warn(struct cluster_result *result,
                                                        const char *format, ...)
 {
@@ -62,7 +62,7 @@ static void look_at_node(const struct cluster_state *state, const struct cluster
         warn(result, "%s is not online.", node->name);
 }
 
-/* The most that a resource of a target does on a node. */
+/* Return the most active state that any resource of the target has on the node. */
 static enum cluster_resource_state state_on(const struct cluster_state *state, const char *target,
                                             const char *node)
 {

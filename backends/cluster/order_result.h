@@ -1,27 +1,31 @@
 /*
- * The result of an order, judged by the state after it. Pure functions; any thread.
+ * Derives the result of an operator's order from the cluster state that follows it. Pure functions.
+ * Any thread.
  */
 #ifndef NORIA_CLUSTER_ORDER_RESULT_H
 #define NORIA_CLUSTER_ORDER_RESULT_H
 
 #include "backends/cluster/model/engine.h"
 
-/** Sentences for the operator; "": there is nothing to say. */
+/**
+ * The result of an order, as sentences for the operator. A string is empty if there is nothing to
+ * say.
+ */
 struct cluster_result {
-    char outcome[512]; /**< How the target is now. */
-    char warning[768]; /**< What is not as it was ordered, or follows from it. */
+    char outcome[512]; /**< The current state of the order's target. */
+    char warning[768]; /**< What has not gone as ordered, or a side effect of the order. */
     bool failed;       /**< A resource of the target has failed. */
 };
 
-/** Whether a resource is the target of an order, or a member of it. */
+/** Return whether a resource is the target of an order, or a member of the target. */
 bool cluster_is_of_target(const struct cluster_resource *resource, const char *target);
 
-/** Whether a state has a resource, a group, a clone or a bundle of a name. */
+/** Return whether the state has a resource, a group, a clone or a bundle with the given name. */
 bool cluster_has_target(const struct cluster_state *state, const char *target);
 
 /**
- * Look at the target of an order.
- * @param settled The cluster has done all that it will do.
+ * Fill in the result of an order from the state of the order's target.
+ * @param settled Whether the cluster has finished all resulting actions.
  */
 void cluster_order_result(const struct cluster_state *state, const struct cluster_command *order,
                           bool settled, struct cluster_result *result);

@@ -1,6 +1,6 @@
 /*
- * Orders on nodes and resources. The engine carries them out, and the cluster itself keeps them;
- * what is stored here is who gave one, why, and until when.
+ * Orders on nodes and resources. The engine carries them out, and the cluster itself keeps them in
+ * force. The agent only stores who gave each order, why, and until when.
  */
 #include "backends/cluster/orders.h"
 
@@ -19,7 +19,9 @@
 #define NODE CLUSTER_TOP "/status/node"
 #define RESOURCE CLUSTER_TOP "/status/resource"
 
-/* Places in the files: new ones go to the end. */
+/*
+ * The kinds of orders on resources. These numbers are stored in files, so add new kinds at the end.
+ */
 enum { RESOURCE_STOP = 1, RESOURCE_MOVE, RESOURCE_BAN };
 
 static const struct order_kind node_kinds[] = {{.name = "online"},
@@ -32,17 +34,19 @@ static const struct order_kind resource_kinds[] = {{.name = "none"},
                                                    [RESOURCE_BAN] = {.name = "ban"},
                                                    {0}};
 
-/* Marks of timed orders. */
-#define FOUND_SO 1U  /* it found its node in that state */
-#define KNOWS_END 2U /* the cluster has its end, and tells it from other orders by that */
+/* Flags in order.marks, for orders that have an expiry time. */
+#define FOUND_SO 1U /* The node was already in the ordered state. */
+/* The cluster has stored the expiry time, which distinguishes this order from others. */
+#define KNOWS_END 2U
 
-/* The definition of an action. */
+/* The definition of a YANG action, such as "standby". */
 struct verb {
     const char *name;
     enum cluster_verb command;
-    enum cluster_book book; /**< Of the order that it gives, or takes back first. */
-    unsigned kind;          /**< Of the order that it gives. */
-    unsigned ends;          /**< Bits of the kinds that it takes back. */
+    /** The book of the order that the action gives, or of the first order that it cancels. */
+    enum cluster_book book;
+    unsigned kind; /**< The kind of order that the action gives, or 0. */
+    unsigned ends; /**< A bit mask of the kinds of orders that the action cancels. */
 };
 
 static const struct verb verbs[] = {
@@ -59,7 +63,7 @@ static const struct verb verbs[] = {
     {"wait-until-settled", CLUSTER_SETTLE, CLUSTER_BOOK_STANDBY, 0, 0},
 };
 
-/* An action on its way. */
+/* An action that is in progress. */
 struct action {
     struct cluster *cluster;
     struct backend_call *call;
@@ -67,9 +71,9 @@ struct action {
     struct cluster_command command;
     struct cluster_waiter waiter;
     struct order order;
-    unsigned books;                     /* bits of those that it has changed */
-    struct order before[CLUSTER_BOOKS]; /* what held there */
-    char warning[CLUSTER_WARNING_SIZE]; /* about other orders */
+    unsigned books;                     /* A bit mask of the books that the action has changed. */
+    struct order before[CLUSTER_BOOKS]; /* The previous order in each book. */
+    char warning[CLUSTER_WARNING_SIZE]; /* A warning about other orders. */
 };
 
 static bool is_of_resources(size_t book)
@@ -77,7 +81,7 @@ static bool is_of_resources(size_t book)
     return book >= CLUSTER_BOOK_STOP;
 }
 
-/* The end of an order's time. */
+/* The pending cancellation of an order that has expired. */
 
 struct ending {
     struct cluster_order_book *book;
@@ -109,7 +113,7 @@ static bool configures_stop(const struct lyd_node *parent, const char *target)
     return false;
 }
 
-/* Whether the configuration itself has a resource stopped. */
+/* Return whether the configuration itself stops the target, with the option target-role=Stopped. */
 static bool is_configured_stopped(const struct cluster *cluster, const char *target)
 {
     static const char *const lists[] = {CLUSTER_TOP "/resource", CLUSTER_TOP "/group",
@@ -126,8 +130,11 @@ static bool is_configured_stopped(const struct cluster *cluster, const char *tar
 }
 
 /*
- * Earlier versions have kept all orders on nodes in the book of standby, and all on resources in
- * that of stop; the cluster does not know their ends.
+ * Return the engine command that cancels an expired order.
+ *
+ * The order may have been stored by an earlier version of Noria. Those versions kept all node
+ * orders in the standby book and all resource orders in the stop book, and did not pass the expiry
+ * time to the cluster.
  */
 static struct cluster_command ending_of(const struct cluster *cluster, size_t book,
                                         const char *target, const struct order *order)
@@ -157,7 +164,10 @@ static bool can_end(void *arg)
     return cluster_manager_runs(ending->book->cluster);
 }
 
-/* Where that cannot be done now, it is tried again. A newer order may hold after the wait. */
+/*
+ * Have the engine cancel an expired order. If that is impossible now, it is retried later. The
+ * expiry is checked again, because a newer order may have replaced the expired one during the wait.
+ */
 static void begin_ending(void *arg)
 {
     struct ending *ending = arg;
@@ -187,7 +197,10 @@ static void end_order(void *arg, const char *target)
     cluster_wait(ending->book->cluster, &ending->waiter);
 }
 
-/* An order that is given is carried out by its action, and one that was stored holds already. */
+/*
+ * The hold callback has nothing to do. A new order is carried out by its action, and a stored order
+ * is already in force in the cluster.
+ */
 static bool hold(void *arg, const char *target, const struct order *order, enum order_cause cause)
 {
     return true;
@@ -229,22 +242,26 @@ void cluster_orders_close(struct cluster *cluster)
     cluster->orders = (struct cluster_orders){0};
 }
 
-/* What others do. */
+/* Following the changes that others make to the cluster. */
 
 static bool is_ordered(enum cluster_node_state state)
 {
     return state == CLUSTER_NODE_STANDBY || state == CLUSTER_NODE_MAINTENANCE;
 }
 
-/* Whether an order holds that others can take back: one whose time is over ends by itself. */
+/*
+ * Return whether an order is in force and has not expired. Only then can others cancel it, since an
+ * expired order is ended automatically.
+ */
 static bool is_held(const struct order *order)
 {
     return order->kind && term_rest(order->since, order->until);
 }
 
 /*
- * Heartbeat has no state for standby: it has ended when the node runs resources again. Under
- * pacemaker, a resource may still start there between the order and its effect.
+ * Return whether a Heartbeat node has left standby. Heartbeat has no standby state, so the sign is
+ * that the node runs resources again. This does not work for pacemaker, where a resource may still
+ * start on the node before the order takes effect.
  */
 static bool is_back(const struct cluster_state *state, const struct cluster_node *before,
                     const struct cluster_node *now)
@@ -274,7 +291,11 @@ static void follow_node(struct orders *orders, const struct cluster_node *old,
         orders_set(orders, old->name, &(struct order){0}, NULL, NULL);
 }
 
-/* A timed stop outlives its resource, which a rollback may bring back with the order. */
+/*
+ * Remove the stored order on a resource that is gone, or that somebody else has started. A timed
+ * stop is kept even if its resource is gone, because a rollback may bring the resource back with
+ * the stop still in force.
+ */
 static void follow_resource(struct orders *orders, const char *target,
                             const struct cluster_state *before, const struct cluster_state *now)
 {
@@ -307,7 +328,7 @@ void cluster_orders_follow(struct cluster *cluster, const struct cluster_state *
             follow_node(orders, &before->nodes[i], now);
         if (is_of_resources(book))
             follow_resources(orders, before, before, now);
-        if (book == CLUSTER_BOOK_STOP) /* those that are back */
+        if (book == CLUSTER_BOOK_STOP) /* Also check resources that have reappeared. */
             follow_resources(orders, now, before, now);
     }
 }
@@ -328,7 +349,7 @@ enum outcome cluster_order_add(struct cluster *cluster, bool resource, const cha
                            node, err);
 }
 
-/* Actions. */
+/* Carrying out the YANG actions. */
 
 static void put(struct backend_call *call, const char *leaf, const char *value)
 {
@@ -355,8 +376,10 @@ static void answer(struct action *action, bool settled)
         put(action->call, "failed-again", result.failed ? "true" : "false");
 }
 
-/* A failed order gives way to the order before it. An order interrupted by the agent's end may
- * stay. */
+/*
+ * Restore the previous stored orders after an action has failed. If the agent is shutting down, the
+ * interrupted order is left as it is.
+ */
 static void take_back(const struct action *action)
 {
     for (size_t book = 0; book < CLUSTER_BOOKS && !action->cluster->ending; book++)
@@ -379,7 +402,7 @@ static void on_done(void *arg, enum outcome outcome, bool settled, struct error 
     call_done(call, outcome);
 }
 
-/* An order is stored before it is carried out. */
+/* Called once the order is stored. Only then is the order passed to the engine. */
 static void on_stored(void *arg, enum outcome outcome, struct error *err)
 {
     struct action *action = arg;
@@ -394,7 +417,10 @@ static void on_stored(void *arg, enum outcome outcome, struct error *err)
     error_clear(&gone);
 }
 
-/* Whether a timed order finds its node in that state by the word of somebody else. */
+/*
+ * Return whether a timed order finds its node already in the ordered state because of somebody
+ * else's order.
+ */
 static bool finds_it_so(const struct action *action)
 {
     const struct verb *verb = action->verb;
@@ -407,7 +433,10 @@ static bool finds_it_so(const struct action *action)
                (verb->kind == NODE_STANDBY ? CLUSTER_NODE_STANDBY : CLUSTER_NODE_MAINTENANCE);
 }
 
-/* A timed order takes the place of a longer one only if this agent was given that, too. */
+/*
+ * Return whether a timed order must leave a longer order in the cluster in place. It may replace
+ * the longer order only if that was also given through this agent.
+ */
 static bool yields(const struct action *action)
 {
     const struct order *own = &action->before[action->verb->book], *order = &action->order;
@@ -416,7 +445,10 @@ static bool yields(const struct action *action)
             (own->marks & KNOWS_END && term_end(own->since, own->until) <= order->until));
 }
 
-/* An order takes the place of one of its kind; a move, also of a ban from its node. */
+/*
+ * Return whether the action cancels a stored order. A new order replaces an order of its own kind,
+ * and a move also cancels a ban from the destination node.
+ */
 static bool takes_back(const struct action *action, const struct order *held)
 {
     const struct verb *verb = action->verb;
@@ -425,7 +457,7 @@ static bool takes_back(const struct action *action, const struct order *held)
                            held->value == action->order.value));
 }
 
-/* Whether this agent holds the same order already, and for longer. */
+/* Return whether this agent has already stored the same order with a later expiry, or with none. */
 static bool is_outlasted(const struct action *action, const struct order *held)
 {
     const struct order *order = &action->order;
@@ -433,7 +465,11 @@ static bool is_outlasted(const struct action *action, const struct order *held)
            (!held->until || term_end(held->since, held->until) > order->until);
 }
 
-/* Only its owner shortens an order. @return Whether a longer order stays in place of this one. */
+/*
+ * If another user has given the same order for a longer time, keep that order and pass the new one
+ * to the engine without storing it. Only the owner of an order may shorten it.
+ * @return Whether the longer order was kept.
+ */
 static bool leave_longer(struct action *action)
 {
     struct order held;

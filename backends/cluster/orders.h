@@ -1,5 +1,5 @@
 /*
- * Orders of operators on nodes and resources of the cluster.
+ * Operators' orders, such as standby, stop and move, on the cluster's nodes and resources.
  */
 #ifndef NORIA_CLUSTER_ORDERS_H
 #define NORIA_CLUSTER_ORDERS_H
@@ -10,7 +10,10 @@
 struct cluster;
 struct cluster_state;
 
-/** A target can have one order of each of these at a time. */
+/**
+ * Each kind of order is stored in a collection of its own, called a book. A target can have one
+ * order in each book at a time.
+ */
 enum cluster_book {
     CLUSTER_BOOK_STANDBY,
     CLUSTER_BOOK_MAINTENANCE,
@@ -20,10 +23,10 @@ enum cluster_book {
     CLUSTER_BOOKS
 };
 
-/** The kinds of orders on nodes. Files have these numbers: new ones go to the end. */
+/** The kinds of orders on nodes. These numbers are stored in files, so add new kinds at the end. */
 enum { NODE_STANDBY = 1, NODE_MAINTENANCE };
 
-/** The orders that hold. */
+/** The orders that are in force. */
 struct cluster_orders {
     struct cluster_order_book {
         struct cluster *cluster;
@@ -31,22 +34,26 @@ struct cluster_orders {
     } books[CLUSTER_BOOKS];
 };
 
-/** The actions and rpcs, ended by one without a path. */
+/** The backend's YANG actions and rpcs. The array ends with an element whose path is NULL. */
 extern const struct backend_operation cluster_operations[];
 
-/** Read what is stored. @return false for want of memory. */
+/** Load the stored orders. @return false if out of memory. */
 bool cluster_orders_open(struct cluster *cluster);
 
-/** Store what is left, and end. */
+/** Store any unsaved orders, and close all order books. */
 void cluster_orders_close(struct cluster *cluster);
 
-/** Forget orders that others have taken back, and those on what is gone, by a new state. */
+/**
+ * Update the stored orders after the cluster's state has changed. This removes orders that somebody
+ * else has cancelled, and orders whose target is gone.
+ */
 void cluster_orders_follow(struct cluster *cluster, const struct cluster_state *before,
                            const struct cluster_state *now);
 
 /**
- * Add the newest order that holds to a node or a resource in the state. Any thread.
- * @param member_of What the resource is in, whose orders count, too; or NULL.
+ * Add the newest active order on a node or a resource to its YANG node in the operational state.
+ * Any thread.
+ * @param member_of The container of the resource, whose orders count too. May be NULL.
  */
 enum outcome cluster_order_add(struct cluster *cluster, bool resource, const char *name,
                                const char *member_of, struct lyd_node *node, struct error *err);

@@ -1,6 +1,7 @@
 /*
- * A change of the cluster in a device group. The first member patches the resource manager's
- * configuration. The others find that done, and leave it alone if their manager is down.
+ * Divides a change of the cluster between the members of a device group. The first member patches
+ * the resource manager's configuration. The other members find the patch already applied, and skip
+ * this part if their resource manager is down.
  */
 #include "agent/replica/peers.h"
 
@@ -11,7 +12,10 @@
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/shared_storage.h"
 
-/* A node without a coordinator or without quorum may have an old copy of the CIB. */
+/*
+ * Return whether this node's copy of the CIB is current. Without a coordinator or without quorum,
+ * it may be stale.
+ */
 static bool has_current_copy(const struct cluster *cluster)
 {
     return cluster_manager_runs(cluster) && cluster->state->coordinator &&
@@ -38,7 +42,10 @@ static bool all_nodes_run(const struct backend *backend, const struct snapshot *
     return true;
 }
 
-/* A member that is no node any more loses all entries, while the cluster keeps its resources. */
+/*
+ * Return whether a step removes this member from the cluster's nodes. The member then loses all its
+ * cluster entries, but the cluster must keep its resources.
+ */
 static bool stops_being_node(const struct backend_step *step)
 {
     const struct cluster *cluster = step->backend->data;
@@ -60,7 +67,10 @@ static bool spares_manager(const struct backend_step *step)
                                                     : !cluster_manager_runs(cluster);
 }
 
-/* Each member takes a confirmed commit back by itself, at its own time. */
+/*
+ * A confirmed commit never sets .together, because each member rolls it back on its own and at its
+ * own time.
+ */
 struct cluster_peers cluster_peers_find(const struct backend_step *step)
 {
     const struct agent *agent = step->backend->agent;
@@ -112,7 +122,10 @@ enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peer
         return fail(&step->error, TAG_OPERATION_FAILED, CLUSTER_TOP,
                     "The resource manager of the cluster does not answer on this node: start it "
                     "first, or commit on a member where it runs.");
-    /* The last member writes the CIB of a new cluster, so there the others count as followers. */
+    /*
+     * For a new cluster, it is the last member that writes the CIB, so the earlier members count as
+     * followers.
+     */
     peers->before = cluster->followed = peers->founds ? step->peer_after : step->peer_before;
     peers->after = step->peer_after;
     peers->spares_manager = peers->spares_manager || (peers->before && !has_current_copy(cluster));

@@ -1,5 +1,6 @@
 /*
- * Planning a transaction: find the changes for the cluster, and refuse those that it cannot take.
+ * Plans a transaction: finds the changes that concern the cluster, and rejects those that the
+ * cluster cannot apply.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -30,7 +31,7 @@ bool cluster_is_for_nodes(const struct change_set *changes)
     return false;
 }
 
-/* What is not watched is left alone. */
+/* Reject changes to a cluster that the agent does not watch. */
 static enum outcome check_watched(const struct cluster *cluster, const struct change_set *changes,
                                   struct error *err)
 {
@@ -53,7 +54,10 @@ static enum outcome check_manager(const struct cluster *cluster, struct error *e
                 "configuration cannot be changed: start it first.");
 }
 
-/* What runs here stays: two cluster managers would start the same resources. */
+/*
+ * Reject configuration for an engine other than the one that runs on this node, because two cluster
+ * managers would start the same resources.
+ */
 static enum outcome check_engine(const struct cluster *cluster, const struct change_set *changes,
                                  const struct cluster_engine *engine, struct error *err)
 {
@@ -74,9 +78,9 @@ static bool is_disabled(const struct cluster *cluster, const char *name)
 }
 
 /*
- * A member of a group or a clone that runs somewhere, or NULL.
- * @param may_start The first member counts, too, unless it was told to stop: nobody has looked at
- *        the cluster before a rollback, and a resource may be starting.
+ * Return the name of a member of a group or a clone that is running on any node, or NULL.
+ * @param may_start Assume that the first member is running, unless it was ordered to stop. This is
+ *     for a rollback, before which nobody has checked the cluster, so a resource may be starting.
  */
 static const char *find_running(const struct cluster *cluster, const struct lyd_node *group,
                                 bool may_start)
@@ -94,8 +98,11 @@ static const char *find_running(const struct cluster *cluster, const struct lyd_
     return NULL;
 }
 
-/* A running resource that follows from storage and that a step removes, or NULL. The lock manager
- * goes before the others, as they stop with it. */
+/*
+ * Return the name of a running resource that is generated from the storage configuration and that
+ * the step removes, or NULL. The lock manager is preferred, because stopping it stops the others
+ * too.
+ */
 static const char *find_removed(const struct backend_step *step, const struct change_set *changes)
 {
     const char *running = NULL;
@@ -112,9 +119,10 @@ static const char *find_removed(const struct backend_step *step, const struct ch
 }
 
 /*
- * The manager stops what is removed in any order: the locks before what is mounted under them. So
- * the resources that follow from storage must have stopped before. A rollback leaves them in the
- * cluster: to stop them would end the processes that use their file systems.
+ * Reject a change that removes running resources that are generated from the storage configuration.
+ * The resource manager stops removed resources in arbitrary order, so it could stop the locks
+ * before the file systems that need them. A rollback leaves these resources in the cluster instead,
+ * because stopping them would kill the processes that use their file systems.
  */
 static enum outcome check_storage(struct backend_step *step, struct cluster_changes *changes)
 {
@@ -130,7 +138,10 @@ static enum outcome check_storage(struct backend_step *step, struct cluster_chan
                   running, running);
 }
 
-/* Only a new commit is checked. The volumes of other members count, too. */
+/*
+ * Check the cluster's resources against the replicated volumes, including those of other members.
+ * Only new commits are checked, not rollbacks, restores or catch-ups.
+ */
 static enum outcome check_volumes(struct backend_step *step)
 {
     const struct agent *agent = step->backend->agent;
@@ -200,7 +211,11 @@ bool cluster_leaves_engine(const struct backend_step *step)
            !cluster_engine_of(cluster, step->changes->after)->engine->by_files;
 }
 
-/* Nothing stops the end of a trial: what the cluster does not take then is told by the apply. */
+/*
+ * Finish the prepare step with the review's result. The rollback of an unconfirmed commit must not
+ * be blocked, so its review errors are ignored, and the apply step reports what the cluster
+ * rejects.
+ */
 static void on_reviewed(void *arg, enum outcome outcome, struct error *err)
 {
     struct backend_step *step = arg;
@@ -231,7 +246,10 @@ static void review(struct backend_step *step, const struct cluster_changes *plan
         step_done(step, DONE);
 }
 
-/* The plan is what differs in the cluster; nothing may, as a change of storage may not matter. */
+/*
+ * Create the plan, which is the set of changes to the cluster. It may be empty, since a change of
+ * the storage configuration need not affect the cluster.
+ */
 static enum outcome find_changes(struct backend_step *step)
 {
     struct cluster_changes *changes = calloc(1, sizeof(*changes));
@@ -298,7 +316,7 @@ void cluster_prepare(struct backend *backend, struct backend_step *step)
     struct cluster *cluster = backend->data;
     enum outcome outcome = check_volumes(step);
     if (outcome != DONE || has_only_volumes(step->changes)) {
-        step_done(step, outcome); /* without a plan, the other steps do nothing */
+        step_done(step, outcome); /* Without a plan, the later steps do nothing. */
         return;
     }
     outcome = find_changes(step);

@@ -1,5 +1,6 @@
 /*
- * The rpc preview-changes: what a commit of the candidate would have the cluster do.
+ * Implements the rpc preview-changes, which predicts what the cluster would do if the candidate
+ * were committed.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,13 +21,14 @@
 #include "backends/cluster/shared_storage.h"
 #include "backends/cluster/volumes.h"
 
-/* A question on its way. */
+/* A pending preview request. */
 struct asked {
     struct backend_call *call;
     bool for_commit;
-    bool restores;        /* the candidate comes from an old revision */
-    bool elsewhere;       /* the commit changes a cluster of which this member is no node then */
-    const char **joining; /* as in the question; the array is owned */
+    bool restores; /* The candidate comes from an old revision. */
+    /* After the commit, this member is not a node of the cluster that the commit changes. */
+    bool elsewhere;
+    const char **joining; /* The new nodes that the commit starts. The struct owns the array. */
     struct cluster_restarts restarts;
     struct transaction_request
         validation;       /* its snapshots are owned, and have all members' entries */
@@ -52,7 +54,10 @@ static void put(struct lyd_node *row, const char *leaf, const char *value)
         lyd_new_term(row, NULL, leaf, value, 1, NULL);
 }
 
-/* A fencing device serves no client. */
+/*
+ * Return whether a predicted action interrupts a service. An action on a fencing device does not,
+ * since the device serves no clients.
+ */
 static bool interrupts(const struct cluster *cluster, const struct cluster_move *move)
 {
     static const char *const harmless[] = {"start", "promote", "reload", "migrate"};
@@ -65,7 +70,7 @@ static bool interrupts(const struct cluster *cluster, const struct cluster_move 
            strncmp(resource->agent, "stonith:", strlen("stonith:")) != 0;
 }
 
-/* The actions of a reply so far. */
+/* Tracks the actions that have been added to the reply so far. */
 struct rows {
     struct backend_call *call;
     size_t count;
@@ -85,7 +90,10 @@ static void put_move(struct rows *rows, const struct cluster_move *move)
     rows->interrupted = rows->interrupted || interrupts(rows->call->backend->data, move);
 }
 
-/* The volume backend restarts these by itself, so the engine does not foresee it. */
+/*
+ * Add a restart to the reply for each node where a volume's resource runs. The engine cannot
+ * predict this restart, because the volume backend performs it.
+ */
 static void put_restart(struct rows *rows, const struct cluster_restart *restart)
 {
     const char *name = restart->resource;
@@ -154,7 +162,10 @@ static void on_answer(void *arg, enum outcome outcome, const struct cluster_move
     call_done(call, unknown ? DONE : outcome);
 }
 
-/* Find what a change of the running datastore means for this member. */
+/*
+ * Work out which changes to the cluster this member would apply, given a change of the whole
+ * running datastore.
+ */
 static enum outcome find_changes(struct asked *asked, const struct change_set *all,
                                  struct error *err)
 {
@@ -190,7 +201,10 @@ static bool changes_nothing(const struct asked *asked)
     return !asked->changes.set.count && !asked->restarts.count;
 }
 
-/* Compare running with the candidate, which may be work in progress. */
+/*
+ * Compute the changes from running to the candidate. The candidate is validated first, since it may
+ * be incomplete.
+ */
 static enum outcome compare(struct asked *asked, struct error *err)
 {
     struct agent *agent = asked->call->backend->agent;
@@ -222,8 +236,9 @@ static enum outcome compare(struct asked *asked, struct error *err)
 }
 
 /*
- * A commit of nodes or of corosync's settings starts the cluster on each node that it reaches.
- * The reply warns of the new nodes that it does not reach.
+ * Find the nodes on which the commit would start the cluster. A commit of nodes or of corosync's
+ * settings starts it on every node that the commit reaches. The reply warns about new nodes that it
+ * does not reach.
  */
 static enum outcome find_joining(struct asked *asked, struct error *err)
 {
@@ -266,7 +281,7 @@ static enum outcome check(struct asked *asked, const char *without, struct error
     return outcome == DONE ? find_joining(asked, err) : outcome;
 }
 
-/* Whether a commit cannot reach a cluster that runs. */
+/* Return whether the commit certainly does not affect a running cluster. */
 static bool is_harmless(const struct asked *asked)
 {
     const struct agent *agent = asked->call->backend->agent;
@@ -275,7 +290,7 @@ static bool is_harmless(const struct asked *asked)
     return changes_nothing(asked) || (!shared && !cluster_manager_runs(cluster));
 }
 
-/* Whether the candidate has the first nodes of a cluster that does not run. */
+/* Return whether the candidate configures the first nodes of a cluster that is not running yet. */
 static bool starts_cluster(const struct asked *asked)
 {
     const struct backend *backend = asked->call->backend;
@@ -294,7 +309,7 @@ static bool is_without_cluster(const struct asked *asked)
            !leaf_value(asked->call->request, "without-node");
 }
 
-/* Whether the reply needs no word of the cluster. */
+/* Return whether the reply can be given without querying the cluster. */
 static bool is_answered(const struct asked *asked)
 {
     const struct cluster *cluster = asked->call->backend->data;

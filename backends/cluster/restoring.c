@@ -13,10 +13,16 @@
 #include "base/file.h"
 #include "base/state_folder.h"
 
-/* A cluster that is forming may not answer in time. */
+/*
+ * The number of failed attempts before giving up. A cluster that is still forming may not reply in
+ * time.
+ */
 #define FAILURES_MAX 5
 
-/* In the state folder while a step is left: its digit, and one for catches_up. */
+/*
+ * This file exists in the state folder while a step remains. It holds one digit for the step, and
+ * one for catches_up.
+ */
 #define FILE_NAME "cluster-build"
 
 static bool change_file(int folder, const char *data, size_t size)
@@ -125,7 +131,10 @@ void cluster_restoring_follow(struct cluster *cluster)
         replica_may_be_stale(agent))
         return;
     const struct cluster_seat *seat = cluster_engine_of(cluster, agent->running);
-    /* A machine that has its files is not new, and its cluster may be stopped on purpose. */
+    /*
+     * Skip the start if the cluster runs, or if its files are already in place. The machine is then
+     * not new, and its cluster may be stopped on purpose.
+     */
     if (state->engine || !cluster->drift.differs)
         cluster_restoring_plan(cluster, RESTORE_RESOURCES);
     if (!cluster_has_nodes(cluster, agent->running) || state->resource_count ||

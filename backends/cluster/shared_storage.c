@@ -1,6 +1,7 @@
 /*
- * The resources: a clone for the lock manager, and for each logical volume one that activates and
- * mounts it after that; a group, if one node at a time uses it.
+ * The generated resources are a clone for the lock manager, and for each logical volume a clone
+ * that then activates and mounts it. A volume that only one node uses at a time gets a group
+ * instead of a clone.
  */
 #include "backends/cluster/shared_storage.h"
 
@@ -15,7 +16,7 @@
 
 #define LOCKS "storage-locks"
 
-/* Room for "storage-GROUP-VOLUME", with hyphens doubled. */
+/* The buffer size for "storage-GROUP-VOLUME", with the hyphens in both names doubled. */
 #define NAME_SIZE 420
 
 #define TIMED(name, interval, more)                                                                \
@@ -26,13 +27,13 @@
 #define PARAMETER(name, value)                                                                     \
     "<parameter><name>" name "</name><value>" value "</value></parameter>"
 
-/* Entries that are being made. */
+/* Collects the generated configuration entries. */
 struct making {
     const struct schema *schema;
     const struct snapshot *configuration;
     struct entry **entries;
     size_t count, room;
-    enum outcome outcome; /* after the first fault nothing is made */
+    enum outcome outcome; /* After the first error, nothing more is generated. */
     struct error *err;
 };
 
@@ -53,7 +54,7 @@ static void take(struct making *making, struct entry *entry)
     entry_unref(entry);
 }
 
-/* Make an entry of a list from its text, which it takes. */
+/* Generate an entry of the named list from its XML content. This function frees the content. */
 static void make(struct making *making, const char *list, char *content)
 {
     char path[64], *text = NULL;
@@ -99,7 +100,10 @@ static char *format(const char *format, ...)
     return length < 0 ? NULL : text;
 }
 
-/* Without fencing by the cluster manager, controld wants to be told that this is meant. */
+/*
+ * Generate the clone for the lock manager. If the cluster manager does not fence, controld needs
+ * allow_stonith_disabled as confirmation.
+ */
 static void make_locks(struct making *making, bool fences)
 {
     make(making, "clone",
@@ -115,7 +119,10 @@ static void make_locks(struct making *making, bool fences)
                 fences ? OPERATIONS("<on-fail>fence</on-fail>") : OPERATIONS("")));
 }
 
-/* Add a name with its hyphens doubled, as LVM does, so that no two volumes have the same one. */
+/*
+ * Append a name with its hyphens doubled, as LVM does, so that no two volumes get the same resource
+ * name.
+ */
 static void add_name(char name[NAME_SIZE], const char *more)
 {
     size_t length = strlen(name);
@@ -142,7 +149,7 @@ static char *make_mount(const char *name, const char *group, const struct lyd_no
                   options ? "</value></parameter>" : "");
 }
 
-/* Nodes that do not use the volume. */
+/* Generate location constraints that keep a volume off the nodes that do not use it. */
 static void make_locations(struct making *making, const char *name, const struct lyd_node *volume)
 {
     const struct lyd_node *child;
@@ -190,7 +197,10 @@ static void make_volume(struct making *making, const char *group, const struct l
     make_locations(making, name, volume);
 }
 
-/* The container that gives shared groups to the cluster manager, or NULL. */
+/*
+ * Return the storage container if it hands shared volume groups to the cluster manager, and NULL
+ * otherwise.
+ */
 static const struct lyd_node *find_container(const struct schema *schema,
                                              const struct snapshot *configuration)
 {
@@ -228,7 +238,10 @@ enum outcome cluster_wanted(const struct schema *schema, const struct snapshot *
     return making.outcome == DONE && !*wanted ? fail_memory(err) : making.outcome;
 }
 
-/* Entries that follow from storage are made anew each time. */
+/*
+ * Return whether a change really alters an entry of the cluster. The content is compared, because
+ * the entries for storage are regenerated each time.
+ */
 static bool is_change(const struct change *change)
 {
     const char *path = change->unit->path;

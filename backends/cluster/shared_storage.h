@@ -1,8 +1,8 @@
 /*
- * Resources for shared volume groups, where the configuration of storage gives them to the cluster
- * manager ('cluster-resources'). Pure functions; any thread.
+ * Generates cluster resources for shared LVM volume groups, if the storage configuration hands them
+ * to the cluster manager ('cluster-resources'). Pure functions. Any thread.
  *
- *     storage ──► entries of noria-cluster beside those that are configured ──► CIB
+ *     storage --> entries of noria-cluster, added to the configured ones --> CIB
  */
 #ifndef NORIA_CLUSTER_SHARED_STORAGE_H
 #define NORIA_CLUSTER_SHARED_STORAGE_H
@@ -10,43 +10,56 @@
 #include "agent/datastore/snapshot.h"
 #include "backends/cluster/model/peers.h"
 
-/** The container whose volume groups these are. */
+/** The YANG container that holds the volume groups. */
 #define CLUSTER_STORAGE "/noria-storage:storage"
 
-/** The resource without which no other of storage runs. */
+/** The lock manager's resource, on which all other storage resources depend. */
 #define CLUSTER_STORAGE_DLM "storage-dlm"
 
-/** Changes of the cluster, with those that follow from storage. Zero-initialise it. */
+/**
+ * The changes that a commit makes to the cluster, including those derived from the storage
+ * configuration. Zero-initialise it.
+ */
 struct cluster_changes {
-    struct change_set set; /**< Of units of the cluster alone. */
+    struct change_set set; /**< Contains only the cluster's entries. */
     struct snapshot *before, *after;
-    bool defers_resources;      /**< They follow when all nodes are online (restoring.h). */
-    struct cluster_peers peers; /**< Of a step; set by its prepare and its apply. */
-    char *kept; /**< A running resource for whose sake those of storage stay, or NULL. Owned. */
+    /** The resources are written later, when all nodes are online (restoring.h). */
+    bool defers_resources;
+    /** This member's role in the change. The prepare and apply steps set it. */
+    struct cluster_peers peers;
+    /**
+     * The name of a running resource because of which the storage resources are not removed, or
+     * NULL. The struct owns it.
+     */
+    char *kept;
 };
 
 /**
- * What the cluster is to hold by a configuration.
- * @param[out] wanted The configuration itself if storage gives it nothing. With one reference.
- * @return REFUSED if a name cannot be one of a resource, or is taken.
+ * Compute what the cluster should contain: the configuration plus the resources generated from
+ * storage.
+ * @param[out] wanted A new reference. It is the configuration itself if storage adds nothing.
+ * @return REFUSED if a generated name is not valid for a resource, or is already in use.
  */
 enum outcome cluster_wanted(const struct schema *schema, const struct snapshot *configuration,
                             struct snapshot **wanted, struct error *err);
 
-/** Find what differs in the cluster. End it with cluster_changes_end(), also after a failure. */
+/**
+ * Compute the changes to the cluster between two configurations. Free the result with
+ * cluster_changes_end(), even after a failure.
+ */
 enum outcome cluster_changes_begin(const struct schema *schema, const struct snapshot *before,
                                    const struct snapshot *after, struct cluster_changes *changes,
                                    struct error *err);
 
 /**
- * Leave out the removal of all entries that follow from storage.
+ * Edit a set of changes so that it removes none of the entries generated from storage.
  * @param configured The configuration before the change.
- * @param running The resource that is the reason.
+ * @param running The name of the running resource that makes this necessary.
  */
 enum outcome cluster_changes_keep_storage(const struct snapshot *configured, const char *running,
                                           struct cluster_changes *changes, struct error *err);
 
-/** Free what it owns. */
+/** Free the contents of a struct cluster_changes. */
 void cluster_changes_end(struct cluster_changes *changes);
 
 #endif

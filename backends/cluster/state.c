@@ -1,5 +1,5 @@
 /*
- * What others read of the state, on any thread.
+ * Converts the cluster's state to YANG operational data. Any thread.
  */
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,7 @@
 /*
- * The file is one record (base/record.h) of texts, each ended by a zero byte: the base, and then
- * for each entry the path of its unit behind '+' or '-' (deleted), and its XML.
+ * The file is a single record (base/record.h) of NUL-terminated strings. The first is the base.
+ * Each entry then has two: the path of its unit, prefixed with '+' or with '-' if deleted, and its
+ * XML.
  */
 #include "backends/cluster/unconfirmed.h"
 
@@ -18,7 +19,10 @@
 #define TEMPORARY CLUSTER_UNCONFIRMED_FILE ".new"
 #define FILE_MAX ((size_t)1 << 28)
 
-/* The place of an entry among the first so many; that count if it is not there. */
+/*
+ * Return the index of an entry among the first 'count' entries of the set, or 'count' if it is not
+ * among them.
+ */
 static size_t find(const struct cluster_unconfirmed *tried, size_t count, const struct entry *entry)
 {
     size_t i = 0;
@@ -27,7 +31,10 @@ static size_t find(const struct cluster_unconfirmed *tried, size_t count, const 
     return i;
 }
 
-/* @param known So many entries may be the same one. */
+/*
+ * Add an entry to the set, or replace its earlier version.
+ * @param known Only the first 'known' entries are searched for an earlier version.
+ */
 static bool put(struct cluster_unconfirmed *tried, size_t known, const struct entry *entry,
                 bool deleted)
 {
@@ -99,7 +106,7 @@ void cluster_unconfirmed_clear(struct cluster_unconfirmed *tried)
     *tried = (struct cluster_unconfirmed){0};
 }
 
-/* Writing. */
+/* Writing the file. */
 
 static bool write_entry(FILE *stream, const struct tried_entry *one)
 {
@@ -164,9 +171,12 @@ enum outcome cluster_unconfirmed_store(const struct cluster_unconfirmed *older,
     return well ? DONE : FAILED;
 }
 
-/* Reading. */
+/* Reading the file. */
 
-/* A container that has only defaults has no text. */
+/*
+ * Parse one entry from the file. Its XML is empty if it is a container that has only default
+ * values.
+ */
 static bool read_entry(struct cluster_unconfirmed *tried, const struct schema *schema,
                        const char *head, const char *text)
 {

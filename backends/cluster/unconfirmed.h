@@ -1,55 +1,66 @@
 /*
- * What commits have given the cluster that the stored configuration may lose again: entries of a
- * commit on its way, or of a trial. They are kept in a file of the state folder. Core thread.
+ * Records the configuration entries that have been applied to the cluster, but that the stored
+ * configuration could still lose, because their commit is in progress or unconfirmed. They are kept
+ * in a file in the state folder. Core thread.
  */
 #ifndef NORIA_CLUSTER_UNCONFIRMED_H
 #define NORIA_CLUSTER_UNCONFIRMED_H
 
 #include "agent/datastore/snapshot.h"
 
-/** The file. */
+/** The name of the file in the state folder. */
 #define CLUSTER_UNCONFIRMED_FILE "cluster-change"
 
-/** Such entries. Zeroed: none. All is owned. */
+/**
+ * A set of entries that are applied to the cluster, but not final yet. A zeroed struct is empty.
+ * The struct owns all its contents.
+ */
 struct cluster_unconfirmed {
     struct tried_entry {
-        struct entry *entry; /**< As the commit has made it, or as it was before its deletion. */
+        /** The entry after the commit, or before it if the commit deleted it. */
+        struct entry *entry;
         bool deleted;
     } *entries;
     size_t count, room;
-    char *base; /**< What the engine needs to take them back (model/engine.h), or NULL. */
+    /** The data that the engine needs for a rollback (base() in model/engine.h), or NULL. */
+    char *base;
 };
 
 /**
- * Add the changes of a commit, in place of earlier ones of the same entries.
- * @param base May be NULL. The first one stays.
- * @return false for want of memory.
+ * Add a commit's changes to the set. They replace earlier changes of the same entries.
+ * @param base The engine's rollback data, or NULL. Only the first base is kept.
+ * @return false if out of memory.
  */
 bool cluster_unconfirmed_add(struct cluster_unconfirmed *tried, const struct change_set *changes,
                              const char *base);
 
-/** Forget the entries that a commit has changed since. */
+/** Remove from the set the entries that a later commit has changed. */
 void cluster_unconfirmed_forget(struct cluster_unconfirmed *tried,
                                 const struct change_set *changes);
 
-/** A configuration with these entries. @return With one reference; NULL for want of memory. */
+/**
+ * Apply the set's entries on top of a configuration.
+ * @return A new reference to the resulting snapshot, or NULL if out of memory.
+ */
 struct snapshot *cluster_unconfirmed_on(const struct cluster_unconfirmed *tried,
                                         const struct snapshot *configuration);
 
 /**
- * Write two sets into the file; entries of the newer one count. Without any, the file is removed.
- * @param durable Wait for the disk. Without that, the file outlives the agent but not the machine.
+ * Write two sets to the file. If both contain an entry, the newer set wins. If both are empty, the
+ * file is removed.
+ * @param durable Sync the file to disk. Without this, it survives a crash of the agent, but not of
+ *     the machine.
  */
 enum outcome cluster_unconfirmed_store(const struct cluster_unconfirmed *older,
                                        const struct cluster_unconfirmed *newer, const char *folder,
                                        bool durable, struct error *err);
 
-/** Read the file, if there is one. After a failure the set is empty. */
+/** Load the set from the file, if the file exists. After a failure, the set is empty. */
 enum outcome cluster_unconfirmed_load(struct cluster_unconfirmed *tried,
                                       const struct schema *schema, const char *folder,
                                       struct error *err);
 
-/** Free what it owns, and empty it. */
+/** Free the contents of the set, and leave it empty. */
 void cluster_unconfirmed_clear(struct cluster_unconfirmed *tried);
 
 #endif

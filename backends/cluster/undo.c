@@ -1,5 +1,6 @@
 /*
- * The way back is a step like that of a trial's end (commit.c), outside of any transaction.
+ * The rollback runs as a backend step outside any transaction. It is the same step that rolls back
+ * an unconfirmed commit (commit.c).
  */
 #include "backends/cluster/undo.h"
 
@@ -11,11 +12,11 @@
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/shared_storage.h"
 
-/* How often the agent looks whether the cluster is ready, and tries again after a failure. */
+/* The intervals for polling whether the cluster is ready, and for retrying after a failure. */
 #define LOOK_MS 250
 #define AGAIN_MS 30000
 
-/* A cluster that is not ready for longer raises the alarm. */
+/* An alarm is raised if the cluster is not ready within this time. */
 #define PATIENCE_MS 30000
 
 static void store(struct cluster *cluster, bool durable)
@@ -31,8 +32,8 @@ static void store(struct cluster *cluster, bool durable)
 }
 
 /*
- * A plain commit that only changes values does not wait for the disk: if the machine fails then,
- * the alarm drift names those values.
+ * For an ordinary commit that only changes values, the file is not synced to disk. If the machine
+ * then crashes, the drift alarm reports those values.
  */
 void cluster_undo_note(struct cluster *cluster, const struct backend_step *step, const char *base,
                        bool matters)
@@ -68,7 +69,10 @@ static void forget_left(struct cluster *cluster)
     uv_timer_stop(&cluster->undo.due);
 }
 
-/* Find out what the way back needs. @return Whether it changes the cluster at all. */
+/*
+ * Determine whether the rollback needs the resource manager.
+ * @return Whether the rollback changes the cluster at all.
+ */
 static bool survey(struct cluster *cluster)
 {
     struct cluster_undo *undo = &cluster->undo;
@@ -86,7 +90,10 @@ static bool survey(struct cluster *cluster)
 
 static void on_due(uv_timer_t *timer);
 
-/* @param remains What stays in the cluster for good, or NULL. */
+/*
+ * Finish a rollback attempt, and schedule a retry if it has failed.
+ * @param remains A message about what stays in the cluster permanently, or NULL.
+ */
 static void finish(struct cluster *cluster, const char *remains)
 {
     struct cluster_undo *undo = &cluster->undo;
@@ -152,7 +159,10 @@ static void attempt(struct cluster *cluster)
         finish(cluster, NULL);
 }
 
-/* A node without a coordinator or without quorum may have an old copy of the CIB. */
+/*
+ * Return whether the cluster is ready for the rollback. Without a coordinator or without quorum,
+ * this node's copy of the CIB may be stale.
+ */
 static bool is_ready(const struct cluster *cluster)
 {
     const struct cluster_state *state = cluster->state;
@@ -226,7 +236,10 @@ void cluster_undo_open(struct cluster *cluster)
     error_clear(&err);
 }
 
-/* The agent waits for transactions before it stops its backends, and an attempt is none. */
+/*
+ * The agent waits for transactions before it stops its backends, but a rollback attempt is not a
+ * transaction, so it is awaited here.
+ */
 void cluster_undo_close(struct cluster *cluster)
 {
     struct cluster_undo *undo = &cluster->undo;

@@ -1,7 +1,7 @@
 /*
- * Taking back what an earlier agent has left in the cluster: a commit that it did not store, or a
- * trial that this start has taken back. Nothing else is changed at a start, as all nodes share the
- * cluster. Core thread.
+ * Rolls back what an earlier run of the agent has left in the cluster: a commit that it did not
+ * store, or an unconfirmed commit that this start has rolled back in the datastore. A start changes
+ * nothing else, because all nodes share the cluster. Core thread.
  */
 #ifndef NORIA_CLUSTER_UNDO_H
 #define NORIA_CLUSTER_UNDO_H
@@ -12,37 +12,45 @@
 
 struct cluster;
 
-/** What may have to be taken back. */
+/** The changes that may have to be rolled back after a restart, and the state of that rollback. */
 struct cluster_undo {
-    struct cluster_unconfirmed left; /**< By an earlier agent. */
+    struct cluster_unconfirmed left; /**< The changes that an earlier run of the agent has left. */
     struct cluster_unconfirmed
-        current; /**< By this one, until the commits are stored and confirmed. */
+        current; /**< The changes of this run, until their commits are stored and confirmed. */
     struct transactions_follower follower;
-    uv_timer_t due;           /**< Of the next attempt. The backend closes it. */
-    uint64_t since;           /**< When the agent began to wait for the cluster, by uv_now(). */
-    bool needs_manager;       /**< What is left is in the resource manager. */
-    bool failed;              /**< The last attempt has. */
-    bool busy;                /**< An attempt is on its way, with what follows. */
-    struct backend_step step; /**< As that of a trial's end. */
+    uv_timer_t due;     /**< The timer for the next attempt. The backend closes it. */
+    uint64_t since;     /**< When the agent began to wait for the cluster, from uv_now(). */
+    bool needs_manager; /**< The rollback has to change the resource manager's configuration. */
+    bool failed;        /**< The last attempt has failed. */
+    bool busy;          /**< An attempt is in progress, and uses the fields below. */
+    struct backend_step step; /**< Set up like the step that rolls back an unconfirmed commit. */
     struct change_set changes;
     struct snapshot *before, *after;
 };
 
-/** Read what is left, and begin to take it back. Call it when the engines are open. */
+/**
+ * Load the changes that an earlier run has left, and start rolling them back. Call it after the
+ * engines are opened.
+ */
 void cluster_undo_open(struct cluster *cluster);
 
 /**
- * Note a commit before the cluster gets it. A failure is logged, and stops nothing.
- * @param base As the engine gives it, or NULL.
- * @param matters The cluster changes; else the commit is only kept for later ones of its trial.
+ * Record a commit before it is applied to the cluster. A failure is logged, and does not stop the
+ * commit.
+ * @param base The result of the engine's base(), or NULL.
+ * @param matters The commit changes the cluster. If not, it is only kept in memory, to be stored
+ *     with later commits that await the same confirmation.
  */
 void cluster_undo_note(struct cluster *cluster, const struct backend_step *step, const char *base,
                        bool matters);
 
-/** Whether something is being taken back, or is about to be. */
+/** Return whether a rollback of leftover changes is in progress or about to start. */
 bool cluster_undo_is_due(const struct cluster *cluster);
 
-/** Run the loop until an attempt has ended, and free all. What is left stays in the file. */
+/**
+ * Run the event loop until the current attempt has finished, and free everything. Changes that are
+ * still to be rolled back stay in the file.
+ */
 void cluster_undo_close(struct cluster *cluster);
 
 #endif

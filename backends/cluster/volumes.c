@@ -12,8 +12,8 @@ struct search {
     const struct schema *schema;
     const struct snapshot *configuration;
     bool (*matches)(struct search *search, const struct lyd_node *primitive);
-    const struct lyd_node *like; /* the primitive that others are compared with */
-    const char *volume;          /* that one's volume */
+    const struct lyd_node *like; /* The primitive that the others are compared with. */
+    const char *volume;          /* The name of the volume to look for. */
     const char *name;            /* of the primitive that is looked for */
     const struct cluster_volumes_change *change;
     enum mistake mistake;
@@ -45,7 +45,7 @@ static const struct lyd_node *find_in(struct search *search, const struct entry 
     return NULL;
 }
 
-/* The first primitive that matches, or NULL. */
+/* Return the first primitive for which search->matches() is true, or NULL. */
 static const struct lyd_node *find(struct search *search)
 {
     static const char *const lists[] = {CLUSTER_TOP "/resource", CLUSTER_TOP "/group",
@@ -105,7 +105,10 @@ static bool has_same_mistake(struct search *search, const struct lyd_node *primi
            has_same_volume(search, primitive) && find_mistake(search, primitive) == search->mistake;
 }
 
-/* Outside a group, a node leaves a volume of three nodes by deleting it, and the others go on. */
+/*
+ * Return whether a volume that is missing here may still exist on other nodes. Outside a device
+ * group, a node leaves a volume of three or more nodes by deleting it, while the others keep it.
+ */
 static bool may_be_elsewhere(const struct cluster_volumes_change *change, const char *name)
 {
     const struct lyd_node *former =
@@ -127,7 +130,10 @@ static bool has_new_mistake(struct search *search, const struct lyd_node *primit
     return !find(&earlier);
 }
 
-/* Whether the changed entries have to do with volumes. Spares other commits a whole search. */
+/*
+ * Return whether any changed entry involves volumes. This saves other commits a search of the whole
+ * configuration.
+ */
 static bool is_concerned(const struct cluster_volumes_change *change, struct search *search)
 {
     for (size_t i = 0; i < change->changes->count; i++) {
@@ -169,9 +175,13 @@ enum outcome cluster_volumes_check(const struct cluster_volumes_change *change, 
                      : DONE;
 }
 
-/* Interruptions, as use_begin() of the volume backend makes them. */
+/* Predicting interruptions of service. This mirrors use_begin() in the volume backend. */
 
-/* @param after May be NULL. @param leaves Ended by NULL. */
+/*
+ * Return whether two nodes differ in any of the given leaves.
+ * @param after May be NULL.
+ * @param leaves A NULL-terminated array of leaf names.
+ */
 static bool differ(const struct lyd_node *before, const struct lyd_node *after,
                    const char *const *leaves)
 {

@@ -1,13 +1,13 @@
 /*
- * Resources of ocf:noria:volume, against the replicated volumes that they name.
- * Pure functions; any thread.
+ * Checks cluster resources of the agent ocf:noria:volume against the replicated volumes that they
+ * name. Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_VOLUMES_H
 #define NORIA_CLUSTER_VOLUMES_H
 
 #include "agent/datastore/snapshot.h"
 
-/** The container of replicated volumes, and their list. */
+/** The YANG paths of the container of replicated volumes, and of its list. */
 #define CLUSTER_VOLUMES "/noria-volume:volumes"
 #define CLUSTER_VOLUME CLUSTER_VOLUMES "/resource"
 
@@ -15,12 +15,16 @@
 struct cluster_volumes_change {
     const struct schema *schema;
     const struct change_set *changes;
-    const struct snapshot *before, *after; /**< In a device group, with all members' entries. */
+    /** In a device group, these include the entries of all members. */
+    const struct snapshot *before, *after;
     bool grouped;
     bool partial; /**< The snapshots lack the volumes of other members. */
 };
 
-/** The volume that a primitive names, or NULL for another agent. Borrowed. */
+/**
+ * Return the name of the volume that a primitive manages, or NULL if its agent is not
+ * ocf:noria:volume. The configuration owns the string.
+ */
 const char *cluster_volume_of(const struct schema *schema, const struct snapshot *configuration,
                               const struct lyd_node *primitive);
 
@@ -29,16 +33,23 @@ const struct lyd_node *cluster_volumes_find_resource(const struct schema *schema
                                                      const struct snapshot *configuration,
                                                      const char *name);
 
-/** Refuse a change after which a resource cannot use its volume. Earlier mistakes pass. */
+/**
+ * Reject a change after which a resource cannot use its volume. Mistakes that existed before the
+ * change are tolerated.
+ */
 enum outcome cluster_volumes_check(const struct cluster_volumes_change *change, struct error *err);
 
-/** Whether a primary unmounts a file system, or stops a service, between two configurations. */
+/**
+ * Return whether a change of a volume's configuration makes its primary unmount a file system, or
+ * (the second function) stop a service.
+ */
 bool cluster_volume_loses_mount(const struct lyd_node *before, const struct lyd_node *after);
 bool cluster_volume_loses_service(const struct lyd_node *before, const struct lyd_node *after);
 
 /**
- * The primitive whose volume loses a mount or a service by one change, or NULL.
- * @param after The configuration after the change; it owns the result.
+ * If a change makes a volume lose a mount or a service, return the primitive that manages the
+ * volume. Otherwise return NULL.
+ * @param after The configuration after the change, which owns the result.
  */
 const struct lyd_node *cluster_volumes_find_interrupted(const struct schema *schema,
                                                         const struct snapshot *after,

@@ -7,7 +7,7 @@
 #include "backends/cluster/cluster.h"
 #include "base/process.h"
 
-/* The longest wait, and how often the state is looked at meanwhile. */
+/* The maximum wait, and the interval at which the state is polled during it. */
 #define LIMIT_MS 30000
 #define LOOK_MS 100
 
@@ -22,7 +22,7 @@ bool cluster_is_busy(const struct cluster *cluster)
            cluster->engine->is_busy(cluster->watcher);
 }
 
-/* Whether /run/NAME.pid names a living process of that name. */
+/* Return whether /run/NAME.pid refers to a live process of that name. */
 static bool daemon_lives(const char *name)
 {
     char path[64];
@@ -31,13 +31,19 @@ static bool daemon_lives(const char *name)
     return state && state != 'Z';
 }
 
-/* Engines look for their daemons from time to time, and miss one that has just been started. */
+/*
+ * Return whether the state is missing, or misses a running cluster daemon. The engines only poll
+ * for their daemons, so they can miss one that has just started.
+ */
 static bool is_unseen(const struct cluster_state *state)
 {
     return !state || (!state->engine && (daemon_lives("corosync") || daemon_lives("heartbeat")));
 }
 
-/* An engine that hangs has a reason; one that has none is still to answer. */
+/*
+ * Return whether the resource manager is still expected to reply. An unknown state with a reason
+ * means that the engine hangs; without a reason, the reply is still pending.
+ */
 static bool is_coming(const struct cluster *cluster)
 {
     const struct cluster_state *state = cluster->state;
@@ -78,7 +84,7 @@ static bool may_proceed(struct cluster *cluster, struct cluster_waiter *waiter)
         return waiter->passes(waiter->arg);
     if (is_unseen(cluster->state) || cluster_undo_is_due(cluster) || cluster->restoring.busy ||
         (waiter->configures && cluster_is_busy(cluster))) {
-        waiter->reading = next_reading(&cluster->waiting); /* the cluster is about to change */
+        waiter->reading = next_reading(&cluster->waiting); /* The cluster is about to change. */
         return false;
     }
     if (waiter->passes(waiter->arg))
@@ -88,7 +94,10 @@ static bool may_proceed(struct cluster *cluster, struct cluster_waiter *waiter)
     return cluster->waiting.readings >= waiter->reading && !is_coming(cluster);
 }
 
-/* One who proceeds may add another waiter, so the list is gone through anew. */
+/*
+ * Let the waiters proceed that may do so. The list is scanned from the start after each one,
+ * because its proceed() may add another waiter.
+ */
 static void look(uv_timer_t *timer)
 {
     struct cluster *cluster = timer->data;

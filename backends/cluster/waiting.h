@@ -1,6 +1,6 @@
 /*
- * Waiting for a state of the cluster that a request can be judged by. After a start of the agent
- * there is none yet, and after a change the last one may be out of date. Core thread.
+ * Delays a request until the cluster state is fresh enough to decide on it. Just after the agent
+ * starts there is no state yet, and after a change the latest state may be stale. Core thread.
  */
 #ifndef NORIA_CLUSTER_WAITING_H
 #define NORIA_CLUSTER_WAITING_H
@@ -11,41 +11,59 @@
 
 struct cluster;
 
-/** A request that waits. Part of its owner's structure, which lives until proceed() is called. */
+/**
+ * A waiting request. It is embedded in its owner's struct, which must stay valid until proceed() is
+ * called.
+ */
 struct cluster_waiter {
-    /** Whether the present state lets the request pass. If not, the engine is asked once more. */
+    /**
+     * Return whether the current cluster state allows the request. If not, the engine is queried
+     * once more.
+     */
     bool (*passes)(void *arg);
-    /** Called once: when the request passes, a fresh state says no, or the time is over. */
+    /**
+     * Called once: when passes() returns true, when it still returns false for a fresh state, or
+     * when the wait times out.
+     */
     void (*proceed)(void *arg);
     void *arg;
-    bool configures;      /**< It also waits while the engine is busy. */
-    unsigned patience_ms; /**< Not 0: it waits so long to pass, whatever a fresh state says. */
-    /* For waiting.c alone: */
+    bool configures; /**< Also wait while the engine is busy. */
+    /**
+     * If not 0, wait up to this long for passes() to return true, even if a fresh state does not
+     * satisfy it.
+     */
+    unsigned patience_ms;
+    /* The following fields are private to waiting.c. */
     uint64_t deadline;
-    unsigned reading; /**< The number of the first one that is fresh enough. */
+    unsigned reading; /**< The number of the first state query whose result is fresh enough. */
     struct cluster_waiter *next;
 };
 
-/** All who wait. */
+/** The list of waiting requests. */
 struct cluster_waiting {
     struct cluster_waiter *first;
-    uv_timer_t due;    /**< The backend closes it. */
-    unsigned readings; /**< How many the engine has answered. */
-    bool asked;        /**< The next one is on its way. */
-    uint64_t
-        starting; /**< Until when, by uv_now(), a manager that a commit has started may take. */
+    uv_timer_t due;    /**< The polling timer. The backend closes it. */
+    unsigned readings; /**< The number of state queries that the engine has completed. */
+    bool asked;        /**< A state query is pending. */
+    uint64_t starting; /**< The deadline for a resource manager that a commit has started to come
+                          up, on the clock of uv_now(). */
 };
 
-/** Begin. */
+/** Initialise the timer for waiting requests. */
 void cluster_waiting_open(struct cluster *cluster);
 
-/** Call proceed() at once if the request passes, else later from the loop. */
+/**
+ * Call the waiter's proceed() immediately if the request passes, and otherwise later from the event
+ * loop.
+ */
 void cluster_wait(struct cluster *cluster, struct cluster_waiter *waiter);
 
-/** Note that a commit has started the resource manager: requests wait for its first answer. */
+/**
+ * Record that a commit has started the resource manager, so that requests wait for its first reply.
+ */
 void cluster_expect_manager(struct cluster *cluster);
 
-/** Let all proceed, once the engines are closed. */
+/** Call proceed() for all waiting requests. Call it after the engines are closed. */
 void cluster_waiting_end(struct cluster *cluster);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * The engines. All are watched, as a node may have any of them; the one that runs is in charge.
+ * Watches all cluster engines, since a node may have any of them. The engine that is running is the
+ * one in charge.
  */
 #include <string.h>
 
@@ -9,7 +10,10 @@
 #include "backends/cluster/heartbeat/engine.h"
 #include "backends/cluster/pacemaker/engine.h"
 
-/* Of two that run, the one in charge stays; of two that are new, the first one is. */
+/*
+ * If both engines run, the one that is already in charge stays in charge. If both appear at once,
+ * the first in this list wins.
+ */
 static const struct cluster_engine *const engines[CLUSTER_ENGINES] = {&pacemaker_engine,
                                                                       &heartbeat_engine};
 
@@ -18,7 +22,10 @@ static bool runs(const struct cluster_seat *seat)
     return seat->state && seat->state->engine;
 }
 
-/* @return NULL: none runs, but one is still to tell. */
+/*
+ * Choose the engine that is in charge.
+ * @return NULL if no engine is known to run, but one has not reported yet.
+ */
 static struct cluster_seat *choose(struct cluster *cluster)
 {
     struct cluster_seat *chosen = NULL;

@@ -14,12 +14,12 @@
 #include "backends/compute/model/wanted_conf.h"
 #include "base/log.h"
 
-/* What is being taken over. */
+/* The state of an import. */
 struct adoption {
     struct log_area *area;
     struct conf_pool pool;
     struct lyd_node *top;
-    size_t lost; /* settings that count and that the module cannot hold */
+    size_t lost; /* The number of effective settings that the YANG module cannot express. */
 };
 
 static void lose(struct adoption *adoption, struct conf_setting *setting)
@@ -38,7 +38,10 @@ static bool add_leaf(struct lyd_node *parent, const char *leaf, const char *valu
     return !lyd_new_term(parent, NULL, leaf, value, 0, NULL);
 }
 
-/* Add the pieces of a list; commas in brackets divide no hosts. */
+/*
+ * Add each item of a comma-separated list to a leaf-list. Commas inside brackets belong to a host
+ * range, and do not separate items.
+ */
 static bool add_pieces(struct lyd_node *parent, const char *leaf, const char *list)
 {
     bool whole = true;
@@ -56,7 +59,10 @@ static bool add_pieces(struct lyd_node *parent, const char *leaf, const char *li
     return whole;
 }
 
-/* @return false if the leaf cannot hold the value. */
+/*
+ * Convert a value from slurm.conf, and add it as a leaf.
+ * @return false if the leaf cannot hold the value.
+ */
 static bool add_value(struct lyd_node *parent, const struct conf_leaf *leaf, const char *text)
 {
     char buffer[CONF_VALUE_SIZE];
@@ -78,7 +84,10 @@ static bool add_parameter(struct lyd_node *parent, const struct conf_setting *se
             add_leaf(parameter, "value", setting->value));
 }
 
-/* What its leaf cannot hold ("MaxTime=0") becomes a parameter, as settings without a leaf do. */
+/*
+ * Import the node lines or the partition lines. A setting becomes a generic 'parameter' entry if it
+ * has no leaf, or if its leaf cannot hold the value ("MaxTime=0").
+ */
 static void take_entries(struct adoption *adoption, const struct conf_entries *list,
                          const char *kind, const struct conf_leaf *leaves)
 {
@@ -116,13 +125,16 @@ static void take_controller(struct adoption *adoption, const struct conf_control
 static void take_name(struct adoption *adoption, struct conf_setting *name)
 {
     name->taken = true;
-    for (char *at = name->value; *at; at++) /* as Slurm does */
+    for (char *at = name->value; *at; at++) /* Slurm also lower-cases the name. */
         *at = (char)tolower((unsigned char)*at);
     if (!add_leaf(adoption->top, "cluster-name", name->value))
         lose(adoption, name);
 }
 
-/* The container takes these settings together or not at all; then they stay in the file. */
+/*
+ * Import the power-saving settings, either all together or not at all. If they are not imported,
+ * they stay in the file.
+ */
 static void take_power_saving(struct adoption *adoption)
 {
     struct lyd_node *saving = NULL;
@@ -140,7 +152,9 @@ static void take_power_saving(struct adoption *adoption)
             conf_top(&adoption->pool, leaf->name)->taken = true;
 }
 
-/* List the settings without a mark. Their values are not shown: some are passwords. */
+/*
+ * Log the settings that were not imported. Their values are left out, because some are passwords.
+ */
 static void list_rest(struct adoption *adoption)
 {
     const struct conf_setting *head = NULL;
@@ -166,7 +180,10 @@ static void list_rest(struct adoption *adoption)
     }
 }
 
-/* Slurm compares the short and the whole host name; one controller may have several ("a,b"). */
+/*
+ * Return whether this machine is a controller of the pool. Like Slurm, accept both the short and
+ * the full host name. One controller may have several names ("a,b").
+ */
 static bool is_controller(const struct conf_pool *pool)
 {
     char own[HOST_NAME_MAX + 1] = "";

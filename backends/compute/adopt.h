@@ -1,8 +1,8 @@
 /*
- * A slurm.conf that somebody else has written, as configuration.
+ * Imports an existing slurm.conf, which Noria has not written, as configuration.
  *
- * Each setting that goes into the configuration is marked, and those without a mark are listed at
- * the end: so nothing is left out silently. Any thread that may wait for a disk.
+ * Each imported setting is marked, and the unmarked ones are logged at the end, so nothing is
+ * dropped silently. Any thread that may block on disk I/O.
  */
 #ifndef NORIA_COMPUTE_CONFIGURATION_ADOPT_H
 #define NORIA_COMPUTE_CONFIGURATION_ADOPT_H
@@ -11,16 +11,18 @@
 #include "base/log.h"
 #include "base/outcome.h"
 
-/** The file that Slurm reads unless it is told another one. */
+/** Slurm's default configuration file. */
 #define CONF_STANDARD_FILE "/etc/slurm/slurm.conf"
 
 /**
- * Read a file as configuration. What is not carried is logged as a warning, with file and line.
- * @param name Its path.
- * @param area Of these warnings.
- * @param[out] tree To be freed; NULL if there is no such file, or this machine is not its
- *             controller.
- * @return REFUSED if a commit would lose a setting that the module cannot hold.
+ * Import a slurm.conf as configuration. Each setting that is not imported is logged as a warning,
+ * with its file and line.
+ * @param name The path of the file.
+ * @param area The log area for the warnings.
+ * @param[out] tree The configuration, which the caller frees. NULL if the file does not exist, or
+ *     if this machine is not one of its controllers.
+ * @return REFUSED if the YANG module cannot express a setting, and a commit would therefore lose
+ *     it.
  */
 enum outcome conf_adopt(const struct schema *schema, const char *name, struct log_area *area,
                         struct lyd_node **tree, struct error *err);

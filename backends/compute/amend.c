@@ -8,7 +8,7 @@
 
 #define KEPT " # kept for jobs\n"
 
-/* What is being written. */
+/* The state of writing the amended file. */
 struct writer {
     const struct conf_amendment *amendment;
     const struct conf_impact *impact;
@@ -31,13 +31,16 @@ static void write_settings(FILE *out, const struct conf_entry *entry, const char
             conf_write_pair(out, " ", entry->settings[i]->name, entry->settings[i]->value);
 }
 
-/* Nodes. */
+/* Writing nodes. */
 
-/* The settings that have a value for each node of a line. */
+/* The settings of a NodeName line that have a separate value for each node. */
 static const char *const of_each[] = {"NodeAddr", "NodeHostname", "BcastAddr", "Port", NULL};
 #define OF_EACH 4
 
-/* Write some nodes of a line, each in a line of its own: those that are kept, or the others. */
+/*
+ * Expand a NodeName line into one line for each node. If 'kept' is true, write only the nodes that
+ * are kept for jobs, and otherwise only the others.
+ */
 static void write_nodes(struct writer *writer, const struct conf_entry *entry, bool kept)
 {
     struct host_names names = {0}, values[OF_EACH] = {0};
@@ -45,7 +48,8 @@ static void write_nodes(struct writer *writer, const struct conf_entry *entry, b
     writer->failed |= host_list_expand(entry->head->value, NULL, &names, NULL) != DONE;
     for (size_t i = 0; i < OF_EACH; i++) {
         const char *list = conf_value(entry, of_each[i], "");
-        bool bare = !strcmp(of_each[i], "Port") && *list && *list != '['; /* "17001-17004" */
+        /* A port range such as "17001-17004" has no brackets. */
+        bool bare = !strcmp(of_each[i], "Port") && *list && *list != '[';
         snprintf(ports, sizeof(ports), "[%.250s]", list);
         writer->failed |= host_list_expand(bare ? ports : list, NULL, &values[i], NULL) == FAILED;
     }
@@ -76,7 +80,10 @@ static bool has_kept(const struct conf_impact *impact, const struct conf_pool *p
     return false;
 }
 
-/* The settings that the agent derives from nodes; the kept ones may need them still. */
+/*
+ * The global settings that the agent derives from the nodes. The nodes that are kept for jobs may
+ * still need their old values.
+ */
 static const char *const derived[] = {"GresTypes", "CommunicationParameters", NULL};
 
 static void write_derived(struct writer *writer, const char *name)
@@ -95,7 +102,7 @@ static void write_derived(struct writer *writer, const char *name)
     host_names_free(&words);
 }
 
-/* Partitions. */
+/* Writing partitions. */
 
 static const char *state_of(const struct conf_entry *entry)
 {
@@ -103,7 +110,10 @@ static const char *state_of(const struct conf_entry *entry)
     return state ? state : "up";
 }
 
-/* The state that an order has given to a partition and that is to stay, or NULL. */
+/*
+ * Return the state that an operator's order has given a partition, if it should be preserved.
+ * Otherwise return NULL.
+ */
 static const char *ordered_state(const struct writer *writer, const struct conf_entry *wanted)
 {
     const struct conf_entry *now = conf_partition_find(writer->impact->disk, wanted->head->value);
@@ -116,7 +126,10 @@ static const char *ordered_state(const struct writer *writer, const struct conf_
                : NULL;
 }
 
-/* The restriction of a partition that scontrol has set, or NULL. @param setting NULL: any. */
+/*
+ * Return a restriction that was set on a partition with scontrol, or NULL.
+ * @param setting The setting to look for, or NULL for any.
+ */
 static const struct compute_override *
 restriction(const struct writer *writer, const char *partition, const struct conf_setting *setting)
 {
@@ -130,7 +143,10 @@ restriction(const struct writer *writer, const char *partition, const struct con
     return NULL;
 }
 
-/* Write a partition with a state, and with the restrictions that scontrol has set. */
+/*
+ * Write a partition's line with the given state, and with the restrictions that were set with
+ * scontrol.
+ */
 static void write_partition(struct writer *writer, const struct conf_entry *entry,
                             const char *state)
 {
@@ -150,7 +166,10 @@ static void write_partition(struct writer *writer, const struct conf_entry *entr
     fprintf(writer->out, " State=%s\n", state);
 }
 
-/* A kept partition finishes its jobs on its remaining nodes, and takes no new jobs. */
+/*
+ * Write the line of a removed partition that jobs still need. It finishes its jobs on its remaining
+ * nodes, and accepts no new jobs.
+ */
 static void write_kept_partition(struct writer *writer, const char *name)
 {
     const struct conf_impact *impact = writer->impact;
@@ -187,7 +206,11 @@ static void write_kept(struct writer *writer)
         write_kept_partition(writer, impact->partitions.names[i]);
 }
 
-/* The entry of a list that begins with a setting, or NULL. @param next Where to look. */
+/*
+ * If the list's next entry begins with the setting 'head', return that entry. Otherwise return
+ * NULL.
+ * @param next The index of the next entry. It is advanced on a match.
+ */
 static const struct conf_entry *entry_at(const struct conf_entries *list, size_t *next,
                                          const struct conf_setting *head)
 {
@@ -195,7 +218,7 @@ static const struct conf_entry *entry_at(const struct conf_entries *list, size_t
                                                                     : NULL;
 }
 
-/* Write what takes the place of a line. @return false if the line stays as it is. */
+/* Write the replacement for a line, if it needs one. @return false if the line stays as it is. */
 static bool replace(struct writer *writer, const struct conf_setting *head,
                     const struct conf_entry *nodes, const struct conf_entry *partition)
 {

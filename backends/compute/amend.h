@@ -1,8 +1,9 @@
 /*
- * A slurm.conf with what has to stay beside the configuration: nodes and partitions that jobs need,
- * the name that Slurm's saved state has, and the states that orders have given to partitions.
+ * Amends a generated slurm.conf with things that must stay although they are not in the
+ * configuration: nodes and partitions that jobs still need, the cluster name in Slurm's saved
+ * state, and the partition states that operators have ordered.
  *
- * Pure functions; any thread.
+ * Pure functions. Any thread.
  */
 #ifndef NORIA_COMPUTE_AMEND_H
 #define NORIA_COMPUTE_AMEND_H
@@ -10,17 +11,25 @@
 #include "backends/compute/model/impact.h"
 #include "backends/compute/overrides.h"
 
-/** What stays. Everything is borrowed. */
+/** What has to be preserved in the new slurm.conf. All pointers are borrowed. */
 struct conf_amendment {
-    const struct conf_impact *impact; /**< The pools, and what is kept for jobs. */
-    const struct compute_state *live; /**< The partitions as slurmctld has them; or NULL. */
-    const char *name;                 /**< Of the cluster; NULL: the wanted one. */
-    bool orders; /**< Partitions keep their present state, unless the change sets another one. */
-    /** Those that restrict a partition and are not lost go into its line; or NULL. */
+    /** The old and the new file, and the nodes and partitions that are kept for jobs. */
+    const struct conf_impact *impact;
+    const struct compute_state *live; /**< The partitions as slurmctld reports them, or NULL. */
+    const char *name; /**< The cluster name to write, or NULL for the configured name. */
+    /** Partitions keep their current state, unless the change sets a different one. */
+    bool orders;
+    /**
+     * The settings that were made with scontrol, or NULL. Those that restrict a partition, and that
+     * the change does not replace, are written into the partition's line.
+     */
     const struct compute_overrides *overrides;
 };
 
-/** The text of harm->wanted, amended. @return To be freed; NULL for want of memory. */
+/**
+ * Return the text of the new file (impact->wanted) with the amendments applied.
+ * @return A string that the caller frees, or NULL if out of memory.
+ */
 char *conf_amend(const struct conf_amendment *amendment);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * A change of slurm.conf, step by step.
+ * The steps of a change of slurm.conf (see change.h).
  */
 #include "backends/compute/change.h"
 
@@ -19,11 +19,17 @@
 #define OUTPUT_MAX ((size_t)1 << 28)
 #define ERRORS_MAX 8192
 
-/* Jobs that are being ended are waited for, so often and so long each time. */
+/*
+ * If the only affected jobs are already terminating, the job survey is repeated up to SURVEYS_MAX
+ * times, with this pause in between.
+ */
 #define SURVEYS_MAX 40
 #define SURVEY_PAUSE_MS 250
 
-/* Slurm refuses to delete a partition that has got a job or a reservation since the survey. */
+/*
+ * The maximum number of attempts to delete partitions. Slurm refuses to delete one that has
+ * received a job or a reservation since the job survey.
+ */
 #define DELETIONS_MAX 2
 
 struct compute_change {
@@ -32,15 +38,17 @@ struct compute_change {
     struct compute_request request;
     struct compute_result result;
     struct compute_draft draft;
-    struct compute_state *live; /* of the survey; or NULL */
-    char *partitions;           /* the answer about them, until the nodes have been read, too */
-    struct compute_overrides overrides; /* in that state */
-    char *text;   /* what the file is to hold in the end; NULL: it is removed */
-    char *trial;  /* path of the trial's file, while it is there */
-    bool touched; /* the file, or a partition, has been changed */
-    bool started; /* slurmctld was started for the survey */
+    struct compute_state *live; /* slurmctld's state from the job survey, or NULL. */
+    /* scontrol's output about the partitions, kept until the nodes have been read too. */
+    char *partitions;
+    struct compute_overrides overrides; /* The settings in 'live' that were made with scontrol. */
+    char *text;   /* The final text of the file, or NULL if nothing remains to be written. */
+    char *trial;  /* The path of the trial copy of the file, while it exists. */
+    bool touched; /* The file or a partition has been changed. */
+    bool started; /* slurmctld was started just for the job survey. */
     unsigned surveys, deletions;
-    struct program *program; /* the program, reload or timer that the change waits for */
+    /* The change waits for one of these three: a program, a reload or a timer. */
+    struct program *program;
     struct reloading *reloading;
     uv_timer_t timer;
     char fault[COMPUTE_REASON_SIZE];
@@ -98,7 +106,10 @@ static void finish(struct compute_change *change, enum outcome outcome)
         start(next);
 }
 
-/* @return Whether the change has ended, as the agent does. */
+/*
+ * Fail the change if the agent is shutting down.
+ * @return Whether the change has been finished here.
+ */
 static bool ends_with_agent(struct compute_change *change)
 {
     if (!change->compute->ending)
@@ -118,7 +129,10 @@ static void run(struct compute_change *change, struct program_options options)
     command_start(change->compute->backend->loop, options, &change->program);
 }
 
-/* @param line Gets each line; NULL: done() gets them all. */
+/*
+ * Run a Slurm command that queries something.
+ * @param line Called for each line of output. If NULL, done() gets the whole output.
+ */
 static void ask(struct compute_change *change, char *const *arguments,
                 void (*line)(void *arg, const char *line),
                 void (*done)(void *arg, const struct program_result *result))
@@ -141,13 +155,15 @@ static void reload(struct compute_change *change, enum compute_demand demand,
 {
     struct reloading *reloading =
         compute_reload(change->compute, change->result.name, demand, done, change);
-    if (reloading) /* else done() may have begun another one */
+    if (reloading) /* If NULL, done() has already run, and may have started another reload. */
         change->reloading = reloading;
 }
 
 /*
- * slurmctld forgets the orders on partitions when it reads the file, and starts their jobs at once.
- * So it reads a file with the ordered states, which the configured one replaces afterwards.
+ * Return the text of the amended file, with or without the operators' orders. When slurmctld
+ * reloads the file, it forgets the orders on partitions and starts their jobs at once. So it first
+ * loads a file that includes the ordered states, which is afterwards replaced with the configured
+ * file.
  */
 static char *amend(const struct compute_change *change, const struct conf_impact *impact,
                    bool orders)
@@ -165,7 +181,10 @@ static void on_set_again(void *arg, const struct program_result *result)
     finish(change, change->result.outcome);
 }
 
-/* End a change after which slurmctld has read a file, and so has forgotten the overrides. */
+/*
+ * Set the overrides again with scontrol, since slurmctld has forgotten them in the reload, and then
+ * finish the change.
+ */
 static void set_again(struct compute_change *change, enum outcome outcome)
 {
     struct text commands = {0};
@@ -178,7 +197,7 @@ static void set_again(struct compute_change *change, enum outcome outcome)
     text_free(&commands);
 }
 
-/* The way back after a failure. */
+/* Rolling back after a failure. */
 
 static void on_undone(void *arg, const char *fault)
 {
@@ -201,7 +220,7 @@ static void on_undone(void *arg, const char *fault)
     set_again(change, FAILED);
 }
 
-/* Put the file back that was there, and end a slurmctld that did not run before. */
+/* Restore the previous file, and stop slurmctld if it was not running before. */
 static void undo(struct compute_change *change)
 {
     const struct compute_result *result = &change->result;
@@ -220,7 +239,10 @@ static void undo(struct compute_change *change)
     free(ordered);
 }
 
-/* End with the error that is filled. An earlier change is not brought back by a failed undo. */
+/*
+ * End the change with the error that is already in its result, after rolling back what was done. A
+ * change that is itself a revert is not rolled back.
+ */
 static void give_up(struct compute_change *change, enum outcome outcome)
 {
     if ((change->touched || change->started) && !change->request.earlier)
@@ -229,7 +251,7 @@ static void give_up(struct compute_change *change, enum outcome outcome)
         finish(change, outcome);
 }
 
-/* Write and obey. */
+/* Writing the file, and making slurmctld load it. */
 
 static enum outcome cannot_write(struct compute_change *change, const char *path)
 {
@@ -284,9 +306,9 @@ static void on_deleted(void *arg, const struct program_result *result)
 }
 
 /*
- * Delete the partitions that go, before the file lacks them. Slurm refuses that if a job has come
- * since the survey. It also takes the partition out of running jobs that were given to several: the
- * file alone would end these.
+ * Delete the removed partitions with scontrol before the new file is written. Slurm refuses this if
+ * a job has arrived since the survey. It also removes the partition from running jobs that were
+ * submitted to several partitions, which the new file alone would kill.
  */
 static void delete_partitions(struct compute_change *change)
 {
@@ -308,7 +330,10 @@ static void delete_partitions(struct compute_change *change)
     text_free(&commands);
 }
 
-/* Make the text, by what is known of the jobs. @return false if the change has ended. */
+/*
+ * Generate the file's text from what is known about the jobs so far.
+ * @return false if the change has finished, because it has failed or there is nothing to do.
+ */
 static bool plan(struct compute_change *change)
 {
     const struct compute_draft *draft = &change->draft;
@@ -373,7 +398,7 @@ static void carry_out(struct compute_change *change)
         delete_partitions(change);
 }
 
-/* The survey. */
+/* The survey, which finds the jobs and reservations that the change would affect. */
 
 static void fail_survey(struct compute_change *change, const char *fault)
 {
@@ -387,7 +412,11 @@ static void fail_survey(struct compute_change *change, const char *fault)
                  "This change can end jobs, and the jobs of the pool cannot be read: %s.", fault));
 }
 
-/* @return false if the program has failed, and the change has gone on without the survey. */
+/*
+ * Check the result of one of the survey's programs.
+ * @return false if the program has failed. The change has then either failed or continued without
+ *     the survey.
+ */
 static bool has_answered(struct compute_change *change, const char *program,
                          const struct program_result *result)
 {
@@ -485,7 +514,10 @@ static void on_started(void *arg, const char *fault)
         survey(change);
 }
 
-/* Jobs outlive a controller that was stopped: it is started with its present file to name them. */
+/*
+ * Start the job survey if it is needed. Jobs outlive a stopped controller, so if the change could
+ * kill any, the controller is first started with its current file to list them.
+ */
 static void look(struct compute_change *change)
 {
     struct compute_result *result = &change->result;
@@ -507,7 +539,10 @@ static void look(struct compute_change *change)
         carry_out(change);
 }
 
-/* The trial: scontrol parses the file and prints a host name, without asking slurmctld. */
+/*
+ * Handle the result of the trial, in which scontrol parses the new file and prints a host name,
+ * without contacting slurmctld.
+ */
 
 static void on_tried(void *arg, const struct program_result *result)
 {
@@ -535,9 +570,12 @@ static void try(struct compute_change *change)
     }
 }
 
-/* The beginning. */
+/* Starting a change. */
 
-/* Without a controller that ran before, or a file for it, no job can end. */
+/*
+ * Revert a change by just restoring the file. This is only used if no controller was running or no
+ * file existed before, so no job can be killed.
+ */
 static void take_back(struct compute_change *change)
 {
     const struct compute_result *earlier = change->request.earlier;

@@ -1,11 +1,13 @@
 /*
- * The one way in which slurm.conf changes: for a commit, its preview and its undo, a rollback, and
- * the agent's start.
+ * The single code path that changes slurm.conf. It serves a commit, its preview and its revert, a
+ * rollback, and the agent's start.
  *
- *     draft ──► trial ──► survey ──► write ──► reload ──► set the overrides again
+ *     draft --> trial --> survey --> write --> reload --> set the overrides again
  *
- * No job ends on this way. What a person asks for is refused while jobs need it; everything else
- * that jobs need is kept in the file. One change is at work at a time. Core thread.
+ * The trial has scontrol parse the draft, and the survey finds the jobs that the change would
+ * affect. No job is ever killed. A user's change is rejected if it removes something that jobs
+ * need, and anything else that jobs need is kept in the file. Only one change runs at a time. Core
+ * thread.
  */
 #ifndef NORIA_COMPUTE_CHANGE_H
 #define NORIA_COMPUTE_CHANGE_H
@@ -13,94 +15,133 @@
 #include "backends/compute/amend.h"
 #include "backends/compute/compute.h"
 
-/** Room for the sentences about what is kept. */
+/** The buffer size for the message about what is kept in slurm.conf for jobs. */
 #define COMPUTE_KEPT_SIZE 1024
 
-/** The result of a change. done() may take owned members, and sets them to NULL then. */
+/**
+ * The result of a change. done() may take over a field that the struct owns, and must then set it
+ * to NULL.
+ */
 struct compute_result {
     enum outcome outcome;
     struct error error;
-    char *name;                   /**< Path of the file; NULL: there is no pool. Owned. */
-    char *before;                 /**< The file's former text; NULL: no file. Owned. */
-    bool differs;                 /**< slurmctld gets, or would get, another file. */
-    bool ran;                     /**< slurmctld ran before. */
-    enum compute_demand demand;   /**< What it needs for that file. */
-    char kept[COMPUTE_KEPT_SIZE]; /**< What stays beside the configuration, and why; or "". */
-    char *stays, *lost;           /**< Overrides (overrides.h), a line for each; or NULL. Owned. */
-    char unsure[2 * COMPUTE_REASON_SIZE]; /**< Why more of them may be lost; or "". */
+    char *name; /**< The path of slurm.conf, or NULL if there is no pool. The struct owns it. */
+    /** The file's previous text, or NULL if there was no file. The struct owns it. */
+    char *before;
+    bool differs; /**< The new file differs from the old one. */
+    bool ran;     /**< slurmctld was running before the change. */
+    /** What slurmctld needs to load the new file, such as a restart. */
+    enum compute_demand demand;
+    /** What stays in the file although it is not configured, and why. May be "". */
+    char kept[COMPUTE_KEPT_SIZE];
+    /**
+     * The settings made with scontrol (overrides.h) that survive the change, and those that are
+     * lost, one on each line. Either may be NULL. The struct owns them.
+     */
+    char *stays, *lost;
+    char unsure[2 * COMPUTE_REASON_SIZE]; /**< Why further scontrol settings may be lost, or "". */
 };
 
-/** A change. Everything is borrowed until done() is called. */
+/**
+ * A request to change slurm.conf. Everything that it points to is borrowed until done() is called.
+ */
 struct compute_request {
-    /** The configuration that is wanted; NULL: the file is to be as it was before another change.
+    /**
+     * The configuration to apply. If NULL, restore the file to what it was before the change in
+     * 'earlier'.
      */
     const struct snapshot *running;
-    const struct snapshot *former; /**< The configuration before a user's commit; else NULL. */
-    const struct compute_result *earlier; /**< That other change. */
+    /** For a user's commit, the previous configuration. Otherwise NULL. */
+    const struct snapshot *former;
+    const struct compute_result *earlier; /**< The result of the change to revert. */
     enum {
-        COMPUTE_TRY,     /**< Change nothing; look at the jobs if some could be in the way. */
-        COMPUTE_PREVIEW, /**< Change nothing; look at the jobs in any case. */
-        COMPUTE_TRIED,   /**< Carry out what has passed its trial. */
-        COMPUTE_WHOLE,   /**< Try, and carry out. */
+        COMPUTE_TRY, /**< A dry run, which checks the jobs only if the change could affect them. */
+        COMPUTE_PREVIEW, /**< A dry run, which always checks the jobs. */
+        COMPUTE_TRIED,   /**< Apply a change that has already passed a dry run. */
+        COMPUTE_WHOLE,   /**< Check the new file with scontrol, and then apply it. */
     } way;
-    bool force; /**< slurmctld reads the file even if it is the same. */
-    /** Called once, at once or from the loop. */
+    bool force; /**< Make slurmctld reload the file even if it is unchanged. */
+    /** Called once, either immediately or from the event loop. */
     void (*done)(void *arg, struct compute_result *result);
     void *arg;
 };
 
-/** Begin a change, after the earlier changes have ended. */
+/** Queue a change. It starts when all earlier changes have finished. */
 void compute_change(struct compute *compute, const struct compute_request *request);
 
-/** End all changes where they are: the agent ends. Their done() is called. */
+/** Abort all changes because the agent is shutting down. Their done() callbacks are called. */
 void compute_changes_end(struct compute *compute);
 
-/* plan.c: the texts of a change, and their check by Slurm's parser. */
+/*
+ * The following are defined in plan.c. They generate the file's text, and check it with Slurm's
+ * parser.
+ */
 
-/** The present and the wanted file. Zero-initialise it; everything is owned. */
+/**
+ * The current and the new slurm.conf, in parsed form. Zero-initialise the struct. It owns all its
+ * contents.
+ */
 struct compute_draft {
     struct conf_pool disk, wanted, former;
     struct conf_impact impact;
-    char saved_name[COMPUTE_REASON_SIZE]; /**< In Slurm's state, if it is not the wanted one. */
+    /** The cluster name in Slurm's saved state, if it differs from the configured one. */
+    char saved_name[COMPUTE_REASON_SIZE];
 };
 
-/** Read the file, and make and check the wanted one. Sets name and before of the result. */
+/**
+ * Read the current slurm.conf, and generate and check the new one. This sets result->name and
+ * result->before.
+ */
 enum outcome compute_draft_make(const struct schema *schema, const struct compute_request *request,
                                 struct compute_draft *draft, struct compute_result *result);
 
-/** Free what a draft owns. */
+/** Free the contents of a draft. */
 void compute_draft_free(struct compute_draft *draft);
 
-/** The name of the cluster in Slurm's saved state, if the pool has another one; else "". */
+/**
+ * Get the cluster name from Slurm's saved state if it differs from the pool's name, and ""
+ * otherwise.
+ */
 void compute_saved_name(const struct conf_pool *pool, char name[COMPUTE_REASON_SIZE]);
 
-/** Whether slurmctld may have saved jobs. */
+/** Return whether slurmctld's saved state may contain jobs. */
 bool compute_has_saved_jobs(const struct conf_pool *pool);
 
-/** conf_amend() with the name that Slurm's saved state has. */
+/** Call conf_amend() with the cluster name from Slurm's saved state. */
 char *compute_amend(struct conf_amendment amendment);
 
 /**
- * The file on disk as slurmctld is to read it after a failure: with orders and restrictions, and
- * with the partitions of others that have jobs. @return To be freed; NULL for want of memory.
+ * Generate the file that slurmctld should load after a failed change. It is the previous file, plus
+ * the ordered states and restrictions of partitions, and the partitions that others have created
+ * and that have jobs.
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *compute_draft_former(const struct compute_draft *draft, const struct compute_state *live,
                            const struct compute_overrides *overrides);
 
-/** Write the file, or remove it for NULL. A symbolic link stays. @return false with errno. */
+/**
+ * Write the file, or remove it if text is NULL. A symbolic link is preserved.
+ * @return false on failure, with errno set.
+ */
 bool compute_put_file(const char *name, const char *text);
 
-/** Find the overrides of a state, and list them in the result. */
+/**
+ * Find the settings in slurmctld's state that were made with scontrol (overrides), and list them in
+ * the result.
+ */
 enum outcome compute_note_overrides(const struct compute_files *files,
                                     const struct compute_state *state,
                                     struct compute_overrides *overrides,
                                     struct compute_result *result);
 
-/** Say in the result and in the log that overrides may be lost. @param verb "read". */
+/**
+ * Record in the result and in the log that settings made with scontrol may be lost.
+ * @param verb What could not be done with them, such as "read".
+ */
 void compute_note_unsure(struct compute_result *result, const char *verb,
                          const struct program_result *scontrol);
 
-/** Judge the end of the scontrol that has parsed the wanted file. */
+/** Evaluate the result of the scontrol process that has parsed the new file. */
 enum outcome compute_draft_judge(const struct compute_draft *draft,
                                  const struct program_result *trial, struct error *err);
 

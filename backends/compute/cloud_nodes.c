@@ -1,5 +1,6 @@
 /*
- * Nodes that Slurm hides: before 23.02 it does not show cloud nodes that are switched off.
+ * Fills in the nodes that Slurm hides. Before version 23.02, Slurm does not show cloud nodes that
+ * are powered off.
  */
 #include <inttypes.h>
 #include <stdio.h>

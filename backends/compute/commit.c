@@ -1,5 +1,6 @@
 /*
- * The callers that change slurm.conf: transactions, their preview, and the agent's start.
+ * The callers that change slurm.conf: transactions, their preview, and the reconciliation when the
+ * agent starts.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,14 +11,18 @@
 #include "agent/transaction/transaction.h"
 #include "backends/compute/change.h"
 
-/* The changes of a transaction. */
+/* The backend's state for one transaction. */
 struct plan {
     struct compute *compute;
-    struct backend_step *step;     /* the step in progress */
-    struct compute_result applied; /* its name and its text are owned */
+    struct backend_step *step; /* The step that is in progress. */
+    /* The result of the apply step. Its 'name' and 'before' are owned here. */
+    struct compute_result applied;
 };
 
-/* The file is as configured, except for entries that jobs need, and slurmctld has loaded it. */
+/*
+ * Report that all is well again: slurm.conf matches the configuration, apart from entries kept for
+ * jobs, and slurmctld has loaded it.
+ */
 static void settle(struct compute *compute)
 {
     if (compute->reload_failed)
@@ -33,7 +38,7 @@ static void on_prepared(void *arg, struct compute_result *result)
     step_done(step, result->outcome);
 }
 
-/* Nothing refuses a rollback: it is tried when it is applied. */
+/* A rollback must not be rejected here, so its new file is only checked in the apply step. */
 void compute_prepare(struct backend *backend, struct backend_step *step)
 {
     struct compute *compute = backend->data;
@@ -55,7 +60,7 @@ void compute_prepare(struct backend *backend, struct backend_step *step)
                                                           .arg = step});
 }
 
-/* Append a sentence about the overrides that are lost, if there are any. */
+/* Append a sentence that lists the lost scontrol settings (overrides), if there are any. */
 static void describe_lost(const struct compute_result *result, struct text *text)
 {
     for (const char *line = result->lost; line && *line; line += strcspn(line, "\n") + 1) {
@@ -114,7 +119,10 @@ void compute_apply(struct backend *backend, struct backend_step *step)
 {
     struct plan *plan = step->plan;
     plan->step = step;
-    /* Controllers may share the file: a member before has written it, and has left the reload. */
+    /*
+     * Force a reload if another member has applied the change first. Controllers may share the
+     * file, so it may already be written although this slurmctld has not reloaded it.
+     */
     compute_change(plan->compute, &(struct compute_request){
                                       .running = step->changes->after,
                                       .force = step->peer_before,
@@ -128,7 +136,7 @@ static void on_reverted(void *arg, struct compute_result *result)
 {
     struct plan *plan = arg;
     struct compute *compute = plan->compute;
-    compute->waits = true; /* the next reconciliation finds out what is kept */
+    compute->waits = true; /* The next reconciliation determines what is kept for jobs. */
     compute_look(compute);
     if (result->outcome == DONE) {
         step_done(plan->step, DONE);
@@ -165,7 +173,7 @@ void compute_release(struct backend *backend, void *data)
     free(plan);
 }
 
-/* The start. */
+/* Reconciling slurm.conf with the configuration, as at the agent's start. */
 
 static void on_reconciled(void *arg, struct compute_result *result)
 {
@@ -206,9 +214,9 @@ void compute_reconcile_again(struct compute *compute)
         compute_reconcile(compute, compute->backend->agent->running);
 }
 
-/* The preview. */
+/* The rpc preview-pool. */
 
-/* A call in progress. */
+/* A pending preview-pool call. */
 struct preview {
     struct compute *compute;
     struct backend_call *call;
@@ -224,7 +232,11 @@ static void end_preview(struct preview *preview, enum outcome outcome)
     call_done(call, outcome);
 }
 
-/* @param lines Cut into pieces; or NULL. @return false for want of memory. */
+/*
+ * Add each line of a text to a leaf-list in the reply.
+ * @param lines The text, which is split in place. May be NULL.
+ * @return false if out of memory.
+ */
 static bool add_values(struct lyd_node *reply, const char *leaf, char *lines)
 {
     for (const char *line; (line = strsep(&lines, "\n"));)
@@ -233,7 +245,10 @@ static bool add_values(struct lyd_node *reply, const char *leaf, char *lines)
     return true;
 }
 
-/* Where slurmctld reads no file, all stays that the alarm drift is about. */
+/*
+ * List all current overrides under "stays". If slurmctld does not reload its file, everything that
+ * the drift alarm reports remains in effect.
+ */
 static bool add_drift(const struct compute *compute, struct lyd_node *reply)
 {
     struct compute_overrides overrides = {0};
@@ -274,7 +289,10 @@ static void on_previewed(void *arg, struct compute_result *result)
     end_preview(preview, outcome);
 }
 
-/* A commit that changes nothing of the pool does not reach this backend. */
+/*
+ * Return whether the pool's configuration differs between two snapshots. If it does not, a commit
+ * would not reach this backend.
+ */
 static bool changes_pool(const struct schema *schema, const struct snapshot *a,
                          const struct snapshot *b)
 {

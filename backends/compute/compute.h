@@ -1,14 +1,14 @@
 /*
- * The inside of the compute backend, for its files.
+ * Internal declarations that the source files of the compute backend share.
  *
- *     scontrol ◄── slurm/console ◄── watch.c ──state──► state.c, metrics.c (readers)
- *                                       │        ├────► notices.c; observe.c, drift.c ──► judge.c
- *                                       │        └────► health.c, followers.c ◄──► agent/steering
- *     scontrol ◄── slurm/console ◄── orders.c
- *     slurmctld ◄── reload.c ◄── change.c ◄── commit.c
- *                                       └── plan.c, model/
+ *     scontrol <-- slurm/console <-- watch.c --state--> state.c, metrics.c (readers)
+ *                                       |        +----> notices.c; observe.c, drift.c --> judge.c
+ *                                       |        +----> health.c, followers.c <--> agent/steering
+ *     scontrol <-- slurm/console <-- orders.c
+ *     slurmctld <-- reload.c <-- change.c <-- commit.c
+ *                                       +-- plan.c, model/
  *
- * Core thread, but for what the lock guards.
+ * Everything belongs to the core thread, except for the data that the lock guards.
  */
 #ifndef NORIA_COMPUTE_COMPUTE_H
 #define NORIA_COMPUTE_COMPUTE_H
@@ -26,13 +26,13 @@
 #include "backends/compute/slurm/reason.h"
 #include "base/text.h"
 
-/** Room for why something does not work. */
+/** The buffer size for the reason of a failure. */
 #define COMPUTE_REASON_SIZE 256
 
-/** How many controllers a pool can have here. */
+/** The maximum number of controllers that the backend tracks in a pool. */
 #define COMPUTE_CONTROLLERS 8
 
-/** A machine with slurmctld. */
+/** A controller, which is a machine that runs slurmctld. */
 struct compute_controller {
     char name[256], role[16];
     bool answers;
@@ -41,156 +41,219 @@ struct compute_controller {
 /** The statistics of slurmctld. */
 struct compute_figures {
     bool known;
-    uint32_t last_cycle, longest_cycle; /**< Microseconds. */
+    uint32_t last_cycle, longest_cycle; /**< The durations of scheduling cycles, in microseconds. */
     uint32_t pending, running;
     uint64_t completed, failed;
 };
 
-/** The known state of the pool. Plain values, but for the state. */
+/** The latest known state of the pool. All fields except 'state' are plain values. */
 struct compute_view {
-    struct compute_state *state; /**< NULL: unknown. One reference. */
+    struct compute_state *state; /**< Holds one reference. NULL if the state is unknown. */
     char reason[COMPUTE_REASON_SIZE];
     struct compute_controller controllers[COMPUTE_CONTROLLERS];
     size_t controller_count;
     struct compute_figures figures;
 };
 
-/** A reading in progress. */
+/** The progress of polling slurmctld for the pool's state. */
 struct compute_reading {
-    bool busy, again;   /**< Something has changed meanwhile: read once more. */
-    unsigned unchanged; /**< Of nodes and partitions, how many have not changed. */
+    /**
+     * 'busy' is set during a poll, and 'again' if something has changed meanwhile and another is
+     * needed.
+     */
+    bool busy, again;
+    /** How many of the two queries, for nodes and for partitions, reported no change. */
+    unsigned unchanged;
     char fault[COMPUTE_REASON_SIZE];
-    char *nodes, *partitions; /**< The answers about them, or NULL. Owned. */
-    uint64_t begun;           /**< When it began (uv_hrtime()). */
-    uint64_t not_before;      /**< When a large pool may be read again. */
-    unsigned turn;            /**< Counts the looks. */
-    uint64_t looked;          /**< Start of the last successful poll. */
-    uint64_t tried;           /**< Start of the last poll that has ended, also by a failure. */
-    int64_t answered;         /**< End of the last successful poll (milliseconds_now()). */
-    int64_t ahead;            /**< What the clock was before uv_hrtime() at the last look. */
+    /** scontrol's output for the nodes and for the partitions, or NULL. The struct owns both. */
+    char *nodes, *partitions;
+    uint64_t begun;      /**< When the current poll began, from uv_hrtime(). */
+    uint64_t not_before; /**< The earliest time at which a large pool may be read again. */
+    unsigned turn;       /**< Counts the polls. */
+    uint64_t looked;     /**< The start time of the last successful poll. */
+    uint64_t tried;      /**< The start time of the last finished poll, even if it failed. */
+    int64_t answered;    /**< The end time of the last successful poll, from milliseconds_now(). */
+    /** The wall clock minus uv_hrtime() at the last poll, to detect a clock that is set back. */
+    int64_t ahead;
 };
 
-/** The file as it was read last. */
+/** slurm.conf as it was last read, for detecting drift. */
 struct compute_drift {
-    struct conf_pool pool;   /**< Empty if it cannot be read. */
-    struct conf_pool loaded; /**< As it was after the last change, before edits of others. */
-    uint64_t stamp;          /**< Of its files then. */
-    char *block;             /**< The settings that the agent has written; or NULL. Owned. */
-    bool edited;             /**< Somebody else has changed them. */
-    bool unreadable;         /**< It is read again at each look. */
-    bool postponed;          /**< The last state came during a change, and was not compared. */
+    struct conf_pool pool; /**< The parsed file. It is empty if the file cannot be read. */
+    /** The file after the agent's last change, without later edits by others. */
+    struct conf_pool loaded;
+    uint64_t stamp; /**< A fingerprint of the file and its includes when 'pool' was read. */
+    /** The settings that the agent has written, or NULL. The struct owns the string. */
+    char *block;
+    bool edited;     /**< Somebody else has changed the agent's settings in the file. */
+    bool unreadable; /**< The file could not be read, so each poll tries again. */
+    /** The latest state arrived during a change, and has not been compared with the file. */
+    bool postponed;
 };
 
 struct asking;
 struct compute_change;
 struct reloading;
 
-/** The backend's data. */
+/** The private state of the compute backend. */
 struct compute {
     struct backend *backend;
-    struct console *reader, *writer; /**< An order never waits for a reading. */
-    char *file;                      /**< slurm.conf; NULL: there is no pool. Owned. */
-    char *munge_key;                 /**< Owned. */
-    uv_timer_t tick;                 /**< One poll each second. */
+    /**
+     * Separate scontrol processes for polls and for orders, so that an order never waits for a
+     * poll.
+     */
+    struct console *reader, *writer;
+    char *file; /**< The path of slurm.conf, or NULL if there is no pool. The struct owns it. */
+    char *munge_key; /**< The path of munge's key. The struct owns it. */
+    uv_timer_t tick; /**< The timer that starts a poll every second. */
     struct compute_reading reading;
-    struct compute_state *last;    /**< The last one that was known, or NULL. */
-    struct compute_change *change; /**< The running change, then the waiting ones; or NULL. */
-    uint64_t changed;              /**< When the last one ended (uv_hrtime()). */
-    struct snapshot *reconciling;  /**< The configuration being reconciled; or NULL. */
-    bool reload_failed; /**< So did a reconciliation, rollback or revert; none worked since. */
-    bool waits;         /**< The file keeps something for jobs. */
-    struct host_names leaving; /**< Nodes that are in the file for their jobs alone, in order. */
+    struct compute_state *last; /**< The most recent known state, or NULL. */
+    /** The queue of changes, with the running one first. NULL if it is empty. */
+    struct compute_change *change;
+    uint64_t changed;             /**< When the last change finished, from uv_hrtime(). */
+    struct snapshot *reconciling; /**< The configuration that is being reconciled, or NULL. */
+    /** A reconciliation, a rollback or a revert has failed, and no change has succeeded since. */
+    bool reload_failed;
+    bool waits; /**< slurm.conf keeps unconfigured entries because jobs need them. */
+    /** The sorted names of the nodes that stay in slurm.conf only because jobs need them. */
+    struct host_names leaving;
     struct compute_drift drift;
-    unsigned plans;             /**< Of transactions that have not ended. */
-    struct program *statistics; /**< sdiag. */
-    struct asking *asking;      /**< Calls about jobs that are under way. */
-    struct compute_controller asked[COMPUTE_CONTROLLERS]; /**< Those of the ping at work. */
+    unsigned plans;             /**< The number of unfinished transactions. */
+    struct program *statistics; /**< The running sdiag, or NULL. */
+    struct asking *asking;      /**< The list of pending calls that show or cancel jobs. */
+    /** The controllers that the running ping has reported so far. */
+    struct compute_controller asked[COMPUTE_CONTROLLERS];
     size_t asked_count;
-    unsigned ping_turn;      /**< The look at which the next ping is due; UINT_MAX during a ping. */
+    /** The poll number at which the next ping is due. UINT_MAX during a ping. */
+    unsigned ping_turn;
     struct host_names nodes; /**< The configured nodes, sorted. */
     bool ending;
-    struct host_names checks, followers; /**< Virtual servers that decide, and that follow. */
-    struct steering_workplace workplace; /**< Orders for machines are for their jobs, too. */
+    /**
+     * Names of virtual servers: those whose health checks drain nodes, and those whose real servers
+     * follow the nodes' state.
+     */
+    struct host_names checks, followers;
+    /**
+     * Registers the pool with agent/steering, so that an order to drain a host also drains its
+     * jobs.
+     */
+    struct steering_workplace workplace;
     struct readiness_follower follower;
-    uv_timer_t jobs_due; /**< Of compute_report_jobs(). */
-    unsigned automatic;  /**< Orders that the agent itself gives, on their way. */
-    uint64_t decided;    /**< When the last one ended (uv_hrtime()): the state has to be newer. */
-    atomic_bool wanted;  /**< Somebody reads figures. */
-    uv_mutex_t lock;     /**< Guards what follows. */
+    uv_timer_t jobs_due; /**< The timer that repeats compute_report_jobs(). */
+    /** The number of pending drain and resume orders that the agent has given by itself. */
+    unsigned automatic;
+    /**
+     * When the last automatic order finished, from uv_hrtime(). The next one needs a newer state.
+     */
+    uint64_t decided;
+    atomic_bool wanted; /**< Somebody has asked for slurmctld's statistics. */
+    uv_mutex_t lock;    /**< Guards 'view'. */
     struct compute_view view;
 };
 
-/* watch.c */
+/* Polling the pool (watch.c). */
 
-/** Begin to watch, or go on by another configuration. */
+/** Start watching the pool, or continue with a new configuration. */
 void compute_watch(struct compute *compute, const struct snapshot *running);
 
-/** Poll soon, as an order has been given. */
+/** Poll the pool soon, for example after an order. */
 void compute_look(struct compute *compute);
 
-/** What is known. Any thread. @param[out] view To be ended with compute_view_end(). */
+/**
+ * Get a copy of the latest known state of the pool. Any thread.
+ * @param[out] view Release it with compute_view_end().
+ */
 void compute_view_take(struct compute *compute, struct compute_view *view);
 void compute_view_end(struct compute_view *view);
 
-/** Of the timer. */
+/** The callback of the polling timer. */
 void compute_tick(uv_timer_t *timer);
 
-/** The TEXT of an error line of scontrol, "X error: TEXT"; NULL for other lines. */
+/**
+ * Return the TEXT of an scontrol error line of the form "X error: TEXT", or NULL for any other
+ * line.
+ */
 const char *compute_error_text(const char *line);
 
-/* controllers.c: reachability and statistics. */
+/* Query the controllers' reachability and statistics (controllers.c). */
 void compute_ask_controllers(struct compute *compute);
 void compute_ask_figures(struct compute *compute);
 
-/* notices.c */
+/* Emit events for the differences between two states of the pool (notices.c). */
 void compute_notify(struct compute *compute, const struct compute_state *before,
                     const struct compute_state *now);
 
-/** Judge the view, and publish the conditions. observe.c */
+/**
+ * Derive the conditions from the latest state of the pool, and publish them. Defined in observe.c.
+ */
 void compute_observe(struct compute *compute);
 
-/* health.c: what health checks and orders for machines mean for nodes. */
+/* Drain and resume nodes according to health checks and orders on hosts (health.c). */
 void compute_follow_checks(struct compute *compute);
 void compute_workplace_open(struct compute *compute);
 
-/** @return REFUSED, with what has to end first, if the agent would drain a node again at once. */
+/**
+ * Check whether an operator may resume a node.
+ * @return REFUSED if the agent would drain the node again at once. The error then says what has to
+ *     end first.
+ */
 enum outcome compute_may_resume(struct compute *compute, const struct compute_node *node,
                                 struct error *err);
 
-/** Report the jobs of a member in maintenance, each second. @param arg The data. maintenance.c */
+/**
+ * While this member is in maintenance, report its remaining jobs every second. Defined in
+ * maintenance.c.
+ * @param arg The struct compute.
+ */
 void compute_report_jobs(void *arg);
 
-/* followers.c: virtual servers that follow the nodes. */
+/*
+ * Weight or drain the real servers of the virtual servers that follow the pool's nodes
+ * (followers.c).
+ */
 void compute_lead_servers(struct compute *compute);
 
-/** Take back what was ordered for those that follow no longer. @param top The new container. */
+/**
+ * Cancel the agent's orders on the virtual servers that stop following the pool's nodes.
+ * @param top The container compute-pool of the new configuration.
+ */
 void compute_release_servers(struct compute *compute, const struct lyd_node *top);
 
-/* commit.c: the steps of a transaction. */
+/* The steps of a transaction (commit.c). */
 void compute_prepare(struct backend *backend, struct backend_step *step);
 void compute_apply(struct backend *backend, struct backend_step *step);
 void compute_revert(struct backend *backend, struct backend_step *step);
 void compute_release(struct backend *backend, void *plan);
 
-/** At the start, write the file if it differs from the configuration, and reload slurmctld. */
+/**
+ * Rewrite slurm.conf if it differs from the configuration, and reload slurmctld. The backend calls
+ * this when it starts.
+ */
 void compute_reconcile(struct compute *compute, const struct snapshot *running);
 
-/** Reconcile again, unless a transaction is in progress. */
+/**
+ * Repeat compute_reconcile() with the running configuration, unless a change or a transaction is in
+ * progress.
+ */
 void compute_reconcile_again(struct compute *compute);
 
 /** The rpc preview-pool. */
 void compute_preview(struct backend *backend, struct backend_call *call);
 
-/* drift.c */
+/* Detecting drift (drift.c). */
 
 /**
- * Report what the file keeps beside the configuration.
- * @param text "": nothing. @param nodes Those that are kept.
+ * Record and report what slurm.conf keeps for jobs although it is not configured.
+ * @param text A description of what is kept, or "" if nothing is.
+ * @param nodes The nodes that are kept.
  */
 void compute_keep(struct compute *compute, const char *text, const struct host_names *nodes,
                   const struct conf_pool *wanted);
 
-/** The file is as the agent wants it. @param name Its path; NULL: there is no pool. */
+/**
+ * Accept the current slurm.conf as the baseline for detecting drift.
+ * @param name The path of the file, or NULL if there is no pool.
+ */
 void compute_drift_accept(struct compute *compute, const char *name);
 
 /** Report drift if somebody has changed the agent's part of the file. */
@@ -199,31 +262,35 @@ void compute_drift_check_file(struct compute *compute);
 /** Compare a new state of the controller with the file, and report the result. */
 void compute_drift_check_state(struct compute *compute, const struct compute_state *state);
 
-/** Free what it owns, and empty it. */
+/** Free the contents of the struct, and reset it to zero. */
 void compute_drift_end(struct compute_drift *known);
 
-/* cloud_nodes.c */
+/* Cloud nodes that Slurm hides (cloud_nodes.c). */
 
-/** What is known of a cloud node that Slurm does not show. It has no name. */
+/** The state that is assumed for a cloud node that Slurm does not show. Its name is not set. */
 extern const struct compute_node compute_hidden_node;
 
-/** Whether the file has a node as a cloud node. */
+/** Return whether slurm.conf defines the named node as a cloud node. */
 bool compute_is_cloud(const struct compute *compute, const char *name);
 
-/** Add the hidden nodes to an answer to "show node". @param answer Taken. @return To be freed. */
+/**
+ * Append the hidden cloud nodes to the output of "scontrol show node".
+ * @param answer The output. This function takes ownership of it.
+ * @return The extended output, which the caller frees.
+ */
 char *compute_add_hidden(const struct compute *compute, char *answer);
 
-/* reload.c */
+/* Reloading slurmctld (reload.c). */
 
-/** The action that slurmctld needs. A stopped slurmctld is started, except by COMPUTE_END. */
+/** What has to be done to slurmctld. All values except COMPUTE_END start it if it is stopped. */
 enum compute_demand {
     COMPUTE_READ,
-    COMPUTE_RESTART, /**< As it needs for other nodes. */
-    COMPUTE_BEGIN,   /**< The same, where no node has a former file. */
+    COMPUTE_RESTART, /**< Restart it, which a change of the nodes requires. */
+    COMPUTE_BEGIN,   /**< Like COMPUTE_RESTART, but no node has a previous slurm.conf. */
     COMPUTE_END,
 };
 
-/** The controller of a pool that has the name of this machine, or NULL. Borrowed. */
+/** Return the pool's controller that has this machine's name, or NULL. The pool owns it. */
 const struct conf_controller *compute_own_controller(const struct conf_pool *pool);
 
 /** Whether slurmctld runs on this machine. */
@@ -231,29 +298,35 @@ bool compute_has_controller(const char *file);
 
 /**
  * Make slurmctld load its file.
- * @param done Called once.
- * @param fault Why the reload failed, or NULL.
- * @return Valid until done() is called; NULL if that has happened.
+ * @param done Called once. Its argument 'fault' says why the reload has failed, and is NULL on
+ *     success.
+ * @return A handle that is valid until done() is called, or NULL if done() has already been called.
  */
 struct reloading *compute_reload(struct compute *compute, const char *file,
                                  enum compute_demand demand,
                                  void (*done)(void *arg, const char *fault), void *arg);
 
-/** Abandon a reload, as the agent ends. done() is called. NULL is legal. */
+/**
+ * Abandon a reload because the agent is shutting down. Its done() is called. The argument may be
+ * NULL.
+ */
 void compute_reload_cancel(struct reloading *reloading);
 
-/* state.c */
+/* Provide the pool's operational state (state.c). */
 enum outcome compute_operational(struct backend *backend, const struct state_request *request,
                                  struct error *err);
 
-/* jobs.c */
+/* The operations that show and cancel jobs (jobs.c). */
 void compute_show_jobs(struct backend *backend, struct backend_call *call);
 void compute_cancel_job(struct backend *backend, struct backend_call *call);
 
-/** End the calls that are under way: the agent ends. */
+/** Fail the pending calls about jobs, because the agent is shutting down. */
 void compute_jobs_end(struct compute *compute);
 
-/** All operations, ended by one without a path. orders.c */
+/**
+ * All rpcs and actions of the backend. The array ends with an element whose path is NULL. Defined
+ * in orders.c.
+ */
 extern const struct backend_operation compute_operations[];
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * The reachability of the controllers, and the statistics of the active controller.
+ * Queries whether the controllers are reachable, and fetches the active controller's statistics.
  */
 #include <limits.h>
 #include <stdio.h>
@@ -14,7 +14,7 @@
 /* The number of polls between two pings. */
 #define PING_TURN 4
 
-/* "Slurmctld(primary) at head is UP" */
+/* Parse a line of "scontrol ping", such as "Slurmctld(primary) at head is UP". */
 static void on_ping_line(void *arg, const char *line)
 {
     struct compute *compute = arg;
@@ -53,7 +53,7 @@ void compute_ask_controllers(struct compute *compute)
     console_run(compute->reader, compute->file, "ping", &callbacks);
 }
 
-/* The number behind a name in what sdiag prints. */
+/* Return the number that follows a label in sdiag's output, or 0 if the label is missing. */
 static uint64_t figure(const char *text, const char *name)
 {
     const char *at = strstr(text, name);

@@ -1,6 +1,6 @@
 /*
- * Where the pool is not as configured: others have changed slurm.conf or the running controller, or
- * a change waits for jobs.
+ * Reports where the pool differs from its configuration: somebody else has changed slurm.conf or
+ * the running controller, or a change is waiting for jobs to finish.
  */
 #include <stdarg.h>
 #include <stdio.h>
@@ -14,13 +14,16 @@
 #include "backends/compute/overrides.h"
 #include "base/path_probe.h"
 
-/* So much of a line is quoted. */
+/* The maximum number of bytes of a line that a message quotes. */
 #define QUOTE_MAX 200
 
-/* The room for differences in the text of an alarm. */
+/* The maximum length of the list of differences in an alarm's text. */
 #define LIST_MAX 600
 
-/* Publish the result of a comparison: sentences about the difference, or "". */
+/*
+ * Publish the result of a comparison. The text describes the difference, and is "" if there is
+ * none.
+ */
 __attribute__((format(printf, 2, 3))) static void report(struct compute *compute,
                                                          const char *format, ...)
 {
@@ -47,9 +50,9 @@ void compute_keep(struct compute *compute, const char *text, const struct host_n
     conditions_publish(compute->backend->agent, COMPUTE_TOP, &judgement);
 }
 
-/* The file. */
+/* Detecting changes of slurm.conf. */
 
-/* A number that changes when the file, or one that it includes, does. */
+/* Return a fingerprint that changes whenever slurm.conf or one of its included files changes. */
 static uint64_t stamp_of(const struct conf_pool *pool, const char *name)
 {
     uint64_t stamp = 1;
@@ -64,7 +67,10 @@ static uint64_t stamp_of(const struct conf_pool *pool, const char *name)
     return stamp;
 }
 
-/* The settings of the agent's block. @return To be freed; NULL for want of memory. */
+/*
+ * Return the settings in the block of slurm.conf that the agent has written, as text.
+ * @return A string that the caller frees, or NULL if out of memory.
+ */
 static char *block_of(const struct conf_pool *pool)
 {
     struct text block = {0};
@@ -111,13 +117,16 @@ void compute_drift_end(struct compute_drift *known)
     *known = (struct compute_drift){0};
 }
 
-/* @return Whether a difference is reported. */
+/*
+ * Report drift if somebody has edited the agent's block in slurm.conf.
+ * @return Whether drift was reported.
+ */
 static bool check_block(struct compute *compute)
 {
     const char *written = compute->drift.block;
     char *block = block_of(&compute->drift.pool);
     bool differs = block && written && strcmp(block, written) != 0;
-    size_t start = 0; /* of the first line that differs */
+    size_t start = 0; /* The offset of the first line that differs. */
     for (size_t i = 0; differs && block[i] == written[i]; i++)
         start = block[i] == '\n' ? i + 1 : start;
     if (differs) {
@@ -135,7 +144,10 @@ static bool check_block(struct compute *compute)
     return differs;
 }
 
-/* @return Whether a difference is reported. */
+/*
+ * Report drift if a line outside the agent's block has a setting that the agent manages.
+ * @return Whether drift was reported.
+ */
 static bool check_others(struct compute *compute)
 {
     const struct conf_pool *pool = &compute->drift.pool;
@@ -174,7 +186,7 @@ void compute_drift_check_file(struct compute *compute)
         compute_look(compute);
 }
 
-/* The controller. */
+/* Detecting changes of the running slurmctld. */
 
 static void report_overrides(struct compute *compute, const struct compute_overrides *overrides)
 {

@@ -1,8 +1,10 @@
 /*
- * Virtual servers that follow the nodes of the pool: compilers by distcc, for one.
+ * Makes virtual servers follow the state of the pool's nodes, for example to balance distcc
+ * compilers.
  *
- * What follows is an order on a real server like an operator's, by an owner of its own, so that it
- * is shown and outlives the agent. Orders of others are left alone.
+ * The agent gives orders on the real servers as an operator would, but under a special owner. So
+ * these orders are visible, and survive a restart of the agent. Orders from other owners are left
+ * alone.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,7 +18,10 @@
 #define OWNER "compute-pool"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
-/* What a node means for a real server at its address; NULL: it is none of the pool. */
+/*
+ * Return the order for a real server that has a node's address: a weight from the number of CPUs,
+ * or a drain. If node is NULL, the address is not in the pool, and the order is empty.
+ */
 static struct steering_order order_for(const struct compute_node *node)
 {
     struct steering_order order = {.since = clock_now(), .owner = OWNER};
@@ -48,7 +53,11 @@ static void lead(struct agent *agent, const struct steering_key *key,
     steering_set_order(agent, key, &next, NULL, NULL);
 }
 
-/* @param state NULL: it follows no longer. */
+/*
+ * Update the orders on all real servers of a virtual server.
+ * @param state The pool's state, or NULL to cancel the orders because the virtual server stops
+ *     following it.
+ */
 static void lead_all(struct compute *compute, const char *name, const struct compute_state *state)
 {
     struct agent *agent = compute->backend->agent;

@@ -1,5 +1,5 @@
 /*
- * What compute pools may do as root.
+ * The programs that the compute backend may run as root, and the files that it may write.
  */
 #include <fcntl.h>
 #include <fnmatch.h>
@@ -14,7 +14,10 @@
 #define TRIAL ".noria-trial"
 #define SLURM_MAX ((size_t)1 << 26)
 
-/* The configuration says where slurm.conf is: it has that name, or is one already. */
+/*
+ * Return whether a path may be written as slurm.conf, whose location is configurable. Its name must
+ * match "slurm*.conf", or the file must already be a Slurm configuration.
+ */
 static bool is_slurm_conf(const char *path)
 {
     char file[PATH_MAX];
@@ -40,7 +43,10 @@ static const struct granted_program programs[] = {
 };
 
 static const struct granted_file files[] = {
-    /* Slurm's programs on all machines read them, as any user. */
+    /*
+     * The files are world-readable, because Slurm's programs read them as any user, on all
+     * machines.
+     */
     {.pattern = "/etc/slurm*/*", .mode = 0644},
     {.matches = is_slurm_conf, .mode = 0644},
     {.mode = 0},

@@ -1,9 +1,9 @@
 /*
- * What health checks, orders for machines and maintenance mean for the nodes of the pool.
+ * Drains and resumes the pool's nodes according to health checks, orders on hosts, and maintenance.
  *
- * The reason of a node says who has drained it. The agent's own begin with "noria: "; a node with
- * another one is never touched, and its state is asked for once more right before an order, as
- * somebody may have been quicker.
+ * A node's drain reason shows who has drained it. The agent's reasons begin with "noria: ", and a
+ * node with any other reason is never touched. The node's state is queried again right before each
+ * order, because somebody else may have drained it in the meantime.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,17 +16,17 @@
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
-/* The most orders in progress; the others follow with the next state. */
+/* The maximum number of pending orders. Further orders are given after the next poll. */
 #define ORDERS_MAX 64
 
 #define REASON_SIZE 200
 
-/* An order that the agent itself gives. */
+/* A drain or resume order that the agent gives by itself. */
 struct automatic {
     struct compute *compute;
     char *node;
-    char reason[REASON_SIZE]; /* "": the node is to be resumed */
-    char *found;              /* the node as it is right before; or NULL */
+    char reason[REASON_SIZE]; /* The drain reason, or "" to resume the node. */
+    char *found;              /* scontrol's output about the node just before the order, or NULL. */
 };
 
 static void end(struct automatic *automatic)
@@ -59,7 +59,7 @@ static bool is_ours(const struct compute_node *node)
            !strncmp(node->reason, REASON_OURS, strlen(REASON_OURS));
 }
 
-/* Whether a node has no reason set. */
+/* Return whether a node is neither drained nor down, and has no reason set. */
 static bool is_free(const struct compute_node *node)
 {
     return !(node->flags & COMPUTE_DRAIN) && !node->reason && node->base != COMPUTE_DOWN;
@@ -108,16 +108,17 @@ static void order(struct compute *compute, const struct compute_node *node, cons
     }
     *automatic = (struct automatic){.compute = compute, .node = name};
     snprintf(automatic->reason, sizeof(automatic->reason), "%s", reason);
-    for (char *at = automatic->reason; *at; at++) /* they would end the text for scontrol */
+    /* Quotes and control characters would end scontrol's argument. */
+    for (char *at = automatic->reason; *at; at++)
         *at = *at == '"' || (unsigned char)*at < ' ' ? '\'' : *at;
     snprintf(text, sizeof(text), "show node %.250s", node->name);
     compute->automatic++;
     console_run(compute->writer, compute->file, text, &callbacks);
 }
 
-/* Real servers whose checks decide. */
+/* Draining nodes by the health checks of real servers. */
 
-/* The last error of a check, which the condition of the real server has. */
+/* Get the latest error of a real server's health check, from its condition "real-server-down". */
 static void error_of(const struct compute *compute, const struct steering_key *key,
                      char text[REASON_SIZE])
 {
@@ -154,8 +155,11 @@ static void drain_failed(struct compute *compute, const struct steering_key *key
     order(compute, node, reason);
 }
 
-/* Go through the real servers of a virtual server, or those with an address. @return If any is
- * down. */
+/*
+ * Return whether any real server of a virtual server is down. If address is set, consider only the
+ * real servers with that address. If it is NULL, consider all, and also drain the nodes of those
+ * that are down.
+ */
 static bool look_at_servers(struct compute *compute, const char *name, const char *address)
 {
     struct agent *agent = compute->backend->agent;
@@ -193,7 +197,8 @@ static bool is_over(struct compute *compute, const struct compute_node *node)
         return false;
     if (!strcmp(node->reason, REASON_MAINTENANCE))
         return readiness_member_has_told(compute->backend->agent, member_of(node));
-    if (!strcmp(node->reason, REASON_LEAVING)) /* a change at work finds out whether it leaves */
+    /* A running change will determine whether the node still leaves. */
+    if (!strcmp(node->reason, REASON_LEAVING))
         return !compute->change && !compute->reload_failed &&
                !host_names_has(&compute->leaving, node->name);
     if (!strncmp(node->reason, REASON_HOST, strlen(REASON_HOST)) &&
@@ -204,7 +209,8 @@ static bool is_over(struct compute *compute, const struct compute_node *node)
         if (!strncmp(node->reason, name, strlen(name)))
             return !look_at_servers(compute, compute->checks.names[i], address);
     }
-    return true; /* its host drains no more, or its checks do not decide any more */
+    /* The host's drain has ended, or the virtual server's checks are not used any more. */
+    return true;
 }
 
 enum outcome compute_may_resume(struct compute *compute, const struct compute_node *node,
@@ -264,7 +270,7 @@ void compute_follow_checks(struct compute *compute)
         look_at_servers(compute, compute->checks.names[i], NULL);
 }
 
-/* Orders for machines. */
+/* The callbacks for orders on whole hosts (struct steering_workplace). */
 
 static bool has(void *arg, const char *address)
 {

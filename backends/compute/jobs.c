@@ -1,5 +1,6 @@
 /*
- * Jobs, by programs of Slurm: there may be very many, so they are read only when somebody asks.
+ * Lists and cancels jobs with Slurm's programs. There may be very many jobs, so they are read only
+ * on request.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,9 +11,9 @@
 #define LIMIT_MS 30000
 #define LINE_SIZE 4096
 
-/* A call in progress. */
+/* A pending call that shows or cancels jobs. */
 struct asking {
-    struct asking *next; /* Of the pool's. */
+    struct asking *next; /* The next pending call. */
     struct compute *compute;
     struct backend_call *call;
     struct program *program;
@@ -20,7 +21,10 @@ struct asking {
     bool more;
 };
 
-/* The leaves, in the order of squeue's format; the name is last, as it may have any characters. */
+/*
+ * The YANG leaves of a job, in the order of squeue's output format. The name comes last, because it
+ * may contain any character.
+ */
 static const char *const leaves[] = {"id",   "user",  "partition", "state", "elapsed",
                                      "cpus", "nodes", "reason",    "name"};
 #define FORMAT "%i|%u|%P|%T|%M|%C|%N|%r|%j"
@@ -42,7 +46,7 @@ static void on_job(void *arg, const char *line)
         if (rest)
             *rest++ = '\0';
         else if (i + 1 < LEAVES)
-            return; /* it is no job */
+            return; /* The line does not describe a job. */
         for (char *at = value; i == 3 && *at; at++)
             *at |= *at >= 'A' && *at <= 'Z' ? 0x20 : 0;
         if (i == 0 && lyd_new_list(asking->call->reply, NULL, "job", 1, &job, value))
@@ -142,7 +146,7 @@ static void start(struct backend *backend, struct backend_call *call, char *cons
 
 void compute_cancel_job(struct backend *backend, struct backend_call *call)
 {
-    /* Without --verbose it keeps silent about a job that there is not. */
+    /* Without --verbose, scancel does not report that a job does not exist. */
     char *arguments[] = {"scancel", "--verbose", (char *)leaf_value(call->request, "job"), NULL};
     start(backend, call, arguments, NULL, on_cancelled);
 }

@@ -6,12 +6,18 @@
 
 #include "agent/datastore/lookup.h"
 
-/* Seconds for which a healthy pool can have a condition. */
-#define PASSING_S 5   /* a daemon that restarts is silent */
-#define PING_S 10     /* the controllers are asked again */
-#define STARTING_S 30 /* slurmctld restarts, and its nodes register */
+/*
+ * Delays in seconds. A healthy pool can show a condition for this long, so no alarm is raised
+ * earlier.
+ */
+#define PASSING_S 5   /* A daemon is silent while it restarts. */
+#define PING_S 10     /* The controllers are pinged again within this time. */
+#define STARTING_S 30 /* slurmctld restarts, and its nodes register again. */
 
-/* Further nodes with one kind share a condition: a power cut must not raise thousands of alarms. */
+/*
+ * The maximum number of nodes that get their own condition of one kind. Further nodes share one, so
+ * that a power cut does not raise thousands of alarms.
+ */
 #define NODES_MAX 100
 
 enum { TOPIC_STATE, TOPIC_DRIFT, TOPIC_KEPT };
@@ -43,7 +49,7 @@ enum kind {
     KIND_NONE
 };
 
-/* The columns of the table that go together. */
+/* Shorthands for fields that are set together in the table of condition kinds below. */
 #define ALARM(SEVERITY) .severity = (SEVERITY), .alarm = true
 #define PENDING(SECONDS) .delay = (SECONDS), .wait = WAIT_PENDING
 #define UNKNOWN(SECONDS) .nature = CONDITION_UNKNOWN, .severity = ALARM_WARNING, PENDING(SECONDS)
@@ -62,7 +68,7 @@ static const struct condition_kind kinds[] = {
     [KIND_MAINTENANCE] = {"compute-maintenance", "maintenance", ORDERED},
     [KIND_FUTURE] = {"compute-future", "future", ORDERED},
     [KIND_OFF] = {"compute-off", "off", ORDERED},
-    /* Slurm sets the node down after ResumeTimeout. */
+    /* This needs no time limit, because Slurm sets the node down after ResumeTimeout. */
     [KIND_POWERING_UP] = {"compute-powering-up", "starting", .nature = CONDITION_PENDING},
     [KIND_NO_NODE] = {"compute-no-node", "no node", .severity = ALARM_WARNING, PENDING(0)},
     [KIND_PARTITION_UNKNOWN] = {"compute-partition-unknown", "unknown", UNKNOWN(STARTING_S)},
@@ -102,14 +108,17 @@ static struct path path_of(const char *list, const char *name)
     return path;
 }
 
-/* Keep the earlier conditions of some kinds, as the observation tells nothing of them. */
+/*
+ * Keep the previous conditions of the kinds from first to last, because the current observation
+ * says nothing about them.
+ */
 static void hold(enum kind first, enum kind last, const char *path, struct judgement *judgement)
 {
     for (int kind = (int)first; kind <= (int)last; kind++)
         judgement_hold(judgement, kind, path);
 }
 
-/* Nodes. */
+/* Judging the nodes. */
 
 static const char *const node_texts[] = {
     [KIND_NODE_DOWN] = "is down and runs no jobs",
@@ -136,7 +145,8 @@ static enum kind kind_of_node(const struct compute_facts *facts, const struct co
     const bool starts = strstr(node->state, "+powering-up");
     if (node->base == COMPUTE_DOWN && compute_reason_is_reboot(node))
         return KIND_NODE_REBOOTED;
-    if (strstr(node->state, "+reboot-issued")) /* until ResumeTimeout */
+    /* Slurm keeps this flag until ResumeTimeout at most. */
+    if (strstr(node->state, "+reboot-issued"))
         return KIND_REBOOT;
     if ((node->base == COMPUTE_DOWN || flags & COMPUTE_UNFIT) && (failed || !away))
         return KIND_NODE_DOWN;
@@ -157,7 +167,11 @@ static enum kind kind_of_node(const struct compute_facts *facts, const struct co
     return KIND_NONE;
 }
 
-/* @param counts The nodes of each kind so far. @param detail May be NULL. */
+/*
+ * Add a condition for one node, unless NODES_MAX nodes already have this kind.
+ * @param detail Extra text for the message. May be NULL.
+ * @param counts The number of nodes with each kind so far.
+ */
 static void add_node(enum kind kind, const char *name, const char *detail, size_t *counts,
                      struct judgement *judgement)
 {
@@ -166,7 +180,11 @@ static void add_node(enum kind kind, const char *name, const char *detail, size_
     const struct path path = path_of("node", name);
     judgement_add(judgement, (int)kind, path.text, "Node %s %s%s%s.", name, node_texts[kind],
                   detail ? ": " : "", detail ? detail : "");
-    if (kind == KIND_NODE_UNKNOWN) /* a controller that has just started has not heard of it */
+    /*
+     * Keep the node's earlier faults, since a controller that has just started has not heard from
+     * the node yet.
+     */
+    if (kind == KIND_NODE_UNKNOWN)
         hold(KIND_NODE_DOWN, KIND_NODE_REBOOTED, path.text, judgement);
 }
 
@@ -210,9 +228,9 @@ static void judge_nodes(const struct compute_facts *facts, struct judgement *jud
         judgement_saw(judgement, entry->node);
 }
 
-/* Partitions. */
+/* Judging the partitions. */
 
-/* @param list "all,fast"; or NULL. */
+/* Return whether a name is in a comma-separated list such as "all,fast". The list may be NULL. */
 static bool is_listed(const char *list, const char *name)
 {
     const size_t length = strlen(name);
@@ -223,9 +241,10 @@ static bool is_listed(const char *list, const char *name)
 }
 
 /*
- * The fault that leaves a partition without a node for jobs; NULL if it has a node, or if orders
- * alone have taken all. A node that is off comes back for a job, also one that Slurm hides.
- * @param partition NULL: the whole pool.
+ * Return the kind of fault that leaves a partition without any node for jobs. Return NULL if it has
+ * a usable node, or if all its nodes are out only because of orders. A node that is powered off
+ * counts as usable, even if Slurm hides it, because it is powered on for a job.
+ * @param partition The partition, or NULL for the whole pool.
  */
 static const struct condition_kind *find_outage(const struct compute_facts *facts,
                                                 const struct compute_partition *partition)
@@ -246,7 +265,10 @@ static const struct condition_kind *find_outage(const struct compute_facts *fact
     return partition && count < partition->nodes ? NULL : fault;
 }
 
-/* @param pool_is_out The pool's own condition says that no node takes jobs. */
+/*
+ * Add the conditions of one partition.
+ * @param pool_is_out The pool already has the condition that no node takes jobs.
+ */
 static void judge_partition(const struct compute_facts *facts,
                             const struct compute_partition *partition, bool pool_is_out,
                             struct judgement *judgement)
@@ -284,7 +306,10 @@ static void judge_partitions(const struct compute_facts *facts, struct judgement
     }
 }
 
-/* Controllers. They are matched by their place, as Slurm replaces the name "localhost". */
+/*
+ * Judge the controllers. The configured and the reported ones are matched by position, because
+ * Slurm replaces the name "localhost".
+ */
 
 static void judge_controllers(const struct compute_facts *facts, struct judgement *judgement)
 {
@@ -292,7 +317,7 @@ static void judge_controllers(const struct compute_facts *facts, struct judgemen
     size_t count = facts->view->controller_count, active = 0, place = 0;
     while (active < count && !all[active].answers)
         active++;
-    if (active == count) { /* the ping has failed, or is older than the state */
+    if (active == count) { /* The ping has failed, or is older than the pool's state. */
         count = 0;
         hold(KIND_FAILED_OVER, KIND_BACKUP_MISSING, COMPUTE_TOP, judgement);
     } else if (active) {
@@ -312,7 +337,7 @@ static void judge_controllers(const struct compute_facts *facts, struct judgemen
     }
 }
 
-/* The whole pool. */
+/* Judging the pool as a whole. */
 
 static void judge_key(const struct compute_facts *facts, struct judgement *judgement)
 {
@@ -339,7 +364,8 @@ void compute_judge(const struct compute_facts *facts, struct judgement *judgemen
         judgement_add(judgement, KIND_NO_ANSWER, COMPUTE_TOP, "The state of the pool is unknown.");
         hold(KIND_NODE_DOWN, KIND_CONTROLLER_MISSING, COMPUTE_TOP, judgement);
     }
-    for (size_t i = 0; facts->changing && i < judgement->count; i++) /* controllers may restart */
+    /* Allow more time during a change, since the controllers may restart. */
+    for (size_t i = 0; facts->changing && i < judgement->count; i++)
         judgement->conditions[i].delay = STARTING_S;
     judge_key(facts, judgement);
     if (view->state) {

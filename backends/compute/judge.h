@@ -1,8 +1,8 @@
 /*
- * The judge of a compute pool: from the configuration and Slurm's state to conditions.
+ * The judge of a compute pool, which derives conditions from the configuration and Slurm's state.
  *
- * Pure functions; any thread. Conditions of controllers, nodes and partitions have their path below
- * /compute-pool/status, also if Slurm lacks the configured object.
+ * Pure functions. Any thread. The conditions of controllers, nodes and partitions have paths under
+ * /compute-pool/status, even if Slurm does not know the configured object.
  */
 #ifndef NORIA_COMPUTE_JUDGE_H
 #define NORIA_COMPUTE_JUDGE_H
@@ -10,36 +10,43 @@
 #include "agent/event/judgement.h"
 #include "backends/compute/compute.h"
 
-/** All kinds of conditions of a pool. Each judgement below has this table. */
+/**
+ * The table of all kinds of conditions of a pool. Every judgement that is passed to the functions
+ * below must use it.
+ */
 extern const struct condition_table compute_conditions;
 
-/** The lists whose entries compute_judge() covers: backend_ops.objects. */
+/** The paths of the lists whose entries compute_judge() covers, for backend_ops.objects. */
 extern const char *const compute_objects[];
 
-/** What the judge is given. All pointers are borrowed. */
+/** The input of compute_judge(). All pointers are borrowed. */
 struct compute_facts {
     const struct schema *schema;
     const struct snapshot *configuration;
     const struct host_names *nodes; /**< The configured nodes, sorted. */
     const struct compute_view *view;
-    const char *slurm_user; /**< SlurmUser of slurm.conf, or "". */
-    const char *key;        /**< The file of munge's key. */
-    int key_error;          /**< The errno of stat(2) for that file, or 0. */
+    const char *slurm_user; /**< The value of SlurmUser in slurm.conf, or "". */
+    const char *key;        /**< The path of munge's key file. */
+    int key_error;          /**< The errno from stat(2) on the key file, or 0. */
     unsigned key_mode;
-    bool changing; /**< A change is under way, or is newer than the view. */
+    bool changing; /**< A change is in progress, or has finished after 'view' was read. */
 };
 
-/** Judge the whole pool. */
+/** Add the conditions of the whole pool to a judgement. */
 void compute_judge(const struct compute_facts *facts, struct judgement *judgement);
 
 /**
- * Judge a comparison of slurm.conf and slurmctld with the configuration. Sets the topic.
- * @param difference The differences as sentences; "" if nothing differs.
+ * Add the conditions that result from comparing slurm.conf and slurmctld with the configuration.
+ * This also sets judgement->topic.
+ * @param difference A description of the differences, or "" if nothing differs.
  * @param unreadable Slurm could not read the file.
  */
 void compute_judge_drift(const char *difference, bool unreadable, struct judgement *judgement);
 
-/** Judge what slurm.conf keeps for jobs. Sets the topic. @param kept Sentences; "": nothing. */
+/**
+ * Add the condition about what slurm.conf keeps for jobs. This also sets judgement->topic.
+ * @param kept A description of what is kept, or "" if nothing is.
+ */
 void compute_judge_kept(const char *kept, struct judgement *judgement);
 
 #endif

@@ -1,8 +1,9 @@
 /*
- * Tells which jobs remain on a member of the device group that is in maintenance.
+ * Reports which jobs are still running on a member of the device group that is in maintenance.
  *
- * The controller drains the node (health.c). A member that is no controller has no pool, so it
- * finds its jobs by the sockets of slurmstepd, which are named SPOOL/NODE_JOB.STEP.
+ * The controller drains the node (health.c). A member that is not a controller has no pool
+ * configured, so it finds its jobs through the sockets of slurmstepd, which are named
+ * SPOOL/NODE_JOB.STEP.
  */
 #include <fnmatch.h>
 #include <stdio.h>
@@ -13,7 +14,10 @@
 #define AGAIN_MS 1000
 #define STEP_SOCKET "* /*_+([0-9]).+([0-9.])\n"
 
-/* @return false if the sockets cannot be read. */
+/*
+ * Collect the IDs of the jobs that run on this machine.
+ * @return false if the list of sockets cannot be read, or if out of memory.
+ */
 static bool find_jobs(struct host_names *jobs)
 {
     char line[512];

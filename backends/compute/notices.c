@@ -7,7 +7,7 @@
 #include "agent/event/builder.h"
 #include "backends/compute/compute.h"
 
-/* If more nodes than this change at once, the log says how many, and events are about the first. */
+/* If more nodes than this change at once, only the first get events, and the total is logged. */
 #define EVENTS_MAX 200
 
 static void notify_node(const struct compute *compute, const struct compute_node *before,
@@ -24,7 +24,10 @@ static void notify_node(const struct compute *compute, const struct compute_node
     event_emit(agent, notice);
 }
 
-/* That jobs come and go changes no more than how much of a node is taken. */
+/*
+ * Return a node's state for comparison. All states of a serving node without flags give "", since
+ * jobs that start and end only change how much of the node is allocated.
+ */
 static const char *kind(const struct compute_node *node)
 {
     return node->state && !strchr(node->state, '+') && compute_node_serves(node) ? "" : node->state;

@@ -1,5 +1,6 @@
 /*
- * Gathers the facts for the judge, and publishes its judgement.
+ * Gathers the facts about the compute pool, has compute_judge() turn them into conditions, and
+ * publishes these.
  */
 #include <errno.h>
 #include <sys/stat.h>
@@ -9,7 +10,7 @@
 #include "backends/compute/judge.h"
 #include "base/path_probe.h"
 
-/* scontrol may take 25 s for an answer, and a ping may be before it. */
+/* How long a reading stays valid. scontrol may take 25 s to reply, and a ping may run first. */
 #define FRESH_MS 45000
 
 void compute_observe(struct compute *compute)

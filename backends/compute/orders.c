@@ -1,8 +1,9 @@
 /*
- * Orders on nodes, partitions and jobs.
+ * Operators' orders on Slurm nodes, partitions and jobs, such as drain and hold.
  *
- * An order looks at its target, does nothing if that is as wanted, and else gives a line to
- * scontrol and looks again: Slurm takes some orders and does nothing.
+ * An order first queries its target, and does nothing if the target is already in the wanted state.
+ * Otherwise it sends a command to scontrol and queries the target again, because Slurm accepts some
+ * commands without acting on them.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,20 +19,20 @@
 /* The observed state of a target. */
 struct sight {
     const struct compute_node *node;
-    const char *state; /* of any target; NULL: Slurm shows none */
-    /* Of a job, or the tasks of an array. */
+    const char *state; /* for any kind of target; NULL if Slurm does not show the target */
+    /* Only for a job: how many of its tasks are in each state. A job array has several tasks. */
     unsigned waiting, held, running;
 };
 
 struct action;
 
-/* The scontrol commands of an operation; %s is the target, and for some the reason follows. */
+/* The scontrol commands of an operation. The first %s is the target, and a second is the reason. */
 struct verb {
     const char *list, *name;
     bool (*holds)(const struct action *action, const struct sight *sight);
     const char *format;
-    const char *then; /* said when that has been done; or NULL */
-    const char *need; /* what else it takes, as Slurm's refusal does not tell; or NULL */
+    const char *then; /* a second command to send after the first, or NULL */
+    const char *need; /* a prerequisite to add to Slurm's error, which omits it, or NULL */
 };
 
 struct action {
@@ -39,12 +40,12 @@ struct action {
     struct backend_call *call;
     const struct verb *verb;
     const char *target;
-    char *reason, *answer; /* owned; the answer is that of a look */
+    char *reason, *answer; /* both owned; `answer` is the output of "scontrol show" */
     bool looks, given, continued;
     char error_text[COMPUTE_REASON_SIZE];
 };
 
-/* Whether the target is as an order wants it. */
+/* Predicates that return whether the target is in the state that an order wants. */
 
 static bool is_drained(const struct action *action, const struct sight *sight)
 {
@@ -100,8 +101,8 @@ static const struct verb verbs[] = {
     {"node", "drain", is_drained, .format = "update nodename=%s state=drain reason=\"%s\""},
     {"node", "resume", is_resumed, .format = "update nodename=%s state=resume"},
     {"node", "reboot", reboots, .format = "reboot ASAP nextstate=RESUME %s",
-     .then = "update nodename=%s reason=\"%s\"", /* a reboot would keep the quotes */
-     .need = "It takes a RebootProgram in slurm.conf."},
+     /* The reason is set separately, because the reboot command would keep the quotes around it. */
+     .then = "update nodename=%s reason=\"%s\"", .need = "It takes a RebootProgram in slurm.conf."},
     {"node", "power-up", is_on, .format = "update nodename=%s state=power_up", SAVING},
     {"node", "power-down", is_off, .format = "update nodename=%s state=power_down_asap", SAVING},
     {"partition", "up", has_state, .format = "update partitionname=%s state=up"},
@@ -128,7 +129,7 @@ static void end(struct action *action, enum outcome outcome)
     call_done(call, outcome);
 }
 
-/* The talk with scontrol. */
+/* Communication with scontrol. */
 
 static void on_line(void *arg, const char *line)
 {
@@ -168,7 +169,10 @@ static void send_command(struct action *action, const char *format, bool looks,
     free(text);
 }
 
-/* @return false if the order has ended with the fault, or with Slurm's refusal. */
+/*
+ * Return whether the order can continue. If scontrol failed or Slurm rejected the command, end the
+ * order with an error and return false.
+ */
 static bool goes_on(struct action *action, const struct command_fault *fault, const char *need)
 {
     struct error *err = &action->call->error;
@@ -217,9 +221,9 @@ static void give(struct action *action)
     send_command(action, action->verb->format, false, on_given);
 }
 
-/* Looks. */
+/* Parsing the output of "scontrol show". */
 
-/* Each job has a line "   Priority=0 ..." and, behind it, one "   JobState=PENDING ...". */
+/* Count jobs by state. For each job, scontrol prints "Priority=0 ..." and then "JobState=...". */
 static void see_jobs(char *answer, struct sight *sight)
 {
     bool held = false;
@@ -242,7 +246,7 @@ static void see_jobs(char *answer, struct sight *sight)
     }
 }
 
-/* @return The state that the sight points into; or NULL. */
+/* Fill `sight` from scontrol's output. Return the parsed state that it points into, or NULL. */
 static struct compute_state *see(struct action *action, struct sight *sight)
 {
     char *answer = action->answer, *none = NULL;
@@ -267,7 +271,8 @@ static void judge(struct action *action, const struct sight *sight)
 {
     const struct verb *verb = action->verb;
     struct error *err = &action->call->error;
-    bool hidden = sight->node == &compute_hidden_node; /* it may be drained or down, too */
+    /* Slurm does not show a hidden node, so the node may also be drained or down. */
+    bool hidden = sight->node == &compute_hidden_node;
     bool blind = hidden && (verb->holds == is_drained || verb->holds == is_resumed);
     if (!sight->state)
         end(action, refuse(err, TAG_DATA_MISSING, NULL, "The pool has no %s %s.", verb->list,
@@ -302,7 +307,7 @@ static void on_looked(void *arg, const struct command_fault *fault)
     compute_state_unref(state);
 }
 
-/* The beginning. */
+/* Starting an order. */
 
 static const struct verb *verb_of(const struct lyd_node *request)
 {
@@ -313,7 +318,7 @@ static const struct verb *verb_of(const struct lyd_node *request)
     return &verbs[i];
 }
 
-/* scontrol runs as root, so the reason says who has given the order. */
+/* Return the order's reason with the user's name appended, since Slurm only sees root. */
 static char *reason_of(const struct backend_call *call)
 {
     const char *reason = leaf_value(call->request, "reason"), *user = call->origin->user;
@@ -326,8 +331,9 @@ static char *reason_of(const struct backend_call *call)
 }
 
 /*
- * A look has slurmctld send all nodes. Slurm never ignores a drain, so that needs none where the
- * last reading shows the node, and without this reason.
+ * Return whether to query the target before the order. A query is costly, since slurmctld sends all
+ * nodes. Slurm never ignores a drain, so a drain needs no query if the last poll shows the node and
+ * it is not yet drained with this reason.
  */
 static bool needs_look(const struct action *action)
 {
@@ -351,7 +357,10 @@ static void run(struct backend *backend, struct backend_call *call)
                               .reason = reason_of(call)};
     action->target = is_for(action, "job") ? leaf_value(call->request, "job")
                                            : leaf_value(lyd_parent(call->request), "name");
-    /* slurmctld does not always count it as a change that a node goes off. */
+    /*
+     * Start a new scontrol: slurmctld does not always count a node's power-off as a change, so the
+     * running scontrol may have stale data.
+     */
     if (action->verb->holds == is_on || action->verb->holds == is_off)
         console_renew(compute->writer);
     if (!action->reason)
@@ -359,7 +368,7 @@ static void run(struct backend *backend, struct backend_call *call)
     else if (!compute->file)
         end(action, refuse(&call->error, TAG_DATA_MISSING, NULL,
                            "No compute pool is configured: set " COMPUTE_TOP "/cluster-name."));
-    else if (!*action->target || action->target[strspn(action->target, NAME)]) /* it is one word */
+    else if (!*action->target || action->target[strspn(action->target, NAME)]) /* not one word */
         judge(action, &(struct sight){0});
     else if (needs_look(action))
         look(action);

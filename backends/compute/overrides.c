@@ -20,10 +20,10 @@ enum form { WORDS, TEXT, NUMBER, LEAST, MEMORY, TRUTH, MINUTES, SHARING, PREEMPT
 struct rule {
     const char *name;
     const char *fallback; /* Slurm's default */
-    const char *rival;    /* a setting that takes its place; or NULL */
+    const char *rival;    /* an alternative setting that supersedes this setting, or NULL */
     enum form form;
     bool restricts;
-    bool inherits; /* the pool's setting of this name is the default */
+    bool inherits; /* the default is the global setting of the same name */
 };
 
 static const struct rule of_partitions[COMPUTE_RULES] = {
@@ -72,9 +72,9 @@ static const struct rule host_name = {"NodeHostname", "", .form = TEXT};
 static const struct rule features = {"Feature", "", .form = WORDS};
 static const struct rule weight = {"Weight", "1", .form = NUMBER};
 
-/* Values. */
+/* Comparing values. */
 
-/* Whether two lists have the same names, in any order and with any ranges. */
+/* Return whether two lists have the same names, whatever their order and use of ranges. */
 static bool are_same_names(const char *a, const char *b)
 {
     struct host_names one = {0}, other = {0};
@@ -100,7 +100,10 @@ static const char *plain_sharing(const char *value)
                                          : value;
 }
 
-/* Without flags such as GANG, which are those of the whole pool. */
+/*
+ * Return the mode in a PreemptMode value, without flags such as GANG, which apply to the whole
+ * pool.
+ */
 static const char *plain_preemption(const char *value)
 {
     static const char *const modes[] = {"CANCEL", "REQUEUE", "SUSPEND"};
@@ -110,7 +113,7 @@ static const char *plain_preemption(const char *value)
     return strcasecmp(value, "ON") ? "OFF" : "SUSPEND";
 }
 
-/* One spelling for all that Slurm reads alike. */
+/* Return a value's canonical spelling, so that values that mean the same to Slurm compare equal. */
 static const char *plain(enum form form, const char *value, char buffer[CONF_VALUE_SIZE])
 {
     struct conf_leaf leaf = {.type = CONF_NUMBER};
@@ -139,7 +142,7 @@ static const char *plain(enum form form, const char *value, char buffer[CONF_VAL
         return read ? read : value;
     return form == MEMORY  ? "unlimited"
            : form == LEAST ? "1"
-                           : read; /* a job has a node at least */
+                           : read; /* a job has at least one node */
 }
 
 static bool is_same(const struct rule *rule, const char *a, const char *b)
@@ -150,12 +153,12 @@ static bool is_same(const struct rule *rule, const char *a, const char *b)
            (rule->form == WORDS && are_same_names(a, b));
 }
 
-/* What a file says. */
+/* Reading values from slurm.conf. */
 
-/* A node or a partition in one file. */
+/* The definition of a node or a partition in one version of slurm.conf. */
 struct line {
     const struct conf_pool *pool;
-    const struct conf_entry *entry; /* NULL: the file lacks it */
+    const struct conf_entry *entry; /* NULL if the file does not define the node or partition */
     const struct conf_node *node;
 };
 
@@ -195,7 +198,7 @@ static const char *configured(const struct line *line, const struct rule *rule,
         value = conf_value(entry, "Priority", value);
     if (rule == &of_partitions[COMPUTE_DEFAULT_TIME] && conf_minutes(value, &minutes) &&
         conf_minutes(conf_value(entry, "MaxTime", "UNLIMITED"), &most) && minutes > most)
-        return "NONE"; /* Slurm drops it */
+        return "NONE"; /* Slurm ignores a DefaultTime above MaxTime */
     if (!*value && rule->form == SHARING)
         value = conf_value(entry, "Shared", "");
     if (!*value && rule->inherits)
@@ -211,7 +214,7 @@ static bool has(const struct line *line, const struct rule *rule, const char *va
 
 /* The comparison. */
 
-/* A node or a partition in all files. */
+/* The node or partition that is being compared, with its line in each version of slurm.conf. */
 struct subject {
     struct compute_overrides *overrides;
     const char *list, *name;
@@ -237,7 +240,7 @@ static const char *default_partition(const struct conf_pool *pool)
     return "";
 }
 
-/* Whether the next file says something new about a setting. */
+/* Return whether the next version of slurm.conf changes a setting. */
 static bool is_changed(const struct subject *subject, const struct rule *rule)
 {
     const struct line *present = &subject->present, *next = &subject->next;
@@ -252,7 +255,10 @@ static bool is_changed(const struct subject *subject, const struct rule *rule)
                    conf_value(next->entry, rule->rival, "")) != 0);
 }
 
-/* @param value As slurmctld has it; NULL: it says nothing. */
+/*
+ * Record an override if `value`, which slurmctld reports, matches no version of slurm.conf. `value`
+ * is NULL if slurmctld does not report the setting.
+ */
 static void compare(const struct subject *subject, const struct rule *rule, const char *value)
 {
     if (!value || has(&subject->present, rule, value) || has(&subject->next, rule, value) ||
@@ -269,7 +275,8 @@ static bool has_members(const struct line *line, const struct compute_partition 
 {
     if (!line->entry)
         return false;
-    if (line->pool->sets.count || conf_top(line->pool, "MaxNodeCount")) /* nodes join unasked */
+    /* Nodes can join a partition without being listed in its line. */
+    if (line->pool->sets.count || conf_top(line->pool, "MaxNodeCount"))
         return true;
     return strcasecmp(conf_value(line->entry, "Nodes", ""), "ALL")
                ? has(line, &members, live->members ? live->members : "")
@@ -292,7 +299,10 @@ static void compare_members(const struct subject *subject, const struct compute_
     add(subject, (struct compute_override){.setting = members.name, .value = list, .lost = lost});
 }
 
-/* The other partitions get their ordered state from the file that slurmctld reads (amend.h). */
+/*
+ * Record an override if a partition of an included file is not in its configured state. Other
+ * partitions need none: their state is written into the file that slurmctld reads (amend.h).
+ */
 static void compare_state(const struct subject *subject, const struct compute_partition *live)
 {
     static const struct rule state = {"State", "up", .form = TEXT};
@@ -355,7 +365,7 @@ static void compare_resources(const struct subject *subject, const struct comput
 {
     const char *value = live->resources ? live->resources : "";
     const char *present = resources_of(&subject->present), *next = resources_of(&subject->next);
-    /* An unfit node shows what its slurmd has found. */
+    /* An unfit node shows the resources that its slurmd has found, so they are no override. */
     if (!strcmp(value, present) || live->flags & COMPUTE_UNFIT)
         return;
     const char *kinds = conf_top_value(subject->present.pool, "GresTypes");
@@ -368,7 +378,11 @@ static void compare_resources(const struct subject *subject, const struct comput
     add(subject, (struct compute_override){.setting = "Gres", .value = value, .lost = lost});
 }
 
-/* @param plugins Nodes tell their features themselves. @return Whether the present file has it. */
+/*
+ * Record the overrides of one node.
+ * @param plugins NodeFeaturesPlugins is set, so the nodes report their own features.
+ * @return Whether the present file defines the node.
+ */
 static bool compare_node(const struct compute_files *files, const struct compute_node *live,
                          bool plugins, struct compute_overrides *overrides)
 {
@@ -386,7 +400,9 @@ static bool compare_node(const struct compute_files *files, const struct compute
     if (!present.entry || !subject.next.entry)
         return present.entry;
     compare(&subject, &address, live->address);
-    /* A list of host names is too long to expand for each of its nodes. */
+    /*
+     * Skip a NodeHostname that is a list: expanding it for each of its nodes would take too long.
+     */
     if (!strpbrk(conf_value(present.entry, host_name.name, ""), "[,"))
         compare(&subject, &host_name, live->host_name);
     compare(&subject, &weight, live->weight);
@@ -432,7 +448,7 @@ void compute_overrides_free(struct compute_overrides *overrides)
     *overrides = (struct compute_overrides){0};
 }
 
-/* Texts. */
+/* Formatting overrides as text. */
 
 static void add_all(struct text *text, const char *const *words)
 {

@@ -1,5 +1,5 @@
 /*
- * The new file of a change, and its check by Slurm's parser.
+ * Drafts the new slurm.conf for a change, and interprets the dry run of Slurm's parser on it.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -32,7 +32,7 @@ bool compute_has_saved_jobs(const struct conf_pool *pool)
     return !path_answers(path) || !access(path, F_OK) || errno != ENOENT;
 }
 
-/* The file has "NAME", and since Slurm 24.11 "NAME|NUMBER". */
+/* Slurm's state file "clustername" contains "NAME", or since Slurm 24.11 "NAME|NUMBER". */
 void compute_saved_name(const struct conf_pool *pool, char name[COMPUTE_REASON_SIZE])
 {
     char path[PATH_MAX];
@@ -85,7 +85,10 @@ static bool is_foreign(const char *text)
     return !found;
 }
 
-/* slurmctld starts with any address, and logs nothing when nobody can reach it there. */
+/*
+ * Reject a new address of the local controller if this machine does not have it. slurmctld would
+ * start anyway, and would log nothing although nobody can reach it.
+ */
 static enum outcome check_address(const struct compute_draft *draft, struct error *err)
 {
     const struct conf_controller *own = compute_own_controller(&draft->wanted);
@@ -190,7 +193,7 @@ char *compute_draft_former(const struct compute_draft *draft, const struct compu
     return text;
 }
 
-/* Controllers may share the file by a symbolic link. */
+/* Write to the target of a symbolic link, since controllers may share slurm.conf through a link. */
 bool compute_put_file(const char *name, const char *text)
 {
     if (!path_answers(name))
@@ -203,7 +206,7 @@ bool compute_put_file(const char *name, const char *text)
     return put;
 }
 
-/* Overrides. */
+/* Overrides: settings that were changed with scontrol (overrides.h). */
 
 enum outcome compute_note_overrides(const struct compute_files *files,
                                     const struct compute_state *state,
@@ -231,11 +234,12 @@ void compute_note_unsure(struct compute_result *result, const char *verb,
     log_warning(AREA_COMPUTE, "%s", result->unsure);
 }
 
-/* The trial. */
+/* The trial: a dry run of Slurm's parser on the new file. */
 
 /*
- * The line on disk that Slurm complains of; NULL: it is of the agent's own block.
- * @param rest What Slurm quotes of the line; "": nothing.
+ * Find the line on disk that Slurm's error is about. Return NULL if the error is in the agent's own
+ * block.
+ * @param rest The part of the line that Slurm quotes, or "" if it quotes nothing.
  */
 static const struct conf_statement *find_line(const struct conf_pool *disk, const char *error_text,
                                               const char *rest)
@@ -250,9 +254,10 @@ static const struct conf_statement *find_line(const struct conf_pool *disk, cons
 }
 
 /*
- * Slurm says "error: _parse_next_key: Parsing error at unrecognized key: Nonsense", and of some
- * lines besides: Parse error in file PATH line 4: " the rest of the line". That line is one of the
- * trial, so it is looked for.
+ * Turn the output of Slurm's parser into an error for the client. Slurm prints "error:
+ * _parse_next_key: Parsing error at unrecognized key: Nonsense", and for some lines also: Parse
+ * error in file PATH line 4: " the rest of the line". That number refers to the trial file, so the
+ * line on disk is found by its text.
  */
 static enum outcome explain(const struct conf_pool *disk, const char *errors, struct error *err)
 {

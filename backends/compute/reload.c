@@ -1,12 +1,13 @@
 /*
  * Reloading slurmctld after a change of slurm.conf.
  *
- * slurmctld rereads most of the file on request, but exits if the set of nodes has changed. It is
- * restarted then, which no job notices: by systemd where that runs, else with its former command
- * line. A start does not inform the nodes, so a reconfiguration follows.
+ * slurmctld rereads most of the file on request, but exits if the set of nodes has changed. In that
+ * case it is restarted, which does not affect jobs: through systemd if that runs, otherwise with
+ * its former command line. A restart does not inform the nodes, so "scontrol reconfigure" follows.
  *
- * In a device group only the member whose slurmctld is in charge asks for the reconfiguration: that
- * reads its own file, and would lose the orders on partitions if another member asked.
+ * In a device group, only the member whose slurmctld is in charge requests the reconfiguration.
+ * That slurmctld reads its own member's file, and would lose the operators' orders on partitions if
+ * another member made the request.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -29,23 +30,24 @@
 #define LIMIT_MS 30000
 #define PING_MS 100
 
-/* One that has ended by then does not come back. */
+/* With less than this left of LIMIT_MS, a slurmctld without a process has failed to start. */
 #define LAST_MS 25000
 #define MILLISECOND UINT64_C(1000000)
 #define OUTPUT_MAX 4096
-#define COMMAND_LINE_MAX ((size_t)1 << 24) /* more than the kernel takes */
+#define COMMAND_LINE_MAX ((size_t)1 << 24) /* above the kernel's limit */
 
 /* One reload in progress. */
 struct reloading {
     struct compute *compute;
     enum compute_demand demand;
-    char *file, *command_line; /* of slurmctld, its words ended by zeros; NULL: the standard one */
+    /* `command_line` has slurmctld's arguments, each ended by a NUL. NULL selects the default. */
+    char *file, *command_line;
     size_t length;
     bool ended;
-    bool restarted;          /* slurmctld has been started anew */
-    off_t logged;            /* the size of its log before */
-    struct program *program; /* the running command, or slurmctld until it has gone */
-    uint64_t until;          /* uv_hrtime() */
+    bool restarted;          /* slurmctld has been restarted */
+    off_t logged;            /* the size of slurmctld's log before the restart */
+    struct program *program; /* the running command, or the old slurmctld until it exits */
+    uint64_t until;          /* the deadline, in uv_hrtime() time */
     uv_timer_t timer;
     char fault[COMPUTE_REASON_SIZE];
     void (*done)(void *arg, const char *fault);
@@ -84,7 +86,7 @@ static void run(struct reloading *reloading, char *const *arguments,
     command_start(reloading->compute->backend->loop, options, &reloading->program);
 }
 
-/* Whether a file of a process in /proc has a text. */
+/* Return whether /proc/PID/FILE contains the string `what`. */
 static bool process_has(long pid, const char *file, const char *what)
 {
     char path[64];
@@ -95,7 +97,7 @@ static bool process_has(long pid, const char *file, const char *what)
     return has;
 }
 
-/* Whether a process has a second number, in a PID namespace below ours. */
+/* Return whether a process has a second PID, in a PID namespace below the agent's. */
 static bool is_in_container(long pid)
 {
     char numbers[48];
@@ -103,10 +105,10 @@ static bool is_in_container(long pid)
     return process_has(pid, "status", numbers);
 }
 
-/* 'slurmctld --systemd', as the unit of Debian 13 has it, writes no file with its number. */
+/* Find slurmctld by its systemd unit. Debian 13 runs 'slurmctld --systemd', without a PID file. */
 static pid_t find_in_unit(void)
 {
-    /* Without systemd on this node, such a unit is that of a container. */
+    /* If this node does not run systemd, any slurmctld.service belongs to a container. */
     DIR *processes = access("/run/systemd/system", F_OK) ? NULL : opendir("/proc");
     struct dirent *entry;
     long found = 0;
@@ -121,7 +123,7 @@ static pid_t find_in_unit(void)
     return (pid_t)found;
 }
 
-/* Put the value of a setting of the file in the place of its default. */
+/* Copy a setting of the slurm.conf `name` to `value`, which keeps its default if there is none. */
 static void read_setting(const char *name, const char *setting, char value[PATH_MAX])
 {
     struct conf_file file = {0};
@@ -139,7 +141,7 @@ static void read_setting(const char *name, const char *setting, char value[PATH_
     free(text);
 }
 
-/* The process that the file's SlurmctldPidFile names, or that of the unit, or 0. */
+/* Return slurmctld's PID from its SlurmctldPidFile, or else from its systemd unit, or 0. */
 static pid_t find_process(const char *file)
 {
     char path[PATH_MAX] = "/run/slurmctld.pid";
@@ -170,7 +172,7 @@ const struct conf_controller *compute_own_controller(const struct conf_pool *poo
     return NULL;
 }
 
-/* The log has the cause of slurmctld's exit. */
+/* Reading slurmctld's log, to find out why slurmctld has exited. */
 
 static int open_log(const struct reloading *reloading)
 {
@@ -187,7 +189,7 @@ static void note_log_size(struct reloading *reloading)
         close(fd);
 }
 
-/* The last line with a word, from that word on; or NULL. */
+/* Return the last occurrence of `word` in `text`, or NULL. */
 static const char *last_line(const char *text, const char *word)
 {
     const char *found = NULL;
@@ -196,7 +198,10 @@ static const char *last_line(const char *text, const char *word)
     return found;
 }
 
-/* End with the cause that slurmctld has printed or logged. @param what Has happened. */
+/*
+ * End the reload with an error that quotes the cause which slurmctld has printed or logged.
+ * @param what What has happened. The error message begins with it.
+ */
 static void end_with_cause(struct reloading *reloading, const char *what, const char *output)
 {
     char log[OUTPUT_MAX] = "";
@@ -217,7 +222,7 @@ static void end_with_cause(struct reloading *reloading, const char *what, const 
     end(reloading, reloading->fault);
 }
 
-/* Until it answers. */
+/* Pinging slurmctld until it replies. */
 
 static void on_ping_due(uv_timer_t *timer)
 {
@@ -225,9 +230,10 @@ static void on_ping_due(uv_timer_t *timer)
 }
 
 /*
- * Whether the slurmctld of this machine answers: "Slurmctld(primary) at head is UP". The others of
- * the pool answer without it, too. One that has no name of this machine, but an alias, is any.
- * @param[out] standby Whether one before it answers, which is in charge then.
+ * Return whether the output of "scontrol ping" shows this machine's slurmctld as up:
+ * "Slurmctld(primary) at head is UP". Other controllers may be up without it, so its line is found
+ * by the host name. If no line has that name, because an alias is used, any controller counts.
+ * @param[out] standby Whether a controller earlier in the list is up, and therefore in charge.
  */
 static bool is_up(const char *text, bool *standby)
 {
@@ -248,7 +254,10 @@ static bool is_up(const char *text, bool *standby)
     return any;
 }
 
-/* The log of a slurmctld that nobody reaches has no word of that. @param answer Of the ping. */
+/*
+ * End the reload because slurmctld runs but is unreachable, which its log does not show.
+ * @param answer The output of "scontrol ping".
+ */
 static void end_unreached(struct reloading *reloading, const char *answer)
 {
     struct conf_pool pool = {0};
@@ -275,7 +284,9 @@ static void on_pinged(void *arg, const struct program_result *result)
     struct reloading *reloading = arg;
     reloading->program = NULL;
     bool standby = false, up = is_up(result->output.text, &standby);
-    /* Another controller that is in charge would end if it read other nodes than it has. */
+    /*
+     * Do not reconfigure from a standby: the active controller exits if its set of nodes changes.
+     */
     if (up && (standby || reloading->demand == COMPUTE_BEGIN))
         end(reloading, NULL);
     else if (up)
@@ -295,7 +306,7 @@ static void ping(struct reloading *reloading)
     run(reloading, arguments, on_pinged);
 }
 
-/* The start. */
+/* Starting and restarting slurmctld. */
 
 static void on_started(void *arg, const struct program_result *result)
 {
@@ -361,10 +372,10 @@ static void restart(struct reloading *reloading)
         return;
     }
     program_signal(reloading->program, SIGTERM);
-    program_hasten(reloading->program, LIMIT_MS); /* it may wait for a disk that does not answer */
+    program_hasten(reloading->program, LIMIT_MS); /* slurmctld may be stuck on a disk that hangs */
 }
 
-/* Whether slurmctld says so, or has ended while it read the file. */
+/* Return whether slurmctld asks for a restart, or has exited while rereading slurm.conf. */
 static bool wants_restart(const struct reloading *reloading, const char *answer)
 {
     return strstr(answer, "node configuration changes") || strstr(answer, "Zero Bytes") ||
@@ -380,7 +391,10 @@ static void on_reconfigured(void *arg, const struct program_result *result)
     if (!result->fault && !result->status) {
         end(reloading, NULL);
     } else if (strstr(result->output.text, "Socket timed out") && uv_hrtime() < reloading->until) {
-        /* It is still reading, as it waits for a name server, and answers this when it is done. */
+        /*
+         * slurmctld is still reading, and waits for a name server. It replies to this query when it
+         * has finished.
+         */
         run(reloading, (char *[]){"scontrol", "show", "config", NULL}, on_reconfigured);
     } else if (!reloading->restarted && !result->late &&
                wants_restart(reloading, result->output.text)) {
@@ -423,7 +437,8 @@ struct reloading *compute_reload(struct compute *compute, const char *file,
         ping(reloading);
     else
         reconfigure(reloading);
-    return reloading->ended ? NULL : reloading; /* it is freed later, from the loop */
+    /* The event loop frees an ended reload later, so it can still be read here. */
+    return reloading->ended ? NULL : reloading;
 }
 
 void compute_reload_cancel(struct reloading *reloading)

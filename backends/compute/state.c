@@ -1,5 +1,5 @@
 /*
- * Operational state, for readers on any thread.
+ * The operational state of the compute pool, for readers on any thread.
  */
 #include <stdio.h>
 #include <string.h>
@@ -8,7 +8,7 @@
 #include "backends/compute/compute.h"
 #include "base/clock.h"
 
-/* scontrol's times are in UTC, as it was told. */
+/* Write a time leaf. scontrol runs with TZ=UTC, so its times only need a "Z" appended. */
 static void put_time(struct state_writer *writer, struct lyd_node *node, const char *leaf,
                      const char *value)
 {
@@ -19,7 +19,7 @@ static void put_time(struct state_writer *writer, struct lyd_node *node, const c
     state_write(writer, node, leaf, text);
 }
 
-/* "idle+drain+not-responding" */
+/* Split a text like "idle+drain+not-responding" into the leaves "state" and "flag". */
 static void put_state(struct state_writer *writer, struct lyd_node *node, const char *state)
 {
     char word[64];

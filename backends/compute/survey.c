@@ -1,5 +1,5 @@
 /*
- * Reading jobs and reservations, and the sentences about them.
+ * Parses jobs and reservations, and writes the messages about them.
  */
 #include "backends/compute/survey.h"
 
@@ -30,7 +30,10 @@ void compute_survey_job(struct conf_impact *impact, const char *line)
     free(text);
 }
 
-/* @param name With the space before it, and its '='. @return To be freed; NULL: no memory. */
+/*
+ * Return a setting's value in a line, or NULL if out of memory. The caller frees it.
+ * @param name The setting's name with a leading space and a trailing '=', such as " Nodes=".
+ */
 static char *value_of(const char *line, const char *name)
 {
     const char *at = strstr(line, name), *value = at ? at + strlen(name) : "";
@@ -47,7 +50,7 @@ void compute_survey_reservation(struct conf_impact *impact, const char *line)
     char *nodes = value_of(end, " Nodes="), *partition = value_of(end, " PartitionName=");
     char *flags = value_of(end, " Flags=");
     if (name && nodes && partition && flags) {
-        /* Slurm gives these the nodes that remain. */
+        /* Slurm adjusts reservations with these flags to the nodes that remain. */
         bool follows = strstr(flags, "ALL_NODES") || strstr(flags, "PART_NODES");
         conf_impact_add_reservation(impact, name, partition, follows ? "" : nodes);
     } else {

@@ -1,29 +1,33 @@
 /*
- * The survey of a change: the jobs and reservations that Slurm's tools print, and what a person is
- * told about those in the way.
+ * Surveys what a change of the pool would affect: parses the jobs and reservations that Slurm's
+ * tools print, and writes the messages about those that block the change.
  *
- * Pure functions; any thread.
+ * The functions are pure. Any thread.
  */
 #ifndef NORIA_COMPUTE_SURVEY_H
 #define NORIA_COMPUTE_SURVEY_H
 
 #include "backends/compute/model/impact.h"
 
-/** The format of squeue for compute_survey_job(). */
+/** The squeue output format that compute_survey_job() parses. */
 #define COMPUTE_JOB_FORMAT "%i|%T|%P|%N|%n|%x"
 
-/** Count the job of a line of squeue. Other lines are ignored. */
+/** Add the job in a line of squeue's output to `impact`. Lines that are not jobs are ignored. */
 void compute_survey_job(struct conf_impact *impact, const char *line);
 
-/** Count the reservation of a line of "scontrol --oneliner show reservation". The same. */
+/**
+ * Add the reservation in a line of "scontrol --oneliner show reservation" to `impact`. Lines that
+ * are not reservations are ignored.
+ */
 void compute_survey_reservation(struct conf_impact *impact, const char *line);
 
-/** @return REFUSED, with advice, if the change would end jobs or reservations. */
+/** Return REFUSED, with advice in `err`, if the change would end jobs or reservations. */
 enum outcome compute_survey_judge(const struct conf_impact *impact, struct error *err);
 
 /**
- * Write the sentences about what the file keeps; "" if it keeps nothing.
- * @param saved_name The name that the cluster keeps, or "".
+ * Write a message about the parts of a change that slurm.conf must hold back, or "" if there are
+ * none.
+ * @param saved_name The name in Slurm's saved state, if the cluster must keep it. Otherwise "".
  */
 void compute_survey_kept(const struct conf_impact *impact, const char *saved_name, char *text,
                          size_t size);

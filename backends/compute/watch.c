@@ -1,5 +1,6 @@
 /*
- * Watching: a poll each second asks for changes, and only a change causes a full reading.
+ * Watches the pool. A poll each second asks slurmctld whether anything has changed, and only a
+ * change causes a full reading.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,9 +13,10 @@
 #include "base/milliseconds.h"
 
 /*
- * How often, and how long after the beginning of a second. slurmctld knows in which second its
- * nodes have changed, and sends all again that has changed since the second before the last answer.
- * So what a look at this time has had sent need not be sent once more to be read.
+ * Polls run every LOOK_MS, at BEGINNING_MS after the start of a second. slurmctld records changes
+ * with a resolution of one second, and resends everything that has changed since the second before
+ * its last reply. With this timing, data sent for a poll need not be sent again for the full
+ * reading.
  */
 #define SECOND INT64_C(1000000000)
 #define LOOK_MS 1000
@@ -30,17 +32,20 @@
 #define WAIT_TURN 5
 
 /*
- * slurmctld does not always count it as a change that a node goes off, has gone, or begins to power
- * up. So from the order on until then, all is sent anew every so many looks.
+ * slurmctld does not always count it as a change when a node is powering down, is off, or begins to
+ * power up. While a power change is pending, one poll in this many therefore fetches everything.
  */
 #define LEAVING_TURN 5
 
-/* A reading may take this part of the time: of 10,000 nodes something changes all the time. On a
- * busy machine even a small one takes long, so there is a limit to the rest between them. */
+/*
+ * After a full reading, pause for SHARE times its duration, because among 10,000 nodes something
+ * changes all the time. REST_MOST limits the pause, since even a small reading is slow on a busy
+ * machine.
+ */
 #define SHARE 20
 #define REST_MOST (UINT64_C(5) * 1000000000)
 
-/* A node that no pool has: the answer says whether the nodes have changed, and no more. */
+/* Query a node that does not exist: the reply only says whether any node has changed. */
 #define PROBE "show node noria-none"
 
 const char *compute_error_text(const char *line)
@@ -98,7 +103,7 @@ static void begin_look(struct compute *compute)
     *reading->fault = '\0';
 }
 
-/* The end of a poll. */
+/* Finish a poll, and start another if one was requested meanwhile. */
 static void rest(struct compute *compute)
 {
     compute->reading.busy = false;
@@ -112,7 +117,7 @@ static void note_answer(struct compute_reading *reading)
     reading->answered = milliseconds_now();
 }
 
-/* Nothing has changed. Each ping renews the judgement, and so does an answer after a long wait. */
+/* Finish a poll that found no change. Pings refresh the conditions, and so does a slow reply. */
 static void end_look(struct compute *compute)
 {
     note_answer(&compute->reading);
@@ -204,7 +209,7 @@ static void on_probed(void *arg, const struct command_fault *fault)
         read_all(compute);
 }
 
-/* Ask whether anything has changed. */
+/* Poll slurmctld to find out whether anything has changed. */
 static void look(struct compute *compute)
 {
     const struct command_callbacks callbacks = {
@@ -229,8 +234,9 @@ static uint64_t until_next_second(void)
 }
 
 /*
- * slurmctld compares times: when the clock was set back, nothing has changed for it until the time
- * of the last answer has come again. A new scontrol has no last answer.
+ * Restart scontrol if the clock was set back. slurmctld compares time stamps, so it would report no
+ * changes until the clock reaches the time of its last reply again. A new scontrol has no such
+ * time.
  */
 static void look_at_clock(struct compute *compute)
 {
@@ -264,7 +270,7 @@ void compute_tick(uv_timer_t *timer)
     uv_timer_start(timer, compute_tick, until_next_second(), 0);
 }
 
-/* The names in a leaf-list, in order. */
+/* Replace `names` with the sorted values of a leaf-list. */
 static void take_names(const struct lyd_node *top, const char *leaf, struct host_names *names)
 {
     const struct lyd_node *child;

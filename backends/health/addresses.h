@@ -1,7 +1,6 @@
 /*
- * Which addresses this node holds: what the kernel says by rtnetlink(7), of our own network
- * namespace. Whoever gives or takes one (VRRP, this agent, an operator) is all the same. Core
- * thread.
+ * Tracks which IP addresses this node holds in the agent's network namespace, using rtnetlink(7).
+ * It does not matter who adds or removes an address: VRRP, this agent or an operator. Core thread.
  */
 #ifndef NORIA_HEALTH_ADDRESSES_H
 #define NORIA_HEALTH_ADDRESSES_H
@@ -13,25 +12,25 @@
 
 struct address_watch;
 
-/** One address, or all from the first to the last, which is of the same family. */
+/** An inclusive range of addresses of one family. It may be a single address. */
 struct address_range {
     union check_address first, last;
 };
 
 /**
- * Begin to watch; what is held is known at once.
- * @param changed An address has come or gone.
- * @return NULL with errno set.
+ * Start watching the node's addresses. The current addresses are known when the call returns.
+ * @param changed Called when an address has been added or removed.
+ * @return The watch, or NULL with errno set.
  */
 struct address_watch *address_watch_new(uv_loop_t *loop, void (*changed)(void *arg), void *arg);
 
-/** End; what is freed is freed while the loop runs out. NULL is legal. */
+/** Stop watching. The memory is freed later by the event loop. `watch` may be NULL. */
 void address_watch_free(struct address_watch *watch);
 
-/** Whether one of the addresses of a range is held. */
+/** Return whether this node holds any address of a range. */
 bool address_watch_has(const struct address_watch *watch, const struct address_range *range);
 
-/** The range of the addresses with a prefix. @param length In bits. */
+/** Return the range of addresses that a prefix covers. @param length The prefix length in bits. */
 struct address_range address_range_of_prefix(const union check_address *address, unsigned length);
 
 /** The addresses of a virtual server, or of a member of one. @return false: it names none. */

@@ -1,11 +1,11 @@
 /*
- * Announcements: changed check results and quorums wait here to be told (log, alarm, event,
- * command) until the kernel has been told.
+ * Announcements are the queued reports (log, alarm, event, command) of changed check results and
+ * quorums. They wait until the kernel has been updated.
  *
- * Where thousands of real servers fail at once, telling of one takes longer than deciding on it. So
- * the turn of the loop in which they are noted is left to those who steer, and then they are told
- * in slices with pauses, in their order: clients are answered meanwhile, and whoever listens to
- * events can keep up. Core thread.
+ * When thousands of real servers fail at once, reporting a failure takes longer than acting on it.
+ * So the event loop iteration that detects the changes only updates the forwarding. The reports
+ * follow in order, in batches with pauses, so that clients are served meanwhile and event listeners
+ * can keep up. Core thread.
  */
 #ifndef NORIA_HEALTH_ANNOUNCEMENTS_H
 #define NORIA_HEALTH_ANNOUNCEMENTS_H
@@ -14,19 +14,19 @@
 
 struct announcements;
 
-/** Begin. @return NULL for want of memory. */
+/** Create the queue of announcements. Return NULL if out of memory. */
 struct announcements *announcements_new(uv_loop_t *loop);
 
-/** End; what still waits is told. What is freed is freed while the loop runs out. NULL is legal. */
+/** Report all that is pending, and have the event loop free the queue. NULL is allowed. */
 void announcements_free(struct announcements *announcements);
 
-/** Tell of the check result on a real server as it is now, soon. */
+/** Queue a report of a real server's current check result. */
 void announce_server(const struct health_server *server, const struct health_occasion *occasion);
 
-/** Tell of the quorum as it is now, soon. */
+/** Queue a report of a service's current quorum. */
 void announce_quorum(struct health_service *service);
 
-/** Tell now what waits of a service, which may be freed afterwards. */
+/** Send a service's pending reports at once, so that the service can be freed. */
 void announce_now(struct health_service *service);
 
 #endif

@@ -13,31 +13,31 @@
 #include "base/state_file.h"
 
 #define MILLISECOND UINT64_C(1000000)
-#define STORE_MS 300000  /* after a change */
-#define AGAIN_MS 3600000 /* without one */
+#define STORE_MS 300000  /* the delay from a change to the write */
+#define AGAIN_MS 3600000 /* the interval of writes without a change */
 #define FILE_MAX_SIZE ((size_t)256 << 20)
 #define BOOT "/proc/sys/kernel/random/boot_id"
 #define BOOT_SIZE 64
 
-/* A service of before the start. */
+/* The stored data of a service, as read from the file at start-up. */
 struct stored {
     struct hash_link link;
     char *name; /* Owned. */
     uint64_t since;
-    struct availability *availability; /* NULL: its quorum has not changed. Owned. */
+    struct availability *availability; /* Owned. NULL if the service's quorum has never changed. */
 };
 
 struct availability_file {
     struct health_engine *engine;
     struct state_file *file;
     uv_timer_t again;
-    bool found;     /* There was a file. */
-    bool rebooted;  /* The node has started anew since it was written. */
-    uint64_t at;    /* When it was written. */
-    uint64_t ahead; /* What the clock is ahead of uv_hrtime(). Constant after the start. */
+    bool found;     /* The file existed at start-up. */
+    bool rebooted;  /* The node has rebooted since the file was written. */
+    uint64_t at;    /* When the file was written. */
+    uint64_t ahead; /* The offset of health_time() from uv_hrtime(). Constant after start-up. */
     char boot[BOOT_SIZE];
     struct availability_pauses pauses;
-    struct hash_table stored; /* Until services have begun. */
+    struct hash_table stored; /* The services read from the file, until all have started. */
 };
 
 static uint64_t uptime(void)
@@ -84,7 +84,7 @@ static bool write_all(FILE *stream, const void *arg)
     return !ferror(stream);
 }
 
-/* Reading. A function that does not find what it wants returns false. */
+/* Parsing the file. Each function returns false if it does not find what it expects. */
 
 static bool take_word(char **at, const char *word)
 {
@@ -199,7 +199,7 @@ static const struct state_file_type type = {
     .read = read_all,
 };
 
-/* The start and the end. */
+/* Opening and closing the file. */
 
 static void on_again(uv_timer_t *timer)
 {
@@ -214,7 +214,7 @@ static void read_boot(struct availability_file *kept)
     free(boot);
 }
 
-/* After a start of the node, the clock goes on where the file ends, or later. */
+/* After a reboot, continue the clock from the file's time, or from the current time if later. */
 static void set_clock(struct availability_file *kept)
 {
     uint64_t now = (uint64_t)clock_now() / MILLISECOND;
@@ -278,7 +278,7 @@ void availability_file_begin(struct availability_file *kept)
     uv_timer_start(&kept->again, on_again, AGAIN_MS, AGAIN_MS);
 }
 
-/* Who has no services that are checked has no file. */
+/* A node that has never had checked services gets no file. */
 void availability_file_changed(struct availability_file *kept)
 {
     if (kept->found || kept->engine->services.count)

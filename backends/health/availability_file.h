@@ -1,44 +1,49 @@
 /*
- * How long services were available, kept over restarts.
+ * Stores the availability of services across restarts.
  *
- * The file `availability` in the state folder has, for each service that is checked, since when it
- * is and its outages. It is written an hour after the last time, some minutes after a quorum has
- * changed, and at the end. Core thread, where nothing else is said.
+ * The file `availability` in the state folder records, for each checked service, when its checks
+ * began and its outages. It is written every hour, a few minutes after a quorum has changed, and at
+ * shutdown. Core thread, unless a function says otherwise. The file has these lines:
  *
- *     clock AT AHEAD BOOT          when it was written; what health_time() is ahead of uv_hrtime()
- *                                  until the node starts anew
- *     pause BEGIN END              when the node was off
- *     service LENGTH NAME SINCE    the quorum has been as it is since then; or, behind that:
- *         AT OUT [BUCKET MS]...    as struct availability has it
+ *     clock AT AHEAD BOOT          the time of writing, and the offset of health_time() from
+ *                                  uv_hrtime(), which is valid until the node reboots
+ *     pause BEGIN END              a period when the node was off
+ *     service LENGTH NAME SINCE    a service checked since SINCE; if its quorum has changed, also:
+ *         AT OUT [BUCKET MS]...    the fields of struct availability
  */
 #ifndef NORIA_HEALTH_AVAILABILITY_FILE_H
 #define NORIA_HEALTH_AVAILABILITY_FILE_H
 
 #include "backends/health/service.h"
 
-/** The file at work. */
+/** The open availability file. */
 struct availability_file;
 
-/** Read what is stored. @return To be ended with availability_file_close(); NULL for want of
- * memory. */
+/**
+ * Read the stored data. Close the result with availability_file_close(). Return NULL if out of
+ * memory.
+ */
 struct availability_file *availability_file_open(struct health_engine *engine);
 
-/** Milliseconds of a clock that never jumps, and goes on after a restart. Any thread. */
+/** Return the milliseconds of a monotonic clock that continues across restarts. Any thread. */
 uint64_t health_time(const struct health_engine *engine);
 
-/** When the node was off. Constant after the start; any thread. */
+/** Return the periods when the node was off. They are constant after start-up. Any thread. */
 const struct availability_pauses *health_pauses(const struct health_engine *engine);
 
-/** Give a service that begins what was stored of it. Under the lock. */
+/** Restore the stored availability of a service that is starting. The caller holds the lock. */
 void availability_file_recall(struct availability_file *file, struct health_service *service);
 
-/** All services of before have begun: forget the others, and store what comes. */
+/**
+ * Call this once all configured services have started. It discards the stored data of other
+ * services, and starts the periodic writing.
+ */
 void availability_file_begin(struct availability_file *file);
 
-/** A quorum has changed. */
+/** Schedule a write of the file, because a quorum has changed. */
 void availability_file_changed(struct availability_file *file);
 
-/** Store what is left, while the services are there still, and end; NULL is legal. */
+/** Write and close the file. Call it before the services are freed. `file` may be NULL. */
 void availability_file_close(struct availability_file *file);
 
 #endif

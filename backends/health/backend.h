@@ -1,5 +1,6 @@
 /*
- * The health checks of real servers, as a backend: it follows virtual servers. Core thread.
+ * The backend for health checks of real servers. It follows the configuration of virtual servers.
+ * Core thread.
  */
 #ifndef NORIA_HEALTH_BACKEND_H
 #define NORIA_HEALTH_BACKEND_H

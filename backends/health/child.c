@@ -15,33 +15,35 @@
 #include "base/array.h"
 #include "base/ipc.h"
 
-/* The first port that needs no rights. */
+/* The lowest port that an unprivileged process can bind. */
 #define FIRST_FREE_PORT 1024
 
-/* A message that the process has not taken yet. */
+/* A queued message that has not been sent to the child process yet. */
 struct waiting {
     struct waiting *next;
-    struct ipc_message message; /* As much of it as it has texts. */
+    struct ipc_message message; /* Allocated only up to the end of its texts. */
 };
 
 struct health_child {
     struct backend *backend;
-    struct companion *process; /* NULL: no check has asked for it. */
-    int socket;                /* Its own; not blocking. */
+    struct companion *process; /* NULL until a check needs the process. */
+    int socket;                /* Non-blocking, and owned by `process`. */
     uv_poll_t poll;
-    int events;        /* That poll watches for. */
-    uv_prepare_t turn; /* At the end of a turn of the loop, runs that were begun are sent. */
-    unsigned handles;  /* That are not closed. */
-    uint32_t life;     /* How many processes have ended. */
+    int events;        /* The events that `poll` watches for. */
+    uv_prepare_t turn; /* Sends the started runs at the end of each event loop iteration. */
+    unsigned handles;  /* The number of libuv handles that are still open. */
+    uint32_t life;     /* The number of child processes that have exited. */
     struct child_check **checks;
-    size_t count, room; /* Numbers that were given are below count; 0 is none. */
-    uint32_t run;       /* Of the last one of any check: another check may get the same number. */
+    size_t count, room; /* All check numbers are below `count`, and 0 is unused. */
+    /* The last run number. It counts across all checks, because check numbers are reused. */
+    uint32_t run;
     uint32_t *given_back;
     size_t back_count, back_room;
-    struct waiting *first, **last; /* Behind what the process has taken. */
-    struct ipc_message runs;       /* Begun in this turn. */
-    struct ipc_message results;    /* Received; what follows them may send others. */
-    struct ipc_message message;    /* For everything else. */
+    struct waiting *first, **last; /* The queue of unsent messages. */
+    struct ipc_message runs;       /* The runs started in this event loop iteration. */
+    /* The receive buffer. It is separate, since handling a result may send messages. */
+    struct ipc_message results;
+    struct ipc_message message; /* The buffer for all other messages. */
 };
 
 /* Sending. */
@@ -56,7 +58,7 @@ static void watch(struct health_child *child)
     child->events = events;
 }
 
-/* For want of memory it is lost, and health_child_lost() ends what depends on it. */
+/* Queue a message. If out of memory, it is dropped, and health_child_lost() later ends its runs. */
 static void keep(struct health_child *child, const struct ipc_message *message)
 {
     size_t size = offsetof(struct ipc_message, texts) + message->length;
@@ -82,7 +84,7 @@ static void free_first(struct health_child *child)
     child->first = first->next;
     if (!child->first)
         child->last = &child->first;
-    explicit_bzero(first->message.texts, first->message.length); /* passwords */
+    explicit_bzero(first->message.texts, first->message.length); /* the texts may hold passwords */
     free(first);
 }
 
@@ -99,7 +101,7 @@ static void on_turn(uv_prepare_t *turn)
     send_runs(turn->data);
 }
 
-/* What is sent now must not overtake the runs of this turn. */
+/* Send a message about one check. Pending runs are sent first, to keep the order. */
 static void send_number(struct health_child *child, enum child_message kind, uint32_t number)
 {
     send_runs(child);
@@ -107,7 +109,7 @@ static void send_number(struct health_child *child, enum child_message kind, uin
     send_message(child, &child->message);
 }
 
-/* @return false if it is too long to be sent. */
+/* Encode a check into child->message. Return false if it is too long to be sent. */
 static bool write_check(struct health_child *child, const struct child_check *check)
 {
     const struct check_job *job = check->job;
@@ -136,8 +138,8 @@ static bool write_check(struct health_child *child, const struct child_check *ch
 /* Results. */
 
 /*
- * The process hears servers, and may not be what it was: what it says goes the way of all results,
- * which leaves no octets in an error that cannot be in XML.
+ * Deliver a run's result. The child parses data from servers and may be compromised, so its error
+ * text goes through check_end(), which removes bytes that XML cannot carry.
  */
 static void end_run(struct child_check *check, const struct check_result *result)
 {
@@ -203,13 +205,13 @@ static void on_ready(uv_poll_t *poll, int status, int events)
     while (child->first && ipc_send(child->socket, &child->first->message))
         free_first(child);
     if (status < 0)
-        child->events = 0; /* libuv has stopped to watch */
+        child->events = 0; /* libuv has stopped polling the socket */
     watch(child);
 }
 
-/* The process. */
+/* The child process. */
 
-/* A check that ran in the lost process says nothing of its server. */
+/* End the runs of a child that has exited as lost, since they say nothing about their servers. */
 static void on_process_ended(void *arg)
 {
     struct health_child *child = arg;
@@ -295,7 +297,7 @@ static bool names_file(const struct lyd_node *config)
     return false;
 }
 
-/* A TCP check reads what its steps expect, and nothing else. */
+/* Return whether a check parses data from the server. A TCP check does so only if it has steps. */
 static bool reads(const struct probe_wish *wish)
 {
     return wish->checker->reads || child_node(wish->config, "step");
@@ -315,7 +317,7 @@ static bool give_number(struct health_child *child, struct child_check *check)
     if (child->back_count) {
         check->number = child->given_back[--child->back_count];
     } else {
-        /* Room to give all numbers back, so that this cannot fail. */
+        /* Also reserve room in the free list, so that removing a check cannot fail. */
         while (child->count >= child->room)
             if (!array_grow(&child->checks, child->room, &child->room, sizeof(*child->checks)))
                 return false;
@@ -335,7 +337,7 @@ bool health_child_add(struct health_child *child, struct child_check *check, str
     *check = (struct child_check){
         .child = child, .awaited = true, .job = job, .interval = interval, .config = config};
     bool whole = write_check(child, check);
-    explicit_bzero(child->message.texts, child->message.length); /* passwords */
+    explicit_bzero(child->message.texts, child->message.length); /* the texts may hold passwords */
     if (!whole || !start_process(child) || !give_number(child, check)) {
         *check = (struct child_check){0};
         return false;
@@ -367,7 +369,8 @@ void health_child_start(struct child_check *check)
         send_runs(child);
         write_check(child, check);
         send_message(child, &child->message);
-        explicit_bzero(child->message.texts, child->message.length); /* passwords */
+        /* the texts may hold passwords */
+        explicit_bzero(child->message.texts, child->message.length);
         check->known = child->life + 1;
     }
     snprintf(text, sizeof(text), "%" PRIu32 " %" PRIu32 " %d", check->number, check->run,

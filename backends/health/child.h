@@ -1,12 +1,11 @@
 /*
- * Checks that run in the process noria-checks: those that read what servers
- * say, and TLS, HTTP, LDAP and their like with it. That process has no rights on the node.
+ * Runs health checks in the unprivileged child process noria-checks. This is for checks that parse
+ * data from servers, with TLS, HTTP, LDAP and the like.
  *
- * The agent keeps the times. It says which checks are to run now, many in one message, and is told
- * the results the same way. The process is started for the first such check, and again when it
- * ends. What needs rights or files of the node's stays in the agent: firewall marks, other network
- * namespaces, low ports to come from, files with passwords and certificates.
- * Core thread.
+ * The agent does the scheduling. It sends the checks that are due in batches, and receives the
+ * results in batches. The process is started for the first such check, and restarted when it exits.
+ * A check stays in the agent if it needs privileges or local files: firewall marks, other network
+ * namespaces, low source ports, or files with passwords and certificates. Core thread.
  */
 #ifndef NORIA_HEALTH_CHILD_H
 #define NORIA_HEALTH_CHILD_H
@@ -24,59 +23,63 @@ struct probe_wish;
 /** How much longer than a check's time-out the agent waits for its result, in nanoseconds. */
 #define CHILD_PATIENCE HEALTH_SECOND
 
-/** After a lost run the next one comes this soon, however seldom the check runs. */
+/** After a run was lost with the child process, the next run starts within this time. */
 #define CHILD_AGAIN HEALTH_SECOND
 
 /**
- * A result that changes nothing may come so late, in nanoseconds, and no later than such a part of
- * the interval: so one message has many.
+ * The child may delay a result that changes nothing, in order to batch results. The delay is at
+ * most CHILD_LATE_MAX nanoseconds, and at most the check's interval divided by CHILD_LATE_PART.
  */
 #define CHILD_LATE_MAX (50 * HEALTH_MS)
 #define CHILD_LATE_PART 20
 
-/** A check that runs in the child; a part of its probe. {0}: it does not. */
+/** The part of a probe that tracks its check in the child. All zero if it runs in the agent. */
 struct child_check {
-    uint32_t number; /**< 0: none. */
-    uint32_t run;    /**< Of the last run. */
-    uint32_t known;  /**< The process that knows the check, by child.c's count. */
+    uint32_t number; /**< Identifies the check to the child. 0 means not added. */
+    uint32_t run;    /**< The serial number of the last run. */
+    uint32_t known;  /**< The generation of the child process that has been sent this check. */
     bool running;
-    bool awaited; /**< The next result may change a check result, whatever it is. The probe's. */
-    bool lost;    /**< The last run ended for want of the process, and says nothing. */
-    uint64_t latency; /**< Of the run whose result is being told, in nanoseconds; else 0. */
+    /**
+     * Set by the probe if even a pass may change a check result, so the child must reply at once.
+     */
+    bool awaited;
+    bool lost; /**< The last run was lost with the child process, so its result means nothing. */
+    uint64_t latency; /**< The duration in nanoseconds of the run being reported, otherwise 0. */
     struct health_child *child;
     struct check_job *job;
-    uint64_t interval;  /**< Between its runs, in nanoseconds. */
+    uint64_t interval;  /**< The time between runs, in nanoseconds. */
     const char *config; /**< The checker's container as XML. Borrowed. */
 };
 
-/** Begin; starts no process yet. @return NULL for want of memory. */
+/** Create the object, but do not start the process yet. Return NULL if out of memory. */
 struct health_child *health_child_new(struct backend *backend);
 
-/** End the process; no check may be left. NULL is legal. */
+/** Stop the process, and free `child`, which may be NULL. All checks must have been removed. */
 void health_child_free(struct health_child *child);
 
-/** Whether a check reads what servers say, and needs neither rights nor files. */
+/** Return whether a check belongs in the child: it parses replies, and needs no rights or files. */
 bool health_child_may_run(const struct probe_wish *wish);
 
 /**
- * Have a check run in the child.
- * @param interval Between its runs, in nanoseconds.
- * @param config The checker's container as XML, as long as the check is there.
- * @return false for want of memory: it has to run in the agent.
+ * Register a check to run in the child.
+ * @param interval The time between runs, in nanoseconds.
+ * @param config The checker's container as XML. It must stay valid until the check is removed.
+ * @return false if out of memory, if the check is too long to send, or if the process cannot be
+ *     started. The check must then run in the agent.
  */
 bool health_child_add(struct health_child *child, struct child_check *check, struct check_job *job,
                       uint64_t interval, const char *config);
 
-/** Forget a check that does not run. Nothing happens if it was not added. */
+/** Remove a check that is not running. Does nothing if the check was never added. */
 void health_child_remove(struct child_check *check);
 
-/** Begin a run. It ends by job->runner->ended(), later. */
+/** Start a run. Its result is delivered later, through job->runner->ended(). */
 void health_child_start(struct child_check *check);
 
-/** End a run without a result. */
+/** Cancel a run. No result is delivered. */
 void health_child_cancel(struct child_check *check);
 
-/** End a run whose result did not come. */
+/** End a run as lost, because the child has not delivered its result in time. */
 void health_child_lost(struct child_check *check);
 
 #endif

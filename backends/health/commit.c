@@ -13,16 +13,17 @@
 #define MARKS "/noria-health:health-engine"
 #define FIFOS "/noria-health:health-engine/notify-fifo"
 
-/* One virtual server of a transaction. */
+/* The old and the new health service of one virtual server in a transaction. */
 struct exchange {
-    struct health_service *before; /* at work before the transaction, then the plan's */
-    struct health_service *after;  /* the plan's, then at work */
+    struct health_service *before; /* active until the plan is applied, then owned by the plan */
+    struct health_service *after;  /* owned by the plan until it is applied, then active */
 };
 
 struct plan {
     size_t count;
     bool applied;
-    struct health_fifos *fifos; /* as the service of an exchange; NULL: they stay as they are */
+    /* The new FIFOs, or the old ones once the plan is applied. NULL if they do not change. */
+    struct health_fifos *fifos;
     struct exchange exchanges[];
 };
 
@@ -40,7 +41,7 @@ static bool is_virtual_server(const struct change *change)
     return !strcmp(change->unit->path, UNIT);
 }
 
-/* A virtual server that stands by has no service; its checks have to be valid all the same. */
+/* Build a virtual server's service. One on standby gets none, but its checks are validated. */
 static enum outcome service_of(struct health_engine *engine, const struct entry *entry,
                                struct health_service **service, struct error *err)
 {

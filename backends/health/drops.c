@@ -6,23 +6,29 @@
 #include "agent/node/shortage.h"
 #include "backends/health/io/timers.h"
 
-/* Thousands of checks may fail at once. They share a reading for this long. */
+/* How long a reading of a kernel table is cached, since thousands of checks may fail at once. */
 #define SHARED (20 * HEALTH_MS)
 
-/* A table that has room again explains the drops since the last reading, if that is so recent. */
+/*
+ * A table that was full at the last reading still explains new drops if that reading is this
+ * recent.
+ */
 #define RECENT (30 * HEALTH_SECOND)
 
-/* Per cent at which a table counts as dropping, where the kernel does not tell. */
+/*
+ * The fill level in per cent at which a table counts as dropping, if the kernel has no drop
+ * counter.
+ */
 #define FULL 99
 
-/* One table, in a list. */
+/* The last reading of one kernel table, as an element of a linked list. */
 struct health_drops {
     struct health_drops *next;
-    int family; /* of neighbours; AF_UNSPEC: conntrack */
+    int family; /* the family of a neighbour table, or AF_UNSPEC for conntrack */
     struct shortage_level level;
     uint64_t read_at;
-    uint64_t dropped_at; /* of the last reading with new drops; 0: none */
-    char namespace[];    /* "": the agent's own */
+    uint64_t dropped_at; /* when a reading last showed new drops, or 0 */
+    char namespace[];    /* "" for the agent's own network namespace */
 };
 
 static struct health_drops *find_table(struct health_drops **at, int family, const char *namespace)
@@ -38,8 +44,9 @@ static struct health_drops *find_table(struct health_drops **at, int family, con
 }
 
 /*
- * Neither number is enough alone. A full conntrack makes room during a SYN flood, and drops
- * nothing. The drop counter of conntrack also counts other causes.
+ * Read a table, and note a drop only if the table is nearly full and its drop counter has risen.
+ * Neither is enough alone: during a SYN flood a full conntrack evicts entries and drops nothing,
+ * and its drop counter also counts other causes.
  */
 static void read_table(struct health_drops *table, uint64_t now)
 {
@@ -76,7 +83,10 @@ static const char *find_cause(struct health_drops **drops, const struct check_ta
     return NULL;
 }
 
-/* A check of UDP may pass by silence. A command does not say why it has failed. */
+/*
+ * Return whether dropped packets could explain a result. A UDP check may pass because no reply
+ * came. A command does not say why it has failed, so any of its failures counts.
+ */
 static bool may_have_lost_packets(const struct check_job *job, const struct probe_result *result)
 {
     const bool timed_out = result->latency >= job->timeout * HEALTH_MS / 10 * 9;

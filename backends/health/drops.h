@@ -1,6 +1,7 @@
 /*
- * Packets that this node drops because conntrack or its neighbour table is full. A check that gets
- * no answer meanwhile says nothing of its server. The kernel is read only after such a check.
+ * Detects that this node drops packets because its conntrack or neighbour table is full. A check
+ * that gets no reply during that time says nothing about its server. The kernel's counters are read
+ * only after a check has gone unanswered.
  *
  * Core thread.
  */
@@ -9,18 +10,18 @@
 
 #include "backends/health/probe.h"
 
-/** The last readings of the tables. NULL: there are none yet. */
+/** The last readings of the kernel's tables. A NULL pointer means that there are none yet. */
 struct health_drops;
 
 /**
- * Make a result CHECK_UNABLE if a full table has dropped packets during its run, and that can be
- * its cause.
- * @param started When the run began, by uv_hrtime().
+ * Change a result to CHECK_UNABLE if a full kernel table dropped packets during the run, and the
+ * drops can explain the result.
+ * @param started When the run began, in uv_hrtime() time.
  */
 void health_drops_excuse(struct health_drops **drops, const struct check_job *job, uint64_t started,
                          struct probe_result *result);
 
-/** Free the readings. NULL is legal. */
+/** Free the readings. `drops` may be NULL. */
 void health_drops_free(struct health_drops *drops);
 
 #endif

@@ -1,20 +1,20 @@
 /*
- * The engine of the health checks: what all of them share.
+ * The health check engine: the state that all checks share.
  *
- *     virtual server ── real server ── check ──┐
- *     virtual server ── real server ── check ──┴── probe ── checker (tcp, http, ...)
+ *     virtual server -- real server -- check --+
+ *     virtual server -- real server -- check --+-- probe -- checker (tcp, http, ...)
  *       (service.h)      (server.h)                (probe.h)   (check.h)
  *
- * A probe runs a check and tells its subscribers the result; each of them counts retries
- * (verdict.h). What the checks of a real server come to goes to the steering (agent/steering), and
- * to those who listen to events; the sum of those that serve makes the quorum.
+ * A probe runs a check and passes the result to its subscribers, each of which counts its own
+ * retries (verdict.h). The combined check result of a real server goes to agent/steering and to
+ * event listeners. The real servers that serve add up to the quorum.
  *
  * A commit builds new services beside the old ones (prepare), swaps them (apply), or swaps them
- * back (revert). What is the same in both is carried over: a probe that both have goes on running.
+ * back (revert). Whatever is unchanged is carried over, so a probe that both use keeps running.
  *
- * The core thread does everything and never blocks; there is no thread and no process per check.
- * Readers (state.c) look at services, servers and results under the lock, on any thread; so the
- * core thread takes it where it changes what they read, and nowhere else.
+ * The core thread does all the work and never blocks. There is no thread or process per check.
+ * Readers (state.c) access services, servers and results under the lock, on any thread. The core
+ * thread takes the lock only to change what they read.
  */
 #ifndef NORIA_HEALTH_ENGINE_H
 #define NORIA_HEALTH_ENGINE_H
@@ -30,33 +30,36 @@
 #include "backends/health/io/timers.h"
 #include "base/hash_table.h"
 
-/** How long lateness is counted together, in nanoseconds. */
+/** The time window for the statistics on how late runs start, in nanoseconds. */
 #define HEALTH_LATENESS_WINDOW (10 * HEALTH_SECOND)
 
-/** Classes of lateness, each this many microseconds wide; the last one has all the rest. */
+/**
+ * The lateness histogram: the width of a bucket in microseconds, and the number of buckets. The
+ * last bucket takes all larger values.
+ */
 #define HEALTH_LATENESS_WIDTH 500
 #define HEALTH_LATENESS_CLASSES 1024
 
-/** How the engine gets along. */
+/** The statistics of the health check engine. */
 struct health_figures {
     uint64_t runs, failures, unable;
-    /** Runs by their lateness, of two windows of time: that which is now, and the one before. */
+    /** Histograms of how late runs started, for the current time window and the previous one. */
     uint64_t late[2][HEALTH_LATENESS_CLASSES];
-    uint64_t window;   /**< When the window began (uv_hrtime()). */
-    uint64_t late_max; /**< Microseconds. */
+    uint64_t window;   /**< When the current window began, in uv_hrtime() time. */
+    uint64_t late_max; /**< The greatest lateness, in microseconds. */
     unsigned probes, running;
 };
 
 struct health_child;
 struct health_probe;
 
-/** Probes that are due and wait for others to end, in order. */
+/** The FIFO queue of probes that are due, but must wait until other runs have ended. */
 struct health_queue {
     struct health_probe *first, *last;
-    unsigned admitted; /**< Have left the queue and not yet begun. */
+    unsigned admitted; /**< Probes that have left the queue but not started yet. */
 };
 
-/** The engine. */
+/** The state that all health checks share. */
 struct health_engine {
     struct backend *backend;
     struct health_poller *poller;
@@ -64,41 +67,40 @@ struct health_engine {
     struct silences *silences;
     struct health_drops *drops;     /**< See drops.h. Owned. */
     struct health_sources *sources; /**< See source.h. Owned. */
-    struct health_child *child;     /**< Checks in a process without rights. */
+    struct health_child *child;     /**< The unprivileged process that runs checks (child.h). */
     struct hooks *hooks;
     struct announcements *announcements;
-    struct health_fifos *fifos; /**< NULL until the backend has begun. Owned. */
-    struct hash_table probes;   /**< By their texts. */
-    struct hash_table services; /**< By name; guarded by lock. */
-    bool begun;                 /**< What was stored is at work, and what comes is by commits. */
+    struct health_fifos *fifos; /**< Owned. NULL until the backend has started. */
+    struct hash_table probes;   /**< Keyed by the text that describes a probe's check. */
+    struct hash_table services; /**< Keyed by name. Guarded by `lock`. */
+    bool begun; /**< The stored configuration is active, so further changes come from commits. */
     uv_mutex_t lock;
     struct health_figures figures; /**< Guarded by lock. */
-    unsigned running_max;          /**< Runs at once, by the descriptors. */
+    unsigned running_max; /**< The limit on concurrent runs, set by the available descriptors. */
     struct health_queue queue;
     struct availability_file *availability_file; /**< How long services were available. */
-    uint64_t spread;                             /**< Where the next first run is put. */
+    uint64_t spread;                             /**< Staggers the first runs of new probes. */
     struct health_shares shares;
-    uint64_t lacked; /**< When a run last could not be begun (uv_hrtime()); 0: not lately. */
-    unsigned unable; /**< Probes whose last run could not be begun. */
-    struct health_timer relief;        /**< Set while a run lacked something lately. */
-    struct address_watch *addresses;   /**< NULL until a service asks for it. */
-    bool addresses_unknown;            /**< They cannot be watched; told once. */
-    struct steering_follower follower; /**< Told of orders. */
-    struct serving_follower serving;   /**< Told of orders on virtual servers. */
+    /** When a run last failed to start, in uv_hrtime() time. 0 if none has failed lately. */
+    uint64_t lacked;
+    unsigned unable;                 /**< The number of probes whose last run could not start. */
+    struct health_timer relief;      /**< Armed while runs have recently lacked resources. */
+    struct address_watch *addresses; /**< NULL until a service needs the node's addresses. */
+    bool addresses_unknown; /**< Watching the addresses has failed, which is reported once. */
+    struct steering_follower follower; /**< Is notified of operators' orders. */
+    struct serving_follower serving;   /**< Is notified of orders on virtual servers. */
 };
 
-/** Make an engine. @return NULL for want of memory or descriptors. */
+/** Create the engine. Return NULL if out of memory or descriptors. */
 struct health_engine *health_engine_new(struct backend *backend);
 
-/** Free it; services and probes must be gone. NULL is legal. */
+/** Free the engine, which may be NULL. All services and probes must have been freed. */
 void health_engine_free(struct health_engine *engine);
 
-/** Note that descriptors were used up by as many runs as there are: fewer run at once for a while.
- */
+/** Lower the limit on concurrent runs for a while, because they have used up the descriptors. */
 void health_engine_crowded(struct health_engine *engine);
 
-/** Note that a run could not be begun. Raises the alarm, which ends some time after the last one.
- */
+/** Raise the alarm that a run could not start. It clears some time after the last failure. */
 void health_engine_lacks(struct health_engine *engine, const char *error);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * Hooks: commands of the operator that are run when something has changed.
+ * Hooks are commands that the operator has configured to run when something changes.
  *
- * A few run at once and the others wait for their turn, so that ten thousand changes do not make
- * ten thousand processes. One that takes too long is ended with its process group. Core thread.
+ * Only a few run at once and the others are queued, so that ten thousand changes do not start ten
+ * thousand processes. A hook that takes too long is killed with its process group. Core thread.
  */
 #ifndef NORIA_HEALTH_HOOKS_H
 #define NORIA_HEALTH_HOOKS_H
@@ -15,30 +15,30 @@
 struct agent;
 struct hooks;
 
-/** Arguments of ours at most, and variables of the environment. */
+/** The maximum numbers of arguments and environment variables that the agent passes to a hook. */
 #define HOOK_ARGUMENTS_MAX 8
 #define HOOK_VARIABLES_MAX 16
 
-/** What is to be run. Texts are borrowed for the call. */
+/** A request to run a hook. The strings are borrowed for the call. */
 struct hook_order {
-    const char *line; /**< The program and arguments of its own; NULL: nothing happens. */
-    const char *leaf; /**< Instance path of the leaf that has the line. */
-    const char *user; /**< As whom; NULL: as the agent. */
-    const char *arguments[HOOK_ARGUMENTS_MAX + 1]; /**< What follows. Ended by NULL. */
-    /** Beside PATH, ended by the name NULL. Names are static. */
+    const char *line; /**< The program with its configured arguments. If NULL, nothing is run. */
+    const char *leaf; /**< The instance path of the leaf that configures `line`. */
+    const char *user; /**< The user to run as, or NULL for the agent's user. */
+    const char *arguments[HOOK_ARGUMENTS_MAX + 1]; /**< Appended to `line`, up to a NULL. */
+    /** Environment variables in addition to PATH, up to a NULL name. The names must be static. */
     struct program_variable variables[HOOK_VARIABLES_MAX + 1];
 };
 
-/** Begin. @return NULL for want of memory. */
+/** Create the queue of hooks. Return NULL if out of memory. */
 struct hooks *hooks_new(struct agent *agent, uv_loop_t *loop);
 
-/** End, once all that was asked for has been run, or ten seconds later. NULL is legal. */
+/** Free `hooks` once all queued hooks have run, or after ten seconds. NULL is allowed. */
 void hooks_free(struct hooks *hooks);
 
-/** Whether a user is known on this node, so that commands can be run as it. */
+/** Return whether a user exists on this node, so that hooks can run as that user. */
 bool hook_user_known(const char *name);
 
-/** Run a command, soon. What goes wrong is logged, and is the alarm hook-failed. */
+/** Queue a hook to run. A failure is logged, and raises the alarm hook-failed. */
 void hook_run(struct hooks *hooks, const struct hook_order *order);
 
 #endif

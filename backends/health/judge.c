@@ -6,7 +6,10 @@
 
 #define SERVER "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
 
-/* Seconds for the first checks with alpha; by default, they are spread over 10. */
+/*
+ * The seconds that the quorum alarm waits for the first checks if servers start as down (alpha). By
+ * default, the first checks are spread over 10 seconds.
+ */
 #define FIRST_CHECKS 15
 
 static const struct condition_kind kinds[] = {
@@ -60,7 +63,10 @@ static const char *explain_down(const struct health_real_observation *real)
                            : "Its checks have not passed yet.";
 }
 
-/* A standby cannot know whether its check results still hold, and no client depends on them. */
+/*
+ * Judge a real server. While its checks are suspended, as on a standby, it is not reported as down:
+ * the result may be stale, and no client depends on it.
+ */
 static void judge_state(const struct health_observation *observation, struct judgement *judgement)
 {
     const struct health_real_observation *real = &observation->real;

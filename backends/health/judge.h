@@ -1,5 +1,6 @@
 /*
- * The judge of health checks: from what the checks have found to conditions. Pure; any thread.
+ * The judge of health checks: it derives conditions (faults, pending and unknown states) from what
+ * the checks have found. The functions are pure. Any thread.
  */
 #ifndef NORIA_HEALTH_JUDGE_H
 #define NORIA_HEALTH_JUDGE_H
@@ -7,7 +8,7 @@
 #include "agent/event/judgement.h"
 #include "agent/steering/steering.h"
 
-/** The kinds of conditions, by their place in health_conditions. */
+/** The kinds of conditions, as indexes into health_conditions. */
 enum health_kind {
     HEALTH_KIND_DOWN,
     HEALTH_KIND_FLAPPING,
@@ -19,41 +20,47 @@ enum health_kind {
 
 /** What an observation is about. */
 enum health_topic {
-    HEALTH_TOPIC_STATE,   /**< What the checks of a real server have come to. Published. */
-    HEALTH_TOPIC_QUORUM,  /**< Published. */
-    HEALTH_TOPIC_ENGINE,  /**< Whether checks can be run. Published. */
-    HEALTH_TOPIC_RESULTS, /**< Whether a real server has fresh results. For each reading of the
-                             status. */
+    /** The combined check result of a real server. Published when it changes. */
+    HEALTH_TOPIC_STATE,
+    HEALTH_TOPIC_QUORUM, /**< The quorum of a virtual server. Published when it changes. */
+    HEALTH_TOPIC_ENGINE, /**< Whether checks can be run. Published when it changes. */
+    /** Whether a real server has fresh results. Evaluated whenever the status is read. */
+    HEALTH_TOPIC_RESULTS,
 };
 
 /** What is known of a real server. */
 struct health_real_observation {
     enum steering_health health;
-    bool checked;      /**< It has checks. */
-    bool untried;      /**< Its health does not come from a result of these checks yet. */
-    bool overdue;      /**< The result of one of its checks should have come long ago. */
-    bool flapping;     /**< It is kept down for that. */
-    bool alarmed;      /**< It is untried, and its alarm stands from before. */
-    bool inherited;    /**< Its health has not changed since the agent started. */
-    const char *error; /**< Of the check that took it down, or NULL. */
+    bool checked;      /**< The server has checks. */
+    bool untried;      /**< `health` is not yet based on a result of the current checks. */
+    bool overdue;      /**< The result of one of the server's checks is long overdue. */
+    bool flapping;     /**< The server is kept down because it flaps. */
+    bool alarmed;      /**< The server is `untried`, and an earlier alarm is still active. */
+    bool inherited;    /**< `health` has not changed since the agent started. */
+    const char *error; /**< The error of the check that took the server down, or NULL. */
 };
 
-/** What is known of the real servers of a virtual server together. */
+/** The combined state of all real servers of a virtual server. */
 struct health_quorum_observation {
     bool lost;
-    bool untried; /**< The quorum is met if the untried real servers pass their first checks. */
-    size_t up;    /**< Real servers that are not down. */
+    /** The quorum will be met if the real servers without a result pass their first checks. */
+    bool untried;
+    size_t up; /**< The number of real servers that are not down. */
     uint64_t weight_up;
     uint32_t quorum, hysteresis;
 };
 
-/** An observation. Texts are borrowed. Its topic alone, with the names, says that all is over. */
+/**
+ * The input of the judge. The strings are borrowed. An observation with only a topic and names
+ * clears all conditions of that topic.
+ */
 struct health_observation {
     enum health_topic topic;
-    const char *virtual_server; /**< NULL with the topic ENGINE. */
-    const char *address;        /**< Of the real server, or NULL. */
+    const char *virtual_server; /**< NULL for HEALTH_TOPIC_ENGINE. */
+    const char *address;        /**< The real server's address, or NULL. */
     uint16_t port;
-    bool suspended; /**< The checks rest, as the node holds no address of the virtual server. */
+    /** The checks are paused, because the node holds no address of the virtual server. */
+    bool suspended;
     union {
         struct health_real_observation real;
         struct health_quorum_observation quorum;
@@ -61,13 +68,13 @@ struct health_observation {
     };
 };
 
-/** Room for health_resource(). */
+/** The buffer size for health_resource(). */
 #define HEALTH_RESOURCE_SIZE 256
 
-/** All kinds. */
+/** All kinds of conditions of the health checks. */
 extern const struct condition_table health_conditions;
 
-/** The instance path of what an observation is about. @return resource. */
+/** Write the instance path of the observed object to `resource`, and return `resource`. */
 const char *health_resource(const struct health_observation *observation,
                             char resource[HEALTH_RESOURCE_SIZE]);
 

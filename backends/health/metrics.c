@@ -1,5 +1,5 @@
 /*
- * Figures of real servers by their checks, and of the checks together.
+ * The metrics of each real server's checks, and the totals of all checks.
  */
 #include "backends/health/metrics.h"
 
@@ -42,7 +42,7 @@ static void add_virtual(struct metric_table *table, const struct health_service 
         row[3 + i] = service_availability(service, (enum availability_window)i);
 }
 
-/* Of several checks, the slowest counts. */
+/* Set a server's median and 99th percentile latency. Of several checks, the slowest counts. */
 static void set_latencies(double *row, const struct health_server *server)
 {
     static const unsigned shares[] = {50, 99};

@@ -1,9 +1,9 @@
 /*
- * A probe: one check of one address, run again and again for all who want to know.
+ * A probe runs one check against one address repeatedly, and passes the results to its subscribers.
  *
- * Checks that ask the same of the same address at the same times are one probe, however many
- * virtual servers have them: probes are told apart by a text that holds all of that. Core thread,
- * but for the results, which health_engine.lock guards.
+ * Checks with the same settings, address and timing share one probe, however many virtual servers
+ * have them. A probe's key is a text that contains all of these. Core thread, except for the
+ * results, which health_engine.lock guards.
  */
 #ifndef NORIA_HEALTH_PROBE_H
 #define NORIA_HEALTH_PROBE_H
@@ -15,88 +15,93 @@
 struct health_engine;
 struct health_probe;
 
-/** When a probe runs; nanoseconds. */
+/** The timing of a probe, in nanoseconds. */
 struct probe_timing {
     uint64_t interval;
     uint64_t timeout;
-    uint64_t retry; /**< In place of interval while a subscriber's check result may change. */
+    /** Replaces `interval` while a subscriber's check result is about to change. */
+    uint64_t retry;
 };
 
-/** What came back in a run that has failed. */
+/** What was received in a failed run. */
 enum probe_silence {
-    PROBE_HEARD,   /**< Something that was not as expected. */
-    PROBE_SILENT,  /**< Nothing, or a router says that there is no way. */
-    PROBE_REFUSED, /**< Nobody listens there. */
+    PROBE_HEARD,   /**< A reply came, but not the expected one. */
+    PROBE_SILENT,  /**< Nothing came, or a router reported the server as unreachable. */
+    PROBE_REFUSED, /**< Nothing listens on the port. */
 };
 
-/** How a run ended, for subscribers. */
+/** The result of one run, as passed to subscribers. */
 struct probe_result {
     enum check_ending ending;
-    int32_t weight;    /**< That the real server is to have, or CHECK_WEIGHT_NONE. */
-    int32_t adjust;    /**< What is to be added to its weight. */
+    int32_t weight;    /**< The weight for the real server, or CHECK_WEIGHT_NONE. */
+    int32_t adjust;    /**< An amount to add to the real server's weight. */
     uint64_t latency;  /**< Nanoseconds. */
-    const char *error; /**< Or NULL. Borrowed for the call. */
+    const char *error; /**< The error message, or NULL. Borrowed for the call. */
     enum probe_silence silence;
 };
 
-/** Who wants to know; a part of whoever does. */
+/** A subscription to the results of a probe. The subscriber embeds this struct. */
 struct probe_subscriber {
-    struct health_probe *probe; /**< Acquired, or NULL. */
+    struct health_probe *probe; /**< From probe_acquire(), or NULL. */
     struct probe_subscriber *next, **link;
-    uint64_t warmup; /**< The first run is spread over this time. */
+    uint64_t warmup; /**< The first runs of probes are staggered over this time. */
     /**
-     * Take a result in; not for CHECK_UNABLE. Must neither subscribe nor unsubscribe.
-     * @return Whether the next one is wanted soon (timing.retry).
+     * Called with each result except CHECK_UNABLE. Must neither subscribe nor unsubscribe.
+     * @return Whether the next run should come early, after timing.retry.
      */
     bool (*noted)(struct probe_subscriber *subscriber, const struct probe_result *result);
 };
 
 /** Results of a probe, guarded by health_engine.lock. */
 struct probe_status {
-    int64_t last_run;       /**< Nanoseconds since 1970 UTC; 0: none yet. */
-    struct latency latency; /**< Of runs that were passed. */
+    int64_t last_run;       /**< In nanoseconds since 1970 UTC, or 0 before the first run. */
+    struct latency latency; /**< Covers only the runs that passed. */
     uint64_t runs, failures;
-    int64_t counting_since; /**< Since when those are counted, in nanoseconds since 1970 UTC. */
-    char *error;            /**< Of the last failure, or NULL. Owned. */
-    /** When the next result is long overdue (uv_hrtime()), while it has subscribers. No lock. */
+    /** When `runs` and `failures` began to count, in nanoseconds since 1970 UTC. */
+    int64_t counting_since;
+    char *error; /**< The message of the last failure, or NULL. Owned. */
+    /**
+     * The uv_hrtime() after which the next result is long overdue. Valid while the probe has
+     * subscribers. It needs no lock.
+     */
     _Atomic uint64_t overdue;
 };
 
-/** What a probe is made of. */
+/** The specification of a probe, for probe_acquire(). */
 struct probe_wish {
     const struct checker *checker;
     struct check_target target;
     struct probe_timing timing;
-    bool tunnel;                   /**< By way of a virtual address (target.toward), in a tunnel. */
+    bool tunnel; /**< The check goes through a virtual address (target.toward), in a tunnel. */
     const struct lyd_node *config; /**< The checker's container. */
-    /* As configured; see struct check_job. */
+    /* The configured names and addresses, as in struct check_job. */
     const char *server, *server_port, *virtual_name, *virtual_address, *virtual_port;
 };
 
 /**
- * The probe for a wish: one that is there, or a new one. It runs when somebody subscribes.
- * @param[out] probe To be given back by probe_release().
+ * Get the existing probe that matches `wish`, or create one. It runs once it has a subscriber.
+ * @param[out] probe To be released with probe_release().
  */
 enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish *wish,
                            struct health_probe **probe, struct error *err);
 
-/** Give a probe back; the last one frees it. NULL is legal. */
+/** Release a probe, which may be NULL. The last release frees it. */
 void probe_release(struct health_probe *probe);
 
-/** Be told of results from now on. */
+/** Start receiving the results of subscriber->probe. */
 void probe_subscribe(struct probe_subscriber *subscriber);
 
-/** Be told no more; nothing happens if it was not subscribed. */
+/** Stop receiving results. Does nothing if the subscriber is not subscribed. */
 void probe_unsubscribe(struct probe_subscriber *subscriber);
 
 /**
- * Run at once, unless a run is under way or the last result is new enough.
- * @param since By uv_hrtime().
- * @return Whether the last result says how the real server has been since then.
+ * Run a probe at once, unless it is running or its last result is recent enough.
+ * @param since The earliest time that counts as recent, in uv_hrtime() time.
+ * @return Whether the last result already shows the real server's state after `since`.
  */
 bool probe_refresh(struct health_probe *probe, uint64_t since);
 
-/** Its results; to be read under the lock. */
+/** Return a probe's results. Read them under health_engine.lock. */
 const struct probe_status *probe_status(const struct health_probe *probe);
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * Virtual servers and real servers as health checks see them.
+ * The health checks' view of virtual servers ("services") and their real servers.
  *
- * A service is made from an entry by plan.c, without effect; service_begin() puts it to work
- * in place of another one. server.c turns results of checks into check results. Core thread; what
- * readers look at changes under health_engine.lock.
+ * plan.c builds a service from a configuration entry, without side effects. service_begin()
+ * activates it in place of the old service. server.c turns the runs of checks into check results.
+ * Core thread. Data that readers access is changed only under health_engine.lock.
  */
 #ifndef NORIA_HEALTH_SERVICE_H
 #define NORIA_HEALTH_SERVICE_H
@@ -16,7 +16,7 @@
 #include "backends/health/model/verdict.h"
 #include "backends/health/probe.h"
 
-/** Changes of a real server that are remembered. */
+/** The number of changes that a real server's history keeps. */
 #define HEALTH_HISTORY 8
 
 /** The highest weight that a check can give. */
@@ -24,50 +24,51 @@
 
 /** A check of a real server. */
 struct health_check {
-    struct probe_subscriber subscriber; /**< Its probe is acquired. */
+    struct probe_subscriber subscriber; /**< Holds a reference to the check's probe. */
     struct health_server *server;
     char *name;      /**< Owned. */
-    uint32_t number; /**< Unique in the virtual server, and kept. */
+    uint32_t number; /**< Unique within the virtual server, and stable across commits. */
     struct verdict_rule rule;
     struct verdict_check verdict;
-    int64_t since; /**< Of the check result's state, in nanoseconds since 1970 UTC; 0: not known. */
-    bool alpha;    /**< It counts as failed until it has passed once. */
-    bool log_failures; /**< Each failure is logged while it does not count as failed. */
-    bool by_way;       /**< It goes by way of the virtual address. */
-    int32_t weight;    /**< What it wants the weight to be, or CHECK_WEIGHT_NONE. */
-    int32_t adjust;    /**< What it wants to be added to the weight. */
+    /** When the check result last changed, in nanoseconds since 1970 UTC, or 0 if unknown. */
+    int64_t since;
+    bool alpha;        /**< The check counts as failed until it has passed once. */
+    bool log_failures; /**< Log each failed run while the check does not yet count as failed. */
+    bool by_way;       /**< The check goes through the virtual address. */
+    int32_t weight;    /**< The weight that the check requests, or CHECK_WEIGHT_NONE. */
+    int32_t adjust;    /**< The amount that the check adds to the weight. */
 };
 
 /** Why a check result changes. */
 enum health_cause {
-    HEALTH_BY_CHECK,         /**< A check has said so. */
-    HEALTH_BY_CONFIGURATION, /**< What is configured has changed. */
-    HEALTH_BY_DAMPING,       /**< It was flapping, and is steady again. */
-    HEALTH_BY_STOP,          /**< The agent ends; only commands are told. */
+    HEALTH_BY_CHECK,         /**< A run of a check has changed the result. */
+    HEALTH_BY_CONFIGURATION, /**< The configuration has changed. */
+    HEALTH_BY_DAMPING,       /**< The real server was flapping, and is steady again. */
+    HEALTH_BY_STOP,          /**< The agent is stopping. Only hook commands get this cause. */
 };
 
-/** A change of a check result, and what has made it. */
+/** A change of a check result, and its cause. */
 struct health_occasion {
     enum health_cause cause;
-    const struct health_check *check;  /**< Or NULL. */
-    const struct probe_result *result; /**< Of the check, or NULL. */
+    const struct health_check *check;  /**< The check that caused the change, or NULL. */
+    const struct probe_result *result; /**< The result of the check's run, or NULL. */
     enum steering_health health;       /**< The new check result. */
-    bool first;                        /**< There was none before. */
+    bool first;                        /**< This is the server's first check result. */
 };
 
 /** A change of a quorum. */
 struct health_quorum {
     bool lost;
-    uint64_t weight_up; /**< Of servers that serve. */
+    uint64_t weight_up; /**< The total weight of the real servers that serve. */
 };
 
-/** A change of the check result on a real server. */
+/** An entry in a real server's history: one change of its check result. */
 struct health_change {
-    int64_t time; /**< Nanoseconds since 1970 UTC; 0: none. */
+    int64_t time; /**< In nanoseconds since 1970 UTC, or 0 if the entry is unused. */
     enum steering_health health;
     enum health_cause cause;
-    uint32_t latency;    /**< Of the check's run, in microseconds; 0: there was none. */
-    char *check, *error; /**< Or NULL. Owned. */
+    uint32_t latency;    /**< The duration of the run in microseconds, or 0 if there was no run. */
+    char *check, *error; /**< Both are owned, and may be NULL. */
 };
 
 struct announcement;
@@ -77,23 +78,27 @@ struct health_server {
     struct health_service *service;
     char *address; /**< As configured. Owned. */
     uint16_t port;
-    uint32_t weight;               /**< As configured. */
-    bool inhibit;                  /**< It stays in the kernel while it is down. */
-    bool by_way;                   /**< One of its checks goes by way of the virtual address. */
-    char *notify_up, *notify_down; /**< Its own commands, or NULL: the service's. Owned. */
+    uint32_t weight; /**< As configured. */
+    bool inhibit;    /**< The server stays in the IPVS table while it is down. */
+    bool by_way;     /**< One of its checks goes through the virtual address. */
+    /** The server's own hook commands, or NULL to use those of the service. Owned. */
+    char *notify_up, *notify_down;
     size_t check_count;
-    struct health_check *checks;    /**< Owned. */
-    enum steering_health raw;       /**< What its checks come to. */
-    enum steering_health health;    /**< The check result: down, too, while it is flapping. */
+    struct health_check *checks; /**< Owned. */
+    enum steering_health raw;    /**< The combined result of the checks, before flap damping. */
+    /** The effective check result, which is down while the server flaps. */
+    enum steering_health health;
     enum steering_order_kind order; /**< What an operator has ordered. */
-    int32_t order_weight;           /**< Of an order of a weight. */
-    int64_t since;                  /**< Of health, in nanoseconds since 1970 UTC. */
-    uint64_t up_at;            /**< When it came up, for the slow start (uv_hrtime()); 0: long. */
-    struct verdict_flap *flap; /**< NULL where flaps are not damped. Owned. */
-    struct health_timer timer; /**< Next step of the slow start, end of flapping. */
+    int32_t order_weight;           /**< The ordered weight, if the order sets a weight. */
+    int64_t since; /**< When `health` last changed, in nanoseconds since 1970 UTC. */
+    /** When the server came up, in uv_hrtime() time, for the slow start. 0 means long ago. */
+    uint64_t up_at;
+    struct verdict_flap *flap; /**< Owned. NULL if flap damping is off. */
+    struct health_timer timer; /**< Fires for the next slow start step, or the end of flapping. */
     bool timer_reserved;
-    struct health_change *history; /**< HEALTH_HISTORY, the newest first; NULL: none. Owned. */
-    struct steering_verdict told;  /**< What the steering knows. */
+    /** The last HEALTH_HISTORY changes, newest first, or NULL if there are none. Owned. */
+    struct health_change *history;
+    struct steering_verdict told; /**< What was last passed to agent/steering. */
     bool told_once;
 };
 
@@ -103,45 +108,52 @@ struct health_service {
     struct health_engine *engine;
     char *name; /**< Owned. */
     bool inhibit, alpha, omega;
-    bool group;                 /**< It has members; its address is the first one's. */
-    bool ha_suspend;            /**< It is checked while an address of it is held, and only then. */
-    bool suspended;             /**< None is held. */
-    struct address_range *held; /**< Its addresses, if ha_suspend. Owned. */
+    bool group; /**< The virtual server is a group, and has the address of its first member. */
+    /** Run the checks only while this node holds one of the service's addresses. */
+    bool ha_suspend;
+    bool suspended; /**< The checks are paused, because this node holds none of the addresses. */
+    struct address_range *held; /**< The service's addresses, if `ha_suspend` is set. Owned. */
     size_t held_count;
-    char *protocol;                       /**< "tcp", "udp", "sctp" or "fwm". Owned. */
-    char *virtual_address, *virtual_port; /**< Or the firewall mark, and "0". Owned. */
+    char *protocol; /**< "tcp", "udp", "sctp" or "fwm". Owned. */
+    /** For a service with a firewall mark, these are the mark and "0". Owned. */
+    char *virtual_address, *virtual_port;
     /** Commands that are run when something has changed, or NULL. Owned. */
     char *notify_up, *notify_down, *quorum_up, *quorum_down, *fallback_command;
-    char *hook_user;    /**< As whom they are run, or NULL. Owned. */
-    bool hooks_bare;    /**< They get no arguments but their own; fallback_command does. */
-    bool hook_at_start; /**< That of the quorum is run, too, when the service begins. */
-    unsigned needed;    /**< Checks that must pass; 0: all. */
+    char *hook_user; /**< The user that runs the commands, or NULL. Owned. */
+    /** The agent appends no arguments to the commands, except to fallback_command. */
+    bool hooks_bare;
+    bool hook_at_start; /**< Also run the quorum command when the service starts. */
+    unsigned needed;    /**< How many checks must pass. 0 means all. */
     uint32_t quorum, hysteresis;
     uint64_t slow_start; /**< Nanoseconds. */
     struct verdict_flap_rule flap_rule;
     size_t server_count;
     struct health_server *servers; /**< Ordered by address and port. Owned. */
-    uint64_t weight_up;            /**< Of servers that serve. */
-    unsigned down;                 /**< Servers that are down. */
-    bool lost;                     /**< The quorum. */
-    bool tried;                    /**< No real server waits for its first check; watch.c. */
-    int64_t lost_since;            /**< Of lost, in nanoseconds since 1970 UTC; 0: never lost. */
-    uint64_t watched_since;        /**< As health_time() has it. */
-    /** When the quorum was lost; NULL: it has been as it is since then. Owned. */
+    uint64_t weight_up;            /**< The total weight of the real servers that serve. */
+    unsigned down;                 /**< The number of real servers that are down. */
+    bool lost;                     /**< The quorum is lost. */
+    bool tried;                    /**< No real server awaits its first check. Set by watch.c. */
+    /** When `lost` last changed, in nanoseconds since 1970 UTC, or 0 if it was never lost. */
+    int64_t lost_since;
+    uint64_t watched_since; /**< When the checks began, in health_time() time. */
+    /**
+     * The periods without quorum. Owned. NULL if the quorum has not changed since `watched_since`.
+     */
     struct availability *availability;
-    struct histogram latencies; /**< Of runs that were passed, of all its checks. */
-    /** What is still to be announced of it, in the order in which it happened; announcements.c. */
+    struct histogram latencies; /**< The latencies of the passed runs of all its checks. */
+    /** The service's pending reports, oldest first (announcements.c). */
     struct announcement *untold, *last_untold;
 };
 
 /**
- * Make a service from a virtual server, served or not; nothing runs yet. plan.c
- * @param[out] service NULL if its real servers are not checked.
+ * Build a service from a virtual server, even one that this node does not serve. No check runs yet.
+ * In plan.c.
+ * @param[out] service NULL if the virtual server has no health checks.
  */
 enum outcome service_new(struct health_engine *engine, const struct entry *entry,
                          struct health_service **service, struct error *err);
 
-/** Free a service that is not at work; NULL is legal. */
+/** Free an inactive service, which may be NULL. */
 void service_free(struct health_service *service);
 
 /**
@@ -155,76 +167,85 @@ void service_free(struct health_service *service);
 void service_begin(struct health_engine *engine, struct health_service *from,
                    struct health_service *to);
 
-/** What service_begin() has put to work is told, and what is at rest is checked no more. */
+/** Complete service_begin(): report the state of `to`, and stop the checks of `from`. */
 void service_settle(struct health_engine *engine, struct health_service *from,
                     struct health_service *to);
 
-/** steering_check_now() for one service. It also ends slow starts. service.c */
+/** Do steering_check_now() for one service, and end its slow starts. In service.c. */
 bool service_check_now(struct health_service *service, uint64_t since);
 
-/** Stop its checks, since the agent ends; what the steering knows stays. service.c */
+/** Stop a service's checks at shutdown. agent/steering keeps its results. In service.c. */
 void service_rest(struct health_service *service);
 
-/** The real server with an address and a port, or NULL. Under the lock, or core thread. quorum.c */
+/** Find a real server, or return NULL. Needs the lock, except on the core thread. In quorum.c. */
 struct health_server *service_find_server(const struct health_service *service, const char *address,
                                           uint16_t port);
 
-/** Order of real servers, for qsort. */
+/** Compare two real servers by address and port, for qsort(). */
 int server_compare(const void *a, const void *b);
 
-/** The check that a subscriber is a part of. */
+/** Return the check that embeds a subscriber. */
 static inline struct health_check *check_of(struct probe_subscriber *subscriber)
 {
     return (struct health_check *)((char *)subscriber - offsetof(struct health_check, subscriber));
 }
 
-/** Take a result of one of its checks in (probe_subscriber.noted). server.c */
+/** Process the result of a run. Implements probe_subscriber.noted. In server.c. */
 bool check_noted(struct probe_subscriber *subscriber, const struct probe_result *result);
 
-/** Its timer is due. server.c */
+/** Handle a real server's timer: a slow start step, or the end of flapping. In server.c. */
 void server_tick(struct health_timer *timer);
 
-/** What holds for it is to be worked out anew, since its definition has changed. server.c */
+/** Re-evaluate a real server after its configuration has changed. In server.c. */
 void server_review(struct health_server *server);
 
-/** Tell the steering what holds for it, if that is new. server.c */
+/** Pass a real server's check result and weight to agent/steering if they changed. In server.c. */
 void server_tell(struct health_server *server);
 
-/** The share of a window in which its quorum was met. Under the lock. quorum.c */
+/** Return the fraction of a window in which the quorum was met. Needs the lock. In quorum.c. */
 double service_availability(const struct health_service *service, enum availability_window window);
 
-/** Work out the quorum anew and tell it. quorum.c */
+/** Re-evaluate a service's quorum, and report it. In quorum.c. */
 void service_note_quorum(struct health_service *service);
 
 /**
- * What it adds to the weight that the quorum is held against; while the quorum is lost, nothing
- * before a check has passed. quorum.c
+ * Return the weight that a real server contributes to the quorum. While the quorum is lost, that is
+ * 0 until a check has passed. In quorum.c.
  */
 uint32_t server_weight_up(const struct health_server *server);
 
-/** Count anew who is down, and the weight that serves. Under the lock. quorum.c */
+/** Recompute a service's `down` and `weight_up`. Needs the lock. In quorum.c. */
 void service_count_servers(struct health_service *service);
 
-/** Ask for the orders on its real servers. @return Whether there are any, or were. quorum.c */
+/**
+ * Fetch the operators' orders on a service's real servers. In quorum.c.
+ * @return Whether there are any orders, or were any before.
+ */
 bool service_read_orders(struct health_service *service);
 
-/** Orders on its real servers may have changed. quorum.c */
+/** Update a service after the orders on its real servers may have changed. In quorum.c. */
 void service_note_orders(struct health_service *service);
 
-/** Whether addresses are held may have changed: suspend its checks, or go on. suspension.c */
+/** Suspend or resume a service's checks after the node's addresses changed. In suspension.c. */
 void service_review_addresses(struct health_service *service);
 
-/** service_review_addresses() of all, for address_watch_new(). @param arg The engine. */
+/**
+ * Call service_review_addresses() for all services. It is the callback for address_watch_new().
+ * @param arg The engine.
+ */
 void services_review_addresses(void *arg);
 
-/** What of a virtual server's configuration is about its suspension. suspension.c */
+/** Read the settings and addresses that ha-suspend needs from a virtual server. In suspension.c. */
 enum outcome service_fill_addresses(struct health_service *service, const struct lyd_node *node,
                                     struct error *err);
 
-/** Whether its checks rest now; begins to watch addresses if need be. suspension.c */
+/**
+ * Return whether a service's checks must pause. Starts the address watch if needed. In
+ * suspension.c.
+ */
 bool service_is_suspended(const struct health_service *service);
 
-/** Have its checks run, or not, each. */
+/** Call `act` for each check of a service, for example to subscribe or unsubscribe it. */
 static inline void service_for_each_check(struct health_service *service,
                                           void (*act)(struct probe_subscriber *))
 {
@@ -233,28 +254,28 @@ static inline void service_for_each_check(struct health_service *service,
             act(&service->servers[i].checks[c].subscriber);
 }
 
-/** Run the command for a check result. service_hooks.c */
+/** Run the hook command for a changed check result. In service_hooks.c. */
 void hook_server(const struct health_server *server, const struct health_occasion *occasion);
 
-/** Run the commands for the quorum. service_hooks.c */
+/** Run the hook commands for a changed quorum. In service_hooks.c. */
 void hook_quorum(const struct health_service *service, const struct health_quorum *quorum);
 
-/* Events, notices.c: */
+/* Events and log lines, in notices.c. */
 
-/** A check result and a cause as noria-health names them. Static strings. names.c */
+/** Return the static noria-health name of a check result, or of a cause. In names.c. */
 const char *health_state_name(enum steering_health health);
 const char *health_cause_name(enum health_cause cause);
 
-/** A line in the log for a run that has failed, whether it counts or not. */
+/** Log a failed run, whether or not it changes the check result. */
 void notice_failure(const struct health_check *check, const struct probe_result *result);
 
-/** real-server-state-change, a line in the log, and the alarm that it is down. */
+/** Report a changed check result: send real-server-state-change, log it, and update the alarm. */
 void notice_server(const struct health_server *server, const struct health_occasion *occasion);
 
-/** quorum-change, a line in the log, and the alarm. */
+/** Report a changed quorum: send quorum-change, log it, and update the alarm. */
 void notice_quorum(struct health_service *service, const struct health_quorum *quorum);
 
-/** It has begun to flap, or does so no more: a line in the log. */
+/** Log that a real server has started or stopped flapping. */
 void notice_flapping(const struct health_server *server, bool flapping);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * What readers get to see of health checks.
+ * The operational state of the health checks.
  */
 #ifndef NORIA_HEALTH_STATE_H
 #define NORIA_HEALTH_STATE_H

@@ -9,19 +9,23 @@
 #include "backends/health/engine.h"
 #include "backends/health/io/return_path.h"
 
-/* How long a run may wait for the service of its mark, which a commit has just asked for. */
+/* How long a run waits for the IPVS service of its firewall mark, which a commit has just added. */
 #define PATIENCE (5 * HEALTH_SECOND)
 
-/* What the real server's own address says. */
+/* The result of checking the real server's own address. */
 enum own_answer { OWN_UNKNOWN, OWN_ANSWERS, OWN_FAILS };
 
 struct virtual_way {
     struct agent *agent;
-    char *virtual_server, *server; /* Names the way. Owned. */
+    char *virtual_server, *server; /* With `port`, these identify the way. Owned. */
     uint16_t port;
     bool tunnel;
-    uint64_t waits_since;        /* uv_hrtime(); 0: it is ready. */
-    struct probe_subscriber own; /* Of the probe of the own address, while there is no answer. */
+    /* When waiting for IPVS began, in uv_hrtime() time, or 0 if it is ready. */
+    uint64_t waits_since;
+    /*
+     * Subscribed to the probe of the server's own address while the virtual address gives no reply.
+     */
+    struct probe_subscriber own;
     enum own_answer answer;
 };
 
@@ -95,7 +99,7 @@ const char *virtual_way_lack(const struct virtual_way *way)
                                    "director's state";
 }
 
-/* What is probably wrong, where the real server answers on its own address. */
+/* Describe the likely fault of a real server that replies only on its own address. */
 static void explain(const struct virtual_way *way, const struct probe_result *result,
                     const char *address, char *error)
 {

@@ -1,9 +1,11 @@
 /*
- * What a probe has beside others if it goes to a virtual address by way of one real server
- * (agent/steering/ways.h): the mark for its packets, and words for what is probably wrong.
+ * The extra state of a probe whose packets are addressed to a virtual address and routed through
+ * one real server (a "way", see agent/steering/ways.h). It supplies the firewall mark for the
+ * packets, and a diagnosis of failures.
  *
- * While it gets no answer, the same is asked of the real server's own address, by a probe of its
- * own: a real server that answers there is well, and only lacks the virtual address. Core thread.
+ * While the probe gets no reply, a second probe runs the same check against the real server's own
+ * address. A real server that replies there is healthy, and only lacks the virtual address. Core
+ * thread.
  */
 #ifndef NORIA_HEALTH_VIRTUAL_WAY_H
 #define NORIA_HEALTH_VIRTUAL_WAY_H
@@ -13,38 +15,38 @@
 struct virtual_way;
 
 /**
- * Make one.
- * @param wish Of the probe; its target's `toward` is the real server's own address.
- * @param[out] way To be freed.
+ * Create the state for a probe that goes through a virtual address.
+ * @param wish The probe's specification. Its target's `toward` is the real server's own address.
+ * @param[out] way To be freed with virtual_way_free().
  */
 enum outcome virtual_way_new(struct health_engine *engine, const struct probe_wish *wish,
                              struct virtual_way **way, struct error *err);
 
-/** Free it; NULL is legal. */
+/** Free `way`, which may be NULL. */
 void virtual_way_free(struct virtual_way *way);
 
 /**
- * Set the mark and the director of a target, for a run that is to begin now.
- * @return Whether the way is ready.
+ * Set a target's firewall mark and director for a run that is about to start.
+ * @return false if IPVS is not yet ready to forward the mark.
  */
 bool virtual_way_take(struct virtual_way *way, struct check_target *target);
 
-/** Whether it is worth while to wait a moment for the way. */
+/** Return whether a run should keep waiting for IPVS to be ready for its firewall mark. */
 bool virtual_way_waits(struct virtual_way *way, uint64_t now);
 
-/** Why a run could not begin: the way is not ready. A static string. */
+/** Return a static string that says why virtual_way_take() has failed. */
 const char *virtual_way_lack(const struct virtual_way *way);
 
 /**
- * Look at how a run has ended: find words for a silence, and begin or end to ask the real server's
+ * Examine the result of a run. Explain a missing reply, and start or stop probing the real server's
  * own address.
- * @param result May be changed: what this node's settings are to blame for is CHECK_UNABLE.
- * @param error Room for its error. CHECK_ERROR_SIZE octets.
+ * @param result Is changed to CHECK_UNABLE if this node's settings are at fault.
+ * @param error A buffer of CHECK_ERROR_SIZE bytes for the result's new error message.
  */
 void virtual_way_judge(struct virtual_way *way, const struct check_target *target,
                        struct probe_result *result, char *error);
 
-/** The run does not go on: ask the real server's own address no more. */
+/** Stop probing the real server's own address. */
 void virtual_way_rest(struct virtual_way *way);
 
 #endif

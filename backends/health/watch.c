@@ -15,7 +15,7 @@ static void publish(const struct health_engine *engine,
     conditions_publish(engine->backend->agent, health_resource(observation, scope), &judgement);
 }
 
-/* @param server NULL: the observation is of the virtual server. */
+/* Start an observation about a real server, or about the virtual server if `server` is NULL. */
 static struct health_observation name_observation(enum health_topic topic,
                                                   const struct health_service *service,
                                                   const struct health_server *server)
@@ -29,7 +29,10 @@ static struct health_observation name_observation(enum health_topic topic,
 
 /* Real servers. */
 
-/* With alpha, a real server is down from the beginning, and has no time of a change. */
+/*
+ * Return whether a real server still awaits its first result. With alpha, it starts as down, but
+ * has no time of change.
+ */
 static bool is_untried(const struct health_server *server)
 {
     const bool down = server->health == STEERING_DOWN;
@@ -76,7 +79,10 @@ void watch_server(const struct health_server *server)
 
 /* Virtual servers. */
 
-/* Once no real server waits for its first check, this costs nothing. */
+/*
+ * Return whether the quorum would be met if the servers that await their first check passed it.
+ * Once there are none, service->tried skips the search.
+ */
 static bool waits_for_quorum(struct health_service *service)
 {
     uint64_t weight = service->weight_up;

@@ -1,6 +1,7 @@
 /*
- * Observations of the health checks, for their judge (judge.h). Each real server and each quorum is
- * a scope of its own. Core thread, but for health_judge_results().
+ * Passes observations of the health checks to their judge (judge.h), and publishes the resulting
+ * conditions. Each real server and each quorum is published separately. Core thread, except for
+ * health_judge_results().
  */
 #ifndef NORIA_HEALTH_WATCH_H
 #define NORIA_HEALTH_WATCH_H
@@ -13,21 +14,24 @@ void watch_server(const struct health_server *server);
 /** Publish whether the quorum of a service is lost. */
 void watch_quorum(struct health_service *service);
 
-/** Publish both for all of a service. */
+/** Publish the conditions of all real servers of a service, and of its quorum. */
 void watch_service(struct health_service *service);
 
-/** A real server is not checked any more. @param server NULL: the service has no quorum now. */
+/**
+ * Clear the conditions of a real server that is not checked any more.
+ * @param server NULL clears the conditions of the service's quorum instead.
+ */
 void watch_end(const struct health_service *service, const struct health_server *server);
 
-/** Publish whether checks can be run. @param lack Why they cannot; NULL: they can. */
+/** Publish whether checks can be run. `lack` says why they cannot, and is NULL if they can. */
 void watch_engine(struct health_engine *engine, const char *lack);
 
-/** All services are published after the start: clear the alarms of what is not checked now. */
+/** Clear old alarms of objects that are not checked. Call it once all services have started. */
 void watch_begin(struct health_engine *engine);
 
 /**
- * The backend_ops.judge: which real servers lack fresh results. It runs on the reader's thread, so
- * it also tells when the core thread stands still.
+ * Implements backend_ops.judge: report the real servers that lack fresh results. It runs on the
+ * reader's thread, so it also detects a stalled core thread.
  */
 void health_judge_results(struct backend *backend, const struct snapshot *running,
                           struct judgement *judgement);

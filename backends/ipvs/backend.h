@@ -6,7 +6,7 @@
 
 #include "agent/core/backend.h"
 
-/** Claims /noria-virtual-server:virtual-servers. */
+/** The backend that owns /noria-virtual-server:virtual-servers. */
 extern const struct backend_ops ipvs_backend;
 
 #endif

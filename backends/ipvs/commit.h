@@ -1,5 +1,5 @@
 /*
- * Transactions: the steps of struct backend_ops (agent/core/backend.h) for directors and their
+ * The transaction steps of struct backend_ops (agent/core/backend.h) for directors and their
  * virtual servers. Core thread.
  */
 #ifndef NORIA_IPVS_COMMIT_H
@@ -8,19 +8,19 @@
 #include "agent/core/backend.h"
 
 /**
- * Plan a change; refuses what the kernel could not do, and directors that there are not. The
- * virtual servers of a director whose namespace is not there are taken as they are: they are made
- * when it comes.
+ * Plan a change. Reject what the kernel could not do, and references to unknown directors. If a
+ * director's namespace does not exist yet, its virtual servers are accepted as they are, and are
+ * created when it appears.
  */
 void ipvs_prepare(struct backend *backend, struct backend_step *step);
 
-/** Carry a plan out. */
+/** Apply a plan. */
 void ipvs_apply(struct backend *backend, struct backend_step *step);
 
-/** Take back what was carried out. */
+/** Roll back an applied plan. */
 void ipvs_revert(struct backend *backend, struct backend_step *step);
 
-/** Free a plan, and end the directors that are out of use now. */
+/** Free a plan, and shut down the directors that it has left unused. */
 void ipvs_release(struct backend *backend, void *plan);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * The kernel's connection table, read as a stream (/proc/net/ip_vs_conn): memory is taken for what
- * is listed alone. Any thread.
+ * Lists the kernel's connection table (/proc/net/ip_vs_conn). The file is read as a stream, so only
+ * the listed connections use memory. Any thread.
  */
 #ifndef NORIA_IPVS_CONNECTIONS_H
 #define NORIA_IPVS_CONNECTIONS_H
@@ -9,7 +9,7 @@
 
 /**
  * List the connections that a call of show-connections asks for.
- * @param engine Of the director; it may be down.
+ * @param engine The director's engine, which may be down.
  */
 enum outcome ipvs_list_connections(struct ipvs_engine *engine, struct backend_call *call);
 

@@ -1,9 +1,9 @@
 /*
- * Drains at work: while any real server drains, its connections are counted once a second, and the
- * drain is ended when there are none, or its time is over.
+ * Watches the real servers that are draining. Their connections are counted once a second, and a
+ * drain ends when there are none left or its time is up.
  *
- * One reading of the kernel for all of them, on a helper thread; none while nothing drains. The
- * rest belongs to the core thread.
+ * A helper thread reads the kernel's table once for all drains, and only while there are any.
+ * Everything else runs on the core thread.
  */
 #ifndef NORIA_IPVS_DRAINS_H
 #define NORIA_IPVS_DRAINS_H
@@ -13,13 +13,12 @@
 struct ipvs_drains;
 
 /**
- * Begin: with the drains that were under way when the agent ended, and those that are ordered from
- * now on.
- * @return To be ended with ipvs_drains_end(); NULL for want of memory.
+ * Start watching drains, both new ones and those that were in progress when the agent stopped.
+ * @return To be ended with ipvs_drains_end(). NULL if out of memory.
  */
 struct ipvs_drains *ipvs_drains_begin(struct ipvs_directors *directors);
 
-/** End; drains go on when the agent starts again. NULL is legal. */
+/** Stop watching drains. They continue when the agent starts again. `drains` may be NULL. */
 void ipvs_drains_end(struct ipvs_drains *drains);
 
 #endif

@@ -9,9 +9,13 @@
 #include "backends/ipvs/judge_kinds.h"
 #include "backends/ipvs/model/explain.h"
 
-#define OFFER_PATIENCE_MS 30000 /* for the first checks, and for the device group */
+/* How long an offer may wait for the first checks and the device group before it is a fault. */
+#define OFFER_PATIENCE_MS 30000
 
-/* A virtual server: the kernel's table. Functions that return bool say whether nobody is served. */
+/*
+ * Judging a virtual server's entry in the kernel's table. A function that returns bool returns true
+ * if no client is served.
+ */
 
 static bool judge_capacity(const struct ipvs_server_observation *server,
                            struct judgement *judgement)
@@ -66,7 +70,7 @@ static bool judge_table(const struct ipvs_observation *observation, struct judge
     return false;
 }
 
-/* A virtual server: the way of packets. */
+/* Judging the path of a virtual server's packets. */
 
 static void set_outage(struct condition *condition, bool outage)
 {
@@ -95,7 +99,7 @@ static bool judge_address(const struct ipvs_observation *observation, struct jud
     return true;
 }
 
-/* What keeps clients from a real server, or its replies from them. @return A kind, or -1. */
+/* Return the kind of condition that blocks traffic to or from a real server, or -1 if none does. */
 static int find_obstacle(const struct ipvs_real_observation *real)
 {
     const enum ipvs_route_kind way = real->route.kind;
@@ -128,8 +132,9 @@ static struct condition *add_forwarding(const struct ipvs_observation *observati
 }
 
 /*
- * A router may pass the packets of dr on to the real server, and a standby may get its routes with
- * the address: both are warnings. A standby whose checks rest need not reach real servers at all.
+ * Judge the routes to the real servers. Two faults are only warnings: a router may pass the packets
+ * of dr on to the real server, and a standby may get its routes together with the address. A
+ * standby whose checks are paused need not reach the real servers at all.
  */
 static void judge_routes(const struct ipvs_observation *observation, struct judgement *judgement)
 {
@@ -167,7 +172,7 @@ static void judge_routes(const struct ipvs_observation *observation, struct judg
                    all && !server->standby);
 }
 
-/* The director has the condition of a drain, and that of a route that fails. */
+/* Judge a server's route offer. A drain or a failed route is reported on the director instead. */
 static void judge_offer(const struct ipvs_server_observation *server, struct judgement *judgement)
 {
     const enum ipvs_offer_status offer = server->offer;
@@ -178,14 +183,14 @@ static void judge_offer(const struct ipvs_server_observation *server, struct jud
         offer == IPVS_OFFER_FAILED || (offer == IPVS_OFFER_ADDRESS_ABSENT && server->offer_floats))
         return;
     const bool begins = offer == IPVS_OFFER_NOT_READY || /* another condition says why */
-                        offer == IPVS_OFFER_DISABLED ||  /* it is to be served since a moment */
+                        offer == IPVS_OFFER_DISABLED ||  /* the server has only just been enabled */
                         (offer == IPVS_OFFER_WAITING && server->offer_waited < OFFER_PATIENCE_MS);
     judgement_add_for(judgement, begins ? NOT_OFFERED_YET : NOT_OFFERED, server->announce,
                       "Its address is not offered to the routing daemon: %s.",
                       server->offer_reason);
 }
 
-/* What would keep a virtual server that stands by from serving. */
+/* Report what would keep a virtual server on standby from serving. */
 static void judge_stand_by(const struct ipvs_server_observation *server,
                            struct judgement *judgement)
 {
@@ -240,7 +245,7 @@ static void judge_server(const struct ipvs_observation *observation, struct judg
                           "Clients begin connections, and none of these is established.");
 }
 
-/* A director. */
+/* Judging a director. */
 
 static void judge_order(const struct ipvs_observation *observation, const char *director,
                         struct judgement *judgement)
@@ -370,7 +375,10 @@ static void judge_rules(const struct ipvs_observation *observation, const char *
                       director, reason);
 }
 
-/* The limit stands between the two texts. A count would be sent to the managers at each change. */
+/*
+ * The messages for shortages. The limit is printed between `subject` and `effect`. The current
+ * count is left out, since each change of it would be sent to the managers.
+ */
 static const struct {
     enum kind kind;
     const char *qualifier, *subject, *effect;
@@ -434,7 +442,10 @@ static void judge_daemon_down(const struct ipvs_observation *observation, const 
                       observation->director);
 }
 
-/* A member that offers nothing is not ready without a routing daemon, and so never would offer. */
+/*
+ * Judge the routing daemon, even while no routes are offered: without a daemon the member is not
+ * ready, and so would never offer any.
+ */
 static void judge_routing(const struct ipvs_observation *observation, const char *resource,
                           struct judgement *judgement)
 {

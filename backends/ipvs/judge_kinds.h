@@ -1,5 +1,5 @@
 /*
- * The rows of ipvs_conditions, for the files of the judge alone.
+ * The indexes into ipvs_conditions. Only the files of the judge include this header.
  */
 #ifndef NORIA_IPVS_JUDGE_KINDS_H
 #define NORIA_IPVS_JUDGE_KINDS_H
@@ -8,7 +8,7 @@
 
 /** A kind of condition. */
 enum kind {
-    /* Of a virtual server, for each reading of the status. */
+    /* Conditions of a virtual server, evaluated whenever the status is read. */
     UNKNOWN,
     CHANGING,
     ABSENT,
@@ -30,9 +30,9 @@ enum kind {
     NOT_EXPORTED,
     LEARNING,
     UNPREPARED,
-    /* Of a director, for each reading of the status. */
+    /* Conditions of a director, evaluated whenever the status is read. */
     DRAINED,
-    /* Published. */
+    /* Conditions that are published when they change. */
     DIRECTOR_DOWN,
     INCOMPLETE,
     DRIFT,

@@ -1,5 +1,6 @@
 /*
- * All values come from the reading of the kernel's table that readers of the state share.
+ * All values come from the cached reading of the kernel's table, which readers of the operational
+ * state also use.
  */
 #include "backends/ipvs/metrics.h"
 
@@ -19,7 +20,7 @@
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
-/* What the kernel counts for services and for destinations. */
+/* The metrics that the kernel counts for both services and destinations. */
 #define STATISTICS                                                                                 \
     {"connections", NULL, METRIC_COUNTER, "Connections since the kernel began to count.", false},  \
         {"in-packets", NULL, METRIC_COUNTER, "Packets from clients.", false},                      \
@@ -48,7 +49,7 @@ static void set_statistics(double *row, const struct ipvs_statistics *statistics
         row[i] = metric_whole(values[i]);
 }
 
-/* A virtual server with what the kernel has of it. */
+/* Adds the metric rows for a virtual server, given its service in the kernel. */
 typedef void (*add_fn)(struct metric_table *table, const struct lyd_node *node,
                        const struct ipvs_service *service);
 
@@ -103,7 +104,10 @@ static bool add_group(struct metric_table *table, const struct lyd_node *node,
     return true;
 }
 
-/* The shared reading of a director, or NULL if it cannot be had. @param since Of the table. */
+/*
+ * Return the cached reading of a director's table, or NULL if it cannot be read.
+ * @param since The oldest acceptable reading (metric_table.since), or 0 to follow the policy.
+ */
 static struct ipvs_reading *read_engine(struct ipvs_engine *engine, const struct snapshot *running,
                                         uint64_t since)
 {
@@ -120,7 +124,7 @@ static struct ipvs_reading *read_engine(struct ipvs_engine *engine, const struct
     return NULL;
 }
 
-/* Add the virtual servers of a director. */
+/* Add the rows for all virtual servers of a director. */
 static bool add_servers(struct metric_table *table, const struct snapshot *running,
                         const struct ipvs_engine *engine, const struct ipvs_reading *reading,
                         add_fn add)
@@ -171,7 +175,7 @@ static enum outcome read_real(struct backend *backend, const struct snapshot *ru
     return read_servers(backend, running, table, add_reals, err);
 }
 
-/* The sizes of a director's tables; those of its connections as its destinations have them. */
+/* Set a director's numbers of services and destinations, and sum the destinations' connections. */
 static void set_sizes(double *row, const struct ipvs_table *held)
 {
     uint64_t destinations = 0, active = 0, inactive = 0;

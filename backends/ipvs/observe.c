@@ -25,21 +25,22 @@
 
 /*
  * The kernel's table is read for at most this many virtual servers, and as many further members of
- * groups. A larger configuration is judged by steering, unless its real servers can be full or
- * another reader has just read the table; the alarm 'drift' reports changes by other programs.
+ * groups. A larger configuration is judged by its check results and orders alone, unless its real
+ * servers can fill up or another reader has just read the table. The alarm 'drift' still reports
+ * changes by other programs.
  */
 #define READ_MOST 200
 
-/* How old the shared reading of a whole table may be, in nanoseconds. */
+/* The maximum age of a cached reading of the whole table, in nanoseconds. */
 #define READING_AGE UINT64_C(2000000000)
 
-/* How long the kernel may lag behind a verdict on a real server, in nanoseconds. */
+/* How long the kernel may lag behind a real server's check result, in nanoseconds. */
 #define RESULT_LAG INT64_C(2000000000)
 
-/* The addresses of VRRP instances that are enabled; sorted. */
+/* The addresses of the enabled VRRP instances, sorted. */
 struct moving {
     struct ipvs_prefixes all;
-    struct ipvs_prefixes dropped; /* keepalived's packet filter drops what is sent to them */
+    struct ipvs_prefixes dropped; /* those whose packets keepalived's packet filter drops */
 };
 
 /* What is known of one director while its virtual servers are observed. */
@@ -50,14 +51,14 @@ struct survey {
     struct ipvs_reach reach;
     struct ipvs_lease lease;
     bool grouped;                 /* the node is a member of a device group */
-    bool learning;                /* open connections, from other members */
-    bool down;                    /* it cannot be read at all */
-    size_t reads_left;            /* of single services */
-    size_t members_left;          /* the same, for further members of groups */
-    bool reads_all;               /* else only services whose real servers have limits are read */
-    struct ipvs_reading *reading; /* of the whole table, or NULL */
-    int error;                    /* of the last reading of the table */
-    struct ipvs_real_observation *reals; /* of the present virtual server */
+    bool learning;                /* the director is learning open connections from other members */
+    bool down;                    /* the director cannot be read at all */
+    size_t reads_left;            /* how many more single services may be read */
+    size_t members_left;          /* how many more group members may be read */
+    bool reads_all;               /* if false, only services that can fill up are read */
+    struct ipvs_reading *reading; /* a reading of the whole table, or NULL */
+    int error;                    /* the errno of the last read of the table */
+    struct ipvs_real_observation *reals; /* the real servers of the current virtual server */
     size_t real_room;
 };
 
@@ -78,7 +79,7 @@ static bool takes_clients(const struct survey *survey, const struct steering_key
                                                      : sum.weight > 0);
 }
 
-/* @return How many of those that take clients have an upper threshold. */
+/* Observe the real servers that take clients. Return how many have an upper threshold. */
 static size_t observe_reals(struct survey *survey, const char *name,
                             struct ipvs_server_observation *server)
 {
@@ -107,9 +108,12 @@ static size_t observe_reals(struct survey *survey, const char *name,
     return limited;
 }
 
-/* The table. */
+/* The kernel's table. */
 
-/* @param own Empty; it may get the service. @return NULL: there is none, or an error. */
+/*
+ * Read one service, singly or from the cached table. Return NULL if it is missing, or on error.
+ * @param own An empty table, which holds the service if that is read singly.
+ */
 static const struct ipvs_service *read_service(struct survey *survey, size_t *reads_left,
                                                const struct ipvs_service_id *id,
                                                struct ipvs_table *own)
@@ -127,7 +131,7 @@ static const struct ipvs_service *read_service(struct survey *survey, size_t *re
     return own->services;
 }
 
-/* Whether it takes the kernel's counts of connections to know that clients are served. */
+/* Return whether the service can fill up, so that the kernel's connection counts must be read. */
 static bool can_fill_up(const struct ipvs_server_observation *server, size_t limited)
 {
     if (server->real_count && limited == server->real_count)
@@ -136,7 +140,7 @@ static bool can_fill_up(const struct ipvs_server_observation *server, size_t lim
     return strstr(scheduler, ":ovf") || (limited && strstr(scheduler, ":dh"));
 }
 
-/* @return Whether the service lacks one of the real servers. */
+/* Look up each real server in the service. Return whether any is missing or has weight 0. */
 static bool find_reals(struct survey *survey, const struct ipvs_service *service, size_t count)
 {
     bool lacks = false;
@@ -154,7 +158,10 @@ static bool find_reals(struct survey *survey, const struct ipvs_service *service
     return lacks;
 }
 
-/* The worst capacity of the members behind the first; of a range, its first service is read. */
+/*
+ * Return the worst capacity of the group members after the first. Of a range, only the first
+ * service is read.
+ */
 static enum ipvs_capacity read_members(struct survey *survey, const struct lyd_node *server)
 {
     enum ipvs_capacity worst = IPVS_CAPACITY_ROOM;
@@ -172,7 +179,7 @@ static enum ipvs_capacity read_members(struct survey *survey, const struct lyd_n
     return worst;
 }
 
-/* Whether a commit, or the verdict on a real server that has come up, is on its way. */
+/* Return whether a commit, or a new check result, has yet to reach the kernel. */
 static bool is_changing(const struct survey *survey, const struct entry *entry,
                         const struct ipvs_server_observation *server)
 {
@@ -188,7 +195,10 @@ static bool is_changing(const struct survey *survey, const struct entry *entry,
     return ipvs_directors_are_changing(survey->engine->directors, entry);
 }
 
-/* @param service NULL: it was not read. Else its counters may show that the outage is over. */
+/*
+ * Return whether a service has an outage by silent real servers. The counters of `service`, which
+ * is NULL if it was not read, may show that the outage is over.
+ */
 static bool is_silent(struct ipvs_engine *engine, const struct ipvs_service_id *id,
                       const struct ipvs_service *service)
 {
@@ -225,9 +235,12 @@ static void observe_table(struct survey *survey, const struct entry *entry, size
     ipvs_table_clear(&own);
 }
 
-/* The way of packets. */
+/* The path of the packets. */
 
-/* The first address of a virtual server for which a test holds, or NULL. Of a range, its first. */
+/*
+ * Return a virtual server's first address that passes `test`, or NULL. Of a range, only the first
+ * address is tested.
+ */
 static const char *find_address(const struct survey *survey, const struct lyd_node *server,
                                 bool (*test)(const struct survey *survey,
                                              const struct ipvs_prefix *address))
@@ -253,7 +266,9 @@ static bool is_elsewhere(const struct survey *survey, const struct ipvs_prefix *
     return !is_local(survey, address);
 }
 
-/* VRRP works in the agent's own namespace alone. */
+/*
+ * Return whether an address is neither local nor VRRP's. VRRP runs only in the agent's namespace.
+ */
 static bool is_absent(const struct survey *survey, const struct ipvs_prefix *address)
 {
     return !is_local(survey, address) &&
@@ -271,7 +286,7 @@ static bool is_dropped(const struct survey *survey, const struct ipvs_prefix *ad
     return !survey->engine->path && ipvs_prefixes_have(&survey->moving->dropped, address);
 }
 
-/* Packets for an address on a dummy interface come by other interfaces, also while it is down. */
+/* An address on a dummy interface is not cut off when that is down: packets come by other ones. */
 static bool is_cut_off(const struct survey *survey, const struct ipvs_prefix *address)
 {
     return is_unlinked(survey, address) && !ipvs_prefixes_have(&survey->reach.parked, address);
@@ -287,7 +302,7 @@ static void observe_addresses(const struct survey *survey, struct ipvs_server_ob
     if (server->absent && leaf_is(node, "floating-address", "true"))
         server->absent = NULL;
     if (server->absent && child_node(node, "bind-address")) {
-        /* The address may have come since the kernel was read, or be just on its way. */
+        /* The address may have been added since the kernel was read, or be about to be. */
         const enum ipvs_placed placed = ipvs_placement_state(survey->engine->placement, node);
         server->no_carrier = placed == IPVS_UNLINKED;
         server->offer_floats = placed == IPVS_ELSEWHERE || placed == IPVS_UNLINKED ||
@@ -304,7 +319,7 @@ static void observe_addresses(const struct survey *survey, struct ipvs_server_ob
     server->some_forward_ipv4 = survey->reach.some_forward_ipv4;
 }
 
-/* @param reason Room for the text that the observation borrows. */
+/* Observe a server's route offer. `reason` is a buffer for a text that the observation borrows. */
 static void observe_offer(const struct survey *survey, const char *name,
                           struct ipvs_server_observation *server, char reason[IPVS_DRAIN_TEXT_SIZE])
 {
@@ -356,7 +371,7 @@ static void observe_server(struct survey *survey, const struct entry *entry, boo
                survey->judgement);
 }
 
-/* A director that is down is not asked: that would try to load a module each time. */
+/* A director that is down is not queried, since each query would try to load the module. */
 static void begin_survey(struct survey *survey, size_t servers)
 {
     struct ipvs_engine *engine = survey->engine;
@@ -396,7 +411,10 @@ static void observe_servers(struct survey *survey, const struct entry_list *serv
     free(survey->reals);
 }
 
-/* While main is down, the core calls it unknown, with the backend's reason. */
+/*
+ * While the director "main" is down it is not marked as seen, so the core reports it as unknown,
+ * with the backend's reason.
+ */
 static void observe_director(struct ipvs_engine *engine, const struct snapshot *running,
                              struct judgement *judgement)
 {
@@ -414,7 +432,7 @@ static void observe_director(struct ipvs_engine *engine, const struct snapshot *
                    judgement);
 }
 
-/* The owner of the addresses, with priority 255, accepts packets whatever its mode. */
+/* Add a VRRP instance's addresses. The address owner (priority 255) ignores accept-mode. */
 static bool add_addresses(struct moving *moving, const struct lyd_node *instance, const char *list)
 {
     const bool drops =
@@ -428,7 +446,7 @@ static bool add_addresses(struct moving *moving, const struct lyd_node *instance
     return true;
 }
 
-/* @return Whether there was memory. */
+/* Collect the addresses of the enabled VRRP instances. Return false if out of memory. */
 static bool find_moving(const struct schema *schema, const struct snapshot *running,
                         struct moving *moving)
 {

@@ -1,13 +1,15 @@
 /*
- * What each status reads from the kernel: the services, addresses and routes of all virtual
- * servers. That costs too much to be watched all the time. Any thread.
+ * Reads the services, addresses and routes of all virtual servers from the kernel, whenever the
+ * status is queried. Watching them continuously would cost too much. Any thread.
  */
 #ifndef NORIA_IPVS_OBSERVE_H
 #define NORIA_IPVS_OBSERVE_H
 
 #include "agent/core/backend.h"
 
-/** The backend_ops.judge: observe each director and virtual server, and give them to judge.h. */
+/**
+ * Implements backend_ops.judge: observe each director and virtual server, and pass it to judge.h.
+ */
 void ipvs_observe(struct backend *backend, const struct snapshot *running,
                   struct judgement *judgement);
 

@@ -1,5 +1,5 @@
 /*
- * Virtual servers that an order puts into service, or takes out of it.
+ * Puts virtual servers into service, or takes them out of it, when an order says so.
  */
 #include "backends/ipvs/serving.h"
 
@@ -19,7 +19,10 @@ static bool is_on(const struct ipvs_engine *engine, const struct entry *entry)
     return !strcmp(ipvs_desired_director(entry->node), engine->name);
 }
 
-/* A commit has checked little of a virtual server that is not enabled. */
+/*
+ * Validate virtual servers before an order puts them into service. A commit checks only little of a
+ * virtual server that is not enabled.
+ */
 static enum outcome check(void *arg, const struct entry *const *entries, size_t count,
                           struct error *err)
 {
@@ -41,7 +44,10 @@ static enum outcome check(void *arg, const struct entry *const *entries, size_t 
     return outcome;
 }
 
-/* Take out of one table what is served no more, and bring its addresses up to date. */
+/*
+ * Remove the virtual servers that are out of service from one director's IPVS table, and update the
+ * director's addresses.
+ */
 static enum outcome follow_on(struct ipvs_engine *engine, const struct entry *const *entries,
                               size_t count, struct error *err)
 {
@@ -66,7 +72,10 @@ static enum outcome follow_on(struct ipvs_engine *engine, const struct entry *co
                       "The kernel of the director %s keeps a service: see the log.", engine->name);
 }
 
-/* Services come before their addresses, so that no client is refused. */
+/*
+ * Apply the orders. The IPVS services are added before their addresses, so that no client is
+ * refused.
+ */
 static enum outcome follow(void *arg, const struct entry *const *entries, size_t count,
                            struct error *err)
 {

@@ -1,13 +1,14 @@
 /*
- * Following the orders serve and stand-by (agent/steering/serving.h): a virtual server enters or
- * leaves the kernel's table, with its addresses, as if a commit had changed "enabled". Core thread.
+ * Carries out the orders "serve" and "stand-by" (agent/steering/serving.h). A virtual server and
+ * its addresses are added to or removed from the kernel, as if a commit had changed "enabled". Core
+ * thread.
  */
 #ifndef NORIA_IPVS_SERVING_H
 #define NORIA_IPVS_SERVING_H
 
 #include "backends/ipvs/director/directors.h"
 
-/** Begin to follow. serving_unfollow() of directors->serving ends that. */
+/** Start following the orders. To stop, call serving_unfollow() on directors->serving. */
 void ipvs_serving_follow(struct ipvs_directors *directors);
 
 #endif

@@ -6,7 +6,7 @@
 
 #include "agent/core/backend.h"
 
-/** backend_ops.operational of the backend: any thread, several at a time. */
+/** Implement backend_ops.operational for IPVS. Any thread; several calls may run concurrently. */
 enum outcome ipvs_operational(struct backend *backend, const struct state_request *request,
                               struct error *err);
 

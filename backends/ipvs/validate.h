@@ -1,7 +1,7 @@
 /*
- * Virtual servers that want one and the same service of the kernel. YANG's "unique" sees it where
- * both name one address; where one of them is a group or has extra ports, it is found here. Core
- * thread.
+ * Detects virtual servers that conflict because they need the same IPVS service. YANG's "unique"
+ * catches the conflict if both name a single address. This module catches it if one of them is a
+ * group or has extra ports. Core thread.
  */
 #ifndef NORIA_IPVS_VALIDATE_H
 #define NORIA_IPVS_VALIDATE_H
@@ -10,9 +10,9 @@
 #include "backends/ipvs/director/part.h"
 
 /**
- * Look for rivals of what a planned part wants: costs nothing where there is no group, and a look
- * at all virtual servers where one is touched.
- * @return REFUSED (data-not-unique) with the path of the touched one.
+ * Check that no other virtual server needs an IPVS service that the planned part wants. The check
+ * costs nothing if there is no group, and scans all virtual servers if the change touches a group.
+ * @return REFUSED (data-not-unique) on a conflict, with the path of the changed virtual server.
  */
 enum outcome ipvs_rivals_check(const struct ipvs_directors *directors, const struct snapshot *after,
                                const struct ipvs_part *part, struct error *err);

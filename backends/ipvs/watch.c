@@ -21,22 +21,26 @@
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define LOOK_MS 3000
 #define FRESH_MS 30000
-#define GAUGED_MOST 4 /* directors at one look: main, and the others in turn */
+/* The number of directors read in one poll: main, and the others in rotation. */
+#define GAUGED_MOST 4
 
 struct ipvs_watch {
     struct ipvs_directors *directors;
     uv_timer_t timer;
     struct readiness_follower follower;
-    struct offload *gauging; /* or NULL */
-    size_t turn;             /* the director beside main that was read last */
+    struct offload *gauging; /* The running read of resource usage, or NULL. */
+    size_t turn;             /* The index of the last director read, other than main. */
 };
 
-/* What a helper thread reads of shortages. Directors beside main have only their own conntrack. */
+/*
+ * The kernel resource usage that a helper thread reads. For directors other than main, it reads
+ * only the conntrack table, because all other resources are shared with main.
+ */
 struct gauging {
     size_t count;
     struct gauged {
         char name[IPVS_RESOURCE_SIZE];
-        char path[PATH_MAX]; /* "": main */
+        char path[PATH_MAX]; /* The namespace's path; "" for the director main. */
         struct ipvs_surroundings found;
     } directors[GAUGED_MOST];
 };
@@ -63,7 +67,7 @@ void ipvs_watch_forget(const struct ipvs_engine *engine)
     conditions_forget(engine->backend->agent, &ipvs_conditions, resource);
 }
 
-/* The surroundings. */
+/* Polling kernel resources and the routing daemon. */
 
 static void gauge(const char *subject, void *data)
 {
@@ -74,7 +78,10 @@ static void gauge(const char *subject, void *data)
             shortage_read_conntrack(gauging->directors[i].path);
 }
 
-/* The judgement of main is also the sign that the core thread still steers the tables. */
+/*
+ * Publish a director's resource shortages. The result for the director main expires after FRESH_MS,
+ * so it also shows that the core thread still manages the IPVS tables.
+ */
 static void publish_shortages(struct agent *agent, const struct gauged *director)
 {
     struct ipvs_observation observation = {.topic = IPVS_TOPIC_SURROUNDINGS,
@@ -149,7 +156,7 @@ static void look(uv_timer_t *timer)
     }
 }
 
-/* The other members. */
+/* Following the other members of the device group. */
 
 static void follow_members(void *arg)
 {
@@ -161,7 +168,7 @@ static void follow_members(void *arg)
     }
 }
 
-/* Life. */
+/* Starting and stopping. */
 
 struct ipvs_watch *ipvs_watch_begin(struct ipvs_directors *directors)
 {

@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 
-extern struct log_area null_area; /**< backend.c */
+extern struct log_area null_area; /**< Defined in backend.c. */
 #define AREA_NULL (&null_area)
 
 #endif

@@ -1,19 +1,25 @@
 /*
- * The null backend: keeps what it is given in memory, and refuses, fails or dawdles when told to.
- * With it the whole agent runs in a test without root or a kernel.
+ * The null backend keeps its configuration in memory, and refuses, fails or delays a step on
+ * request. It lets tests run the whole agent without root or kernel support.
  */
 #ifndef NORIA_NULL_BACKEND_H
 #define NORIA_NULL_BACKEND_H
 
 #include "agent/core/backend.h"
 
-/** Claims /noria-null:null. */
+/** The backend that owns /noria-null:null. */
 extern const struct backend_ops null_backend;
 
-/** Claims virtual servers in place of ipvs, takes every change and keeps nothing (stand_in.c). */
+/**
+ * A stand-in for the IPVS backend (stand_in.c). It owns the virtual servers, accepts every change
+ * and stores nothing.
+ */
 extern const struct backend_ops null_servers_backend;
 
-/** Figures of the virtual servers that null_servers_backend claims, ended by NULL. */
+/**
+ * The NULL-terminated list of metric sources for the virtual servers that null_servers_backend
+ * owns.
+ */
 extern const struct metric_source *const null_metrics[];
 
 #endif

@@ -1,12 +1,12 @@
 /*
- * The null backend's inside: what its files share.
+ * Declarations that the files of the null backend share.
  */
 #ifndef NORIA_NULL_INTERNAL_H
 #define NORIA_NULL_INTERNAL_H
 
 #include "backends/null/backend.h"
 
-/** An item that is held: what a real engine would keep. */
+/** A stored key and value. It stands for the state that a real engine would keep. */
 struct held {
     char *key;
     char *value;
@@ -15,11 +15,11 @@ struct held {
 
 struct null_call;
 
-/** The backend. */
+/** The private state of the null backend. */
 struct null_backend {
-    uv_mutex_t lock; /**< Guards items: readers look at them on their own threads. */
+    uv_mutex_t lock; /**< Guards items, which readers access from their own threads. */
     struct held *items;
-    struct null_call *calls; /**< Operations that dawdle. Core thread. */
+    struct null_call *calls; /**< The calls that are being delayed. Core thread. */
 };
 
 #endif

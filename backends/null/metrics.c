@@ -1,7 +1,7 @@
 /*
- * Figures of virtual servers that reach no kernel: as many as the kernel's, so that the agent's
- * part of a sampling and of a scrape can be measured alone. Each real server gets a connection a
- * second for each unit of its weight.
+ * Simulated metrics for virtual servers that exist in no kernel. There are as many values as the
+ * kernel would give, so that the agent's own cost of sampling and scraping can be measured. Each
+ * real server gets one connection per second for each unit of its weight.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -13,8 +13,8 @@
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define SECOND UINT64_C(1000000000)
-#define PACKETS 10  /* of a connection */
-#define OCTETS 5000 /* of a connection */
+#define PACKETS 10  /* Packets per connection. */
+#define OCTETS 5000 /* Bytes per connection. */
 
 static void add_real(struct metric_table *table, const char *name, const struct lyd_node *real)
 {

@@ -1,5 +1,6 @@
 /*
- * The operations of the null backend: they refuse, fail or dawdle as their input says.
+ * The operations of the null backend. Each call is refused, fails or is delayed as its input
+ * requests.
  */
 #ifndef NORIA_NULL_OPERATIONS_H
 #define NORIA_NULL_OPERATIONS_H
@@ -9,12 +10,15 @@
 /** The operations of noria-null, for struct backend_ops. */
 extern const struct backend_operation null_operations[];
 
-/* steering.c: check results in place of health checks, and what they come to. */
+/*
+ * Defined in steering.c. null_judge() injects a check result in place of a real health check, and
+ * null_sum() returns the resulting state of the real server.
+ */
 
 void null_judge(struct backend *backend, struct backend_call *call);
 void null_sum(struct backend *backend, struct backend_call *call);
 
-/** End those that dawdle. Core thread. */
+/** End the calls that are being delayed. Core thread. */
 void null_operations_stop(struct null_backend *null);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * Adoption: configuration from LVM's groups, their present mounts, and /etc/fstab.
+ * Adoption: builds the storage configuration from LVM's existing volume groups, their current
+ * mounts, and /etc/fstab.
  */
 #include <inttypes.h>
 #include <mntent.h>
@@ -18,8 +19,8 @@ struct adoption {
     const struct schema *schema;
     const struct kernel_view *view;
     struct lyd_node *top;
-    const char *resources; /* parameters of the cluster's, as XML; or NULL */
-    bool failed;           /* memory has run out, or the module refuses something */
+    const char *resources; /* The parameters of pacemaker's resources as XML, or NULL. */
+    bool failed;           /* Memory has run out, or the YANG module has rejected a value. */
 };
 
 static struct lyd_node *add_list(struct adoption *adoption, struct lyd_node *parent,
@@ -38,7 +39,10 @@ static void add(struct adoption *adoption, struct lyd_node *parent, const char *
         adoption->failed = true;
 }
 
-/* Add what follows a tag of fstab(5), without the quotes that it may have. */
+/*
+ * Build the path /dev/disk/FOLDER/VALUE from the value of an fstab(5) tag such as UUID=, without
+ * any quotes around the value.
+ */
 static void make_path(char path[STORAGE_PATH_SIZE], const char *folder, const char *value)
 {
     value += *value == '"';
@@ -46,7 +50,10 @@ static void make_path(char path[STORAGE_PATH_SIZE], const char *folder, const ch
              value);
 }
 
-/* Whether what fstab(5) names is the device of an active volume: by a tag, or by any path. */
+/*
+ * Return whether name, a tag such as UUID=... or any path from fstab(5), refers to the device of an
+ * active volume.
+ */
 static bool is_device(const char *name, const struct kernel_device *device)
 {
     static const char *const tags[][2] = {
@@ -61,7 +68,9 @@ static bool is_device(const char *name, const struct kernel_device *device)
            status.st_rdev == makedev(device->major, device->minor);
 }
 
-/* Where /etc/fstab mounts a volume. @return The entry of getmntent_r(), or NULL. */
+/*
+ * Find a volume's line in /etc/fstab. Return the entry that getmntent_r() has filled in, or NULL.
+ */
 static struct mntent *find_entry(const char *group, const char *volume,
                                  const struct kernel_device *device, struct mntent *entry,
                                  char *buffer, size_t size)
@@ -120,7 +129,10 @@ static void add_volume(struct adoption *adoption, struct lyd_node *parent,
     add_file_system(adoption, node, group, volume);
 }
 
-/* Whether the system itself runs from a group: it is mounted before any agent. */
+/*
+ * Return whether the operating system runs from a volume of the group. Such a volume is mounted
+ * before the agent starts.
+ */
 static bool has_system(const struct kernel_view *view, const struct lvm_group *group)
 {
     for (size_t i = 0; i < group->volume_count; i++) {
@@ -177,7 +189,7 @@ static void add_group(struct adoption *adoption, const struct lvm_group *group)
         add_volume(adoption, node, group, &group->volumes[i]);
 }
 
-/* @return NULL: there is no LVM here, or it finds nothing. */
+/* Read LVM's report. Return NULL if LVM is not installed or gives no usable report. */
 static struct lvm_report *read_report(void)
 {
     struct command tool = {0};
@@ -191,7 +203,10 @@ static struct lvm_report *read_report(void)
     return report;
 }
 
-/* The parameters of the cluster's resources that name disks. @return To be freed, or NULL. */
+/*
+ * Read the parameters of pacemaker's resources that name a device or a volume group. Return XML
+ * that the caller frees, or NULL.
+ */
 static char *read_resources(void)
 {
     struct command tool = {0};

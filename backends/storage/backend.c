@@ -1,5 +1,5 @@
 /*
- * The storage backend: start and end.
+ * Starts and stops the storage backend.
  */
 #include "backends/storage/backend.h"
 
@@ -31,7 +31,10 @@ static void free_storage(struct storage *storage)
     free(storage);
 }
 
-/* The watcher finds the groups unreconciled, and has the worker reconcile them. */
+/*
+ * Start the backend. The volume groups are reconciled later: the watcher thread notices that they
+ * need it, and queues the job for the worker thread.
+ */
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
 {
@@ -61,14 +64,15 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     return DONE;
 }
 
-/* File systems stay mounted, unless the node shuts down. */
+/* Stop the backend. File systems stay mounted, unless the node is shutting down. */
 static void stop(struct backend *backend)
 {
     struct storage *storage = backend->data;
     transactions_unfollow(backend->agent->transactions, &storage->follower);
     storage_worker_end(storage);
     storage_watch_end(storage);
-    atomic_store(&storage->ending, false); /* which would hurry the tools */
+    /* While this flag is set, the tools of storage_leave() would be cut short. */
+    atomic_store(&storage->ending, false);
     storage_leave(storage);
     orders_close(storage->orders);
     storage_removals_close(storage);

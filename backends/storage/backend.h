@@ -1,13 +1,13 @@
 /*
- * The storage backend: volume groups, logical volumes and their file systems, by LVM; shared ones
- * under the locks of dlm.
+ * The storage backend manages LVM volume groups, logical volumes and their file systems. Shared
+ * groups are protected by dlm locks.
  */
 #ifndef NORIA_STORAGE_BACKEND_H
 #define NORIA_STORAGE_BACKEND_H
 
 #include "agent/core/backend.h"
 
-/** Claims /noria-storage:storage. */
+/** The backend that owns /noria-storage:storage. */
 extern const struct backend_ops storage_backend;
 
 #endif

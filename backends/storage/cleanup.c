@@ -1,10 +1,11 @@
 /*
- * Cleanups: former configurations of groups whose volumes may still be mounted or active. A
- * rollback or an undo that meets a busy file system leaves a cleanup. The agent retries until the
- * node matches its configuration, and then clears the alarm rollback-failed.
+ * A cleanup is a former configuration of a volume group whose volumes may still be mounted or
+ * active. A rollback or an undo leaves a cleanup when a file system is busy. The agent retries
+ * until the node matches its configuration, and then clears the alarm rollback-failed.
  *
- * A commit that is being applied, or waits to be confirmed, has a dormant cleanup. A restart takes
- * such a commit back without a transaction, and the cleanup then names the volumes to unmount.
+ * A commit that is being applied, or is unconfirmed, has a dormant cleanup. A restart of the agent
+ * rolls such a commit back without a transaction, and the cleanup then names the volumes to
+ * unmount.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +21,7 @@ struct storage_cleanup {
     struct storage_cleanup *next;
     struct storage_group *group; /* owned */
     enum storage_cleanup_state state;
-    bool held; /* by a job of the worker */
+    bool held; /* A job of the worker thread is using this cleanup. */
     size_t disk_room, volume_room;
 };
 
@@ -34,7 +35,7 @@ static void note_change(struct storage *storage)
         state_file_changed(storage->cleanups_file);
 }
 
-/* Takes the group. @return NULL for want of memory. */
+/* Add a cleanup, which takes ownership of group. Return NULL if out of memory. */
 static struct storage_cleanup *add(struct storage *storage, struct storage_group *group)
 {
     struct storage_cleanup *cleanup = group ? calloc(1, sizeof(*cleanup)) : NULL;
@@ -102,12 +103,12 @@ void storage_cleanups_report(struct storage *storage)
         backend_report_restored(storage->backend);
 }
 
-/* Trying again. */
+/* Retrying cleanups. */
 
 struct attempt {
-    struct storage_job job; /* first */
+    struct storage_job job; /* Must be first, for the cast from a job. */
     struct storage_cleanup *cleanup;
-    char fault[512]; /* "": nothing is left */
+    char fault[512]; /* Why the attempt failed, or "" if the cleanup is complete. */
 };
 
 static void run(struct storage_job *job)
@@ -173,9 +174,12 @@ void storage_cleanups_retry(struct storage *storage)
     }
 }
 
-/* Storing them. */
+/* Storing the cleanups in a state file. */
 
-/* A line for each group, and then for each of its disks and volumes; "-" stands for no text. */
+/*
+ * Write one line for each group, followed by one for each of its disks and volumes. "-" stands for
+ * an empty string.
+ */
 static bool write_cleanups(FILE *stream, const void *arg)
 {
     const struct storage *storage = arg;
@@ -263,7 +267,11 @@ bool storage_cleanups_open(struct storage *storage)
 {
     struct state_file *file = state_file_open(&type, storage->backend->loop,
                                               storage->backend->agent->options.state_dir, storage);
-    note_change(storage); /* before the file is known: there is nothing new to store */
+    /*
+     * Count the cleanups before cleanups_file is set, so that the unchanged file is not written
+     * again.
+     */
+    note_change(storage);
     storage->cleanups_file = file;
     storage_cleanups_report(storage);
     return file;

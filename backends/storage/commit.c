@@ -1,6 +1,7 @@
 /*
- * Transactions. Each changed volume group is a part, which the worker plans and runs. Steps that
- * cannot be undone wait until the commit is stored.
+ * Transactions of the storage backend. Each changed volume group becomes a struct storage_part,
+ * which the worker thread plans and runs. Steps that cannot be undone wait until the commit is
+ * stored.
  */
 #include <stddef.h>
 #include <stdio.h>
@@ -14,19 +15,26 @@
 
 /* The plan of a transaction. */
 struct plan {
-    struct storage_job job; /* first, for the cast from a job */
+    struct storage_job job; /* Must be first, for the cast from a job. */
     struct state_file_waiter waiter;
     struct backend_step *step;
     struct storage_part *parts;
     size_t count;
     enum outcome outcome;
-    unsigned turn;     /* the worker's job count at planning */
-    bool outdated;     /* another member of the device group has a part in the change */
-    bool mounts_noted; /* it has dormant cleanups */
+    unsigned turn; /* The worker's job count when the plan was made. */
+    /*
+     * The plan must be made again, because another member of the device group takes part in the
+     * change.
+     */
+    bool outdated;
+    bool mounts_noted; /* Dormant cleanups (cleanup.c) have been added for this plan's mounts. */
     bool applied;
 };
 
-/* The watcher starts no tool during a commit, so as not to slow the commit down. */
+/*
+ * Submit the plan to the worker thread. While storage->commits is non-zero, the watcher thread
+ * starts no tool, so that it does not slow the commit down.
+ */
 static void begin_job(struct plan *plan, void (*run)(struct storage_job *job),
                       void (*done)(struct storage_job *job))
 {
@@ -58,7 +66,7 @@ static void free_plan(struct storage *storage, struct plan *plan)
 
 /* Prepare. */
 
-/* No volume is destroyed below something that stays configured. */
+/* Refuse to destroy a logical volume on which something that stays configured is built. */
 static enum outcome check_users(struct storage *storage, const struct storage_part *part,
                                 struct backend_step *step)
 {
@@ -83,14 +91,17 @@ static enum outcome plan_part(struct storage *storage, struct storage_part *part
         storage, part, true, runtime.order.kind == STORAGE_ORDER_STOP, &step->error);
     if (outcome == DONE || !step->rollback)
         return outcome == DONE ? check_users(storage, part, step) : outcome;
-    /* The configuration goes back though nothing can be done for this group now. */
+    /*
+     * A rollback must restore the configuration even if this group cannot be changed now, so only
+     * record the fault.
+     */
     storage_plan_free(&part->plan);
     snprintf(part->fault, sizeof(part->fault), "%s", error_message(&step->error));
     error_clear(&step->error);
     return DONE;
 }
 
-/* Whether a commit hands shared groups that exist over to the cluster manager. */
+/* Return whether a commit hands existing shared groups over to the cluster manager. */
 static bool lends_groups(const struct backend_step *step)
 {
     const struct schema *schema = step->backend->schema;
@@ -122,7 +133,10 @@ static struct storage_group *read_group(struct storage *storage, const struct sn
     return group;
 }
 
-/* Have a group and its volumes keep their data, where they say 'removal'. @return Whether any. */
+/*
+ * Wherever the group or one of its volumes has the given removal policy, change it to STORAGE_KEEP.
+ * Return whether anything was changed.
+ */
 static bool keep_data(struct storage_group *group, enum storage_removal removal)
 {
     bool any = group && group->removal == removal;
@@ -157,7 +171,10 @@ static bool add_parts(struct plan *plan, struct storage *storage)
                                    .unconfirmed = step->unconfirmed,
                                    .catches_up = replica_catches_up(step->backend->agent)};
         part->keeps = step->rollback;
-        /* A catch-up skips commits, such as the one that has set when-removed. */
+        /*
+         * A member that catches up with the device group skips commits, and may have missed the one
+         * that set when-removed. So keep the data instead of refusing the change.
+         */
         if (part->terms.catches_up)
             keep_data(part->before, STORAGE_REFUSE);
         if (step->rollback)
@@ -194,7 +211,10 @@ static void undo_parts(struct storage *storage, struct plan *plan, size_t count)
         storage_part_undo(storage, &plan->parts[count]);
 }
 
-/* The leftovers of a failed undo, for all parts. @return To be freed; NULL: none. */
+/*
+ * Describe what a failed undo has left behind, for all parts. Return a string that the caller
+ * frees, or NULL if nothing is left.
+ */
 static char *describe_left(const struct plan *plan)
 {
     char *all = NULL;
@@ -216,7 +236,10 @@ static void fail_part(struct plan *plan, const struct storage_part *part, const 
     free(left);
 }
 
-/* The agent keeps trying to unmount the leftovers of a failed undo. Core thread. */
+/*
+ * Add a cleanup for whatever a failed undo has left mounted, so that the agent keeps trying to
+ * unmount it. Core thread.
+ */
 static void keep_cleanups(struct storage *storage, const struct plan *plan)
 {
     for (size_t i = 0; i < plan->count; i++) {
@@ -227,7 +250,10 @@ static void keep_cleanups(struct storage *storage, const struct plan *plan)
     }
 }
 
-/* Plan again if another job or another member has run since the planning. */
+/*
+ * Make the plan again if another job or another member may have changed the storage since the
+ * planning. Return whether the plan can run.
+ */
 static bool renew(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
@@ -296,7 +322,10 @@ static void on_applied(struct storage_job *job)
     end_job(job);
 }
 
-/* Give each group that gets a mount a dormant cleanup. @return Whether there is such a group. */
+/*
+ * Add a dormant cleanup (cleanup.c) for each group in which the plan mounts a volume. Return
+ * whether any was added.
+ */
 static bool note_mounts(struct storage *storage, struct plan *plan)
 {
     for (size_t i = 0; i < plan->count && !plan->step->rollback; i++) {
@@ -308,7 +337,10 @@ static bool note_mounts(struct storage *storage, struct plan *plan)
     return plan->mounts_noted;
 }
 
-/* The steps run when the removals and then the cleanups are stored, for the case of a crash. */
+/*
+ * Store the pending removals, then store the cleanups, and only then run the steps, so that the
+ * agent can recover from a crash. on_noted() calls this function again after each store.
+ */
 static void store_or_run(struct storage *storage, struct plan *plan)
 {
     if (storage_removals_store(storage, &plan->waiter))
@@ -339,7 +371,10 @@ static enum outcome note_removals(struct storage *storage, struct plan *plan)
     storage_removals_spare(storage, plan->step->changes->after);
     for (size_t i = 0; i < plan->count && outcome == DONE; i++) {
         struct storage_part *part = &plan->parts[i];
-        /* The last member destroys shared data: all others have released their locks by then. */
+        /*
+         * Only the last member to apply the commit destroys shared data, because all others have
+         * released their locks by then.
+         */
         if (plan->step->peer_after && part->wide.shared && keep_data(part->before, STORAGE_DESTROY))
             plan->outdated = true;
         else
@@ -434,7 +469,10 @@ void storage_release(struct backend *backend, void *data)
         agent_post(backend->agent, tidy_up, backend);
 }
 
-/* The end of a confirmed commit need not change storage, and so may come without any step. */
+/*
+ * Handle the end of a confirmed commit. Its confirmation or rollback need not change storage, so
+ * the backend may get no step for it.
+ */
 void storage_transaction_ended(void *arg, const struct change_set *changes)
 {
     struct storage *storage = arg;

@@ -4,7 +4,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* Why the leaf 'overwrite' does not count in this transaction, or NULL. */
+/*
+ * Return the reason why the leaf 'overwrite' is ignored in this transaction, or NULL if the leaf
+ * applies.
+ */
 static const char *find_objection(const struct storage_terms *terms)
 {
     if (terms->creates)
@@ -40,7 +43,10 @@ bool storage_may_take_disk(const struct storage_terms *terms, const struct stora
     return false;
 }
 
-/* A boot sector before a file system looks like a partition table. */
+/*
+ * Ignore the prefix "dos-" in the content's name: a boot sector in front of a file system looks
+ * like a partition table.
+ */
 bool storage_has_file_system(const struct storage_volume *volume,
                              const struct disk_content *content)
 {

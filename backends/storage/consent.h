@@ -1,25 +1,33 @@
 /*
- * Whether a device's content may be overwritten: the one check for all plans and steps. Any thread.
+ * Decides whether the content of a device may be overwritten. All plans and steps use these checks.
+ * Any thread.
  */
 #ifndef NORIA_STORAGE_CONSENT_H
 #define NORIA_STORAGE_CONSENT_H
 
 #include "backends/storage/model/group.h"
 
-/** What kind of transaction a change is; see struct backend_step. All false outside of commits. */
+/**
+ * The kind of transaction that makes a change; struct backend_step explains the flags. All are
+ * false outside of commits.
+ */
 struct storage_terms {
     bool rollback, ends_unconfirmed, keeps_data, unconfirmed;
-    bool catches_up; /**< The device group has made the commit without this node. */
-    bool creates;    /**< No transaction, but the action create. */
+    /** This node is catching up with a commit that the device group made without it. */
+    bool catches_up;
+    bool creates; /**< The change comes from the action "create", not from a transaction. */
 };
 
-/** Whether a disk may join a group. @param[out] text Why not. */
+/**
+ * Return whether a disk may be added to a volume group.
+ * @param[out] text The reason if it may not.
+ */
 bool storage_may_take_disk(const struct storage_terms *terms, const struct storage_disk *disk,
                            const struct disk_content *content, char text[512]);
 
 /**
- * Whether another device, such as a replicated volume, is built on a logical volume. Reads /sys.
- * @param[out] text What it is, and what to do.
+ * Return whether another device, such as a DRBD volume, is built on a logical volume. Reads /sys.
+ * @param[out] text Names that device, and advises what to do.
  */
 bool storage_is_held(const char *group, const char *volume, char text[512]);
 
@@ -27,7 +35,10 @@ bool storage_is_held(const char *group, const char *volume, char text[512]);
 bool storage_has_file_system(const struct storage_volume *volume,
                              const struct disk_content *content);
 
-/** Whether a volume that lacks its file system may get it. @param[out] text Why not. */
+/**
+ * Return whether a volume that lacks its configured file system may be formatted.
+ * @param[out] text The reason if it may not.
+ */
 bool storage_may_format(const struct storage_terms *terms, const char *group,
                         const struct storage_volume *volume, const struct disk_content *content,
                         char text[512]);

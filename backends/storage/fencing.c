@@ -1,5 +1,5 @@
 /*
- * Fencing: the settings that keep lost nodes from the disks, and dlm.conf.
+ * Checks the fencing settings, which keep lost nodes away from shared disks, and writes dlm.conf.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -20,7 +20,10 @@
 #define DLM_CONF_MARK "# Noria writes this file: what others change in it is lost.\n"
 #define DLM_CONF_MAX 65536
 
-/* In the run folder: a copy of the dlm.conf that the running dlm_controld has read. */
+/*
+ * The file in the run folder that holds a copy of the dlm.conf that the running dlm_controld read
+ * at its start.
+ */
 #define BEGUN "dlm.conf"
 
 static const char *read_fencing(const struct schema *schema, const struct snapshot *running)
@@ -69,8 +72,10 @@ enum outcome storage_check_fencing(const struct schema *schema, const struct sna
     return DONE;
 }
 
-/* The text of dlm.conf. The helper lets lvextend refresh a volume's device on all nodes. Startup
- * fencing is off: the first node to share a group would fence all the others. */
+/*
+ * Build the text of dlm.conf. enable_helper lets lvextend refresh a volume's device on all nodes.
+ * Startup fencing is off, because the first node to share a group would fence all the others.
+ */
 static char *make_conf(const struct lyd_node *node)
 {
     const char *fencing = node ? leaf_value(node, "fencing") : NULL;
@@ -124,7 +129,7 @@ static char *copy_conf(struct storage *storage)
     return conf;
 }
 
-/* Unless there is another text by now. */
+/* Record that dlm.conf is up to date, unless the wanted text has changed since conf was copied. */
 static void note_written(struct storage *storage, const char *conf)
 {
     uv_mutex_lock(&storage->lock);
@@ -137,7 +142,10 @@ static void begun_path(const struct storage *storage, char path[PATH_MAX])
     snprintf(path, PATH_MAX, "%s/" BEGUN, storage->backend->agent->options.run_dir);
 }
 
-/* The dlm.conf that dlm_controld read at its start. @return To be freed; NULL: the present file. */
+/*
+ * Return the dlm.conf that dlm_controld read at its start; the caller frees it. NULL means that the
+ * daemon has read the current file.
+ */
 static char *read_begun(const struct storage *storage)
 {
     struct stat noted, began;
@@ -147,11 +155,14 @@ static char *read_begun(const struct storage *storage)
         noted.st_mtim.tv_sec < began.st_mtim.tv_sec ||
         (noted.st_mtim.tv_sec == began.st_mtim.tv_sec &&
          noted.st_mtim.tv_nsec < began.st_mtim.tv_nsec))
-        return NULL; /* the copy belongs to an earlier dlm_controld */
+        return NULL; /* There is no copy, or it belongs to an earlier dlm_controld. */
     return file_read_at(AT_FDCWD, path, DLM_CONF_MAX, NULL);
 }
 
-/* Keep a copy of dlm.conf before the file changes. */
+/*
+ * Save a copy of the dlm.conf that dlm_controld has read, unless one exists. Call it before the
+ * file changes.
+ */
 static void keep_begun(const struct storage *storage, const char *present)
 {
     char *begun = read_begun(storage), path[PATH_MAX];
@@ -170,7 +181,7 @@ bool storage_fencing_is_in_force(struct storage *storage)
     return same;
 }
 
-/* A dlm.conf by another author is left alone. */
+/* A dlm.conf that Noria has not written is left unchanged. */
 bool storage_fencing_write(struct storage *storage, char text[512])
 {
     char *wanted = copy_conf(storage);

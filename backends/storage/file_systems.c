@@ -1,5 +1,5 @@
 /*
- * File systems: made, mounted, grown, each by its own tools.
+ * Creates, mounts and grows file systems, with the tools of each file system type.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -10,7 +10,7 @@
 #include "backends/storage/mount_notes.h"
 #include "backends/storage/storage.h"
 
-/* The smallest journal that gfs2_jadd makes. */
+/* The smallest journal that gfs2_jadd makes, in MiB. */
 #define LEAST_JOURNAL 32
 
 static bool write_it(struct storage *storage, struct command *tool, char text[512])
@@ -49,9 +49,12 @@ static bool make(struct storage *storage, const struct storage_part *part,
     return write_it(storage, &tool, text);
 }
 
-/* Whether to make a file system: the volume is empty, or may be overwritten. A volume that this
- * plan has created counts as empty, even if old data show through. @return -1: refused, with the
- * reason. */
+/*
+ * Decide whether to create the file system, which requires a volume that is empty or may be
+ * overwritten. A volume that this plan has created counts as empty, even if it still shows old
+ * data.
+ * @return 1 to create it, 0 if it exists already, or -1 if refused, with the reason in text.
+ */
 static int is_to_make(struct storage *storage, const struct storage_part *part,
                       const struct storage_step *step, struct disk_content *content, char text[512])
 {
@@ -71,7 +74,10 @@ static int is_to_make(struct storage *storage, const struct storage_part *part,
     return -1;
 }
 
-/* mkfs replaces these signatures itself, after it has checked that the new file system fits. */
+/*
+ * Return whether the device needs no wiping before mkfs. mkfs replaces these signatures itself,
+ * after it has checked that the new file system fits.
+ */
 static bool is_left_to_mkfs(const struct disk_content *content)
 {
     return !content->signatures || !strcmp(content->name, "ext4") ||
@@ -93,7 +99,7 @@ static bool format(struct storage *storage, const struct storage_part *part,
     return true;
 }
 
-/* Activate a volume in another way for a while. */
+/* Switch a volume to another activation mode, by deactivating and activating it. */
 static bool switch_mode(struct storage *storage, const struct storage_part *part,
                         const struct storage_volume *volume, enum storage_activation from,
                         enum storage_activation to, char text[512])
@@ -104,8 +110,10 @@ static bool switch_mode(struct storage *storage, const struct storage_part *part
            storage_step_run(storage, part, &on, text);
 }
 
-/* Two nodes that are configured at once would both run mkfs. So a node takes the volume exclusively
- * first, and checks its content again. */
+/*
+ * Two nodes that are configured at the same time could both run mkfs. So a node first activates the
+ * volume exclusively, and then checks its content again.
+ */
 bool storage_make(struct storage *storage, const struct storage_part *part,
                   struct storage_step *step, char text[512])
 {
@@ -128,7 +136,10 @@ bool storage_make(struct storage *storage, const struct storage_part *part,
     return fine;
 }
 
-/* The topmost device mounted on a folder; 0: none, or an autofs mount point. */
+/*
+ * Return the topmost device mounted on a folder. Return 0 if there is none, or only an autofs
+ * mount.
+ */
 static dev_t find_mounted(const char *point)
 {
     struct kernel_view *view = kernel_view_read();
@@ -145,7 +156,10 @@ bool storage_is_mounted_at(const char *device, const char *point)
     return mounted && mounted == kernel_device_number(device);
 }
 
-/* Whether another file system is mounted on a folder: mount would hide it, umount remove it. */
+/*
+ * Return whether a file system of another device is mounted on the folder. mount would hide that
+ * file system, and umount would remove it.
+ */
 static bool is_taken(const char *device, const char *point, char text[512])
 {
     const dev_t mounted = find_mounted(point), own = kernel_device_number(device);
@@ -181,7 +195,10 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
         command_add(&tool, "-t", storage_type_name(volume->type));
     }
     command_add(&tool, "-o");
-    /* A remount keeps the flags that it does not name, so their defaults come first. */
+    /*
+     * A remount keeps the flags that it does not name, so list the default flags first to reset
+     * them.
+     */
     command_format(&tool, "%s%s%s", again ? "remount,rw,suid,dev,exec,async,diratime," : "",
                    again && !strstr(volume->options, "noatime") ? "atime,relatime," : "",
                    *volume->options ? volume->options : "defaults");
@@ -191,7 +208,7 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
         mount_note_write(storage, part->wide.name, volume, true);
         return true;
     }
-    if (strstr(text, strerror(EUSERS))) /* GFS2's errno for no free journal */
+    if (strstr(text, strerror(EUSERS))) /* GFS2 returns EUSERS if no journal is free. */
         snprintf(text, 512,
                  "%s/%s has no journal left for this node. Raise journals on a node that has it "
                  "mounted first.",
@@ -212,7 +229,7 @@ bool storage_unmount(struct storage *storage, const char *device, const char *po
 {
     struct command tool = {.outside = true};
     char said[512];
-    if (storage_is_system(point)) { /* the kernel may make / read-only instead: see umount(2) */
+    if (storage_is_system(point)) { /* umount(2) of / may remount it read-only instead. */
         snprintf(text, 512, "%s is not unmounted: the system runs from it.", point);
         return false;
     }
@@ -246,11 +263,17 @@ bool storage_grow(struct storage *storage, const struct storage_part *part,
     case STORAGE_BARE:
         return true;
     }
-    /* gfs2_grow needs some 32 MiB at least; another node may have grown it already. */
+    /*
+     * "has not grown" is not an error: gfs2_grow needs at least about 32 MiB of new space, and
+     * another node may have grown the file system already.
+     */
     return write_it(storage, &tool, text) || strstr(text, "has not grown");
 }
 
-/* Lines "journal0: 0x12 8MB clean." @return -1: it cannot be read. */
+/*
+ * Count the journals of a GFS2 file system, which gfs2_edit prints as lines like "journal0: 0x12
+ * 8MB clean." Return -1 on failure.
+ */
 static int count_journals(struct storage *storage, const char *device, char text[512])
 {
     struct command tool = {0};

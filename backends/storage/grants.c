@@ -1,5 +1,5 @@
 /*
- * What volume groups may do as root.
+ * The programs that the storage backend may run as root, and the files that it may write as root.
  */
 #include "privilege/grants.h"
 
@@ -17,7 +17,7 @@ static const struct granted_program programs[] = {
     {.name = "vgextend"},
     {.name = "vgreduce"},
     {.name = "vgremove"},
-    /* Locks, and the cluster that they depend on */
+    /* The lock managers, and the cluster software that they depend on */
     {.name = "cibadmin"},
     {.name = "corosync-quorumtool"},
     {.name = "dlm_controld", .blocks_sigpipe = true},
@@ -43,7 +43,7 @@ static const struct granted_program programs[] = {
     {.name = "stat"},
     {.name = "umount"},
     {.name = "xfs_growfs"},
-    /* For agent/disk */
+    /* The tools that agent/disk runs */
     {.name = "blkdiscard"},
     {.name = "blockdev"},
     {.name = "cmp"},
@@ -53,7 +53,7 @@ static const struct granted_program programs[] = {
 };
 
 static const struct granted_file files[] = {
-    /* It has the password of the fence agent. Its package makes no folder. */
+    /* dlm.conf contains the fence agent's password. The dlm package does not create /etc/dlm. */
     {.pattern = "/etc/dlm/dlm.conf", .mode = 0600, .folder = "/etc/dlm"},
     {.mode = 0},
 };

@@ -64,7 +64,10 @@ static const struct condition_kind kinds[] = {
 
 const struct condition_table storage_conditions = CONDITION_TABLE(kinds);
 
-/* Differences from the configuration. They are one condition of the group: the first one counts. */
+/*
+ * Report that a group differs from its configuration. All differences share one condition of the
+ * group, which keeps the text of the first.
+ */
 
 __attribute__((format(printf, 3, 4))) static void
 differs(const struct storage_group_seen *seen, struct judgement *judgement, const char *format, ...)
@@ -87,7 +90,10 @@ static bool wants_read_only(const struct storage_volume *volume)
            strstr(options, ",norecovery,");
 }
 
-/* How the use of a volume differs from its configuration, or NULL. */
+/*
+ * Return a text that says how a volume's activation or mount differs from its configuration, or
+ * NULL if both match.
+ */
 static const char *find_wrong_use(const struct storage_volume *volume,
                                   const struct storage_volume_seen *seen)
 {
@@ -121,7 +127,8 @@ static void compare_volumes(const struct storage_group_seen *seen, struct judgem
             differs(seen, judgement,
                     "%s has only %" PRIu64 " MiB. The action create of the group enlarges it.",
                     volume->name, there->size / MEBIBYTE);
-        else if (wrong && !seen->group->lent) /* the cluster's judge has those resources */
+        /* The cluster backend judges a group that the cluster manager runs. */
+        else if (wrong && !seen->group->lent)
             differs(seen, judgement, "%s %s.", volume->name, wrong);
     }
 }
@@ -214,7 +221,10 @@ static void judge_volume(const struct storage_group_seen *of, const struct stora
                       of->group->name, volume->name, volume->journals, users, users);
 }
 
-/* @return Whether the observation tells if the group is as configured. */
+/*
+ * Judge whether the group is starting, stopping, or differs from its configuration. Return false if
+ * the observation cannot show whether the group matches its configuration.
+ */
 static bool judge_progress(const struct storage_group_seen *seen, struct judgement *judgement)
 {
     const struct storage_runtime *runtime = &seen->runtime;
@@ -276,7 +286,10 @@ static const char *advise_on_daemons(const struct storage_locks_seen *seen)
 static void judge_daemons(const struct storage_locks_seen *seen, struct judgement *judgement)
 {
     const char *manager = seen->sanlock ? "sanlock" : "dlm_controld";
-    /* The cluster's judge knows whether an order or a failure has stopped these resources. */
+    /*
+     * Leave this case to the cluster backend's judge: it knows whether an order or a failure has
+     * stopped the daemons' cluster resources.
+     */
     if (seen->lent && !seen->sanlock && !seen->has_lockspaces &&
         seen->lvmlockd == KERNEL_DAEMON_GONE)
         return;
@@ -315,7 +328,10 @@ void storage_judge_locks(const struct storage_locks_seen *seen, struct judgement
         judge_wait(seen->wait, judgement);
     if (!seen->asked || *seen->silence)
         judgement_hold(judgement, seen->sanlock ? NO_FENCING : RECOVERY_WAITS, LOCK_MANAGER);
-    if (seen->fencing_outdated) /* without locks, the agent restarts dlm_controld */
+    /*
+     * If there are no locks, the agent restarts dlm_controld itself, so the alarm is then delayed.
+     */
+    if (seen->fencing_outdated)
         judgement_add(judgement, FENCING_OUTDATED, LOCK_MANAGER,
                       "Lost nodes are fenced as it was configured when dlm_controld began, as "
                       "there are locks. %s, or restart it.",

@@ -20,7 +20,7 @@
 #define NODES "/sys/kernel/config/dlm/cluster/comms"
 #define SECTOR 512
 
-/* The first line of a small file. @return false: it is not there. */
+/* Read the first line of a small file. Return false if the file is missing or empty. */
 static bool read_line(const char *path, char *line, size_t size)
 {
     FILE *file = fopen(path, "re");
@@ -187,7 +187,7 @@ dev_t kernel_device_number(const char *path)
     return !stat(path, &status) && S_ISBLK(status.st_mode) ? status.st_rdev : 0;
 }
 
-/* The seventh field of the device's statistics. */
+/* The number of sectors written is the seventh field of the device's stat file. */
 uint64_t kernel_sectors_written(const char *path)
 {
     const dev_t number = kernel_device_number(path);
@@ -235,7 +235,10 @@ const struct kernel_mount *kernel_mount_of(const struct kernel_view *view,
 
 /* GFS2. */
 
-/* The folder of a file system below /sys/fs/gfs2 is named after its lock table. */
+/*
+ * Find a file system's folder below /sys/fs/gfs2. The folder is named after the lock table, so
+ * search for it by device number.
+ */
 static bool find_gfs2(const struct kernel_mount *mount, char path[300])
 {
     char link[320], number[32], found[32];

@@ -13,20 +13,22 @@
 
 /** The device of an active logical volume. */
 struct kernel_device {
-    char uuid[2 * LVM_UUID_SIZE]; /**< Of the group and of the volume, without hyphens. */
+    /** The group's UUID followed by the volume's, without hyphens. */
+    char uuid[2 * LVM_UUID_SIZE];
     unsigned major, minor;
-    uint64_t size; /**< In octets. */
+    uint64_t size; /**< In bytes. */
     bool suspended, read_only;
 };
 
-/** A mount of the node, also where the agent has a mount namespace of its own. */
+/** A mount in the node's mount namespace, even if the agent runs in a namespace of its own. */
 struct kernel_mount {
     unsigned major, minor;
     char point[STORAGE_PATH_SIZE];
-    char folder[STORAGE_PATH_SIZE]; /**< The source folder of a bind mount; "": the root. */
+    /** The source folder of a bind mount, or "" for the file system's root. */
+    char folder[STORAGE_PATH_SIZE];
     char type[16];
-    bool read_only; /**< It was mounted so. */
-    bool stopped;   /**< Read-only after an error, as ext4 is. */
+    bool read_only; /**< The file system was mounted read-only. */
+    bool stopped;   /**< The file system has become read-only after an error, as ext4 does. */
 };
 
 /** All devices and mounts at one moment. */
@@ -37,30 +39,36 @@ struct kernel_view {
     size_t mount_count, mount_room;
 };
 
-/** Read a view. @return To be freed with kernel_view_free(); NULL for want of memory. */
+/**
+ * Read the current devices and mounts. Return a view to free with kernel_view_free(), or NULL if
+ * out of memory.
+ */
 struct kernel_view *kernel_view_read(void);
 
-/** Free a view; NULL is legal. */
+/** Free a view, which may be NULL. */
 void kernel_view_free(struct kernel_view *view);
 
-/** The device of a logical volume, or NULL: it is not active. */
+/** Return the device of a logical volume, or NULL if the volume is not active. */
 const struct kernel_device *kernel_device_find(const struct kernel_view *view,
                                                const struct lvm_group *group,
                                                const struct lvm_volume *volume);
 
-/** Whether a volume is active, by name. LVM's internal volumes count, too. */
+/** Return whether the named volume is active. This also works for LVM's internal volumes. */
 bool kernel_has_volume(const char *group, const char *volume);
 
-/** The number of the block device at a path; 0: there is none. */
+/** Return the device number of the block device at a path, or 0 if there is none. */
 dev_t kernel_device_number(const char *path);
 
-/** How many sectors were written to the block device at a path; UINT64_MAX: it is not known. */
+/** Return how many sectors were written to the block device at a path, or UINT64_MAX if unknown. */
 uint64_t kernel_sectors_written(const char *path);
 
-/** Whether a mount is one of a device. Either may be NULL. */
+/** Return whether the mount belongs to the device. Either may be NULL. */
 bool kernel_mount_is_of(const struct kernel_mount *mount, const struct kernel_device *device);
 
-/** The first mount of all of a device, or NULL. @param device NULL gives NULL. */
+/**
+ * Return the first mount of a device's whole file system (not of a subfolder), or NULL. device may
+ * be NULL.
+ */
 const struct kernel_mount *kernel_mount_find(const struct kernel_view *view,
                                              const struct kernel_device *device);
 
@@ -68,7 +76,8 @@ const struct kernel_mount *kernel_mount_find(const struct kernel_view *view,
 const struct kernel_mount *kernel_mount_at(const struct kernel_view *view, const char *point);
 
 /**
- * A volume's mount, or NULL. Without a device, as after a disk failure, the mount point decides.
+ * Return a volume's mount, or NULL. If the volume has no device, as after a disk failure, the mount
+ * is found by its mount point.
  */
 const struct kernel_mount *kernel_mount_of(const struct kernel_view *view,
                                            const struct kernel_device *device,
@@ -77,38 +86,44 @@ const struct kernel_mount *kernel_mount_of(const struct kernel_view *view,
 /** State of a mounted GFS2 file system. */
 struct kernel_gfs2 {
     bool withdrawn, frozen, recovering;
-    int journal; /**< Of this node; -1: it is not known. */
+    int journal; /**< The number of this node's journal, or -1 if unknown. */
 };
 
 /**
- * Read the state of a mounted GFS2.
+ * Read the state of a mounted GFS2 file system.
  * @param mount May be NULL.
- * @return false: no GFS2 is mounted.
+ * @return false if mount is not a GFS2 mount.
  */
 bool kernel_gfs2_read(const struct kernel_mount *mount, struct kernel_gfs2 *state);
 
-/** Members of a dlm lockspace, as numbers of nodes. */
+/** The members of a dlm lockspace, as node ids. */
 struct kernel_members {
     uint32_t nodes[64];
     size_t count;
 };
 
-/** Read the members of a lockspace. @return false: this node has not joined. */
+/** Read the members of a lockspace. Return false if this node has not joined it. */
 bool kernel_members_read(const char *lockspace, struct kernel_members *members);
 
-/** The names of all lockspaces, each ended by a zero byte, and one more at the end. To be freed. */
+/**
+ * Return the names of all dlm lockspaces. Each name ends with a NUL byte, and an empty name ends
+ * the list. The caller frees the result.
+ */
 char *kernel_lockspaces(void);
 
 /** Whether this node has joined any lockspace of dlm. */
 bool kernel_has_lockspaces(void);
 
-/** Whether this node has a shared group's lockspace of dlm, or its volume for sanlock. */
+/**
+ * Return whether this node takes part in a shared group's locking. For dlm, it has joined the
+ * lockspace; for sanlock, the lock volume "lvmlock" is active.
+ */
 bool kernel_has_locks(const struct storage_group *group);
 
-/** The number that this node has in the cluster; 0: dlm does not know. */
+/** Return this node's id in the cluster, or 0 if dlm does not know it. */
 uint32_t kernel_own_node(void);
 
-/** How many nodes the cluster has now; 0: dlm does not know. */
+/** Return the current number of nodes in the cluster, or 0 if dlm does not know it. */
 unsigned kernel_count_nodes(void);
 
 /** Name of the cluster that dlm belongs to, or "". */
@@ -117,13 +132,15 @@ void kernel_cluster_name(char name[64]);
 /** The state of a daemon's process. */
 enum kernel_daemon { KERNEL_DAEMON_GONE, KERNEL_DAEMON_STOPPED, KERNEL_DAEMON_RUNS };
 
-/** What a letter for the state in /proc/PID/stat means: see proc(5). */
+/** Convert the state letter of /proc/PID/stat (see proc(5)) to a daemon state. */
 enum kernel_daemon kernel_daemon_state(char letter);
 
-/** The state of the process whose number is in a file; it is gone if it has another name. */
+/**
+ * Return the state of the process in a PID file. A process with a different name counts as gone.
+ */
 enum kernel_daemon kernel_daemon_read(const char *file, const char *name);
 
-/** Whether that process is not gone. */
+/** Return whether the daemon in a PID file exists, even if it is stopped. */
 bool kernel_daemon_runs(const char *file, const char *name);
 
 #endif

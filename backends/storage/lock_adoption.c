@@ -1,6 +1,6 @@
 /*
- * Adopting the locks of an lvmlockd that has died. Without that, their groups could not be changed
- * until this node restarts.
+ * Adopts the locks of an lvmlockd that has died. Otherwise the locked volume groups could not be
+ * changed until this node reboots.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,7 +10,10 @@
 #include "agent/datastore/lookup.h"
 #include "backends/storage/storage.h"
 
-/* Where '--adopt 1' would wait for ever, commands of LVM can take locks over. */
+/*
+ * Some versions of lvmlockd hang forever with '--adopt 1'. For those, pass "0", and let LVM
+ * commands adopt the locks instead.
+ */
 const char *storage_adopt_option(struct storage *storage)
 {
     char version[32] = "";
@@ -29,7 +32,8 @@ static bool adopt_lock(struct storage *storage, const struct storage_group *grou
     struct command tool = {0};
     tool_add_lvm(&tool, volume ? "lvchange" : "vgchange", group);
     command_add(&tool, "--lockopt");
-    command_add(&tool, volume ? "adoptlv" : "adoptls"); /* older versions ignore it */
+    /* Older versions of LVM ignore this option. */
+    command_add(&tool, volume ? "adoptlv" : "adoptls");
     if (!volume)
         command_add(&tool, "--lock-start");
     else
@@ -42,8 +46,10 @@ static bool adopt_lock(struct storage *storage, const struct storage_group *grou
                    text);
 }
 
-/* 'lvmlockd --adopt 1' takes over only the lockspaces in which volumes were locked, and cannot
- * start another one while sanlock still has it. Such a lockspace holds no lock, and is left first.
+/*
+ * Leave the group's sanlock lockspace if it holds no lock. 'lvmlockd --adopt 1' adopts only the
+ * lockspaces in which volumes were locked, and cannot start any other lockspace while sanlock is
+ * still in it.
  */
 static bool leave_idle_lockspace(struct storage *storage, const struct storage_group *group,
                                  char text[512])

@@ -1,6 +1,6 @@
 /*
- * The lock manager: dlm_controld or sanlock first, and then lvmlockd. Mounted file systems need
- * these daemons, so they outlive the agent.
+ * Starts the lock manager's daemons: first dlm_controld or sanlock, and then lvmlockd. Mounted file
+ * systems need these daemons, so they outlive the agent.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -94,7 +94,7 @@ bool storage_has_quorum(struct storage *storage)
     return !lacks;
 }
 
-/* Starting. */
+/* Starting the daemons. */
 
 static bool run(struct storage *storage, const char *const *arguments, char text[512])
 {
@@ -152,7 +152,10 @@ bool storage_can_renew_dlm(void)
     return !kernel_has_lockspaces() && has_systemd();
 }
 
-/* The package may have started dlm_controld before dlm.conf was written. */
+/*
+ * Write dlm.conf, and restart dlm_controld if it runs with an older version and has no locks. The
+ * package may have started the daemon before the file was written.
+ */
 static bool configure_dlm(struct storage *storage, char text[512])
 {
     static const char *const again[] = {"systemctl", "try-restart", "dlm.service", NULL};
@@ -161,7 +164,10 @@ static bool configure_dlm(struct storage *storage, char text[512])
             !storage_can_renew_dlm() || run(storage, again, text));
 }
 
-/* sanlock's watchdog, wdmd, resets a node that cannot renew its locks. */
+/*
+ * Start wdmd, sanlock and lvmlockd. wdmd is sanlock's watchdog, which resets a node that cannot
+ * renew its locks.
+ */
 static bool start_sanlock(struct storage *storage, char text[512])
 {
     static const char *const services[] = {"systemctl", "start", "sanlock.service",
@@ -198,7 +204,7 @@ bool storage_daemons_start(struct storage *storage, bool with_sanlock, char text
         snprintf(text, 512, "dlm_controld has ended while there were locks. Restart this node.");
         return false;
     }
-    /* Services of systemd see to these themselves. */
+    /* With systemd, the units load the dlm module and mount configfs themselves. */
     if (!has_systemd() && access("/sys/kernel/dlm", F_OK) && !run(storage, module, text))
         return false;
     if (!has_systemd() && access("/sys/kernel/config/dlm", F_OK) && !run(storage, mount, text))

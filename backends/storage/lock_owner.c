@@ -1,6 +1,6 @@
 /*
- * The node that uses a shared volume exclusively. An LVM tag names that node for the others. If the
- * node is lost, sanlock knows when its locks expire.
+ * Tracks which node uses a shared volume exclusively. An LVM tag names that node for the others. If
+ * the node is lost, sanlock knows when its locks expire.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -41,13 +41,14 @@ void storage_lock_owner_note(struct storage *storage, const struct storage_part 
     }
     add_tag(storage, part, &tool, holds ? "--addtag" : "--deltag");
     command_format(&tool, "%s/%s", part->wide.name, volume->name);
-    tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, text); /* the tag only informs */
+    /* Ignore a failure: the tag is only informational. */
+    tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, text);
     lvm_report_unref(report);
 }
 
 /* Locks of sanlock. */
 
-/* Seconds between renewals, with sanlock's defaults. */
+/* The seconds between lease renewals, with sanlock's defaults. */
 #define RENEWAL 20
 
 static bool look_at_host(struct storage *storage, const char *group, unsigned id,
@@ -63,7 +64,10 @@ static bool look_at_host(struct storage *storage, const char *group, unsigned id
     return found;
 }
 
-/* sanlock sees other nodes at its renewals, so a node that has just joined may know none yet. */
+/*
+ * Get sanlock's record of another node, and retry if waits is set. sanlock learns of other nodes
+ * when it renews its lease, so a node that has just joined may not know any yet.
+ */
 static bool find_host(struct storage *storage, const char *group, unsigned id, bool waits,
                       struct sanlock_host *host)
 {
@@ -75,13 +79,17 @@ static bool find_host(struct storage *storage, const char *group, unsigned id, b
     return true;
 }
 
-/* A node that has just joined has seen no renewal yet: wait for one, or until it is overdue. */
+/*
+ * Wait until the other node renews its lease, or until the renewal is overdue. If this node has
+ * just joined, it has not seen a renewal yet.
+ */
 static void wait_for_renewal(struct storage *storage, const char *group, unsigned id,
                              struct sanlock_host *host)
 {
     const uint64_t first = host->renewal;
     for (unsigned waited = 0; host->renewal == first && host->silence <= host->fails; waited++) {
-        if (waited > host->dead || atomic_load(&storage->ending)) /* this node may have stalled */
+        /* Limit the wait, because this node itself may have stalled. */
+        if (waited > host->dead || atomic_load(&storage->ending))
             return;
         sleep(1);
         if (!look_at_host(storage, group, id, host))

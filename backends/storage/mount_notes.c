@@ -11,10 +11,10 @@
 #include "agent/core/agent.h"
 #include "base/file.h"
 
-/* No configuration has these options. */
+/* Stands for unknown mount options. It differs from all options that can be configured. */
 #define NOT_KNOWN "\n"
 
-/* The folder of a group's notes. @return -1 with errno. */
+/* Open the folder of a group's notes. Return its descriptor, or -1 with errno set. */
 static int open_folder(const struct storage *storage, const char *group, bool create)
 {
     char path[PATH_MAX];
@@ -29,7 +29,7 @@ void mount_note_write(const struct storage *storage, const char *group,
 {
     const char *options = in_force ? volume->options : NOT_KNOWN;
     const int folder = open_folder(storage, group, true);
-    /* LVM allows no space in a name. */
+    /* The temporary name "new note" cannot clash with a volume: LVM allows no space in a name. */
     if (folder < 0 || !file_replace(folder, volume->name, "new note", options, strlen(options)))
         log_warning(AREA_STORAGE, "the mount options of %s/%s cannot be noted: %s", group,
                     volume->name, strerror(errno));

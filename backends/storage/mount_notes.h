@@ -1,9 +1,10 @@
 /*
- * The options with which the agent has mounted each volume.
+ * Records the options with which the agent has mounted each volume.
  *
- * The kernel rewrites options, so they cannot be compared with the configured ones. An agent that
- * is killed in a commit would thus leave options in force that were never stored. The notes are in
- * the run folder: like the mounts, they outlive the agent and end with a boot. The worker's thread.
+ * The kernel rewrites mount options, so the kernel's cannot be compared with the configured ones.
+ * Without these notes, an agent that is killed during a commit would leave options in force that
+ * were never stored. The notes are in the run folder, so like the mounts they outlive the agent and
+ * vanish at a reboot. Only the worker thread uses them.
  */
 #ifndef NORIA_STORAGE_MOUNT_NOTES_H
 #define NORIA_STORAGE_MOUNT_NOTES_H
@@ -11,13 +12,16 @@
 #include "backends/storage/storage.h"
 
 /**
- * Note a volume's options; a failure is logged.
- * @param in_force false: a mount begins, so that the options are not known until it has ended.
+ * Record a volume's mount options. A failure is logged.
+ * @param in_force Pass false before mounting, which records the options as unknown, and true after
+ *     the mount has succeeded.
  */
 void mount_note_write(const struct storage *storage, const char *group,
                       const struct storage_volume *volume, bool in_force);
 
-/** Give each volume of a group the options that are noted for it, if there are any. */
+/**
+ * Replace the mount options of each volume in a group with its recorded options, if there are any.
+ */
 void mount_notes_read(const struct storage *storage, struct storage_group *group);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * Gathers what the judge needs, and publishes its judgement. On the watcher, which alone changes
- * the usages and the waits, and so reads them without the lock.
+ * Gathers the observations for the storage judge, and publishes its judgement. Runs on the watcher
+ * thread. Only that thread changes storage->usages and storage->waits, so it reads them without the
+ * lock.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +12,10 @@
 #include "base/milliseconds.h"
 #include "base/mount_line.h"
 
-/* The watcher judges after each query, so only a query beyond its limit makes a judgement stale. */
+/*
+ * How long a judgement stays valid. The watcher thread judges after each query, so a judgement
+ * expires only if a query exceeds its timeout.
+ */
 #define FRESH_MS (TOOL_READS_MS + 10000)
 
 /* The sources of one observation. */
@@ -49,7 +53,10 @@ static void observe_volume(const struct sources *from, const struct lvm_group *g
         seen->mounters = (unsigned)mounters.count;
 }
 
-/* @param seen Has the group's node, and what holds for all groups. */
+/*
+ * Observe and judge one volume group.
+ * @param seen The caller has filled in the group's node and the fields that all groups share.
+ */
 static void observe_group(const struct sources *from, struct storage_group_seen seen,
                           struct storage_locks_seen *locks, struct judgement *judgement)
 {
@@ -138,7 +145,7 @@ void storage_observe(struct storage *storage)
     }
     observe_locks(&from, &locks);
     storage_judge_locks(&locks, &judgement);
-    if (atomic_load(&storage->ending)) /* the agent's end has cut the queries short */
+    if (atomic_load(&storage->ending)) /* The agent is stopping, which has cut the queries short. */
         judgement_free(&judgement);
     else
         conditions_publish(storage->backend->agent, STORAGE_TOP, &judgement);

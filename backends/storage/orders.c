@@ -1,5 +1,5 @@
 /*
- * Orders on volume groups, and the actions stop, start and create.
+ * Operators' orders for volume groups, and the actions "stop", "start" and "create".
  */
 #include <string.h>
 
@@ -13,7 +13,7 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
         return false;
     if (cause == ORDER_ENDED)
         storage_reconcile(storage, name, false, NULL, NULL);
-    return true; /* the backend's start, or the action, reconciles the group */
+    return true; /* For the other causes, the backend's start or the action reconciles the group. */
 }
 
 static const struct order_kind kinds[] = {
@@ -61,8 +61,11 @@ static void on_given(void *arg, enum outcome outcome, struct error *err)
     call_done(call, outcome);
 }
 
-/* The cluster manager would mount its volumes again. A volume below another device cannot be
- * deactivated. */
+/*
+ * Refuse an order for a group that the cluster manager runs, because that would mount the volumes
+ * again. Also refuse a stop if another device is built on a volume, because the volume cannot be
+ * deactivated.
+ */
 static enum outcome check_order(struct storage *storage, struct backend_call *call, bool stops)
 {
     struct snapshot *running = agent_running(storage->backend->agent);

@@ -1,6 +1,6 @@
 /*
- * Each volume group has one owner: the agent, or a resource of the cluster manager. Also finds the
- * configured objects that lie on a logical volume.
+ * Checks that each volume group has only one owner: the agent, or a resource of the cluster
+ * manager. Also finds the configured objects that are built on a logical volume.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -32,7 +32,10 @@ static bool has_locks(const struct lyd_node *resource, const char *group)
     return type && !strcmp(type, "lvmlockd");
 }
 
-/* A configured resource, or a member of a group or a clone, that a function finds; or NULL. */
+/*
+ * Return the first configured cluster resource for which has() is true, or NULL. The members of
+ * resource groups and clones are searched too.
+ */
 static const struct lyd_node *find_resource(const struct schema *schema,
                                             const struct snapshot *running, const char *group,
                                             bool (*has)(const struct lyd_node *, const char *))
@@ -104,9 +107,9 @@ enum outcome storage_check_lvm_conf(struct storage *storage, struct error *err)
                   "/etc/lvm/lvm.conf on all nodes.");
 }
 
-/* Users of volumes. */
+/* Finding what is built on a logical volume. */
 
-/* Whether a path names a volume, by any link. */
+/* Return whether a path refers to a logical volume, directly or through any link. */
 static bool names_volume(const char *path, const char *group, const char *volume)
 {
     char own[2 * LVM_NAME_SIZE + 8];
@@ -117,7 +120,10 @@ static bool names_volume(const char *path, const char *group, const char *volume
     return number && number == kernel_device_number(own);
 }
 
-/* The value that a leaf of a replicated volume has on a node. */
+/*
+ * Return the value that a leaf of a DRBD volume has on one host: the on-node override, or else the
+ * common value.
+ */
 static const char *value_on(const struct lyd_node *replicated, const char *host, const char *leaf)
 {
     const struct lyd_node *child;

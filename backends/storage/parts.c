@@ -1,5 +1,6 @@
 /*
- * One volume group in a job: examine the node, plan the steps, and run them.
+ * Handles one volume group (a struct storage_part) within a job: examines the node, plans the
+ * steps, and runs them.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,7 +11,10 @@
 #include "base/clock.h"
 #include "base/mount_line.h"
 
-/* LVM's header on each disk, the room for sanlock's locks, and LVM's default extent. */
+/*
+ * The sizes of LVM's header on each disk, of the space for sanlock's locks, and of LVM's default
+ * extent.
+ */
 #define HEADER MEBIBYTE
 #define LOCKS (256 * MEBIBYTE)
 #define EXTENT (4 * MEBIBYTE)
@@ -44,7 +48,7 @@ void storage_part_end(struct storage_part *part)
     storage_group_free(part->after);
 }
 
-/* Looking. */
+/* Examining the node. */
 
 static uint64_t read_size(dev_t number)
 {
@@ -58,7 +62,7 @@ static uint64_t read_size(dev_t number)
     return known ? sectors * 512 : 0;
 }
 
-/* Space that a disk gives to volumes. */
+/* Return how many bytes of a disk are available for logical volumes. */
 static uint64_t space_of(const struct storage_disk *disk)
 {
     return disk->size > HEADER ? (disk->size - HEADER) / EXTENT * EXTENT : 0;
@@ -108,8 +112,10 @@ static void judge_volumes(struct storage *storage, const struct storage_case *of
     }
 }
 
-/* Write mount points as the kernel does. A point that is mounted already is not resolved: its path
- * may lead through a file system that hangs. */
+/*
+ * Resolve the mount points to the paths that the kernel reports. A point that is already mounted is
+ * not resolved, because its path may lead through a file system that hangs.
+ */
 static void resolve_points(struct storage_group *group, const struct kernel_view *view)
 {
     char resolved[PATH_MAX];
@@ -123,12 +129,15 @@ static void resolve_points(struct storage_group *group, const struct kernel_view
     }
 }
 
-/* Tools have to see the group's disks that are not configured, too. @return false: no memory. */
+/*
+ * Add the disks that belong to the LVM group but are not configured, because LVM commands must see
+ * them too. Return false if out of memory.
+ */
 static bool add_strays(struct storage_group *wide, const struct lvm_group *there)
 {
     look_at_disks(wide);
     for (size_t i = 0; there && i < there->disk_count; i++) {
-        bool known = *there->disks[i].device != '/'; /* it is missing */
+        bool known = *there->disks[i].device != '/'; /* Skip a missing disk: it has no path. */
         for (size_t j = 0; j < wide->disk_count; j++)
             known = known || wide->disks[j].number == there->disks[i].number;
         if (known)
@@ -143,7 +152,10 @@ static bool add_strays(struct storage_group *wide, const struct lvm_group *there
     return true;
 }
 
-/* A disk that a group of this name has, of all that LVM sees; or "". */
+/*
+ * Search all disks that LVM sees for a volume group with this name. Set device to one of its disks,
+ * or to "".
+ */
 static void find_anywhere(struct storage *storage, const char *name, char device[STORAGE_PATH_SIZE])
 {
     char *devices = storage_find_disks(storage, "vg_name", name);
@@ -153,7 +165,10 @@ static void find_anywhere(struct storage *storage, const char *name, char device
     free(devices);
 }
 
-/* A group of this name on other disks, which LVM would confuse with this one. */
+/*
+ * Refuse a new group if a group with the same name exists on other disks, because LVM would confuse
+ * the two.
+ */
 static enum outcome check_name(struct storage *storage, const struct storage_group *group,
                                struct error *err)
 {
@@ -167,7 +182,10 @@ static enum outcome check_name(struct storage *storage, const struct storage_gro
                : DONE;
 }
 
-/* Add the disk where LVM finds the group: a boot may have renamed the disks. */
+/*
+ * Append advice to the fault of a group that was not found. If LVM finds the group on another disk,
+ * name that disk: a reboot may have renamed the disks.
+ */
 static void say_where(struct storage *storage, struct storage_part *part)
 {
     char device[STORAGE_PATH_SIZE];
@@ -200,7 +218,10 @@ static struct storage_case look(struct storage *storage, const struct storage_pa
     return of;
 }
 
-/* Whether the kernel confirms what a report says of a volume, as far as a change needs it. */
+/*
+ * Return whether the kernel confirms the cached report of a volume, as far as this change depends
+ * on it.
+ */
 static bool is_confirmed(const struct lvm_group *group, const struct kernel_view *view,
                          const struct storage_volume *before, const struct storage_volume *after)
 {
@@ -214,7 +235,10 @@ static bool is_confirmed(const struct lvm_group *group, const struct kernel_view
            before->share == after->share;
 }
 
-/* Whether the report still serves: only sizes and the like change, and the kernel agrees. */
+/*
+ * Return whether the cached LVM report is good enough for a change: only settings such as sizes
+ * change, and the kernel agrees with the report.
+ */
 static bool is_current(const struct lvm_report *report, const struct storage_part *part)
 {
     const struct storage_group *before = part->before, *after = part->after;
@@ -232,7 +256,10 @@ static bool is_current(const struct lvm_report *report, const struct storage_par
     return current;
 }
 
-/* A query of LVM takes as long as enlarging a volume, so the last report is used if possible. */
+/*
+ * Return the cached LVM report if it is still usable, or else query LVM. A query takes as long as
+ * enlarging a volume.
+ */
 static struct lvm_report *take_report(struct storage *storage, const struct storage_part *part)
 {
     struct lvm_report *report = storage_report_take(storage);
@@ -258,7 +285,10 @@ static enum outcome check(struct storage *storage, struct storage_part *part,
                : outcome;
 }
 
-/* The action create is planned as a commit that adds all that LVM does not have. */
+/*
+ * Remove from part->before everything that LVM does not have. The action "create" is then planned
+ * like a commit that adds the missing things.
+ */
 static void forget_missing(struct storage_part *part, const struct lvm_group *there)
 {
     struct storage_group *before = part->before;
@@ -273,7 +303,7 @@ static void forget_missing(struct storage_part *part, const struct lvm_group *th
             before->disks[disks++] = before->disks[i];
     for (size_t i = 0; i < before->volume_count; i++) {
         const struct lvm_volume *volume = lvm_volume_find(there, before->volumes[i].name);
-        if (volume && !volume->formatted) /* an earlier attempt may have ended before mkfs */
+        if (volume && !volume->formatted) /* An earlier attempt may have ended before mkfs. */
             before->volumes[i].type = STORAGE_BARE;
         if (volume)
             before->volumes[volumes++] = before->volumes[i];
@@ -356,7 +386,7 @@ enum outcome storage_part_plan(struct storage *storage, struct storage_part *par
     return outcome;
 }
 
-/* Running. */
+/* Running the steps. */
 
 void storage_note_step(struct storage *storage, const struct storage_step *step)
 {
@@ -375,7 +405,7 @@ static bool is_late(const struct storage_step *step)
     return step->verb >= STORAGE_DESTROY_VOLUME;
 }
 
-/* Whether a step before this one has failed for its volume. */
+/* Return whether an earlier step has failed for the volume of the step at index. */
 static bool is_given_up(const struct storage_plan *plan, size_t index)
 {
     const struct storage_volume *volume = plan->steps[index].volume, *former;
@@ -394,7 +424,10 @@ static bool has_joined(const struct storage_plan *plan)
     return false;
 }
 
-/* After a step has failed: whether the plan goes on without its volume. */
+/*
+ * Handle a failed step. Return whether the plan continues, without the step's volume or disk unless
+ * the step was optional.
+ */
 static bool give_up(struct storage *storage, struct storage_part *part, struct storage_step *step,
                     char text[512])
 {
@@ -428,7 +461,10 @@ bool storage_part_run(struct storage *storage, struct storage_part *part, char t
     return true;
 }
 
-/* Whether a later commit has configured the data again that a step would remove. */
+/*
+ * Return whether a later commit has configured the volume or group again that this step would
+ * destroy.
+ */
 static bool is_back(struct storage *storage, const struct storage_part *part,
                     const struct storage_step *step)
 {

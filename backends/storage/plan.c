@@ -7,7 +7,7 @@
 
 #include "base/array.h"
 
-/* LVM's default, for groups that are still to be made. */
+/* LVM's default extent size, assumed for groups that do not exist yet. */
 #define EXTENT (4 * MEBIBYTE)
 
 uint64_t storage_extents(const struct storage_volume *volume, uint64_t extent, uint64_t size)
@@ -46,17 +46,17 @@ bool storage_plan_has(const struct storage_plan *plan, enum storage_verb verb)
     return false;
 }
 
-/* One volume while its steps are planned. */
+/* The state of one volume while its steps are being planned. */
 struct way {
     const struct storage_case *of;
     struct storage_plan *plan;
     const struct storage_volume *before, *after;
     const struct lvm_volume *there;
     const struct kernel_device *device;
-    const struct kernel_mount *mount; /* the agent's mount after the steps so far */
-    const struct kernel_mount *first; /* the agent's mount before any step */
-    bool unmounted;                   /* the steps so far unmount all */
-    enum storage_activation mode;     /* after the steps so far */
+    const struct kernel_mount *mount; /* The agent's mount after the steps planned so far. */
+    const struct kernel_mount *first; /* The agent's mount before the first step. */
+    bool unmounted;               /* The steps planned so far remove all mounts of the volume. */
+    enum storage_activation mode; /* The activation after the steps planned so far. */
     bool is_new, is_extended;
 };
 
@@ -70,7 +70,10 @@ static const struct kernel_mount *find_mount(const struct way *way, const char *
     return NULL;
 }
 
-/* @param known The volume as it was configured, or else as it is. */
+/*
+ * Find the current state of a volume, as the starting point for its steps.
+ * @param known The volume's old configuration, or the new one if it had none.
+ */
 static struct way begin(const struct storage_case *of, struct storage_plan *plan,
                         const struct storage_volume *known)
 {
@@ -78,7 +81,7 @@ static struct way begin(const struct storage_case *of, struct storage_plan *plan
     way.there = lvm_volume_find(of->there, known->name);
     way.device = kernel_device_find(of->view, of->there, way.there);
     way.mount = find_mount(&way, known->mount_point);
-    if (!way.mount && !of->terms.rollback) /* a rollback minds the configured mount alone */
+    if (!way.mount && !of->terms.rollback) /* A rollback touches only the configured mount. */
         way.mount = kernel_mount_find(of->view, way.device);
     way.first = way.mount;
     way.mode = way.device ? known->activation : STORAGE_INACTIVE;
@@ -102,7 +105,10 @@ void storage_keep(const struct storage_case *of, struct storage_group *group)
     }
 }
 
-/* Of a group that is not shared, all that is active is so for this node alone. */
+/*
+ * Return whether the volume will already have the wanted activation. In a group that is not shared,
+ * exclusive and shared activation are the same.
+ */
 static bool is_as(const struct way *way, enum storage_activation wanted)
 {
     bool active = way->mode != STORAGE_INACTIVE, wants = wanted != STORAGE_INACTIVE;
@@ -121,7 +127,7 @@ static void add_unmount(struct way *way, const struct storage_volume *volume,
                  mount->folder);
 }
 
-/* The agent's own mount. */
+/* Plan to unmount the agent's own mount of the volume. */
 static void unmount(struct way *way, const struct storage_volume *volume)
 {
     if (way->mount)
@@ -129,7 +135,7 @@ static void unmount(struct way *way, const struct storage_volume *volume)
     way->mount = NULL;
 }
 
-/* All mounts of the device, the newest first. */
+/* Plan to unmount all mounts of the device, the newest first. */
 static void unmount_all(struct way *way, const struct storage_volume *volume)
 {
     for (size_t i = way->of->view->mount_count; !way->unmounted && i-- > 0;) {
@@ -155,7 +161,10 @@ static void plan_activation(struct way *way, const struct storage_volume *volume
     way->mode = wanted;
 }
 
-/* Plan the volume's size. @return false: the volume is missing, and may not be created. */
+/*
+ * Plan the steps that create or enlarge the volume. Return false if it is missing and may not be
+ * created.
+ */
 static bool plan_size(struct way *way)
 {
     const struct lvm_group *group = way->of->there;
@@ -191,7 +200,10 @@ bool storage_wants_file_system(const struct storage_volume *before,
                            (*after->overwrite && strcmp(before->overwrite, after->overwrite) != 0));
 }
 
-/* Plan mkfs, unless the file system is mounted. @return false: another type is mounted. */
+/*
+ * Plan mkfs, unless the file system is already mounted. Return false if a rollback finds a file
+ * system of another type mounted.
+ */
 static bool plan_format(struct way *way)
 {
     const struct storage_volume *after = way->after;
@@ -211,7 +223,10 @@ static bool plan_format(struct way *way)
     return true;
 }
 
-/* Leave a mount point that is not the wanted one. Mounts that others have added stay. */
+/*
+ * Plan to unmount the volume from a mount point other than the wanted one. Mounts that others have
+ * added stay.
+ */
 static void leave_other_point(struct way *way)
 {
     const struct kernel_mount *wanted =
@@ -244,7 +259,10 @@ static void plan_file_system(struct way *way, char fault[512])
         add(way->plan, STORAGE_MOUNT, after);
     else if (before && strcmp(before->options, after->options) != 0)
         add(way->plan, STORAGE_REMOUNT, after);
-    /* A commit before may have enlarged the volume alone, and have failed then. */
+    /*
+     * An earlier commit may have enlarged the volume and then failed before it grew the file
+     * system.
+     */
     const bool resized = before && !way->of->terms.rollback &&
                          (before->size != after->size || before->share != after->share);
     if (way->is_extended || resized || (mounts && !way->is_new))
@@ -273,8 +291,10 @@ static void plan_volume(struct way *way, char fault[512])
         unmount(way, way->before);
 }
 
-/* A rollback ends the uses that the configuration has begun, and no others. @return Whether the
- * volume stays active. */
+/*
+ * Plan the release of a volume in a rollback. Only the mount and the activation that the
+ * configuration has caused are undone. Return whether the volume stays active.
+ */
 static bool plan_release(struct way *way, const struct storage_volume *volume)
 {
     if (!volume->found_mounted)
@@ -288,8 +308,9 @@ static bool plan_release(struct way *way, const struct storage_volume *volume)
 }
 
 /*
- * Volumes that are not configured any more; the last first, as it may be mounted inside another.
- * @return Whether one stays active.
+ * Plan the steps for the volumes that were removed from the configuration. They are handled in
+ * reverse order, because a later volume may be mounted inside an earlier one.
+ * @return Whether any of these volumes stays active.
  */
 static bool plan_removals(const struct storage_case *of, struct storage_plan *plan)
 {
@@ -311,7 +332,7 @@ static bool plan_removals(const struct storage_case *of, struct storage_plan *pl
     return active;
 }
 
-/* The number of a disk that is missing is 0, for LVM too. */
+/* A missing disk has the device number 0, both here and in LVM's report. */
 const struct lvm_disk *storage_disk_leaving(const struct storage_case *of,
                                             const struct storage_disk *disk)
 {
@@ -323,7 +344,10 @@ const struct lvm_disk *storage_disk_leaving(const struct storage_case *of,
     return lvm_disk_find(of->there, disk->number);
 }
 
-/* A disk that has got another name is neither added nor removed. */
+/*
+ * Plan the addition and removal of disks. A disk that only has a new name is neither added nor
+ * removed.
+ */
 static void plan_disks(const struct storage_case *of, struct storage_plan *plan, char fault[512])
 {
     for (size_t i = 0; i < of->after->disk_count; i++) {
@@ -343,7 +367,10 @@ static void plan_disks(const struct storage_case *of, struct storage_plan *plan,
     }
 }
 
-/* Growth cannot be undone, so it runs last: a step that fails earlier leaves the old sizes. */
+/*
+ * Move the steps that grow something to the end. Growth cannot be undone, and this way a failure of
+ * an earlier step leaves the old sizes.
+ */
 static void put_growth_last(struct storage_plan *plan)
 {
     for (size_t i = 0, left = plan->count; left > 0; left--) {
@@ -390,7 +417,8 @@ void storage_plan_make(const struct storage_case *of, struct storage_plan *plan,
         way.after = volume;
         plan_volume(&way, fault);
     }
-    if (of->change && !formats_old_volume(plan)) /* a file system may need the new size */
+    /* mkfs on an existing volume may need the new size, so the order then stays. */
+    if (of->change && !formats_old_volume(plan))
         put_growth_last(plan);
     bool destroyed = !of->after && of->before->removal != STORAGE_KEEP && !of->terms.keeps_data;
     if (of->there && of->there->shared && of->locking && !destroyed && !active &&

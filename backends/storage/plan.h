@@ -1,6 +1,7 @@
 /*
- * Planning a volume group: checks that refuse a change, and the steps in order. Pure functions of
- * the configuration before and after, and of the node's state. Any thread.
+ * Plans a change of a volume group: the checks that refuse a change, and the ordered steps that
+ * carry it out. The functions are pure; they depend on the old and new configuration and on the
+ * node's state. Any thread.
  */
 #ifndef NORIA_STORAGE_PLAN_H
 #define NORIA_STORAGE_PLAN_H
@@ -10,7 +11,7 @@
 #include "backends/storage/lvm/report.h"
 #include "base/outcome.h"
 
-/** Advice for a configured group or volume that is missing. It takes the group's name. */
+/** The advice for a configured group or volume that is missing. Its %s takes the group's name. */
 #define STORAGE_CREATE_ADVICE                                                                      \
     "If it is lost, 'noria call storage volume-group %s create' makes an empty one."
 
@@ -22,41 +23,45 @@ enum storage_verb {
     STORAGE_REMOVE_DISK,
     STORAGE_CREATE_VOLUME, /**< Leaves the volume exclusively active. */
     STORAGE_EXTEND_VOLUME,
-    STORAGE_REFRESH, /**< The device gets the size that another node has given the volume. */
+    /** Reload the device to get the size that another node has given the volume. */
+    STORAGE_REFRESH,
     STORAGE_ACTIVATE,
     STORAGE_DEACTIVATE,
-    STORAGE_MAKE, /**< The file system, unless it is there. */
+    STORAGE_MAKE, /**< Create the file system, unless it exists. */
     STORAGE_MOUNT,
-    STORAGE_REMOUNT, /**< With other options. */
+    STORAGE_REMOUNT, /**< Remount with changed options. */
     STORAGE_UNMOUNT,
-    STORAGE_GROW, /**< The file system, to its volume's size. */
+    STORAGE_GROW, /**< Grow the file system to the volume's size. */
     STORAGE_ADD_JOURNALS,
     STORAGE_STOP_LOCKS,
-    STORAGE_DESTROY_VOLUME, /**< These two come once the change is stored for good. */
+    /** The two DESTROY steps run only once the commit is stored and final. */
+    STORAGE_DESTROY_VOLUME,
     STORAGE_DESTROY_GROUP,
 };
 
-/** A step. It borrows from the groups that the plan was made of. */
+/** One step of a plan. Its pointers are borrowed from the groups from which the plan was made. */
 struct storage_step {
     enum storage_verb verb;
-    const struct storage_volume *volume; /**< NULL: a step of the group. */
+    const struct storage_volume *volume; /**< NULL for a step that concerns the group. */
     const struct storage_disk *disk;
-    uint64_t extents;             /**< Size of a volume; 0: its share counts. */
-    enum storage_activation mode; /**< The volume's activation, wanted or present. */
+    uint64_t extents; /**< The volume's size in extents. 0 means that its share gives the size. */
+    /** The activation mode: the wanted one for STORAGE_ACTIVATE, otherwise the current one. */
+    enum storage_activation mode;
     char mount_point[STORAGE_PATH_SIZE];
-    char bound[2 * STORAGE_PATH_SIZE]; /**< The folder that a bind mount shows; else "". */
+    char bound[2 * STORAGE_PATH_SIZE]; /**< The source folder of a bind mount, or "". */
     bool is_new;                       /**< The volume is created by this plan. */
-    bool optional;                     /**< Its failure is no fault. */
+    bool optional;                     /**< A failure of this step is not a fault. */
 
-    /* The result: */
-    bool overwrote;           /**< Data were destroyed, as 'overwrite' permitted. */
-    bool in_use;              /**< The created volume has got files. */
-    uint64_t sectors_written; /**< To the created volume, after this step. */
+    /* The following fields hold the result of the step. */
+    bool overwrote; /**< Data were destroyed, as 'overwrite' permitted. */
+    bool in_use;    /**< The newly created volume contains files. */
+    /** The count of sectors written to the newly created volume, taken after this step. */
+    uint64_t sectors_written;
     bool done;
-    bool failed; /**< The volume's later steps are skipped. */
+    bool failed; /**< The step has failed, so the volume's later steps are skipped. */
 };
 
-/** Steps in order. Zero-initialise it; end it with storage_plan_free(). */
+/** An ordered list of steps. Zero-initialise it, and free it with storage_plan_free(). */
 struct storage_plan {
     struct storage_step *steps;
     size_t count, room;
@@ -65,22 +70,35 @@ struct storage_plan {
 
 /** The input of the planner. */
 struct storage_case {
-    const struct storage_group *before; /**< NULL: the group is new. */
-    const struct storage_group *after;  /**< NULL: the group is removed. */
-    const struct lvm_group *there;      /**< NULL: LVM does not find the group. */
-    const struct lvm_report *report;    /**< With the groups that its disks may belong to. */
+    const struct storage_group *before; /**< NULL if the group is new. */
+    const struct storage_group *after;  /**< NULL if the group is being removed. */
+    /** The group in LVM's report, or NULL if LVM does not find it. */
+    const struct lvm_group *there;
+    /** The whole report, including other groups that may own this group's disks. */
+    const struct lvm_report *report;
     const struct kernel_view *view;
     struct storage_terms terms;
-    bool change;       /**< A commit, which may create; else anything missing is a fault. */
-    bool resting;      /**< An operator has ordered the group to stop. */
-    bool locking;      /**< This node takes part in the group's locks. */
-    uint64_t capacity; /**< Of the disks after the change, in octets: if there is no group yet. */
+    /** True for a commit, which may create things. Otherwise anything missing is a fault. */
+    bool change;
+    bool resting; /**< An operator has ordered the group to stop. */
+    bool locking; /**< This node takes part in the group's locks. */
+    /**
+     * The disks' total capacity after the change, in bytes. Used only if the group does not exist
+     * yet.
+     */
+    uint64_t capacity;
 };
 
-/** How many extents a volume is to have. @param size Of the group, in octets. */
+/**
+ * Return how many extents a volume should have.
+ * @param size The size of the volume group in bytes.
+ */
 uint64_t storage_extents(const struct storage_volume *volume, uint64_t extent, uint64_t size);
 
-/** LVM's record of a disk that the new configuration lacks under any name; else NULL. */
+/**
+ * Return LVM's record of a disk that is leaving the group. Return NULL if the new configuration
+ * still has the disk, under any name, or if LVM does not list it.
+ */
 const struct lvm_disk *storage_disk_leaving(const struct storage_case *of,
                                             const struct storage_disk *disk);
 
@@ -94,13 +112,22 @@ bool storage_wants_file_system(const struct storage_volume *before,
  */
 enum outcome storage_check(const struct storage_case *of, struct error *err);
 
-/** Keep a group's volumes active and mounted as they are now: the cluster manager is in charge. */
+/**
+ * Set a group's configuration to the current activation and mounts of its volumes, so that the plan
+ * leaves them alone. This is for groups that the cluster manager runs.
+ */
 void storage_keep(const struct storage_case *of, struct storage_group *group);
 
-/** Add the steps. @param[out] fault Names a missing object that may not be created; else "". */
+/**
+ * Append the steps of a change to plan.
+ * @param[out] fault Names a missing object that may not be created, or is "".
+ */
 void storage_plan_make(const struct storage_case *of, struct storage_plan *plan, char fault[512]);
 
-/** The data that a rollback keeps or makes anew, a line each. @return To be freed, or NULL. */
+/**
+ * Describe the data that a rollback keeps or recreates empty, one item per line. Return a string
+ * that the caller frees, or NULL.
+ */
 char *storage_plan_notes(const struct storage_case *of, const struct storage_plan *plan);
 
 /** Whether a plan has a step with this verb. */

@@ -1,6 +1,6 @@
 /*
- * Reconciling a group with its configuration and orders outside a commit: after a start, on an
- * order, and again while something is missing.
+ * Reconciles a volume group with its configuration and orders outside a commit. This happens after
+ * the agent starts, when an order changes, and repeatedly while something is missing.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +12,7 @@
 #include "backends/storage/storage.h"
 
 struct reconcile {
-    struct storage_job job; /* first */
+    struct storage_job job; /* Must be first, for the cast from a job. */
     char name[STORAGE_NAME_SIZE];
     struct storage_part part;
     bool resting, creates;
@@ -49,7 +49,10 @@ static void run(struct storage_job *job)
     if (!begin(job->storage, reconcile))
         return;
     *reconcile->fault = 0;
-    /* Sanlock has to go on for a while before it ends the locks of a lost node. */
+    /*
+     * Do not undo the steps after a failure: sanlock must keep running for a while before it
+     * expires the locks of a lost node.
+     */
     reconcile->part.keeps = !reconcile->resting && !reconcile->creates;
     reconcile->part.terms.creates = reconcile->creates;
     if (storage_part_plan(job->storage, &reconcile->part, reconcile->creates, reconcile->resting,
@@ -69,7 +72,7 @@ static void on_done(struct storage_job *job)
     struct reconcile *reconcile = (struct reconcile *)job;
     job->storage->background_jobs--;
     storage_runtime_set_fault(job->storage, reconcile->name, reconcile->fault);
-    uv_cond_broadcast(&job->storage->wake); /* the watcher judges the result */
+    uv_cond_broadcast(&job->storage->wake); /* Wake the watcher thread to judge the result. */
     if (reconcile->done)
         reconcile->done(reconcile->arg, *reconcile->fault ? reconcile->fault : NULL);
     storage_part_end(&reconcile->part);
@@ -103,20 +106,24 @@ void storage_reconcile(struct storage *storage, const char *name, bool creates,
     storage_worker_submit(storage, &reconcile->job);
 }
 
-/* The end of the node. */
+/* Shutdown of the node. */
 
 /* Whether the node is being shut down, as systemd says. */
 static bool is_ending(void)
 {
     struct command tool = {0};
     command_add(&tool, "systemctl", "is-system-running");
-    tool_run(&tool, TOOL_READS_MS, NULL); /* the exit status is not 0 during a shutdown */
+    /* Ignore the exit status, which is not 0 during a shutdown. */
+    tool_run(&tool, TOOL_READS_MS, NULL);
     const bool ending = tool.output && !strncmp(tool.output, "stopping", 8);
     free(tool.output);
     return ending;
 }
 
-/* Unmount and deactivate a group, and give back its locks: as much of it as can be. */
+/*
+ * Unmount and deactivate a group's volumes, and release its locks. Continue after a failure, to
+ * release as much as possible.
+ */
 static void leave(struct storage *storage, const struct snapshot *running,
                   const struct lyd_node *node)
 {

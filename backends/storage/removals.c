@@ -1,11 +1,10 @@
 /*
- * Pending removals: data that commits have removed, and that are still on the disks. A removal is
- * recorded before its commit is applied. It runs when the commit is stored, and confirmed if need
- * be. After a crash the next agent finishes the removal. If LVM refuses, the agent raises an alarm
- * and retries.
+ * A pending removal stands for data that a commit has removed from the configuration, but that are
+ * still on the disks. It is recorded before its commit is applied, and runs once the commit is
+ * stored and, if necessary, confirmed. After a crash, the restarted agent finishes the removal. If
+ * LVM refuses, the agent raises an alarm and retries.
  *
- * The removals of a pending confirmed commit are not stored, since a restart rolls that commit
- * back.
+ * The removals of an unconfirmed commit are not stored, because a restart rolls that commit back.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +17,9 @@
 
 #define FILE_MAX ((size_t)1 << 24)
 
-/* A volume by name and UUID: another volume may get the name later. */
+/*
+ * Identifies a group or volume by name and UUID, because another one may get the same name later.
+ */
 struct mark {
     char name[LVM_NAME_SIZE], uuid[LVM_UUID_SIZE];
 };
@@ -26,11 +27,12 @@ struct mark {
 struct storage_pending_removal {
     struct storage_pending_removal *next;
     struct mark group;
-    bool whole;       /* the group is removed, with all these volumes */
-    bool held;        /* by a transaction, or by a job of the worker */
-    bool unconfirmed; /* its commit is not confirmed yet */
-    bool inherited;   /* from an earlier agent, and not tried since */
-    char fault[512];  /* why the last attempt has failed, or "" */
+    bool whole;       /* The whole group is removed, with all the listed volumes. */
+    bool held;        /* A transaction or a worker job is using this removal. */
+    bool unconfirmed; /* The removal's commit is not confirmed yet. */
+    /* It was loaded from an earlier run of the agent, and has not been tried since. */
+    bool inherited;
+    char fault[512]; /* why the last attempt has failed, or "" */
     bool shared, sanlock;
     struct storage_disk *disks;
     struct mark *volumes;
@@ -46,7 +48,7 @@ static void free_removal(struct storage_pending_removal *removal)
     free(removal);
 }
 
-/* Noting. */
+/* Recording removals. */
 
 static void note_disks(struct storage_pending_removal *removal, const struct storage_part *part)
 {
@@ -131,7 +133,7 @@ bool storage_removals_store(struct storage *storage, struct state_file_waiter *w
 
 /* Results. */
 
-/* "vg", or "vg/one, vg/two". */
+/* Write the names of what is removed: "vg" for a whole group, or "vg/one, vg/two" for volumes. */
 static void describe(const struct storage_pending_removal *removal, char text[256])
 {
     int length = snprintf(text, 256, "%s", removal->whole ? removal->group.name : "");
@@ -140,7 +142,10 @@ static void describe(const struct storage_pending_removal *removal, char text[25
                            removal->group.name, removal->volumes[i].name);
 }
 
-/* Judge the removals, and count those that no job holds: the watcher has them retried. */
+/*
+ * Publish the conditions of the pending removals, and count the idle ones, for which the watcher
+ * thread triggers retries.
+ */
 static void publish(struct storage *storage)
 {
     struct judgement judgement = {.table = &storage_conditions, .topic = STORAGE_TOPIC_REMOVALS};
@@ -198,7 +203,10 @@ void storage_removals_end_unconfirmed(struct storage *storage, bool confirmed)
     }
 }
 
-/* Keep the volumes that are configured again, or whose commit was never stored. */
+/*
+ * Cancel the removal of volumes that are in the configuration, because they were added again or the
+ * removing commit was never stored.
+ */
 
 static void spare(struct storage *storage, struct storage_pending_removal *removal,
                   const struct storage_group *configured)
@@ -227,16 +235,19 @@ void storage_removals_spare(struct storage *storage, const struct snapshot *runn
     }
 }
 
-/* Removing. */
+/* Carrying out removals. */
 
 struct attempt {
-    struct storage_job job; /* first */
+    struct storage_job job; /* Must be first, for the cast from a job. */
     struct storage_pending_removal *removal;
     struct storage_part part;
     char fault[512];
 };
 
-/* The removed part of the group, as a configuration. */
+/*
+ * Build a group configuration from a removal, as input for the planner. It includes the volumes to
+ * remove only if volumes is set.
+ */
 static struct storage_group *make_group(const struct storage_pending_removal *removal,
                                         unsigned host_id, bool volumes)
 {
@@ -273,7 +284,10 @@ static bool has_mark(const struct storage_pending_removal *removal, const char *
     return false;
 }
 
-/* Skip volumes that are configured again, are gone, or only have the same name. */
+/*
+ * Drop from before the volumes that must not be destroyed: those that are configured again, are
+ * already gone, or have the same name but another UUID.
+ */
 static void leave_out(const struct storage_pending_removal *removal,
                       const struct storage_group *configured, const struct lvm_group *there,
                       struct storage_group *before)
@@ -298,7 +312,10 @@ static bool is_readable(struct storage *storage, const char *device)
     return tool.status == 0 || tool.status == 1;
 }
 
-/* Whether all disks are readable, and a group that is removed has got no new volumes. */
+/*
+ * Return whether the removal may run: all disks are readable, and no new volume has appeared in a
+ * group that is to be removed.
+ */
 static bool can_remove(struct storage *storage, const struct storage_pending_removal *removal,
                        const struct lvm_group *there, char fault[512])
 {
@@ -318,7 +335,10 @@ static bool can_remove(struct storage *storage, const struct storage_pending_rem
     return true;
 }
 
-/* The commit has unmounted the volumes, so any use has begun since then. */
+/*
+ * Return whether the volumes to remove are unused. The commit has unmounted them, so any use has
+ * begun since then.
+ */
 static bool is_unused(struct storage *storage, const struct storage_group *removed, char fault[512])
 {
     struct snapshot *applied = storage_applied(storage);
@@ -342,7 +362,7 @@ static void remove_rest(struct storage *storage, struct attempt *attempt,
     const struct lvm_group *there = lvm_group_find(report, removal->group.name);
     struct error err = {0};
     if (there && strcmp(there->uuid, removal->group.uuid) != 0)
-        return; /* another group has got the name */
+        return; /* This is a different group with the same name. */
     if (!can_remove(storage, removal, there, attempt->fault))
         return;
     leave_out(removal, configured, there, attempt->part.before);
@@ -414,9 +434,9 @@ void storage_removals_retry(struct storage *storage)
     publish(storage);
 }
 
-/* Storing them. */
+/* Storing the removals in a state file. */
 
-/* A line for each group, and then for each of its disks and volumes. */
+/* Write one line for each group, followed by one for each of its disks and volumes. */
 static bool write_removals(FILE *stream, const void *arg)
 {
     const struct storage *storage = arg;
@@ -437,7 +457,10 @@ static bool write_removals(FILE *stream, const void *arg)
     return true;
 }
 
-/* @param lines How many disks or volumes there may be at most. */
+/*
+ * Parse a group's line, and add a removal for it.
+ * @param lines An upper bound for the number of its disks and of its volumes.
+ */
 static struct storage_pending_removal *read_group(struct storage *storage, const char *line,
                                                   size_t lines)
 {
@@ -454,7 +477,11 @@ static struct storage_pending_removal *read_group(struct storage *storage, const
     removal->whole = !strcmp(what, "group");
     removal->sanlock = !strcmp(lock, "sanlock");
     removal->shared = strcmp(lock, "none") != 0;
-    add(storage, removal); /* and is stored again before a commit may remove the same otherwise */
+    /*
+     * This also marks the file as changed, so it is stored again before a later commit can remove
+     * the same volumes in a different way.
+     */
+    add(storage, removal);
     return removal;
 }
 

@@ -1,5 +1,6 @@
 /*
- * Asking LVM for its metadata, without a lock: on the disks of all configured groups at once.
+ * Queries LVM for its metadata. One query covers the disks of all configured groups, and takes no
+ * LVM lock.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,11 +31,12 @@ static void list_device(void *arg, const char *device)
         fprintf(list->out, "%s%s", *list->text ? "," : "", device);
 }
 
-/* The disks of all groups, with commas between them. */
+/* Return a comma-separated list of the disks of all groups. The caller frees it. */
 static char *list_devices(struct storage *storage, const struct storage_part *part)
 {
     const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
-    struct snapshot *running = storage_applied(storage); /* a commit is published later */
+    /* Use the applied snapshot, because a commit becomes running only later. */
+    struct snapshot *running = storage_applied(storage);
     size_t size, count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
     struct device_list list = {0};
     const struct lyd_node *child;
@@ -57,7 +59,7 @@ static char *list_devices(struct storage *storage, const struct storage_part *pa
     return list.text;
 }
 
-/* @return NULL with why LVM has not answered. */
+/* Run 'lvm fullreport' and parse its output. On failure, return NULL with the reason in silence. */
 static struct lvm_report *ask(struct storage *storage, const struct storage_part *part,
                               char silence[512])
 {
@@ -80,7 +82,10 @@ static struct lvm_report *ask(struct storage *storage, const struct storage_part
     return report;
 }
 
-/* @return Whether disks were found that the report lacks. */
+/*
+ * Search for the disks that the report lists as missing; they may just not be configured. Return
+ * whether any was found.
+ */
 static bool find_strays(struct storage *storage, const struct storage_part *part,
                         const struct lvm_report *report)
 {
@@ -121,7 +126,8 @@ struct lvm_report *storage_report_read(struct storage *storage, const struct sto
     memcpy(storage->silence, silence, sizeof(silence));
     lvm_report_unref(storage->report);
     storage->report = lvm_report_ref(report);
-    storage->stale = steps != storage->steps; /* the report may lack those steps */
+    /* Steps that ran during the query may be missing from the report. */
+    storage->stale = steps != storage->steps;
     uv_mutex_unlock(&storage->lock);
     if (news && *silence)
         log_warning(AREA_STORAGE, "the state of volume groups is not known: %s", silence);
@@ -141,6 +147,6 @@ void storage_report_put(struct storage *storage, struct lvm_report *report)
     uv_mutex_lock(&storage->lock);
     lvm_report_unref(storage->report);
     storage->report = report;
-    storage->steps++; /* a query that is under way lacks the amendment */
+    storage->steps++; /* A running query may lack this change, so its report will count as stale. */
     uv_mutex_unlock(&storage->lock);
 }

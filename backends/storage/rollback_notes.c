@@ -1,5 +1,5 @@
 /*
- * Notes for the user of a rollback, about the data that stay on the disks.
+ * Builds the notes that tell the user of a rollback which data stay on the disks.
  */
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,5 +1,6 @@
 /*
- * The agent's runtime state of each configured group, beside LVM's metadata.
+ * The state that the agent keeps in memory for each configured volume group, in addition to LVM's
+ * metadata.
  */
 #include <stdio.h>
 #include <stdlib.h>

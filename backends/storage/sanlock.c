@@ -4,10 +4,13 @@
 #include <stdio.h>
 #include <string.h>
 
-/* DEFAULT_WATCHDOG_FIRE_TIMEOUT of sanlock. */
+/* sanlock's DEFAULT_WATCHDOG_FIRE_TIMEOUT, in seconds. */
 #define WATCHDOG 60
 
-/* A node has a line "2 timestamp 30", and then lines with four spaces and "last_live=32". */
+/*
+ * In the output, each node has a heading such as "2 timestamp 30", followed by indented lines such
+ * as "last_live=32".
+ */
 bool sanlock_host_read(const char *status, unsigned id, struct sanlock_host *host)
 {
     unsigned number = 0, timeout = 0;
@@ -34,18 +37,22 @@ bool sanlock_is_unwatched(const char *status)
     return strstr(status, " use_watchdog=0\n");
 }
 
-/* Whether the next line with a key has a value. */
+/* Return whether the first occurrence of key in text is followed by value. */
 static bool has_value(const char *text, const char *key, const char *value)
 {
     const char *line = strstr(text, key);
     return line && !strncmp(line + strlen(key), value, strlen(value));
 }
 
-/* A lockspace has a line "s lvm_vg:1:/dev/mapper/vg-lvmlock:0", and then indented lines. */
+/*
+ * In the output, each lockspace has a heading such as "s lvm_vg:1:/dev/mapper/vg-lvmlock:0",
+ * followed by indented lines.
+ */
 enum sanlock_lease sanlock_lease_read(const char *status, const char *group)
 {
     char heading[128];
-    snprintf(heading, sizeof(heading), "\ns lvm_%.44s:", group); /* SANLK_NAME_LEN is 48 */
+    /* sanlock truncates names to SANLK_NAME_LEN, which is 48. */
+    snprintf(heading, sizeof(heading), "\ns lvm_%.44s:", group);
     const char *space = strstr(status, heading);
     if (!space || !has_value(space, " list=", "spaces\n") ||
         !has_value(space, " space_dead=", "0\n"))

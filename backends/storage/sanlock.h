@@ -1,9 +1,10 @@
 /*
- * Reading what the commands of sanlock print, which take no lock.
+ * Parses the output of sanlock's status commands, which take no lock.
  *
- * A node renews its locks on the disks every 2 io_timeout. After 8 io_timeout without a renewal it
- * has failed, and 60 seconds later its watchdog has reset it, so that others get the locks: see
- * calc_host_dead_seconds() in sanlock's timeouts.c. Pure functions, any thread.
+ * A node renews its locks on the disks every 2 * io_timeout. After 8 * io_timeout without a
+ * renewal, the node has failed. 60 seconds later its watchdog has reset it, and other nodes can
+ * take the locks; see calc_host_dead_seconds() in sanlock's timeouts.c. The functions are pure. Any
+ * thread.
  */
 #ifndef NORIA_STORAGE_SANLOCK_H
 #define NORIA_STORAGE_SANLOCK_H
@@ -11,22 +12,25 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** What is known of a node that shares a group. Times are seconds. */
+/** What sanlock knows about another node that shares a group. Times are in seconds. */
 struct sanlock_host {
-    uint64_t renewal; /**< When this node saw the last renewal (monotonic). */
-    uint64_t silence; /**< From then to this node's last check of the disks. */
-    unsigned fails;   /**< A longer silence means that the node is lost. */
-    unsigned dead;    /**< The silence after which others get the locks. */
+    uint64_t renewal; /**< When this node saw the other node's last renewal (monotonic clock). */
+    uint64_t silence; /**< The time from that renewal to this node's last check of the disks. */
+    unsigned fails;   /**< The silence after which the node counts as lost. */
+    unsigned dead;    /**< The silence after which other nodes can take its locks. */
 };
 
 /**
- * Find a node in what 'sanlock client host_status -D' prints.
- * @param id Its number.
- * @return false: it is not there.
+ * Find a node in the output of 'sanlock client host_status -D'.
+ * @param id The node's sanlock host id.
+ * @return false if the node is not listed.
  */
 bool sanlock_host_read(const char *status, unsigned id, struct sanlock_host *host);
 
-/** Whether 'sanlock client status -D' says that no watchdog resets this node. */
+/**
+ * Return whether the output of 'sanlock client status -D' says that sanlock runs without a
+ * watchdog.
+ */
 bool sanlock_is_unwatched(const char *status);
 
 /** The state of this node's lease on a lockspace. */

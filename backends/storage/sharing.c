@@ -13,7 +13,10 @@ static bool is_destroyed(const struct lyd_node *removed)
     return leaf_is(removed, "when-removed", "destroy-data");
 }
 
-/* Whether an instance of a list has a word of consent that it did not have before. */
+/*
+ * Return whether an entry of the list gives new consent to overwrite data: the given leaf has a
+ * value that it did not have before.
+ */
 static bool overwrites(const struct lyd_node *before, const struct lyd_node *after,
                        const char *list, const char *leaf)
 {

@@ -9,7 +9,7 @@
 #include "agent/core/state_writer.h"
 #include "backends/storage/storage.h"
 
-/* The sources and the writer of one read. */
+/* The data sources and the output of one read of the operational state. */
 struct reading {
     struct storage *storage;
     const struct lvm_report *report;
@@ -77,7 +77,10 @@ static const char *lock_of(const struct reading *reading, const struct storage_v
     return words[!device ? 0 : holds ? STORAGE_EXCLUSIVE : volume->activation];
 }
 
-/* The tag of a node that was lost stays: that node takes no part in the group's locks then. */
+/*
+ * Return whether the node named in a volume's holder tag is still in the group's lockspace. A lost
+ * node leaves its tag behind.
+ */
 static bool still_holds(const struct storage_group *group, const struct lvm_volume *there)
 {
     struct kernel_members members;

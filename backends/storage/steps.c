@@ -1,5 +1,5 @@
 /*
- * Steps of a plan as commands of LVM.
+ * Carries out the steps of a plan with LVM commands.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -21,7 +21,10 @@ static bool do_it(struct storage *storage, struct command *tool, char text[512])
 
 /* Groups. */
 
-/* sanlock waits to see that no other node uses this node's host id, which takes long. */
+/*
+ * Run an LVM command that starts the group's locking. sanlock needs the long timeout, because it
+ * waits to see that no other node uses this node's host id.
+ */
 static bool lock_it(struct storage *storage, const struct storage_part *part, struct command *tool,
                     char text[512])
 {
@@ -39,8 +42,9 @@ static bool change_group(struct storage *storage, const struct storage_part *par
 }
 
 /*
- * See that a disk holds nothing, as LVM's own questions are turned off. A label of LVM is left to
- * LVM, which takes no disk of another group.
+ * Check that a disk is empty or may be overwritten, and wipe it if necessary, because LVM's own
+ * confirmation prompts are turned off. An LVM label is not wiped: LVM itself refuses a disk of
+ * another group.
  */
 static bool prepare_disk(struct storage *storage, const struct storage_part *part,
                          struct storage_step *step, const struct storage_disk *disk, char text[512])
@@ -87,7 +91,10 @@ static bool try_locks(struct storage *storage, const struct storage_part *part, 
     return lock_it(storage, part, &tool, text);
 }
 
-/* Without udev, the device with the locks of sanlock is there when the first try has ended. */
+/*
+ * Start the lock daemons and the group's lockspace. With sanlock, try twice: without udev, the
+ * device that holds the locks appears only after the first attempt.
+ */
 static bool start_locks(struct storage *storage, const struct storage_part *part, char text[512])
 {
     return storage_daemons_start(storage, part->wide.sanlock, text) &&
@@ -104,11 +111,14 @@ static bool remove_label(struct storage *storage, const struct storage_part *par
     return do_it(storage, &tool, text);
 }
 
-/* The disk is empty afterwards, so that a later use needs no 'overwrite'. */
+/* Remove LVM's label from a disk and wipe the disk, so that a later use needs no 'overwrite'. */
 static bool free_disk(struct storage *storage, const struct storage_part *part, const char *disk,
                       char text[512])
 {
-    /* sanlock keeps LVM's global lock in a group, which may be the one that was just removed. */
+    /*
+     * Retry without LVM's global lock if it is unavailable: sanlock keeps that lock in one of the
+     * groups, which may be the one just removed.
+     */
     if (!remove_label(storage, part, disk, true, text) &&
         !(part->wide.sanlock && strstr(text, "global lockspace") &&
           remove_label(storage, part, disk, false, text)))
@@ -133,8 +143,10 @@ static bool remove_disk(struct storage *storage, const struct storage_part *part
 }
 
 /*
- * The last node to remove a shared group destroys it: until then, other nodes hold its locks. In a
- * device group this node is the last one, and tries again: sanlock sees late that others have left.
+ * Destroy a group. vgremove of a shared group succeeds only on the last node, because other nodes
+ * hold its locks until then; an earlier node just stops its locking. In a device group this node is
+ * the last one, so a failure is returned and retried: sanlock is slow to notice that the others
+ * have left.
  */
 static bool destroy_group(struct storage *storage, const struct storage_part *part, char text[512])
 {
@@ -180,7 +192,10 @@ static bool set_mode(struct storage *storage, const struct storage_part *part,
     return true;
 }
 
-/* Old data show through a new volume, and the user of a bare volume must find it empty. */
+/*
+ * Wipe a new volume that gets no file system. It would otherwise show the old data on the disks,
+ * and its user must find it empty.
+ */
 static void clear_volume(struct storage *storage, const struct storage_part *part,
                          struct storage_step *step)
 {
@@ -226,7 +241,7 @@ static void note_size(struct storage *storage, const struct storage_part *part,
     lvm_report_unref(report);
 }
 
-/* Another node may have extended the volume already. */
+/* Extend a volume. It is not an error if another node has already extended it. */
 static bool extend_volume(struct storage *storage, const struct storage_part *part,
                           const struct storage_step *step, char text[512])
 {
@@ -266,7 +281,10 @@ void storage_volume_mark_formatted(struct storage *storage, const struct storage
         log_warning(AREA_STORAGE, "%s/%s is not tagged: %s", part->wide.name, volume->name, text);
 }
 
-/* Of a shared group the last node that removes a volume does so. */
+/*
+ * Destroy a volume. In a shared group, the last node to remove the volume destroys it, so it is not
+ * an error if another node has it locked or it is gone.
+ */
 static bool destroy_volume(struct storage *storage, const struct storage_part *part,
                            const struct storage_volume *volume, char text[512])
 {

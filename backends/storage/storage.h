@@ -1,12 +1,13 @@
 /*
- * The inside of the storage backend, for its files.
+ * Declarations that the files of the storage backend share.
  *
- *     configuration ──plan.c──► steps ──steps.c──► lvm, mkfs, mount ──► kernel
- *     watcher: 'lvm fullreport' without locks ──► report      readers ◄── report, /sys, /proc
- *              observe.c ──► judge.c ──► conditions
+ *     configuration --plan.c--> steps --steps.c--> lvm, mkfs, mount --> kernel
+ *     watcher: 'lvm fullreport' without locks --> report      readers <-- report, /sys, /proc
+ *              observe.c --> judge.c --> conditions
  *
- * Three threads: the core thread takes commits and calls. The worker does what they ask for, one
- * after the other, and waits for tools. The watcher looks, and never holds up the two.
+ * There are three threads. The core thread receives commits and calls. The worker thread carries
+ * them out one at a time, and waits for the tools. The watcher thread polls the state, and never
+ * blocks the other two.
  */
 #ifndef NORIA_STORAGE_STORAGE_H
 #define NORIA_STORAGE_STORAGE_H
@@ -21,93 +22,104 @@
 #include "backends/storage/plan.h"
 #include "base/state_file.h"
 
-/** Orders on a volume group. */
+/** The kinds of operators' orders for a volume group. */
 enum storage_order {
     STORAGE_ORDER_NONE = ORDER_NONE,
     STORAGE_ORDER_STOP,
 };
 
-/** The runtime state of a configured group, beside LVM's metadata. */
+/**
+ * The state that the agent keeps in memory for a configured group, in addition to LVM's metadata.
+ */
 struct storage_runtime {
     char name[STORAGE_NAME_SIZE];
     struct order order;
     char fault[512]; /**< Why the group differs from its configuration, or "". */
     bool known;      /**< The worker has reconciled the group, or has tried. */
-    int64_t since;   /**< When it last ceased to be known, by milliseconds_now(). */
+    int64_t since;   /**< When the group began to wait for reconciliation, by milliseconds_now(). */
 };
 
 /** How full a file system is. */
 struct storage_usage {
     char point[STORAGE_PATH_SIZE];
-    uint64_t capacity, used; /**< In octets. */
+    uint64_t capacity, used; /**< In bytes. */
     bool stopped;            /**< XFS has shut down after an error: all calls fail. */
 };
 
-/** A lockspace that waits, and the reason. */
+/** A dlm lockspace that is blocked, and what it waits for. */
 struct storage_wait {
     char lockspace[65];
     char what[65];
     unsigned long lost; /**< A node that has left the lockspace, or 0. */
-    int64_t since;      /**< Nanoseconds since 1970 UTC. */
+    int64_t since;      /**< When the wait began, in nanoseconds since 1970 UTC. */
 };
 
-/** A disk of a configured group that the configuration does not list. */
+/**
+ * A stray disk: it belongs to a configured volume group, but the configuration does not list it.
+ */
 struct storage_stray {
     char device[STORAGE_PATH_SIZE];
-    uint64_t found; /**< By uv_hrtime(). */
+    uint64_t found; /**< When the disk was found, by uv_hrtime(). */
 };
 
-/** The outcome of the watcher's last queries, beside the usages and the waits. */
+/**
+ * The results of the watcher thread's last queries, other than storage->usages and storage->waits.
+ */
 struct storage_answers {
-    bool usage_silent; /**< The query of the file systems has not ended by itself. */
+    bool usage_silent; /**< The query of the file systems' usage had to be aborted. */
     bool asked;        /**< The lock manager has been queried, or need not be. */
-    unsigned changes;  /**< storage->changes before that query. */
-    char silence[512]; /**< Why that query has failed, or "". */
-    char *sanlock;     /**< What 'sanlock client status -D' has printed. Owned; or NULL. */
+    unsigned changes;  /**< The value of storage->changes before the query of the lock manager. */
+    char silence[512]; /**< Why the query of the lock manager has failed, or "". */
+    char *sanlock;     /**< The output of 'sanlock client status -D', or NULL. Owned. */
 };
 
-/** Something for the worker to do. */
+/** A job for the worker thread. */
 struct storage_job {
-    void (*run)(struct storage_job *job);  /**< On the worker. */
-    void (*done)(struct storage_job *job); /**< On the core thread, after that. */
+    void (*run)(struct storage_job *job);  /**< Runs on the worker thread. */
+    void (*done)(struct storage_job *job); /**< Runs on the core thread, after run(). */
     struct storage *storage;
     struct storage_job *next;
 };
 
-/** The backend's own. */
+/** The private state of the storage backend. */
 struct storage {
     struct backend *backend;
     char host[65]; /**< Name of this node. */
     struct orders *orders;
     uv_thread_t worker, watcher;
     atomic_bool ending;
-    atomic_bool wanted;       /**< A reader has looked. */
-    atomic_uint changes;      /**< Counts the ends of commits, starts and stops. */
-    atomic_uint commits;      /**< Commits in progress: the watcher starts no tool then. */
-    unsigned background_jobs; /**< Jobs outside of commits. Core thread. */
+    atomic_bool wanted; /**< A client has read the state or the metrics. */
+    /** Incremented whenever a commit, or the start or stop of a group, ends. */
+    atomic_uint changes;
+    /** The number of commits in progress. The watcher starts no tool while there is one. */
+    atomic_uint commits;
+    unsigned background_jobs; /**< The number of pending jobs outside commits. Core thread. */
     struct storage_pending_removal *removals; /**< Data that are to be removed. Core thread. */
     struct state_file *removals_file;
-    bool removals_changed;            /**< The file is to be stored before the next commit. */
-    atomic_uint removals_idle;        /**< Removals that no transaction or job holds. */
+    bool removals_changed; /**< removals_file must be stored before the next commit is applied. */
+    atomic_uint removals_idle; /**< The number of removals that no transaction or job is using. */
     struct storage_cleanup *cleanups; /**< Volumes that may still be mounted. Core thread. */
     struct state_file *cleanups_file;
-    atomic_uint cleanups_due; /**< Cleanups that are to be retried. */
+    atomic_uint cleanups_due; /**< The number of cleanups that must be retried. */
     struct transactions_follower follower;
-    bool unconfirmed;         /**< A pending confirmed commit has changed storage. Core thread. */
-    struct storage_job *left; /**< The worker's: jobs whose done() is still due. */
-    unsigned turn;            /**< The worker's: how many jobs it has begun. */
-    struct storage_answers answers; /**< The watcher's. */
+    bool unconfirmed; /**< An unconfirmed commit has changed storage. Core thread. */
+    /** The finished jobs whose done() has not been called yet. Only the worker uses it. */
+    struct storage_job *left;
+    unsigned turn; /**< The number of jobs that the worker has started. Only the worker uses it. */
+    struct storage_answers answers; /**< Only the watcher thread uses it. */
 
-    uv_mutex_t lock; /**< Guards what follows. */
-    uv_cond_t wake;  /**< For both threads. */
+    uv_mutex_t lock; /**< Guards all following fields. */
+    uv_cond_t wake;  /**< Wakes both the worker and the watcher. */
     struct storage_job *first, **last;
-    struct snapshot *applied;  /**< The newest applied commit, stored or not. */
-    char *dlm_conf;            /**< Text for dlm.conf(5). Owned. */
-    bool dlm_conf_written;     /**< dlm.conf has that text, or another author. */
-    bool stale;                /**< LVM's metadata have changed since the report. */
+    /** The configuration of the newest applied commit, even if it is not stored yet. */
+    struct snapshot *applied;
+    char *dlm_conf; /**< The wanted text of dlm.conf(5). Owned. */
+    /** dlm.conf contains dlm_conf, or is not Noria's file and is left alone. */
+    bool dlm_conf_written;
+    bool stale;                /**< LVM's metadata have changed since report was read. */
     unsigned steps;            /**< Counts the steps that have changed LVM's metadata. */
-    struct lvm_report *report; /**< NULL: LVM does not answer. */
-    char silence[512];         /**< Why not. */
+    struct lvm_report *report; /**< LVM's last report, or NULL if the query has failed. */
+    char silence[512];         /**< Why the query of LVM has failed, or "". */
     struct storage_runtime *runtimes;
     size_t runtime_count, runtime_room;
     struct storage_usage *usages;
@@ -118,35 +130,46 @@ struct storage {
     size_t wait_count, wait_room;
 };
 
-/** A volume group in a commit, or in another job. */
+/** The work on one volume group within a commit or another job. */
 struct storage_part {
-    struct storage_group *before, *after; /**< Owned; either may be NULL. */
-    struct storage_group wide;            /**< With the disks of both, which it owns. For tools. */
+    /** The old and the new configuration. Owned; either may be NULL. */
+    struct storage_group *before, *after;
+    /**
+     * The group as LVM commands need it, with the disks of both before and after. It owns its array
+     * of disks.
+     */
+    struct storage_group wide;
     struct storage_terms terms;
-    struct lvm_report *report; /**< The plan's input. One reference; or NULL. */
+    /** The LVM report on which the plan is based, or NULL. The part holds a reference. */
+    struct lvm_report *report;
     struct storage_plan plan;
-    char *notes; /**< See storage_plan_notes(). Owned; or NULL. */
+    char *notes; /**< The result of storage_plan_notes(), or NULL. Owned. */
     bool undo_failed;
-    char *left;      /**< The leftovers of a failed undo, as sentences. Owned; or NULL. */
-    bool keeps;      /**< After a failed step nothing is undone, and other volumes go on. */
-    char fault[512]; /**< A difference that remains after the part has run; or "". */
-    struct storage_pending_removal *removal; /**< The data that the part destroys, or NULL. */
+    char *left; /**< Sentences that describe what a failed undo has left behind, or NULL. Owned. */
+    bool keeps; /**< If a step fails, undo nothing, and continue with the other volumes. */
+    /** How the group still differs from its configuration after the steps, or "". */
+    char fault[512];
+    /** The pending removal of the data that this part destroys, or NULL. */
+    struct storage_pending_removal *removal;
 };
 
 /* worker.c */
 
-/** Begin with the worker. @return false with errno. */
+/** Start the worker thread. Return false with errno set on failure. */
 bool storage_worker_begin(struct storage *storage);
 
 /** Stop the worker when its jobs are done. */
 void storage_worker_end(struct storage *storage);
 
-/** Queue a job. Core thread. @param job The caller's until done() is called. */
+/**
+ * Queue a job for the worker thread. Core thread.
+ * @param job The caller owns it, and must keep it valid until done() is called.
+ */
 void storage_worker_submit(struct storage *storage, struct storage_job *job);
 
-/* parts.c: on the worker, but for the first two */
+/* parts.c: all functions except the first two run on the worker thread. */
 
-/** Begin a part. Takes the groups. @return false for want of memory. */
+/** Initialise a part, which takes ownership of both groups. Return false if out of memory. */
 bool storage_part_begin(struct storage_part *part, struct storage_group *before,
                         struct storage_group *after);
 
@@ -155,103 +178,120 @@ void storage_part_end(struct storage_part *part);
 
 /**
  * Examine the node, check the change, and plan its steps.
- * @param change A commit; else a missing object is a fault of the part.
+ * @param change True for a commit. Otherwise nothing is created, and a missing object is reported
+ *     in part->fault.
  * @param resting An operator has ordered the group to stop.
  */
 enum outcome storage_part_plan(struct storage *storage, struct storage_part *part, bool change,
                                bool resting, struct error *err);
 
 /**
- * Run the steps. If one fails, those before are undone, unless the part keeps them. A volume that a
- * lost node has locked is a fault of the part, as it comes up later.
- * @return false with what went wrong.
+ * Run the planned steps. If one fails, the earlier ones are undone, unless part->keeps is set. A
+ * volume that a lost node has locked only sets part->fault, because it will be activated later.
+ * @return false on failure, with the error in text.
  */
 bool storage_part_run(struct storage *storage, struct storage_part *part, char text[512]);
 
-/** Mark the report stale if a step that was run or undone may have changed LVM's metadata. */
+/**
+ * Mark the cached LVM report as stale if a step that was run or undone may have changed LVM's
+ * metadata.
+ */
 void storage_note_step(struct storage *storage, const struct storage_step *step);
 
 /**
- * Run the steps that cannot be undone: remove volumes and groups with their data.
- * @return false with the error.
+ * Run the steps that cannot be undone, which remove volumes and groups with their data.
+ * @return false on failure, with the error in text.
  */
 bool storage_part_finish(struct storage *storage, struct storage_part *part, char text[512]);
 
 /* undo.c */
 
-/** Undo the steps in reverse order; part->left names the leftovers. On the worker. */
+/**
+ * Undo a part's steps in reverse order. Afterwards, part->left describes what could not be undone.
+ * Worker thread.
+ */
 void storage_part_undo(struct storage *storage, struct storage_part *part);
 
-/** Whether the undo has left something that a later attempt can mend, as a busy mount. */
+/**
+ * Return whether the undo has left something behind that a later attempt can fix, such as a busy
+ * mount.
+ */
 bool storage_part_can_recover(const struct storage_part *part);
 
-/** Append to a text that is owned, or NULL; without memory it stays as it is. Any thread. */
+/**
+ * Append joint and more to the allocated string *text. If *text is NULL, joint is omitted. If out
+ * of memory, *text stays unchanged. Any thread.
+ */
 void storage_text_append(char **text, const char *joint, const char *more);
 
-/* steps.c: on the worker */
+/* steps.c: these functions run on the worker thread. */
 
-/** Run a step. @return false with the error. */
+/** Run a step. On failure, return false with the error in text. */
 bool storage_step_run(struct storage *storage, const struct storage_part *part,
                       struct storage_step *step, char text[512]);
 
-/** Remove a volume with its data. @return false with the error. */
+/** Remove a volume with its data. On failure, return false with the error in text. */
 bool storage_volume_remove(struct storage *storage, const struct storage_part *part,
                            const struct storage_volume *volume, char text[512]);
 
-/** Note in LVM's metadata that a volume has got a file system; a failure is logged. */
+/** Tag a volume in LVM's metadata as having a file system. A failure is logged. */
 void storage_volume_mark_formatted(struct storage *storage, const struct storage_part *part,
                                    const struct storage_volume *volume);
 
-/** Take LVM's label off the disks of a part, but for those that a group uses. */
+/** Remove LVM's label from a part's disks, except from those that a volume group uses. */
 void storage_disks_free(struct storage *storage, const struct storage_part *part);
 
 /** Path of a volume's device. */
 void storage_device_path(const struct storage_group *group, const struct storage_volume *volume,
                          char path[STORAGE_PATH_SIZE]);
 
-/* lock_owner.c: on the worker */
+/* lock_owner.c: these functions run on the worker thread. */
 
 /** Add the options to an LVM command that tag this node as a volume's exclusive user. */
 void storage_lock_owner_add(const struct storage *storage, const struct storage_part *part,
                             struct command *tool);
 
-/** Set or remove that tag, and remove another node's. */
+/**
+ * Set (if holds) or remove the tag that names this node as a volume's exclusive user. Any other
+ * node's tag is removed.
+ */
 void storage_lock_owner_note(struct storage *storage, const struct storage_part *part,
                              const struct storage_volume *volume, bool holds);
 
 /**
- * Name the node that holds the lock of a volume.
+ * If an activation has failed because another node holds the volume's lock, replace the error with
+ * one that names that node.
  * @param waits Wait until sanlock knows whether that node is alive.
  * @param[in,out] text LVM's error, which is replaced.
- * @return Whether that node is lost, so that the lock expires by itself.
+ * @return Whether that node is lost, so that its lock will expire.
  */
 bool storage_lock_owner_explain(struct storage *storage, const struct storage_part *part,
                                 const struct storage_volume *volume, bool waits, char text[512]);
 
-/* file_systems.c: on the worker */
+/* file_systems.c: these functions run on the worker thread. */
 
-/** Whether a device is mounted uppermost on a folder. */
+/** Return whether a device is the topmost mount on a folder. */
 bool storage_is_mounted_at(const char *device, const char *point);
 
-/** Bind-mount a folder. @return false with the error. */
+/** Bind-mount a folder. On failure, return false with the error in text. */
 bool storage_bind(struct storage *storage, const char *folder, const char *point, char text[512]);
 
-/** Make a volume's file system unless it is there. The volume is active. */
+/** Create a volume's file system, unless it exists. The volume must be active. */
 bool storage_make(struct storage *storage, const struct storage_part *part,
                   struct storage_step *step, char text[512]);
 
-/** Mount a volume, and make its mount point first. */
+/** Create a volume's mount point and mount the volume. If again is set, remount it instead. */
 bool storage_mount(struct storage *storage, const struct storage_part *part,
                    const struct storage_volume *volume, bool again, char text[512]);
 
-/** Whether the system itself runs from a mount point. */
+/** Return whether the operating system itself runs from a mount point, such as / or /usr. */
 bool storage_is_system(const char *point);
 
-/** Unmount a device from a folder, but for those of the system. */
+/** Unmount a device from a folder. The operating system's own mount points are refused. */
 bool storage_unmount(struct storage *storage, const char *device, const char *point,
                      char text[512]);
 
-/** Have a mounted file system fill its volume. */
+/** Grow a mounted file system to the size of its volume. */
 bool storage_grow(struct storage *storage, const struct storage_part *part,
                   const struct storage_volume *volume, char text[512]);
 
@@ -259,48 +299,64 @@ bool storage_grow(struct storage *storage, const struct storage_part *part,
 bool storage_add_journals(struct storage *storage, const struct storage_part *part,
                           const struct storage_volume *volume, char text[512]);
 
-/* reports.c: on the worker and the watcher */
+/* reports.c: these functions run on the worker and watcher threads. */
 
-/** Query LVM again. @param part Adds its disks; or NULL. @return With a reference, or NULL. */
+/**
+ * Query LVM, and cache the new report.
+ * @param part If not NULL, its disks are included in the query.
+ * @return A report that the caller must unref, or NULL on failure.
+ */
 struct lvm_report *storage_report_read(struct storage *storage, const struct storage_part *part);
 
-/** LVM's last report. Any thread. @return With a reference; NULL: LVM does not answer. */
+/**
+ * Return LVM's cached report, which the caller must unref, or NULL if the last query has failed.
+ * Any thread.
+ */
 struct lvm_report *storage_report_take(struct storage *storage);
 
-/** Replace the present report by an amended copy; takes the reference. */
+/** Replace the cached report with an amended copy. Takes over the caller's reference. */
 void storage_report_put(struct storage *storage, struct lvm_report *report);
 
-/* stray_disks.c: on the worker and the watcher */
+/* stray_disks.c: these functions run on the worker and watcher threads. */
 
 /** Call a function for each stray disk that is known. */
 void storage_strays_list(struct storage *storage, void (*add)(void *arg, const char *device),
                          void *arg);
 
-/** Look for the stray disks of a group that LVM finds incomplete. @return Whether it has any. */
+/**
+ * Search for the unconfigured disks of a group that LVM reports as incomplete. Return whether any
+ * was found.
+ */
 bool storage_strays_find(struct storage *storage, const struct lvm_group *there,
                          const struct storage_group *group);
 
-/** Forget stray disks that are in no group now. @param asked The query's time, by uv_hrtime(). */
+/**
+ * Forget the stray disks that belong to no group in the report.
+ * @param asked When the report's query began, by uv_hrtime(). Disks found since then are kept.
+ */
 void storage_strays_prune(struct storage *storage, const struct lvm_report *report, uint64_t asked);
 
-/** Ask LVM for all disks whose field has a value. @return Lines, to be freed; NULL: no answer. */
+/**
+ * Query LVM for all disks whose field has the given value. Return one disk per line, in a string
+ * that the caller frees, or NULL on failure.
+ */
 char *storage_find_disks(struct storage *storage, const char *field, const char *value);
 
 /* lock_manager.c: any thread, unless noted */
 
 /**
- * Configure fencing, and start dlm_controld or sanlock, and lvmlockd. On the worker.
- * @return false with the error.
+ * Configure fencing, start dlm_controld or sanlock, and then start lvmlockd. Worker thread.
+ * @return false on failure, with the error in text.
  */
 bool storage_daemons_start(struct storage *storage, bool sanlock, char text[512]);
 
-/** Whether the cluster has quorum, without which no lock is given. On the worker. */
+/** Return whether the cluster has quorum. Without quorum, dlm grants no lock. Worker thread. */
 bool storage_has_quorum(struct storage *storage);
 
-/** Written by dlm_controld when it begins. */
+/** The PID file that dlm_controld writes when it starts. */
 #define STORAGE_DLM_PID "/run/dlm_controld/dlm_controld.pid"
 
-/** Whether they run. */
+/** Return whether the daemon in the function's name is running. */
 bool storage_runs_dlm(void);
 bool storage_runs_sanlock(void);
 bool storage_runs_lvmlockd(void);
@@ -308,10 +364,16 @@ bool storage_runs_lvmlockd(void);
 /** Read the states of sanlock or dlm_controld, and of lvmlockd. */
 void storage_daemons_read(bool sanlock, enum kernel_daemon *manager, enum kernel_daemon *lvmlockd);
 
-/** Whether dlm_controld can be started again, as it has no locks. */
+/**
+ * Return whether dlm_controld can be restarted, which requires systemd and that there are no
+ * lockspaces.
+ */
 bool storage_can_renew_dlm(void);
 
-/** Whether there is a group that is shared by dlm; by sanlock. */
+/**
+ * storage_is_shared() returns whether any group has the lock type dlm. storage_has_sanlock() does
+ * the same for sanlock.
+ */
 bool storage_is_shared(const struct schema *schema, const struct snapshot *running);
 bool storage_has_sanlock(const struct schema *schema, const struct snapshot *running);
 
@@ -319,12 +381,15 @@ bool storage_has_sanlock(const struct schema *schema, const struct snapshot *run
 const struct lyd_node *storage_lock_manager(const struct schema *schema,
                                             const struct snapshot *running);
 
-/** The number of this node for sanlock; 0: it has none. */
+/** Return this node's sanlock host id, or 0 if it has none. */
 unsigned storage_host_id(const struct storage *storage, const struct snapshot *running);
 
-/* lock_adoption.c: on the worker */
+/* lock_adoption.c: these functions run on the worker thread. */
 
-/** The value for lvmlockd's '--adopt': "1" if this version can adopt locks by itself. */
+/**
+ * Return the value for lvmlockd's '--adopt': "1" if the installed version can adopt locks by
+ * itself, otherwise "0".
+ */
 const char *storage_adopt_option(struct storage *storage);
 
 /** Have a new lvmlockd adopt the locks of its predecessor; a failure is logged. */
@@ -336,38 +401,53 @@ void storage_adopt_locks(struct storage *storage);
 enum outcome storage_check_fencing(const struct schema *schema, const struct snapshot *running,
                                    struct error *err);
 
-/** Make the text of dlm.conf for a snapshot, which may be of a commit in progress. Core thread. */
+/**
+ * Set the wanted text of dlm.conf from a snapshot, which may belong to a commit in progress. Core
+ * thread.
+ */
 void storage_fencing_set(struct storage *storage, const struct snapshot *running);
 
 /**
- * Write dlm.conf, which dlm_controld reads at its start. On the worker.
- * @return false with the error.
+ * Write dlm.conf, which dlm_controld reads when it starts. Worker thread.
+ * @return false on failure, with the error in text.
  */
 bool storage_fencing_write(struct storage *storage, char text[512]);
 
 /** Whether dlm.conf is up to date. */
 bool storage_fencing_is_written(struct storage *storage);
 
-/** Whether the running dlm_controld has read that text; else the daemon needs a restart. */
+/**
+ * Return whether the running dlm_controld has read the wanted dlm.conf. If not, the daemon needs a
+ * restart.
+ */
 bool storage_fencing_is_in_force(struct storage *storage);
 
 /* owners.c: any thread */
 
-/** Refuse groups that have two owners: the agent and resources that are configured beside them. */
+/** Refuse a volume group that both the agent and a configured cluster resource would manage. */
 enum outcome storage_check_owners(const struct schema *schema, const struct snapshot *running,
                                   struct error *err);
 
-/** Refuse to hand groups in use to resource agents that lvm.conf blinds. It runs LVM, and waits. */
+/**
+ * Refuse to hand groups that are in use over to the cluster manager if lvm.conf lacks
+ * use_lvmlockd=1, because its resource agents could not see them. Runs LVM, and blocks.
+ */
 enum outcome storage_check_lvm_conf(struct storage *storage, struct error *err);
 
-/** Whether a configured resource or group lies on a volume. @param[out] text Which one. */
+/**
+ * Return whether a configured DRBD resource or volume group is built on a logical volume.
+ * @param[out] text An error message that names that resource or group.
+ */
 bool storage_find_user(const struct storage *storage, const struct snapshot *running,
                        const char *group, const char *volume, char text[512]);
 
-/** Whether shared groups are the cluster manager's ('cluster-resources'). */
+/**
+ * Return whether the cluster manager runs the shared groups, which is the case if
+ * 'cluster-resources' is configured.
+ */
 bool storage_is_lent(const struct schema *schema, const struct snapshot *running);
 
-/** storage_group_new() with the snapshot's settings: the group's owner, and this node's host id. */
+/** Read a group like storage_group_new(), and also fill in lent and host_id from the snapshot. */
 struct storage_group *storage_group_read(const struct storage *storage,
                                          const struct snapshot *running,
                                          const struct lyd_node *node);
@@ -375,12 +455,12 @@ struct storage_group *storage_group_read(const struct storage *storage,
 /* removals.c: on the core thread */
 
 /**
- * Read the stored removals, and spare the volumes that are configured.
- * @return false for want of memory.
+ * Load the stored removals, and cancel those of volumes that are in the configuration.
+ * @return false if out of memory.
  */
 bool storage_removals_open(struct storage *storage, const struct snapshot *running);
 
-/** Store the pending removals, and free them. Without other threads. */
+/** Store the pending removals and free them. The backend's other threads must have ended. */
 void storage_removals_close(struct storage *storage);
 
 /** Record the data that a part will destroy, in part->removal. */
@@ -390,48 +470,67 @@ enum outcome storage_removal_note(struct storage *storage, struct storage_part *
 /** Cancel the removal of volumes that are configured. */
 void storage_removals_spare(struct storage *storage, const struct snapshot *running);
 
-/** Store the removals. @return false: nothing has changed, and the waiter is not called. */
+/**
+ * Store the removals, and then call the waiter. If nothing has changed, return false without
+ * calling the waiter.
+ */
 bool storage_removals_store(struct storage *storage, struct state_file_waiter *waiter);
 
-/** The commit is stored, so its removal may run. @param removal May be NULL. */
+/**
+ * Allow a removal to run. Call it when the removal's commit is stored.
+ * @param removal May be NULL.
+ */
 void storage_removal_leave(struct storage *storage, struct storage_pending_removal *removal);
 
 /**
- * End a removal that is done or cancelled.
- * @param fault ""; else the error, and a retry follows.
+ * End an attempt at a removal.
+ * @param fault "" if the removal is done or cancelled, which frees it. Otherwise the error; the
+ *     removal is then retried later.
  */
 void storage_removal_end(struct storage *storage, struct storage_pending_removal *removal,
                          const char *fault);
 
-/** Run the removals that no transaction holds, unless a confirmed commit is pending. */
+/** Run the removals that no transaction is using. Does nothing while a commit is unconfirmed. */
 void storage_removals_retry(struct storage *storage);
 
-/** A confirmed commit has ended: its removals become due, or are cancelled. */
+/**
+ * Handle the end of a confirmed commit. Its removals become due if it was confirmed, and are
+ * cancelled if not.
+ */
 void storage_removals_end_unconfirmed(struct storage *storage, bool confirmed);
 
 /* cleanup.c: on the core thread */
 
-/** When a cleanup runs. After a restart, all are due. */
+/**
+ * Whether a cleanup (see cleanup.c) is due or dormant. After a restart of the agent, all cleanups
+ * are due.
+ */
 enum storage_cleanup_state {
     STORAGE_CLEANUP_DUE,
-    STORAGE_CLEANUP_APPLYING,    /**< Dormant: its commit is not stored yet. */
-    STORAGE_CLEANUP_UNCONFIRMED, /**< Dormant: its commit waits to be confirmed. */
+    STORAGE_CLEANUP_APPLYING,    /**< Dormant, because its commit is not stored yet. */
+    STORAGE_CLEANUP_UNCONFIRMED, /**< Dormant, because its commit is unconfirmed. */
 };
 
-/** Read the stored cleanups. @return false for want of memory. */
+/** Load the stored cleanups. Return false if out of memory. */
 bool storage_cleanups_open(struct storage *storage);
 
-/** Store the cleanups, and free them. Without other threads. */
+/** Store the cleanups and free them. The backend's other threads must have ended. */
 void storage_cleanups_close(struct storage *storage);
 
-/** Note a configuration that was given up, or may be. @param group Copied; NULL is legal. */
+/**
+ * Add a cleanup for a group configuration that was rolled back, or may yet be.
+ * @param group It is copied, and may be NULL.
+ */
 void storage_cleanup_add(struct storage *storage, const struct storage_group *group,
                          enum storage_cleanup_state state);
 
 /** Put the cleanups on stable storage, and then call the waiter. */
 void storage_cleanups_store(struct storage *storage, struct state_file_waiter *waiter);
 
-/** Mark the volumes of a group that were in use before a commit took them over. NULL is legal. */
+/**
+ * Restore found_active and found_mounted of a group's volumes from the cleanups. These flags mark
+ * the volumes that were in use before a commit adopted them. group may be NULL.
+ */
 void storage_cleanups_recall(const struct storage *storage, struct storage_group *group);
 
 /** Forget the dormant cleanups of a commit that has ended. */
@@ -445,23 +544,23 @@ void storage_cleanups_retry(struct storage *storage);
 
 /* runtime.c: any thread */
 
-/** Set the snapshot that is applied: a commit's, or after a revert the one before. */
+/** Record the applied configuration: that of a commit, or the previous one after a revert. */
 void storage_applied_set(struct storage *storage, const struct snapshot *applied);
 
-/** The snapshot that is applied. @return With a reference. */
+/** Return the applied configuration. The caller must unref it. */
 struct snapshot *storage_applied(struct storage *storage);
 
 /** Keep runtime state for the configured groups, and drop that of other groups. */
 void storage_runtimes_set(struct storage *storage, const struct snapshot *running);
 
-/** Copy a group's runtime state; all zero if the group is not configured. */
+/** Copy a group's runtime state. The copy is all zero if the group is not configured. */
 void storage_runtime_read(struct storage *storage, const char *name,
                           struct storage_runtime *runtime);
 
-/** Set why a group differs from its configuration; "": no difference. */
+/** Record why a group differs from its configuration. "" means that it does not differ. */
 void storage_runtime_set_fault(struct storage *storage, const char *name, const char *fault);
 
-/** Set a group's order. @return false: the group is not configured. */
+/** Set a group's order. Return false if the group is not configured. */
 bool storage_runtime_set_order(struct storage *storage, const char *name,
                                const struct order *order);
 
@@ -472,7 +571,7 @@ void storage_apply(struct backend *backend, struct backend_step *step);
 void storage_revert(struct backend *backend, struct backend_step *step);
 void storage_release(struct backend *backend, void *plan);
 
-/** For struct transactions_follower; arg is the struct storage. */
+/** The callback for struct transactions_follower. arg is the struct storage. */
 void storage_transaction_ended(void *arg, const struct change_set *changes);
 
 /* reconcile.c */
@@ -483,14 +582,14 @@ const struct lyd_node *storage_group_find(const struct storage *storage,
 
 /**
  * Reconcile a group with its configuration and order, outside a commit. Core thread.
- * @param creates Also make what is missing, on empty disks: only on an operator's word.
+ * @param creates Also create what is missing, on empty disks. Set it only at an operator's request.
  */
 void storage_reconcile(struct storage *storage, const char *name, bool creates,
                        void (*done)(void *arg, const char *fault), void *arg);
 
 /**
- * Release shared groups if the node shuts down, since the lock manager waits for that. Without
- * other threads; waits for tools.
+ * If the node is shutting down, release the shared groups, because the lock manager waits for that.
+ * Blocks on tools. The backend's other threads must have ended.
  */
 void storage_leave(struct storage *storage);
 
@@ -499,23 +598,23 @@ void storage_reconcile_daemons(struct storage *storage);
 
 /* orders.c */
 
-/** Begin with orders. @return false for want of memory. */
+/** Open the store of the operators' orders. Return false if out of memory. */
 bool storage_orders_open(struct storage *storage);
 
 extern const struct backend_operation storage_operations[];
 
 /* watch.c */
 
-/** Begin to watch. @return false with errno. */
+/** Start the watcher thread. Return false with errno set on failure. */
 bool storage_watch_begin(struct storage *storage);
 
-/** End it. */
+/** Stop the watcher thread. */
 void storage_watch_end(struct storage *storage);
 
 /** Whether a file system has stopped after an error. Any thread. @param mount May be NULL. */
 bool storage_has_stopped(struct storage *storage, const struct kernel_mount *mount);
 
-/* observe.c: on the watcher */
+/* observe.c: this function runs on the watcher thread. */
 
 /** Judge all groups and the lock manager, and publish the judgement. Starts no program. */
 void storage_observe(struct storage *storage);
@@ -527,7 +626,7 @@ enum outcome storage_operational(struct backend *backend, const struct state_req
 
 /* adopt.c */
 
-/** The node's present groups as configuration; see struct backend_ops. */
+/** Build a configuration from the node's existing volume groups; see struct backend_ops. */
 enum outcome storage_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err);
 
 #endif

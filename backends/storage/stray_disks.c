@@ -1,6 +1,7 @@
 /*
- * Stray disks: disks of a configured group that the configuration does not list, as after a
- * rollback. LVM changes no group that misses a disk, so its tools get these disks, too.
+ * Stray disks belong to a configured volume group but are not listed in the configuration, for
+ * example after a rollback. LVM does not change a group with a missing disk, so LVM commands must
+ * be given these disks too.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +19,10 @@ void storage_strays_list(struct storage *storage, void (*add)(void *arg, const c
     uv_mutex_unlock(&storage->lock);
 }
 
-/* If a configured disk is missing, a disk that LVM finds elsewhere may be a stale copy. */
+/*
+ * Return whether LVM finds all configured disks in the group. If one is missing, a disk that LVM
+ * finds elsewhere may be a stale copy.
+ */
 static bool has_all_disks(const struct lvm_group *there, const struct storage_group *group)
 {
     for (size_t i = 0; i < group->disk_count; i++) {
@@ -29,7 +33,10 @@ static bool has_all_disks(const struct lvm_group *there, const struct storage_gr
     return true;
 }
 
-/* LVM also finds the physical volume of a replicated volume on the disk below it. */
+/*
+ * Return whether a disk may be the backing disk of a DRBD volume. LVM sees the physical volume of a
+ * DRBD device on its backing disk too.
+ */
 static bool is_below_drbd(struct storage *storage, const char *device)
 {
     struct disk_content content;

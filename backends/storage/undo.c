@@ -1,6 +1,6 @@
 /*
- * Undoing the steps of a failed commit. The undo removes only objects that the commit has made and
- * that hold no data yet. It reports anything that cannot be undone.
+ * Undoes the steps of a failed commit. The undo removes only objects that the commit has created
+ * and that hold no data yet. It reports anything that cannot be undone.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +18,10 @@ static bool run_verb(struct storage *storage, const struct storage_part *part,
 
 /* Volumes that the commit has created. */
 
-/* Whether an entry of a new file system is there for the mount point of another volume. */
+/*
+ * Return whether a directory entry in a new file system is on the path to another volume's mount
+ * point.
+ */
 static bool leads_to_mount_point(const struct storage_group *group, const char *point,
                                  const char *name)
 {
@@ -72,7 +75,10 @@ static bool undo_mount(struct storage *storage, const struct storage_part *part,
     return storage_unmount(storage, device, step->volume->mount_point, text);
 }
 
-/* A bare volume was cleared when it was created. disk_judge() also flushes the cache. */
+/*
+ * Return whether data may have been written to a new volume without a file system. The volume was
+ * wiped when it was created. disk_judge() also flushes the cache, so the sector count is current.
+ */
 static bool is_written(struct storage *storage, const struct storage_part *part,
                        const struct storage_step *step)
 {
@@ -123,7 +129,10 @@ static bool mount_back(struct storage *storage, const struct storage_part *part,
     return storage_mount(storage, part, &volume, false, text);
 }
 
-/* The disk was cleared when it left the group, and may not be overwritten now. */
+/*
+ * Add a removed disk to its group again, without consent to overwrite it. The disk was wiped when
+ * it left the group, so any data on it are new.
+ */
 static bool add_back(struct storage *storage, const struct storage_part *part,
                      const struct storage_step *step, char text[512])
 {
@@ -164,12 +173,12 @@ static bool undo_step(struct storage *storage, const struct storage_part *part,
     case STORAGE_EXTEND_VOLUME:
         snprintf(text, 512, "%s/%s keeps its new size.", part->wide.name, step->volume->name);
         return false;
-    default: /* the other steps have no undo, or their result is harmless */
+    default: /* The other steps cannot be undone, or their result is harmless. */
         return true;
     }
 }
 
-/* The plan. */
+/* Undoing a whole plan. */
 
 void storage_text_append(char **text, const char *joint, const char *more)
 {
@@ -210,7 +219,10 @@ bool storage_part_can_recover(const struct storage_part *part)
     return false;
 }
 
-/* A volume that stays mounted is neither deactivated nor removed. */
+/*
+ * Return whether the undo has failed to unmount a volume. Such a volume is neither deactivated nor
+ * removed.
+ */
 static bool stays_mounted(const struct storage_plan *plan, const struct storage_volume *volume)
 {
     for (size_t i = 0; volume && i < plan->count; i++)

@@ -1,5 +1,6 @@
 /*
- * The checks before a change. Each refusal names the present state and the remedy.
+ * Validates a change of a volume group before any step runs. Each refusal names the current state
+ * and the remedy.
  */
 #include <inttypes.h>
 #include <stdarg.h>
@@ -12,7 +13,7 @@
 /* LVM's default extent. */
 #define EXTENT (4 * MEBIBYTE)
 
-/* Refuse something about the group, or about one of its volumes. */
+/* Refuse the change, with the path of the volume, or of the group if volume is NULL. */
 static enum outcome refuse_at(struct error *err, const struct storage_case *of,
                               const struct storage_volume *volume, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
@@ -35,7 +36,7 @@ static enum outcome refuse_at(struct error *err, const struct storage_case *of,
 
 /* Removals. */
 
-/* "ext4, 96 MiB, mounted at /srv". */
+/* Describe a volume for a message, for example "ext4, 96 MiB, mounted at /srv". */
 static void describe(const struct storage_case *of, const struct storage_volume *volume,
                      char text[400])
 {
@@ -50,7 +51,9 @@ static void describe(const struct storage_case *of, const struct storage_volume 
 #define WORD                                                                                       \
     "Set its when-removed to keep-data or to destroy-data first, in a commit before this one."
 
-/* destroy-data of a group destroys no volume that says keep-data or is not configured. */
+/*
+ * Refuse to destroy a group that contains a volume that is set to keep-data or is not configured.
+ */
 static enum outcome check_destroyed_group(const struct storage_case *of, struct error *err)
 {
     char names[512] = "";
@@ -144,7 +147,7 @@ static enum outcome check_new_disk(const struct storage_case *of, const struct s
                : refuse_at(err, of, NULL, "%s", text);
 }
 
-/* A disk that is listed under a second name. */
+/* Refuse a disk that the group also lists under another name. */
 static enum outcome check_twin(const struct storage_case *of, const struct storage_disk *disk,
                                struct error *err)
 {
@@ -192,7 +195,7 @@ static enum outcome check_size(const struct storage_case *of, const struct stora
                          "size to take it over, or choose another name.",
                          of->after->name, volume->name, present);
     if (!before || (before->size == volume->size && before->share == volume->share))
-        return DONE; /* it was larger before */
+        return DONE; /* The size is accepted: it matches an adopted volume, or was not changed. */
     return refuse_at(err, of, volume,
                      "%s/%s has %" PRIu64 " MiB and cannot shrink to %" PRIu64 ": %s%s",
                      of->after->name, volume->name, present, wanted / MEBIBYTE,
@@ -202,7 +205,7 @@ static enum outcome check_size(const struct storage_case *of, const struct stora
                      " Create a smaller volume, and copy the data.");
 }
 
-/* The space that is there for volumes, with disks that are being added. */
+/* Return the free space for volumes in bytes, including the disks that are being added. */
 static uint64_t count_free(const struct storage_case *of, uint64_t extent)
 {
     uint64_t space = of->there ? of->there->free : of->capacity;
@@ -311,9 +314,13 @@ static enum outcome check_file_system(const struct storage_case *of,
                : DONE;
 }
 
-/* What is missing. */
+/* Missing groups and volumes. */
 
-/* Whether a change asks more of a volume. A new machine may need smaller volumes, or fewer. */
+/*
+ * Return whether a change demands more of a volume, such as more space or a new mount. Changes that
+ * demand less are allowed for a missing volume, because a replacement machine may need smaller or
+ * fewer volumes.
+ */
 static bool asks_more(const struct storage_volume *before, const struct storage_volume *after)
 {
     return !before || after->size > before->size || after->share > before->share ||
@@ -323,7 +330,10 @@ static bool asks_more(const struct storage_volume *before, const struct storage_
                                     strcmp(before->options, after->options) != 0));
 }
 
-/* A commit creates only what it adds, so it cannot change a volume that has been lost. */
+/*
+ * Refuse a change that demands more of a volume that has been lost. A commit creates only the
+ * volumes that it adds.
+ */
 static enum outcome check_missing(const struct storage_case *of, struct error *err)
 {
     const char *group = of->after->name;

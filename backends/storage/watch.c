@@ -1,6 +1,6 @@
 /*
- * The watcher: a thread that reads the state and has it judged. Its tools take no lock, and do not
- * run during a commit.
+ * The watcher thread polls the state of storage and passes it to the judge. Its tools take no lock,
+ * and do not run during a commit.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -15,22 +15,28 @@
 
 #define SECOND INT64_C(1000000000)
 
-/* The greatest age of the state: without readers, with readers, and of waiting locks. */
+/*
+ * The polling intervals: REST while no client reads the state, READ while one does, and LOCKS for
+ * the lock manager.
+ */
 #define REST (30 * SECOND)
 #define READ (5 * SECOND)
 #define LOCKS (4 * SECOND)
 
-/* When a group that is not as it is configured is tried again. */
+/* The retry interval for a group that differs from its configuration. */
 #define AGAIN (10 * SECOND)
 
-/* When each of these was looked at last. */
+/* When each kind of poll or retry last ran. */
 struct looks {
     int64_t report, usage, locks, tried, started;
 };
 
-/* Usage. */
+/* Usage of file systems. */
 
-/* The mounts of configured volumes, found by their devices. They are the view's. */
+/*
+ * The mounts of the configured volumes, found by their devices. The pointers in list point into
+ * view.
+ */
 struct mounts {
     struct kernel_view *view;
     const struct kernel_mount **list;
@@ -80,8 +86,10 @@ static bool is_xfs(const struct mounts *mounts, const char *point)
 }
 
 /*
- * @param output Lines "4096 94996 92582 /srv": size of a block, blocks, free ones, folder.
- * @param answered The folder of each XFS that works, by lines; or NULL.
+ * Store the usage of the file systems.
+ * @param output Lines such as "4096 94996 92582 /srv": block size, total blocks, free blocks, mount
+ *     point.
+ * @param answered The mount points of the XFS file systems that work, one per line, or NULL.
  */
 static void note_usage(struct storage *storage, const struct mounts *mounts, char *output,
                        const char *answered)
@@ -105,7 +113,10 @@ static void note_usage(struct storage *storage, const struct mounts *mounts, cha
     uv_mutex_unlock(&storage->lock);
 }
 
-/* An XFS that has shut down shows only by errors, also those of stat(2). */
+/*
+ * Run stat on each XFS mount point. An XFS that has shut down can be detected only by its errors,
+ * and stat(2) fails on it too.
+ */
 static void ask_xfs(struct storage *storage, const struct mounts *mounts, struct command *tool)
 {
     size_t count = 0;
@@ -134,7 +145,7 @@ static void look_at_usage(struct storage *storage, const struct mounts *mounts)
     if (tool.status >= 0)
         ask_xfs(storage, mounts, &xfs);
     storage->answers.usage_silent = tool.status < 0 || xfs.status < 0;
-    if (!storage->answers.usage_silent) /* else stat was killed: keep the old figures */
+    if (!storage->answers.usage_silent) /* If stat was killed, keep the old values. */
         note_usage(storage, mounts, tool.output, xfs.output);
     free(tool.output);
     free(xfs.output);
@@ -175,7 +186,7 @@ static int64_t since_when(const struct storage_wait *waits, size_t count, const 
     return clock_now();
 }
 
-/* The first number of a list that another list lacks, or 0. */
+/* Return the first node id in members that remaining lacks, or 0. Both are lists of numbers. */
 static unsigned long find_lost(const char *members, const char *remaining)
 {
     char *end;
@@ -191,7 +202,8 @@ static unsigned long find_lost(const char *members, const char *remaining)
 }
 
 /*
- * Of 'dlm_tool ls': "name lvm_vg" and "members 1 2"; while a change waits, "new status wait
+ * Parse the output of 'dlm_tool ls', and record the blocked lockspaces. Each lockspace has lines
+ * such as "name lvm_vg" and "members 1 2". While a membership change is blocked, "new status wait
  * fencing" and "new members 1" follow.
  */
 static void note_waits(struct storage *storage, char *output)
@@ -221,7 +233,10 @@ static void note_waits(struct storage *storage, char *output)
     uv_mutex_unlock(&storage->lock);
 }
 
-/* @param used Whether the agent has any group. */
+/*
+ * Query the lock manager, and store the result in storage->answers.
+ * @param used Whether the agent manages any volume group.
+ */
 static void look_at_locks(struct storage *storage, bool used, bool sanlock)
 {
     struct storage_answers *answers = &storage->answers;
@@ -246,7 +261,7 @@ static void look_at_locks(struct storage *storage, bool used, bool sanlock)
     free(tool.output);
 }
 
-/* Groups that are not as they are configured. */
+/* Repairing groups that differ from their configuration. */
 
 static void reconcile_all(void *arg)
 {
@@ -254,8 +269,10 @@ static void reconcile_all(void *arg)
     struct storage *storage = backend->data;
     if (!storage || storage->background_jobs)
         return;
-    storage_cleanups_retry(storage); /* first: they may hold mount points that are wanted */
-    for (size_t i = 0; i < storage->runtime_count; i++) /* only the core thread changes the names */
+    /* Cleanups come first, because they may free mount points that are needed. */
+    storage_cleanups_retry(storage);
+    /* No lock is needed: only the core thread changes the names. */
+    for (size_t i = 0; i < storage->runtime_count; i++)
         if (!storage->runtimes[i].known || *storage->runtimes[i].fault)
             storage_reconcile(storage, storage->runtimes[i].name, false, NULL, NULL);
     storage_removals_retry(storage);
@@ -269,7 +286,10 @@ static void reconcile_daemons(void *arg)
         storage_reconcile_daemons(storage);
 }
 
-/* Without dlm_controld, a node that has had locks is to be restarted: see lock_manager.c. */
+/*
+ * Return whether lvmlockd or sanlock must be started again. A dead dlm_controld does not count: a
+ * node that has had locks must then be rebooted (see lock_manager.c).
+ */
 static bool lacks_lvmlockd(const struct storage *storage, const struct snapshot *running)
 {
     const struct schema *schema = storage->backend->schema;
@@ -279,7 +299,10 @@ static bool lacks_lvmlockd(const struct storage *storage, const struct snapshot 
            storage_runs_dlm() && !storage_runs_lvmlockd();
 }
 
-/* A commit of fencing alone, or an agent that has just started, has nothing else to do. */
+/*
+ * Return whether dlm.conf must be written, or dlm_controld restarted to read it. Nothing else does
+ * this after a commit that changes only fencing, or after the agent's start.
+ */
 static bool lacks_fencing(struct storage *storage, const struct snapshot *running)
 {
     return storage_is_shared(storage->backend->schema, running) && storage_runs_dlm() &&

@@ -1,5 +1,5 @@
 /*
- * The worker: a thread that does one job after the other, and may wait for tools.
+ * The worker thread runs the storage jobs one at a time. It may block while tools run.
  */
 #include "agent/core/agent.h"
 #include <errno.h>
@@ -32,7 +32,8 @@ static void run_thread(void *arg)
         job->run(job);
         if (agent_post(storage->backend->agent, on_core, job))
             continue;
-        job->next = storage->left; /* the core thread is in storage_worker_end() */
+        /* The core thread is waiting in storage_worker_end(), and calls done() there. */
+        job->next = storage->left;
         storage->left = job;
     }
 }

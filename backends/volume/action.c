@@ -147,16 +147,19 @@ void action_reconcile(struct action *action)
                      &(struct volume_callback){.done = action->reconciled, .arg = action});
 }
 
-/* Effects that come later. */
+/* Waiting for the effect of an action. */
 
 #define POLL_MS 100
 
-/* The pause between two looks is a job, so that the agent's end waits for the action's end. */
+/*
+ * The state of action_await(). The pause between two polls runs as a job, so that the agent's
+ * shutdown waits until the action has ended.
+ */
 struct wait {
-    struct volume_job job; /* first */
+    struct volume_job job; /* Must be first, for the cast from a job. */
     struct action *action;
     bool (*shown)(struct action *action);
-    uint64_t until; /* by uv_now() */
+    uint64_t until; /* The deadline, by uv_now(). */
 };
 
 static void pause_briefly(struct volume_job *job)

@@ -1,8 +1,8 @@
 /*
- * Actions that give a volume its disk: create-metadata, convert-metadata and attach.
+ * The actions that give a volume its disk: create-metadata, convert-metadata and attach.
  *
- * A confirmation destroys only the disk that the refusal has named. Each refusal names one disk: a
- * foreign meta-disk first, else the data disk.
+ * A confirmation erases only the disk that the preceding refusal has named. Each refusal names one
+ * disk: the meta-disk if it holds foreign data, otherwise the data disk.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,45 +14,52 @@
 #include "backends/volume/action.h"
 #include "backends/volume/owners.h"
 
-/* Metadata have 36 KiB, and a bit for each 4 KiB and peer; a slot of a shared meta-disk 128 MiB. */
+/*
+ * DRBD's metadata take 36 KiB, plus a bitmap with one bit per 4 KiB of data for each peer. On a
+ * shared meta-disk, each volume has a slot of 128 MiB.
+ */
 #define METADATA_HEAD (UINT64_C(36) << 10)
 #define OCTETS_OF_A_MAP_OCTET 32768
 #define SLOT (UINT64_C(128) << 20)
 
-/* Metadata of DRBD 9 get bitmap slots for so many peers, so that nodes can be added. */
+/* New metadata of DRBD 9 get bitmap slots for this many peers, so that nodes can be added later. */
 #define SPARE_PEERS 3
 
-/* drbdmeta reads the lower half of an ext4's number of blocks. */
+/*
+ * The size from which drbdmeta misjudges an ext4, because it reads only the lower 32 bits of the
+ * block count.
+ */
 #define EXT_MOST (UINT64_C(1) << 44)
 
 enum word { NO_WORD, OVERWRITE_DISK, KEEP_DATA };
 
-/* A create-metadata or convert-metadata in progress. */
+/* The state of a running action create-metadata or convert-metadata. */
 struct creation {
-    struct volume_job job; /* first */
+    struct volume_job job; /* Must be first, for the cast from a job. */
     struct action *action;
     struct drbd_place place;
-    struct volume_disk disk; /* a copy */
+    struct volume_disk disk; /* A copy for the job's thread. */
     struct volume_owners *owners;
     enum word word;
     unsigned peers;
-    unsigned slots;     /* of the bitmap; 0: one for each peer */
-    bool spare;         /* the agent has chosen the slots, and fewer would do */
-    bool ours;          /* the meta-disk is the one that the volume had */
-    bool shared;        /* another volume has its metadata there, too */
-    bool peer_has_data; /* a connected peer, which would refuse other data */
-    bool up;            /* the kernel has the device */
-    bool apart;         /* the disk is to be attached while the peers are disconnected */
+    unsigned slots; /* The number of bitmap slots. 0 means one for each peer. */
+    bool spare;     /* The agent has chosen spare slots, and may fall back to fewer. */
+    bool ours;      /* The meta-disk is the same device that the volume used before. */
+    bool shared;    /* Another volume has its metadata on the same meta-disk. */
+    /* A connected peer has data of the volume, and would refuse different data. */
+    bool peer_has_data;
+    bool up;    /* The DRBD device exists in the kernel. */
+    bool apart; /* Attach the disk while the peers are disconnected. */
     char file[PATH_MAX];
 
     struct disk_content data, meta;
-    bool valid; /* there are metadata */
+    bool valid; /* DRBD metadata already exist. */
     bool keeps, erased;
     enum outcome outcome;
     char fault[VOLUME_FAULT_SIZE];
 };
 
-/* The job. */
+/* The part that runs on the job's thread. */
 
 static bool look(struct creation *creation, const char *device, struct disk_content *content)
 {
@@ -73,7 +80,11 @@ static bool clear(struct creation *creation, const char *device)
     return false;
 }
 
-/* DRBD's external metadata have no signature, so those of other volumes look like unknown data. */
+/*
+ * Return whether the meta-disk holds data other than DRBD metadata. External metadata have no
+ * signature, so those of other volumes on a shared meta-disk look like unknown data and do not
+ * count.
+ */
 static bool has_foreign_meta(const struct creation *creation)
 {
     const struct disk_content *meta = &creation->meta;
@@ -81,14 +92,19 @@ static bool has_foreign_meta(const struct creation *creation)
            (meta->signatures || !creation->valid);
 }
 
-/* The size of the metadata for a disk, in octets, as bm_bytes() of drbdmeta.c has it. */
+/*
+ * Return the size in bytes of the metadata for a disk, calculated as in bm_bytes() of drbdmeta.c.
+ */
 static uint64_t metadata_size(uint64_t disk, unsigned peers)
 {
     const uint64_t map = ((disk + OCTETS_OF_A_MAP_OCTET - 1) / OCTETS_OF_A_MAP_OCTET + 7) / 8 * 8;
     return METADATA_HEAD + (map * peers + 4095) / 4096 * 4096;
 }
 
-/* DRBD would cut off the end of the data in silence where the metadata cannot describe them all. */
+/*
+ * Return whether there is room for metadata that cover all existing data. Otherwise DRBD would
+ * silently cut off the end of the data.
+ */
 static bool has_room(struct creation *creation)
 {
     static const char *const sized[] = {"ext2", "ext3", "ext4", "xfs", "LVM2_member"};
@@ -103,7 +119,11 @@ static bool has_room(struct creation *creation)
                            place->meta, place->disk, needed >> 10);
     for (size_t i = 0; i < sizeof(sized) / sizeof(*sized); i++)
         if (!strcmp(creation->data.name, sized[i]) && (size < EXT_MOST || *sized[i] != 'e'))
-            return true; /* drbdmeta finds where it ends, and refuses if that is too late */
+            /*
+             * drbdmeta finds the end of this kind of content, and refuses if it overlaps the
+             * metadata.
+             */
+            return true;
     return volume_fail(creation->fault,
                        "%s holds %s, and nobody can tell whether the %" PRIu64 " KiB at its end "
                        "are free for metadata. Give the volume a meta-disk to keep the data.",
@@ -140,7 +160,10 @@ static bool settle_meta(struct creation *creation)
            (!holds || can_keep(creation));
 }
 
-/* Decide by the disks' content and the confirmation, and erase the confirmed disk. */
+/*
+ * Decide from the disks' content and the input "confirm" whether to proceed, and erase the disk
+ * that was confirmed.
+ */
 static bool settle(struct creation *creation)
 {
     const struct drbd_place *place = &creation->place;
@@ -163,8 +186,11 @@ static bool settle(struct creation *creation)
     return creation->keeps ? can_keep(creation) : !creation->erased || clear(creation, place->disk);
 }
 
-/* A device that has met a smaller peer would be attached with that peer's size, so one for data
- * that are kept is made anew. DRBD refuses a peer that is too small when it connects. */
+/*
+ * Delete the DRBD device, so that it is created again. A device that has connected to a smaller
+ * peer would attach with that peer's size, and cut off the data that are kept. A new device instead
+ * refuses a peer that is too small.
+ */
 static bool renew_device(struct creation *creation)
 {
     struct command tool = {.hurry = creation->place.hurry};
@@ -182,7 +208,10 @@ static bool create_md(const struct creation *creation, unsigned slots, struct co
     return volume_tool_run(tool, ARGUMENTS(creation->action->target));
 }
 
-/* Only drbdmeta knows whether data that are kept leave room for spare slots. */
+/*
+ * Write the new metadata. If existing data are kept, retry without spare slots after a failure:
+ * only drbdmeta knows whether the data leave room for them.
+ */
 static bool write_metadata(struct creation *creation)
 {
     struct command tool = {.hurry = creation->place.hurry, .limit_ms = 10 * COMMAND_MS};
@@ -194,7 +223,8 @@ static bool write_metadata(struct creation *creation)
                                  "Enlarge the disk, or give the volume a meta-disk. DRBD says: %s",
                                  creation->place.disk, creation->data.text, tool.text)
                    : volume_fail(creation->fault, "%s", tool.text);
-    if (!creation->keeps && creation->apart) /* after a failure, the attach still has its chance */
+    /* Ignore a failure of renew_device(): the attach may still succeed. */
+    if (!creation->keeps && creation->apart)
         renew_device(creation);
     return !creation->keeps || (drbd_metadata_declare(&creation->place, creation->fault) &&
                                 (!creation->up || renew_device(creation)));
@@ -219,14 +249,21 @@ static void run(struct volume_job *job)
         volume_fail(creation->fault, "%s Or call this with confirm overwrite-disk to erase %s.",
                     volume_disk_version_advice(place),
                     has_foreign_meta(creation) ? place->meta : place->disk);
-    else if (settle(creation)) /* create-md would convert the metadata of the erased data */
+    /*
+     * Wipe metadata of the other DRBD version first. create-md would convert them, though their
+     * data are erased.
+     */
+    else if (settle(creation))
         creation->outcome =
             (!other || drbd_metadata_wipe_other(place, creation->fault)) && write_metadata(creation)
                 ? DONE
                 : FAILED;
 }
 
-/* A device that has met a peer accepts only a disk with that peer's data, so it is made anew. */
+/*
+ * Convert metadata of DRBD 8.4. The DRBD device is deleted first, because a device that has
+ * connected to a peer accepts only a disk with that peer's data.
+ */
 static void convert(struct volume_job *job)
 {
     struct creation *creation = (struct creation *)job;
@@ -245,7 +282,7 @@ static void convert(struct volume_job *job)
                                 : FAILED;
 }
 
-/* On the core thread. */
+/* The part that runs on the core thread. */
 
 static void on_reconciled(void *arg, const char *name, const char *fault)
 {
@@ -267,7 +304,10 @@ static void reconcile(struct action *action)
                      &(struct volume_callback){.done = on_reconciled, .arg = action});
 }
 
-/* The data that a new resource keeps are its first, so no peer can have newer data. */
+/*
+ * Reset the stored state of a volume that has new metadata. If a new resource keeps existing data,
+ * they are its first data, so no peer can have newer ones.
+ */
 static void note_new_life(const struct action *action, const struct creation *creation)
 {
     struct volume_runtime *runtime = action->runtime;
@@ -302,7 +342,10 @@ static void on_created(struct volume_job *job)
     free(creation);
 }
 
-/* Whether another volume has used its slot of a meta-disk, which must not be erased then. */
+/*
+ * Return whether another volume has used its slot on this meta-disk. If so, the meta-disk must not
+ * be erased.
+ */
 static bool shares_meta_disk(const struct action *action, const char *meta)
 {
     const struct volume *volume = action->volume;
@@ -350,7 +393,10 @@ static bool can_attach(struct action *action, const struct drbd_place *place, co
     return false;
 }
 
-/* Spare slots must not make a disk too small for a volume that exists already. */
+/*
+ * Return whether the metadata can have spare bitmap slots. They must not leave the disk too small
+ * for a volume that already exists.
+ */
 static bool has_room_to_spare(const struct drbd_place *place, uint64_t size, bool is_new)
 {
     const uint64_t disk = drbd_disk_size(place->disk), needed = metadata_size(disk, SPARE_PEERS);
@@ -378,8 +424,9 @@ static void choose_slots(struct creation *creation)
 }
 
 /*
- * An attach over a connection may stall for seconds (negotiation.c). A secondary that is new to a
- * volume, and has no other data, avoids that: it can do without its peers for a moment.
+ * Return whether to attach the disk while the peers are disconnected. An attach while connected may
+ * stall for seconds (negotiation.c). A secondary that is new to a volume and has no other data can
+ * avoid that, because it can do without its peers for a moment.
  */
 static bool attaches_apart(const struct action *action, const struct volume_disk *disk)
 {
@@ -461,7 +508,8 @@ void action_attach(struct action *action)
     if (!action_is_up(action) || !can_attach(action, &place, " already"))
         return;
     disk->state = VOLUME_DISK_FINE;
-    if (action_input(action, "confirm")) { /* the monitor finds again whether it holds data */
+    /* Accept the disk as the volume's own. monitor.c checks again whether it holds data. */
+    if (action_input(action, "confirm")) {
         disk->identity = drbd_disk_identity(place.disk);
         disk->meta_identity = place.meta ? drbd_disk_identity(place.meta) : 0;
         disk->confirmed = true;

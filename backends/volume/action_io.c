@@ -8,7 +8,10 @@
 #include "agent/datastore/lookup.h"
 #include "backends/volume/action.h"
 
-/* DRBD 8.4 exchanges the sizes with the peer after the command has ended. */
+/*
+ * How long to wait for the new size. DRBD 8.4 exchanges the sizes with the peer only after the
+ * command has ended.
+ */
 #define RESIZE_SECONDS 10
 
 static void run_one(struct action *action, const char *verb, void (*then)(struct action *action))

@@ -1,5 +1,6 @@
 /*
- * Actions that are about a peer. Each names that peer to DRBD 9, and leaves the others alone.
+ * The actions that concern a peer of a DRBD resource. With DRBD 9, each command names that peer, so
+ * the other peers are not affected.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -9,17 +10,21 @@
 #include "backends/volume/action.h"
 #include "base/clock.h"
 
-/* How long an action waits for DRBD to take or refuse a peer. */
+/* How long an action waits for DRBD to accept or refuse a peer. */
 #define HANDSHAKE_SECONDS 3
 
-/* A node of the configuration, and its connection. */
+/* A configured peer node and its DRBD connection. It serves as the iterator of next_peer(). */
 struct peer {
-    const struct lyd_node *node; /* NULL: there is no further one */
+    const struct lyd_node *node; /* NULL before the first peer and after the last. */
     const char *name;
-    const struct drbd_connection *connection; /* NULL: DRBD has no object for it */
+    /* NULL if DRBD has no connection object for the peer. */
+    const struct drbd_connection *connection;
 };
 
-/* The next peer that the action may be about: the one that its input names, else each. */
+/*
+ * Advance to the next peer that the action applies to: only the one that its input names, or else
+ * every peer. Return false at the end.
+ */
 static bool next_peer(const struct action *action, struct peer *peer)
 {
     const char *own = action->volume->node, *chosen = action_input(action, "peer");
@@ -37,7 +42,10 @@ static bool next_peer(const struct action *action, struct peer *peer)
     return false;
 }
 
-/* Whether the resource is up and has the peer that the input names; else the action has ended. */
+/*
+ * Return whether the resource is up and has the peer that the input names. If not, end the action
+ * with a refusal.
+ */
 static bool is_fit(struct action *action)
 {
     struct peer peer = {0};
@@ -58,7 +66,10 @@ static bool stands_alone(const struct peer *peer)
     return !peer->connection || !strcmp(peer->connection->state, "StandAlone");
 }
 
-/* DRBD 8.4 has one peer, and no name for it. */
+/*
+ * Queue a drbdadm command for one peer. The target names the peer only with DRBD 9; DRBD 8.4 has a
+ * single, unnamed peer.
+ */
 static void add(const struct action *action, struct command_queue *commands, const char *verb,
                 const char *option, const struct peer *peer, bool of_volume)
 {
@@ -72,7 +83,10 @@ static void add(const struct action *action, struct command_queue *commands, con
     volume_drbdadm(action->volume, commands, verb, option, target);
 }
 
-/* Whether a connection that stands alone can be ended differs between versions. */
+/*
+ * Queue a disconnect and a connect. The disconnect may fail, because only some versions accept it
+ * for a StandAlone connection.
+ */
 static void add_reconnect(const struct action *action, struct command_queue *commands,
                           const struct peer *peer, const char *option)
 {
@@ -81,7 +95,10 @@ static void add_reconnect(const struct action *action, struct command_queue *com
     add(action, commands, "connect", option, peer, false);
 }
 
-/* A peer that does not answer is no fault: it may have to be told to connect, too. */
+/*
+ * Return whether the chosen peers replicate. A peer that DRBD has refused sets action->fault. A
+ * peer that does not answer is not a fault, because it may need the action connect too.
+ */
 static bool peers_replicate(struct action *action)
 {
     bool all = true;
@@ -117,9 +134,9 @@ void action_connect(struct action *action)
         action_take_back(action, VOLUME_ORDER_DISCONNECT, connect_anew);
 }
 
-/* A split brain, or unrelated data. */
+/* Resolving a split brain or unrelated data. */
 
-/* Find the peer whose data win. @return The number of candidates. */
+/* Find the disconnected peer whose data replace the local data. Return the number of candidates. */
 static size_t find_winner(const struct action *action, struct peer *winner)
 {
     size_t count = 0;
@@ -203,7 +220,10 @@ static bool has_its_devices(struct action *action)
     return true;
 }
 
-/* Unrelated data have no common past that DRBD could go back to: the metadata are made anew. */
+/*
+ * Queue the commands that recreate the metadata of the attached volumes. Unrelated data share no
+ * history from which DRBD could resynchronise.
+ */
 static void add_new_metadata(const struct action *action, struct command_queue *commands)
 {
     char target[ACTION_TARGET_SIZE];
@@ -211,7 +231,7 @@ static void add_new_metadata(const struct action *action, struct command_queue *
     command_queue_allow_failure(commands);
     for (size_t i = 0; i < action->runtime->disk_count; i++) {
         struct volume_disk *disk = &action->runtime->disks[i];
-        if (!disk->noted) /* a detached disk holds no data of this volume */
+        if (!disk->noted) /* A detached disk holds no data of this volume. */
             continue;
         disk->changed = true;
         snprintf(target, sizeof(target), "%s/%u", action->name, disk->number);
@@ -263,7 +283,7 @@ void action_discard_my_data(struct action *action)
     }
 }
 
-/* Volumes. */
+/* Actions on single volumes. */
 
 void action_verify(struct action *action)
 {
@@ -290,7 +310,10 @@ void action_verify(struct action *action)
                       action->target);
 }
 
-/* DRBD 8.4 copies the blocks that differ from the primary when the nodes connect. */
+/*
+ * Queue the commands that replace the local data with those of source. To copy only the differing
+ * blocks with DRBD 8.4, reconnect: it then copies them from the primary.
+ */
 static void add_invalidate(const struct action *action, struct command_queue *commands,
                            const struct peer *source, bool differing)
 {

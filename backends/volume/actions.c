@@ -1,5 +1,6 @@
 /*
- * The table of actions, and those about a resource as a whole: orders and roles.
+ * The table of all DRBD actions, and the actions on a whole resource, which give orders and change
+ * roles.
  */
 #include <string.h>
 
@@ -8,7 +9,10 @@
 
 /* Orders. */
 
-/* A volume whose primary depends on the other node for its only current data. */
+/*
+ * Return a volume whose primary, local or remote, has no current disk and depends on the other
+ * node's data. Return NULL if there is none.
+ */
 static const struct drbd_device *find_dependence(const struct drbd_resource *resource)
 {
     for (size_t i = 0; resource && i < resource->device_count; i++) {
@@ -83,7 +87,7 @@ static void pause_sync(struct action *action)
 
 static void resume_sync(struct action *action)
 {
-    action->runtime->may_be_paused = true; /* by hand, too */
+    action->runtime->may_be_paused = true; /* Somebody may also have paused the sync by hand. */
     action_take_back(action, VOLUME_ORDER_PAUSE_SYNC, action_reconcile);
 }
 
@@ -104,7 +108,10 @@ static bool has_file_system(const struct lyd_node *node)
     return place;
 }
 
-/* An operator has to confirm a resource's first data, even if VRRP decides its role later. */
+/*
+ * The action "primary". With the input "confirm" it is allowed even if VRRP decides the role,
+ * because an operator has to confirm a resource's first data.
+ */
 static void primary(struct action *action)
 {
     const struct volume_callback callback = {.done = action_answer, .arg = action};
@@ -140,7 +147,10 @@ static void on_restored(void *arg, const char *name, const char *fault)
                     fault ? fault : ""));
 }
 
-/* A resource that stays primary gets its file systems and services back. */
+/*
+ * If the demotion has failed and the resource is still primary, restore its file systems and
+ * services.
+ */
 static void on_released(void *arg, const char *name, const char *fault)
 {
     struct action *action = arg;
@@ -172,9 +182,9 @@ static void secondary(struct action *action)
                     &(struct volume_callback){.done = on_released, .arg = action});
 }
 
-/* The table. */
+/* The table of actions. */
 
-/* The function of the table that begins an action. */
+/* Define begin_FUNCTION(), the table's entry point that starts an action with action_begin(). */
 #define BEGIN(function)                                                                            \
     static void begin_##function(struct backend *backend, struct backend_call *call)               \
     {                                                                                              \

@@ -1,16 +1,23 @@
 /*
- * What a resource tells the VRRP instance that it follows (agent/steering/standing.h).
+ * Reports the state of a DRBD resource to the VRRP instance that it follows
+ * (agent/steering/standing.h).
  */
 #include <stdio.h>
 #include <string.h>
 
 #include "backends/volume/volume.h"
 
-/* How long an election may take beyond the time in which VRRP finds a dead master. */
+/*
+ * The time allowed for a VRRP election, in addition to the time that VRRP needs to detect a dead
+ * master.
+ */
 #define ELECTION_MS 1000
 
-/* Each instance begins as backup. A primary that has not been master yet keeps its role until VRRP
- * has had the time to elect it, so that it goes on serving when an instance is added. */
+/*
+ * Update runtime->electing. Every VRRP instance starts as backup. A primary whose instance has not
+ * been master yet keeps its role until VRRP has had time for an election, so that it goes on
+ * serving when an instance is added.
+ */
 static void look_for_election(struct volume_runtime *runtime, const struct volume_facts *facts)
 {
     const enum standing_role role = facts->primary ? facts->instance : STANDING_UNKNOWN;
@@ -24,7 +31,7 @@ static void look_for_election(struct volume_runtime *runtime, const struct volum
                         facts->now - runtime->backup_since < facts->master_down_ms + ELECTION_MS;
 }
 
-/* Several resources may follow one instance. */
+/* Publish the combined state of all resources that follow a VRRP instance. */
 static void publish(struct volume *volume, const char *instance)
 {
     enum volume_priority limit = PRIORITY_FULL;
@@ -40,7 +47,10 @@ static void publish(struct volume *volume, const char *instance)
     }
     standing_set(volume->backend->agent, STANDING_PRIORITY_LIMIT, instance, (int)limit);
     standing_set(volume->backend->agent, STANDING_PEER_BEHIND, instance, behind);
-    /* The address does not leave the only current data of another resource. */
+    /*
+     * Do not give up the VRRP address while this node has the only current data of any of these
+     * resources.
+     */
     standing_set(volume->backend->agent, STANDING_GIVES_WAY, instance, gives_way && !behind);
 }
 

@@ -1,5 +1,5 @@
 /*
- * Adoption: configuration for the running resources, from drbdadm's files.
+ * Adoption: builds the configuration of the running DRBD resources from drbdadm's files.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,7 +15,7 @@
 #define OUTPUT_MAX ((size_t)1 << 26)
 #define LIMIT_MS 30000
 
-/* Exit status of noria-import where it could not carry everything over. */
+/* The exit status of noria-import if it could not import everything. */
 #define SOME_LEFT 3
 
 struct adoption {
@@ -26,7 +26,7 @@ struct adoption {
     struct error *err;
 };
 
-/* Whether a program has succeeded; else the adoption fails. */
+/* Return whether a program has succeeded. If not, mark the adoption as failed. */
 static bool is_fine(struct adoption *adoption, const char *name,
                     const struct program_result *result)
 {
@@ -55,14 +55,15 @@ static void on_imported(void *arg, const struct program_result *result)
 {
     struct adoption *adoption = arg;
     struct program_result whole = *result;
-    if (result->fault == PROGRAM_NO_FILE) { /* which is no reason to leave out other engines */
+    /* Only warn, so that the other engines are still adopted. */
+    if (result->fault == PROGRAM_NO_FILE) {
         fprintf(stderr,
                 "volumes: %zu resources run and are left out, as noria-import is missing. Install "
                 "the package " NORIA_PACKAGE_TOOLS ".\n",
                 adoption->table.count);
         return;
     }
-    fputs(result->errors.text, stderr); /* what is left out, and why */
+    fputs(result->errors.text, stderr); /* Pass on what was left out, and why. */
     if (result->status == SOME_LEFT)
         whole.status = 0;
     if (is_fine(adoption, "noria-import drbd", &whole) &&
@@ -87,7 +88,7 @@ static bool run(struct adoption *adoption, char *const *arguments,
     return adoption->outcome == DONE;
 }
 
-/* The folders of this schema's modules, as an option. */
+/* Build the option --yang-dirs from the schema's search folders. The caller frees it. */
 static char *modules_option(const struct schema *schema)
 {
     const char *const *folders = ly_ctx_get_searchdirs(schema->ctx);
@@ -101,7 +102,10 @@ static char *modules_option(const struct schema *schema)
     return text;
 }
 
-/* Drop the imported resources that do not run, and count those that run without a file. */
+/*
+ * Drop the imported resources that are not running, and warn about running resources that
+ * /etc/drbd.conf lacks.
+ */
 static void keep_running(struct adoption *adoption)
 {
     struct lyd_node *node, *next, *top = adoption->tree;

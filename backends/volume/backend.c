@@ -1,5 +1,5 @@
 /*
- * The volume backend: start and end.
+ * Starts and stops the volume backend.
  */
 #include "backends/volume/backend.h"
 
@@ -99,7 +99,7 @@ static void on_closed(uv_handle_t *handle)
         volume_free(volume);
 }
 
-/* The kernel keeps the volumes running. */
+/* Stop the backend. The volumes keep running in the kernel. */
 static void volume_stop(struct backend *backend)
 {
     struct volume *volume = backend->data;
@@ -132,7 +132,10 @@ struct log_area volume_area = {.name = "volume"};
 
 static const struct yang_module modules[] = {{.name = "noria-volume"}, {.name = NULL}};
 
-/* No commit destroys data. But a member that is away may be primary, and could not refuse. */
+/*
+ * Treat the removal of a resource as destructive, although no commit destroys DRBD data. A member
+ * that is unreachable may be primary, and would have no chance to refuse.
+ */
 static bool is_removal(const struct change *change)
 {
     return !change->after;

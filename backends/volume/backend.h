@@ -1,12 +1,12 @@
 /*
- * The volume backend: block devices whose data several nodes hold, by DRBD.
+ * The volume backend manages block devices that DRBD replicates between nodes.
  */
 #ifndef NORIA_VOLUME_BACKEND_H
 #define NORIA_VOLUME_BACKEND_H
 
 #include "agent/core/backend.h"
 
-/** Claims /noria-volume:volumes. */
+/** The backend that owns /noria-volume:volumes. */
 extern const struct backend_ops volume_backend;
 
 #endif

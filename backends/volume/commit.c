@@ -1,10 +1,10 @@
 /*
- * Applying a transaction, and taking it back. Both ways are one:
+ * Applies a transaction, and undoes it. Both directions take the same steps:
  *
- *     turn ─► drbd.conf ─► reconcile ─► file systems and services of the primaries ─► answer
+ *     lock (turn.h) -> drbd.conf -> reconcile -> file systems and services of primaries -> reply
  *
- * A commit stops at its first fault and is undone. An undo and a rollback go on whatever fails, and
- * tell what is left; the agent then tries again by itself.
+ * A commit stops at its first fault and is undone. An undo or a rollback continues after any
+ * failure, and reports what is left; the agent then retries by itself.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -14,7 +14,10 @@
 #include "backends/volume/volume.h"
 #include "base/text.h"
 
-/* A port that the kernel gives to connections may be taken before DRBD asks for it at boot. */
+/*
+ * Warn about a DRBD port in the kernel's ephemeral range. An outgoing connection may take it before
+ * DRBD binds it at boot.
+ */
 static void warn_of_ports(const struct change_set *changes)
 {
     unsigned first = 0, last = 0;
@@ -39,7 +42,10 @@ static void warn_of_ports(const struct change_set *changes)
     }
 }
 
-/* The configuration of a changed resource that the plan leads to, or away from; or NULL. */
+/*
+ * Return the configuration of a changed resource that the plan leads to (if target is set) or away
+ * from. Return NULL if there is none.
+ */
 static const struct lyd_node *side_of(const struct volume_plan *plan, const struct change *change,
                                       bool target)
 {
@@ -52,7 +58,7 @@ static bool goes_back(const struct volume_plan *plan)
     return plan->undoing || plan->step->rollback;
 }
 
-/* The end. */
+/* Finishing or undoing the commit. */
 
 static void finish(struct volume_plan *plan)
 {
@@ -92,7 +98,10 @@ static void note_left(struct volume_plan *plan, const char *name, const char *fa
 
 /* File systems and services. */
 
-/* The settings that decide mounts and services, as a text. @return To be freed, or NULL. */
+/*
+ * Return the settings that decide a resource's mounts and services, as text for comparison. The
+ * caller frees it. NULL means out of memory.
+ */
 static char *describe_use(const struct lyd_node *node)
 {
     struct ledger_mount mount;
@@ -114,7 +123,10 @@ static char *describe_use(const struct lyd_node *node)
     return text;
 }
 
-/* Other changes reach a primary after the commit, by volume_roles_follow(). */
+/*
+ * Return whether a change affects the mounts or services of a resource that is primary.
+ * volume_roles_follow() applies all other changes after the commit.
+ */
 static bool is_to_adapt(const struct volume_plan *plan, const struct change *change)
 {
     const char *name = volume_change_name(change);
@@ -157,7 +169,7 @@ static void adapt_next(struct volume_plan *plan)
                     goes_back(plan) ? VOLUME_SERVE : VOLUME_ADAPT, &callback);
 }
 
-/* DRBD. */
+/* Reconciling DRBD. */
 
 static void on_reconciled(void *arg, const char *name, const char *fault)
 {
@@ -178,7 +190,9 @@ static void on_reconciled(void *arg, const char *name, const char *fault)
     adapt_next(plan);
 }
 
-/* A disk that the commit names must be there, unless the same commit makes it after this backend.
+/*
+ * Mark the disks that a change adds or replaces. Such a disk must exist, unless it is a logical
+ * volume, which the same commit may create after this backend has run.
  */
 static void mark_disks(const struct volume_plan *plan, const struct change *change,
                        struct volume_runtime *runtime)
@@ -217,9 +231,10 @@ static void reconcile(struct volume_waiter *waiter)
         runtime->settled = false;
         runtime->move_again = 0;
         mark_disks(plan, &changes->changes[i], runtime);
-        if (plan->volume->table.complete) /* whether it was up before the commit */
+        /* Record whether the resource was up before the commit. */
+        if (plan->volume->table.complete)
             volume_staleness_update(plan->volume, runtime, volume_node_of(plan->volume, name));
-        volume_observe(plan->volume, name); /* the start of a new resource counts from here */
+        volume_observe(plan->volume, name); /* A new resource's start-up time counts from here. */
     }
     volume_reconcile(&plan->turn, &callback);
 }
@@ -236,7 +251,10 @@ static void apply_snapshot(struct volume_plan *plan)
     struct volume *volume = plan->volume;
     const struct change_set *changes = plan->step->changes;
     set_running(volume, plan->undoing ? changes->before : changes->after);
-    /* An undo goes on without the file, since new resources can be taken down without it. */
+    /*
+     * An undo continues even if drbd.conf cannot be written, because new resources can be taken
+     * down without the file.
+     */
     if (!volume_file_put(volume, plan->undoing ? NULL : plan->text) && !goes_back(plan)) {
         volume_fail(plan->fault, "Cannot write %s/" VOLUME_FILE ": %s.", volume->folder,
                     strerror(errno));
@@ -256,7 +274,10 @@ static void apply_snapshot(struct volume_plan *plan)
         volume_refresh(volume, &plan->waiter);
 }
 
-/* The notes of a rollback: the resources that it takes down. @return To be freed, or NULL. */
+/*
+ * Build the notes for a rollback, which list the resources that it takes down. Return a string that
+ * the caller frees, or NULL.
+ */
 static char *describe_removals(const struct volume_plan *plan)
 {
     const struct change_set *changes = plan->step->changes;
@@ -276,7 +297,10 @@ static char *describe_removals(const struct volume_plan *plan)
     return notes.length ? text_take(&notes) : NULL;
 }
 
-/* A role may have changed since the transaction was prepared. */
+/*
+ * Start the step once the resources are locked. Check their use again, because a role may have
+ * changed since the transaction was prepared.
+ */
 static void begin(void *arg)
 {
     struct volume_plan *plan = arg;

@@ -1,6 +1,7 @@
 /*
- * drbd.conf in the run folder. The file also informs the next agent: the kernel matches the file,
- * except for the resources that are marked as pending. A boot removes the file.
+ * Writes and reads drbd.conf in the run folder. After a restart, the agent relies on this file: the
+ * kernel matches it, except for the resources that are marked as pending. A reboot removes the
+ * file.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -68,8 +69,10 @@ static char *read_file(const struct volume *volume)
     return file_read_at(AT_FDCWD, path, FILE_MAX, NULL);
 }
 
-/* A resource that the file has and the configuration lacks is of a commit that was not stored, or
- * was taken back. Earlier versions wrote names without quotes. */
+/*
+ * A resource that is in the file but not in the configuration comes from a commit that was not
+ * stored, or was rolled back. The parser also accepts unquoted names, which earlier versions wrote.
+ */
 void volume_file_recall(struct volume *volume)
 {
     char name[DRBD_NAME_SIZE], *rest = NULL, *text = read_file(volume);
@@ -84,11 +87,14 @@ void volume_file_recall(struct volume *volume)
             runtime->needs_reconcile = runtime->pending = runtime->not_undone = true;
     }
     for (size_t i = 0; !text && i < volume->runtime_count; i++)
-        volume->runtimes[i].met = false; /* no file: the node has booted */
+        volume->runtimes[i].met = false; /* A missing file means that the node has rebooted. */
     free(text);
 }
 
-/* Whether the former agent's drbd.conf has the same section for a resource. */
+/*
+ * Return whether text, the drbd.conf of the previous agent run, has an identical section for a
+ * resource.
+ */
 static bool is_written(const struct volume *volume, const char *text, const struct lyd_node *node)
 {
     char *section = NULL;
@@ -101,7 +107,10 @@ static bool is_written(const struct volume *volume, const char *text, const stru
     return same;
 }
 
-/* A diskless device with a size has lost its disk. Other detached disks are examined again. */
+/*
+ * Classify the disks that are detached when the agent starts. A diskless device that has a size has
+ * lost its disk. The other detached disks are examined again.
+ */
 static void look_at_disks(struct volume *volume, struct volume_runtime *runtime,
                           const struct lyd_node *node, const struct drbd_resource *resource)
 {
@@ -128,7 +137,7 @@ void volume_take_over(struct volume *volume)
         const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
         if (!resource != !volume_is_to_be_up(node, runtime)) {
             runtime->needs_reconcile = true;
-        } else if (resource) { /* an unchanged resource is left alone */
+        } else if (resource) { /* Reconcile a running resource only if necessary. */
             runtime->needs_reconcile = runtime->needs_reconcile ||
                                        !is_written(volume, before, node) || runtime->order.kind;
             look_at_disks(volume, runtime, node, resource);

@@ -1,9 +1,9 @@
 /*
- * The disks of volumes on this node: which may be attached, and why others are not.
+ * Decides which disks of this node's volumes may be attached, and records why others are not.
  *
- * Metadata name neither their resource nor their disk, so DRBD attaches whatever has the configured
- * name. The agent therefore remembers the devices, the UUID in the metadata, and whether the disk
- * has held data.
+ * DRBD's metadata name neither their resource nor their disk, so DRBD attaches whatever device has
+ * the configured path. The agent therefore remembers the devices' identities, the UUID in the
+ * metadata, and whether the disk has held data.
  */
 #include <stdio.h>
 #include <string.h>
@@ -56,9 +56,12 @@ struct drbd_place volume_disk_place(struct volume *volume, const struct lyd_node
                                .hurry = &volume->ending};
 }
 
-/* Before a disk is attached. */
+/* Checks before a disk is attached. */
 
-/* Whether a device is one that a volume had, and that has lost its name there. */
+/*
+ * Return whether the device with this identity is the one that a volume had (former), and that
+ * volume's configured path (name) no longer leads to it.
+ */
 static bool is_missed(uint64_t identity, uint64_t former, const char *name)
 {
     return identity == former && name && drbd_disk_identity(name) != former;
@@ -91,7 +94,11 @@ bool volume_disk_check_owner(struct volume *volume, const struct drbd_place *pla
     return check_device(volume, place->disk, disk) && check_device(volume, place->meta, disk);
 }
 
-/* The UUID also tells apart disks without a serial number. Earlier releases have stored none. */
+/*
+ * Return whether the metadata differ from those that the volume had. Prefer the UUID, which also
+ * distinguishes disks without a serial number. Fall back to the device's identity, because earlier
+ * releases stored no UUID.
+ */
 static bool has_other_metadata(const struct drbd_place *place, const struct volume_disk *disk)
 {
     const uint64_t former = disk->meta_identity ? disk->meta_identity : disk->identity;
@@ -100,7 +107,9 @@ static bool has_other_metadata(const struct drbd_place *place, const struct volu
     return former && drbd_disk_identity(place->meta ? place->meta : place->disk) != former;
 }
 
-/* Why a disk is not the one that the volume had, or NULL. */
+/*
+ * Return the reason to doubt that a disk is the one that the volume had, or NULL if there is none.
+ */
 static const char *find_doubt(const struct drbd_place *place, const struct volume_disk *disk)
 {
     struct disk_content content;
@@ -110,7 +119,10 @@ static const char *find_doubt(const struct drbd_place *place, const struct volum
         return NULL;
     if (disk->identity && drbd_disk_identity(place->disk) != disk->identity)
         return "it is another device";
-    /* Without a record, as on a node that was installed anew, an empty disk is as doubtful. */
+    /*
+     * An empty disk is plausible only if the record says that it never held data. Without a record,
+     * as on a reinstalled node, an empty disk is doubtful.
+     */
     if (disk->identity && !disk->used)
         return NULL;
     disk_judge(place->disk, place->hurry, &content);
@@ -139,7 +151,7 @@ static bool survey_metadata(const struct volume_owners *owners, const struct drb
         disk->state = VOLUME_DISK_BARE;
         snprintf(disk->why, sizeof(disk->why), NO_METADATA);
     } else if (found == DRBD_METADATA_UNKNOWN && !place->meta && disk->required) {
-        return false; /* DRBD cannot read it either, and says why */
+        return false; /* Let the attach fail: DRBD cannot read the disk either, and reports why. */
     } else if ((doubt = find_doubt(place, disk)) && !drbd_metadata_are_new(place)) {
         disk->state = VOLUME_DISK_FOREIGN;
         snprintf(
@@ -165,7 +177,8 @@ bool volume_disk_survey(const struct volume_owners *owners, const struct drbd_pl
     disk->state = VOLUME_DISK_FINE;
     if (!missing)
         return survey_metadata(owners, place, disk);
-    if (!disk->required) { /* else DRBD refuses it, and so the commit */
+    /* If the disk is required, let DRBD refuse it, which fails the commit. */
+    if (!disk->required) {
         disk->state = VOLUME_DISK_MISSING;
         snprintf(disk->why, sizeof(disk->why),
                  "There is no device %s. The agent attaches it when it is there.", missing);
@@ -173,7 +186,7 @@ bool volume_disk_survey(const struct volume_owners *owners, const struct drbd_pl
     return false;
 }
 
-/* While the resource is up. */
+/* Tracking the disks while the resource is up. */
 
 void volume_disk_lose(struct volume *volume, struct volume_disk *disk)
 {
@@ -191,7 +204,10 @@ static bool is_attached(const struct drbd_device *device)
     return false;
 }
 
-/* Whether anybody may have written to a disk: it has had current data, or has got some. */
+/*
+ * Return whether a disk may have been written to: it is no longer Inconsistent, or a peer has
+ * current data to send to it.
+ */
 static bool is_written(const struct drbd_resource *resource, const struct drbd_device *device)
 {
     return strcmp(device->disk, "Inconsistent") != 0 || drbd_current_peer(resource, device->volume);
@@ -216,9 +232,13 @@ static void note_attached(struct volume *volume, struct volume_runtime *runtime,
         return;
     }
     const uint64_t identity = place.disk ? drbd_disk_identity(place.disk) : 0;
-    if (disk->identity && disk->identity != identity) /* the newest data were on the other disk */
+    /* The newest data were on the previous disk. */
+    if (disk->identity && disk->identity != identity)
         runtime->ahead = false;
-    /* Without a survey, the agent has restarted, or somebody has attached a disk by hand. */
+    /*
+     * found_uuid is 0 if the disk was not examined before the attach. Then keep the stored UUID if
+     * the agent has merely restarted, and forget it if somebody has attached a disk by hand.
+     */
     if (disk->found_uuid || disk->identity != identity || disk->state != VOLUME_DISK_FINE)
         disk->uuid = disk->found_uuid;
     disk->found_uuid = 0;

@@ -1,9 +1,9 @@
 /*
- * Figures of DRBD for OpenMetrics, with the names and labels that drbd-reactor 1.4 gives them, so
- * that its dashboards and alerts go on.
+ * DRBD's metrics for OpenMetrics, with the names and labels of drbd-reactor 1.4, so that its
+ * dashboards and alerts keep working.
  *
- * What peers were sent and have received are gauges here: as counters their names would need
- * "_total" at the end, which that program leaves out.
+ * The bytes sent to and received from peers are gauges here. As counters, their names would need
+ * the suffix "_total", which drbd-reactor omits.
  */
 #include <stdio.h>
 #include <string.h>
@@ -22,7 +22,9 @@ static const char *number_of(unsigned number, char text[NUMBER_SIZE])
     return number == DRBD_NO_MINOR ? "unknown" : text;
 }
 
-/* A row for each possible state: 1 for the present state, else 0. */
+/*
+ * Add one row for each possible state, with the value 1 for the current state and 0 for the others.
+ */
 static void add_state_rows(struct metric_table *table, const char **labels, size_t last,
                            const char *const *words, const char *state)
 {
@@ -222,7 +224,10 @@ SOURCE(drbd_device_source, "drbd-device", add_devices, device_metrics, "name", "
 SOURCE(drbd_disk_source, "drbd-device", add_disks, state_metrics, "name", "volume", "minor",
        "drbd-device-state")
 
-/* One row while the module is loaded. A source uses as many of the labels as it declares. */
+/*
+ * Add one row while the DRBD module is loaded. Two sources share this function, and each uses only
+ * as many labels as it declares.
+ */
 static enum outcome read_module(struct backend *backend, const struct snapshot *running,
                                 struct metric_table *table, struct error *err)
 {

@@ -1,6 +1,7 @@
 /*
- * The metadata of new volumes in a device group. Each member calls create-metadata itself, without
- * a confirmation: so only a disk that is proven empty gets them.
+ * Creates the metadata of new volumes in a device group. Each member calls the action
+ * create-metadata itself, without a confirmation, so only a disk that is proven empty gets
+ * metadata.
  */
 #include <stdlib.h>
 
@@ -8,10 +9,11 @@
 #include "agent/replica/peers.h"
 #include "backends/volume/action.h"
 
-/* A call that the agent has made. */
+/* A call of create-metadata that the agent makes itself. */
 struct own_call {
-    struct backend_call call; /* first */
-    struct lyd_node *volume;  /* has the request; with its parents */
+    struct backend_call call; /* Must be first, for the cast from a call. */
+    /* A copy of the volume's node and its parents. It contains the request. */
+    struct lyd_node *volume;
 };
 
 static void on_done(struct backend_call *call, enum outcome outcome)
@@ -27,7 +29,10 @@ static void on_done(struct backend_call *call, enum outcome outcome)
     free(own);
 }
 
-/* Without memory the volume waits for a person's call, as on a node without a group. */
+/*
+ * Call create-metadata for a volume. If memory runs out, the volume waits for an operator's call,
+ * as it does outside a device group.
+ */
 static void create(struct volume *volume, const struct lyd_node *place)
 {
     struct own_call *own = calloc(1, sizeof(*own));
@@ -73,7 +78,10 @@ void volume_create_first_metadata(struct volume *volume, const struct change_set
             const unsigned number = leaf_number(place, "number");
             const struct volume_runtime *runtime = volume_runtime_find(volume, name);
             struct volume_disk *disk = runtime ? volume_disk_find(runtime, number) : NULL;
-            /* A disk was missing if the same commit has made it later, as a logical volume. */
+            /*
+             * A disk may be marked as missing because it is a logical volume that the same commit
+             * has created later.
+             */
             if (!disk || !disk->fresh ||
                 (disk->state != VOLUME_DISK_BARE && disk->state != VOLUME_DISK_MISSING) ||
                 volume_place_of(change->before ? change->before->node : NULL, number))

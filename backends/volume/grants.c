@@ -1,5 +1,5 @@
 /*
- * What replicated volumes may do as root.
+ * The programs that the volume backend may run as root.
  */
 #include "privilege/grants.h"
 
@@ -20,7 +20,7 @@ static const struct granted_program programs[] = {
     {.name = "stat"},
     {.name = "systemctl"},
     {.name = "umount"},
-    /* For agent/disk */
+    /* The tools that agent/disk runs */
     {.name = "blkdiscard"},
     {.name = "blockdev"},
     {.name = "cmp"},

@@ -35,8 +35,9 @@ static unsigned alarm_delay(const struct volume_observation *seen)
 }
 
 /*
- * Excuse a condition of a secondary that has just come up, and has to meet its peers first.
- * @return Whether it is excused.
+ * Replace a condition with STARTING if the resource is a secondary that has just come up and must
+ * connect to its peers first.
+ * @return Whether the condition was replaced.
  */
 static bool excuse_start(const struct volume_observation *seen, int kind,
                          struct judgement *judgement)
@@ -51,7 +52,10 @@ static bool excuse_start(const struct volume_observation *seen, int kind,
     return true;
 }
 
-/* The first peer that does some planned work, or NULL. @param name NULL: any peer. */
+/*
+ * Return the name of the first peer that does any of the given planned work, or NULL.
+ * @param name Consider only this peer, or any peer if NULL.
+ */
 static const char *find_working(const struct volume_observation *seen, const char *name,
                                 unsigned work)
 {
@@ -61,7 +65,10 @@ static const char *find_working(const struct volume_observation *seen, const cha
     return NULL;
 }
 
-/* Whether an order, here or on a peer, keeps this node from the current data. */
+/*
+ * Return whether a disconnect order, on this node or on a peer, cuts this node off from the current
+ * data.
+ */
 static bool is_kept_apart(const struct volume_observation *seen)
 {
     const struct volume_runtime *runtime = seen->runtime;
@@ -71,7 +78,10 @@ static bool is_kept_apart(const struct volume_observation *seen)
 
 /* Connections. */
 
-/* DRBD logs its reason only to the kernel's log, which the agent may not read. */
+/*
+ * Report that DRBD refuses a peer, and list the likely reasons. DRBD writes the real reason only to
+ * the kernel log, which the agent may not read.
+ */
 static void add_refusal(const struct volume_observation *seen, const char *peer,
                         const struct drbd_connection *link, struct judgement *judgement)
 {
@@ -80,7 +90,8 @@ static void add_refusal(const struct volume_observation *seen, const char *peer,
     for (size_t i = 0; i < seen->resource->device_count; i++)
         if (!is(seen->resource->devices[i].disk, "Inconsistent"))
             size += seen->resource->devices[i].size;
-    if (!size && link && !is(link->state, "StandAlone")) { /* as after discard-my-data */
+    /* The node waits for data, as after discard-my-data. */
+    if (!size && link && !is(link->state, "StandAlone")) {
         judgement_add(judgement, REFUSED_PEER, seen->path,
                       "DRBD has refused to replicate %s between %s and %s. This node has no data "
                       "now, and waits for those of %s: call connect there.",
@@ -133,7 +144,7 @@ static void judge_peer(const struct volume_observation *seen, const char *peer,
                       "%s is in maintenance and not connected: changes are not replicated.", peer);
     } else if (runtime->order.kind != VOLUME_ORDER_DISCONNECT &&
                !(runtime->awaits_peers && excuse_start(seen, NOT_CONNECTED, judgement))) {
-        /* The excused seconds of a start are part of the delay. */
+        /* The grace period after the resource came up counts towards the alarm delay. */
         const bool late = runtime->awaits_peers && seen->age >= alarm_delay(seen);
         judgement_add(judgement, NOT_CONNECTED, seen->path,
                       "%s is not connected to %s (%s): changes are not replicated.", runtime->name,
@@ -144,7 +155,7 @@ static void judge_peer(const struct volume_observation *seen, const char *peer,
 
 /* Volumes. */
 
-/* Whether the volume has had data, and no disk within reach can have current ones. */
+/* Return whether the volume has had data, but no reachable disk can have the current data. */
 static bool is_outdated(const struct drbd_resource *resource, const struct subject *volume)
 {
     const char *disk = volume->device->disk;
@@ -159,7 +170,10 @@ static bool is_outdated(const struct drbd_resource *resource, const struct subje
     return outdated && !current;
 }
 
-/* Whether the volume was added to a primary, and waits for its first data. */
+/*
+ * Return whether the volume is a new addition: it has never had data, but another volume of the
+ * resource has current data.
+ */
 static bool is_further(const struct drbd_resource *resource, const struct subject *volume)
 {
     for (size_t i = 0; !volume->disk->had_data && i < resource->device_count; i++)
@@ -168,7 +182,7 @@ static bool is_further(const struct drbd_resource *resource, const struct subjec
     return false;
 }
 
-/* Whether this node can read and write current data, on any disk. */
+/* Judge whether this node can read and write current data, on its own disk or a peer's. */
 static void judge_access(const struct volume_observation *seen, const struct subject *volume,
                          struct judgement *judgement)
 {
@@ -242,7 +256,7 @@ static void judge_disk(const struct volume_observation *seen, const struct subje
                           : "");
 }
 
-/* The copy of a volume on a connected peer. @param copy NULL: DRBD reports none. */
+/* Judge the replica of a volume on a connected peer. @param copy NULL if DRBD reports none. */
 static void judge_copy(const struct volume_observation *seen, const struct subject *volume,
                        const char *peer, const struct drbd_peer_device *copy,
                        struct judgement *judgement)
@@ -261,11 +275,12 @@ static void judge_copy(const struct volume_observation *seen, const struct subje
         judgement_add(judgement, STALLED, volume->path,
                       "The synchronisation of %s with %s has not got on for 5 minutes.",
                       volume->name, peer);
-    else if (syncs && !copy->gets_on) /* it may have stalled before the agent's start */
+    /* Keep any alarm: the sync may have stalled before the agent started. */
+    else if (syncs && !copy->gets_on)
         judgement_hold(judgement, STALLED, volume->path);
     if (is(disk, has_disk ? "UpToDate" : "Diskless") &&
         (is(flow, "Established") || drbd_is_verifying(flow) ||
-         (syncs && is(volume->device->disk, "Inconsistent")))) /* judge_disk() names that */
+         (syncs && is(volume->device->disk, "Inconsistent")))) /* judge_disk() reports this case. */
         return;
     if (excuse_start(seen, NOT_REDUNDANT, judgement))
         return;
@@ -279,7 +294,10 @@ static void judge_copy(const struct volume_observation *seen, const struct subje
                       volume->path, "The disk of %s is %s; replication is %s.", peer, disk, flow);
 }
 
-/* Blocks that were found different are equal again after a synchronisation. */
+/*
+ * Judge the volume's replicas on all connected peers. Differences that a verification has found are
+ * reported until a synchronisation removes them.
+ */
 static void judge_copies(const struct volume_observation *seen, const struct subject *volume,
                          struct judgement *judgement)
 {
@@ -320,7 +338,7 @@ static void judge_file_system(const struct volume_observation *seen, const struc
                       "use it, unmount it, and call the action primary.",
                       volume->name, seen->own,
                       mount.stopped ? "takes no writes after an error" : "is read-only", point);
-    if (!volume->disk->percent) /* not measured yet */
+    if (!volume->disk->percent) /* The usage has not been measured yet. */
         judgement_hold(judgement, NEARLY_FULL, volume->path);
     else if (volume->disk->percent >= leaf_number(system, "full-threshold"))
         judgement_add(judgement, NEARLY_FULL, volume->path, "%s (%s) is filled to %u percent.",
@@ -378,7 +396,10 @@ static void judge_io(const struct volume_observation *seen, struct judgement *ju
                       resource->name);
 }
 
-/* A demotion takes as long as the services need to stop. @return Whether one is under way. */
+/*
+ * Judge a demotion, on this node or on a peer. It takes as long as the services need to stop.
+ * Return whether one is in progress.
+ */
 static bool judge_release(const struct volume_observation *seen, struct judgement *judgement)
 {
     const struct volume_runtime *runtime = seen->runtime;
@@ -405,7 +426,8 @@ static void judge_role(const struct volume_observation *seen, struct judgement *
         judgement_hold(judgement, WRONG_ROLE, seen->path);
     if (seen->wanted == STANDING_UNKNOWN || primary == (seen->wanted == STANDING_MASTER) ||
         !leaf_flag(seen->node, "enabled")) {
-        if (why && !primary) /* a primary has a condition of the mount or the service */
+        /* For a primary, the condition of the mount or the service reports the fault. */
+        if (why && !primary)
             judgement_add(judgement, ROLE_FAILED, seen->path, "%s", why);
         return;
     }
@@ -434,7 +456,7 @@ static void judge_services(const struct volume_observation *seen, struct judgeme
         if (!fault && ledger->services[i].state == SERVICE_FAILED)
             fault = ledger->services[i].fault;
     }
-    /* A fault before the services has kept them from starting. */
+    /* If no service was even tried, an earlier fault has kept them from starting. */
     if (!ledger->service_count && configured && seen->wanted == STANDING_MASTER)
         fault = seen->runtime->faults[VOLUME_FAULT_ROLE];
     if (primary && fault)
@@ -449,7 +471,7 @@ static void judge_services(const struct volume_observation *seen, struct judgeme
         judgement_add(judgement, ROLE_FAILED, seen->path, "%s", seen->runtime->fault);
 }
 
-/* What takes a look at all peers. */
+/* Judge each connection, and then the conditions that depend on all peers together. */
 static void judge_peers(const struct volume_observation *seen, struct judgement *judgement)
 {
     const struct volume_runtime *runtime = seen->runtime;
@@ -469,7 +491,8 @@ static void judge_peers(const struct volume_observation *seen, struct judgement 
     else if (runtime->bypass.primary_since)
         judgement_add(judgement, NOT_CURRENT, seen->path, "Another member is primary without %s.",
                       seen->own);
-    else if (!judgement->count && !volume_is_clustered(seen->node) && /* the cluster judges it */
+    /* The cluster backend judges a clustered resource. */
+    else if (!judgement->count && !volume_is_clustered(seen->node) &&
              (child_node(seen->node, "service") || child_node(seen->node, "vrrp-instance")))
         judgement_add(judgement, NO_PRIMARY, seen->path,
                       "No node is primary, so %s does not serve.", runtime->name);
@@ -489,7 +512,7 @@ static void judge_up(const struct volume_observation *seen, struct judgement *ju
     else if (!volume_is_to_be_up(seen->node, runtime))
         judgement_add(judgement, DRIFT, seen->path, "The resource is up, but is to be down.");
     if (seen->busy && !volume_is_to_be_up(seen->node, runtime))
-        return; /* a resource that goes down loses peers and disks one by one */
+        return; /* Stop here: a resource that goes down loses its peers and disks one by one. */
     judge_io(seen, judgement);
     judge_peers(seen, judgement);
     CHILDREN(seen->node, "volume", place)
@@ -518,7 +541,10 @@ static void judge_down(const struct volume_observation *seen, struct judgement *
     }
 }
 
-/* The lists below a resource are its services, nodes and volumes, and a volume's nodes. */
+/*
+ * Mark a list entry and all lists below it as judged. These are a resource's services, nodes and
+ * volumes, and each volume's nodes.
+ */
 static void see_entries(const struct lyd_node *entry, struct judgement *judgement)
 {
     judgement_saw(judgement, entry);

@@ -1,6 +1,6 @@
 /*
- * The judge of replicated volumes: whether a resource, with its peers, volumes and services, does
- * what is configured. Pure; any thread.
+ * The volume judge turns observations into conditions: it checks that a DRBD resource, with its
+ * peers, volumes and services, matches the configuration. The functions are pure. Any thread.
  */
 #ifndef NORIA_VOLUME_JUDGE_H
 #define NORIA_VOLUME_JUDGE_H
@@ -8,48 +8,70 @@
 #include "agent/event/judgement.h"
 #include "backends/volume/volume.h"
 
-/** Planned work on a resource, as bits. Members send these values (agent/readiness/notes.h). */
+/**
+ * Bit flags for planned work on a resource. Members send these values to each other
+ * (agent/readiness/notes.h).
+ */
 enum volume_work {
     WORK_DOWN = 1,
     WORK_DISCONNECT = 2,
     WORK_PAUSE_SYNC = 4,
-    WORK_RELEASE = 8,      /**< The first attempt to become secondary is under way. */
-    WORK_MAINTENANCE = 16, /**< Not sent: the group also knows it of a member that is away. */
-    WORK_AHEAD = 32,       /**< No work, but in the same note: policy_claims_newest(). */
-    WORK_SEEKS_HEIR = 64,  /**< The node gives its role up, and another one is to take it. */
+    WORK_RELEASE = 8, /**< The first attempt to become secondary is under way. */
+    /**
+     * The member is in maintenance. This bit is not sent, because the device group knows it even of
+     * an absent member.
+     */
+    WORK_MAINTENANCE = 16,
+    /**
+     * Not planned work, but sent along with it: the node claims the newest data
+     * (policy_claims_newest()).
+     */
+    WORK_AHEAD = 32,
+    WORK_SEEKS_HEIR = 64, /**< The node gives up its role, and another node should take it. */
 };
 
 /** A peer that does planned work. */
 struct volume_peer_work {
     const char *name;
-    unsigned work; /**< Of enum volume_work. */
+    unsigned work; /**< A bit mask of enum volume_work. */
 };
 
-/** DRBD 9 has at most so many nodes in a resource. */
+/** The maximum number of nodes in a resource of DRBD 9. */
 #define VOLUME_NODES_MAX 32
 
-/** What is known of one resource. All is borrowed. */
+/** The observed state of one resource. All pointers are borrowed. */
 struct volume_observation {
-    const char *own;                      /**< The name of this node. */
-    const char *path;                     /**< The resource's instance path. */
-    const struct lyd_node *node;          /**< Its configuration. */
-    const struct volume_runtime *runtime; /**< Its ledger is not read while it is busy. */
-    bool known;                           /**< The kernel's state has been read. */
-    const struct drbd_resource *resource; /**< That state; NULL: the resource is down. */
-    enum standing_role wanted;            /**< The role that it is to have. */
-    bool busy;                            /**< The agent is changing it. */
-    unsigned age;       /**< Seconds since it came up or may connect again; UINT_MAX: unknown. */
-    const char *mounts; /**< volume_mounts(), if it is primary and has a file system. */
+    const char *own;             /**< The name of this node. */
+    const char *path;            /**< The resource's instance path. */
+    const struct lyd_node *node; /**< The resource's configuration. */
+    /** The judge does not read runtime->ledger while busy is set. */
+    const struct volume_runtime *runtime;
+    bool known; /**< The kernel's state has been read. */
+    /** The state in the kernel, or NULL if the resource is down. */
+    const struct drbd_resource *resource;
+    enum standing_role wanted; /**< The role that the resource should have. */
+    bool busy;                 /**< The agent is changing the resource. */
+    /**
+     * The seconds since the resource came up or was allowed to connect again, or UINT_MAX if
+     * unknown.
+     */
+    unsigned age;
+    /** The result of volume_mounts(). Set only if the resource is primary and has a file system. */
+    const char *mounts;
     const char *tools_fault; /**< Why DRBD's programs do not work, or NULL. */
     int64_t now;             /**< Nanoseconds since 1970 UTC. */
-    struct volume_peer_work peers[VOLUME_NODES_MAX]; /**< None outside a device group. */
+    /** The peers with planned work. Empty outside a device group. */
+    struct volume_peer_work peers[VOLUME_NODES_MAX];
     size_t peer_count;
 };
 
-/** The kinds of conditions. */
+/** The kinds of conditions that the volume backend reports. */
 extern const struct condition_table volume_conditions;
 
-/** The kinds that DRBD reports only once. Their alarms are the memory across a restart. */
+/**
+ * The two conditions that DRBD reports only once. After a restart, the agent recovers them from
+ * their active alarms.
+ */
 extern const struct condition_kind *const volume_split_brain_kind, *const volume_refused_kind;
 
 /** Judge one resource. */

@@ -2,16 +2,19 @@
 
 #include "backends/volume/judge.h"
 
-/* The members of a row for a fault with an alarm, and for one without. */
+/* Shorthands for the table's rows: MAJOR and CRITICAL raise an alarm, and WARNING does not. */
 #define MAJOR .severity = ALARM_MAJOR, .alarm = true
 #define CRITICAL .severity = ALARM_CRITICAL, .alarm = true
 #define WARNING .severity = ALARM_WARNING
 
-/* A primary does not serve. Its address stays until roles.c has given up on its attempts. */
+/*
+ * Marks a fault that keeps a primary from serving. It affects only the volume's readiness, so the
+ * address stays until roles.c stops retrying.
+ */
 #define FAILS_IN_USE .readiness = READINESS_NOT, .services = SERVICE_BIT(SERVICE_VOLUME)
 
 static const struct condition_kind kinds[] = {
-    /* The alarm of the first is backend-down. */
+    /* NOT_READ needs no alarm of its own, because the alarm backend-down covers it. */
     [NOT_READ] = {"volume-not-read", "unknown", CONDITION_UNKNOWN, WARNING, .delay = START_SECONDS,
                   .wait = WAIT_PENDING, .readiness = READINESS_NOT},
     [UNKNOWN] = {"volume-unknown", "unknown", CONDITION_UNKNOWN, WARNING},
@@ -32,7 +35,10 @@ static const struct condition_kind kinds[] = {
                    .readiness = READINESS_NOT},
     [IO_FAILS] = {"volume-io-fails", "failing", .severity = ALARM_CRITICAL,
                   .readiness = READINESS_NOT},
-    /* A planned move reads the next two (cli/operate/giver.c). The delay allows for two retries. */
+    /*
+     * A planned hand-over (cli/operate/giver.c) reads the next two conditions. The delay allows for
+     * two retries.
+     */
     [RELEASING] = {"volume-releasing", "handing over", .nature = CONDITION_PENDING},
     [NOT_RELEASED] = {"volume-not-released", "busy", WARNING, .delay = 4, .wait = WAIT_PENDING},
     [WRONG_ROLE] = {"noria-volume:volume-wrong-role", "wrong role", CRITICAL,
@@ -45,7 +51,10 @@ static const struct condition_kind kinds[] = {
                                "connect on the other one."},
     [REFUSED_PEER] = {"noria-volume:volume-refused", "refused", MAJOR, .delay = PASSING_SECONDS},
     [NOT_CONNECTED] = {"noria-volume:volume-not-connected", "not connected", MAJOR},
-    /* A forced promotion reports the role a moment before the disk. */
+    /*
+     * The delay is needed because, in a forced promotion, DRBD reports the new role a moment before
+     * the new disk state.
+     */
     [DATA_LOST] = {"noria-volume:volume-no-data", "no data", CRITICAL, .delay = 2,
                    .wait = WAIT_PENDING, .readiness = READINESS_NOT,
                    .advice = "Bring back a node or a disk that has the data."},

@@ -4,7 +4,7 @@
 #ifndef NORIA_VOLUME_JUDGE_KINDS_H
 #define NORIA_VOLUME_JUDGE_KINDS_H
 
-/** The rows of volume_conditions. */
+/** The indexes of the rows in volume_conditions. */
 enum {
     NOT_READ,
     UNKNOWN,
@@ -45,7 +45,10 @@ enum {
 /** Transient states, as when nodes connect, end within this time. */
 #define PASSING_SECONDS 5
 
-/** By default, DRBD tries to connect every ten seconds. */
+/**
+ * The grace period for a resource that has just come up. By default, DRBD tries to connect every
+ * ten seconds.
+ */
 #define START_SECONDS 15
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Figures of replicated volumes.
+ * The metrics of replicated volumes.
  */
 #ifndef NORIA_VOLUME_METRICS_H
 #define NORIA_VOLUME_METRICS_H
@@ -8,10 +8,13 @@
 
 struct drbd_resource;
 
-/** The sources of the backend, ended by NULL. */
+/** The NULL-terminated list of the volume backend's metric sources. */
 extern const struct metric_source *const volume_metrics[];
 
-/* The same under the names of drbd-reactor, for OpenMetrics. drbd_metrics.c */
+/*
+ * The sources that give DRBD's metrics under drbd-reactor's names, for OpenMetrics. Defined in
+ * drbd_metrics.c.
+ */
 extern const struct metric_source drbd_resource_source, drbd_role_source, drbd_connection_source,
     drbd_connection_state_source, drbd_peer_device_source, drbd_device_source, drbd_disk_source,
     drbd_version_source, drbd_up_source, drbd_count_source;
@@ -19,14 +22,14 @@ extern const struct metric_source drbd_resource_source, drbd_role_source, drbd_c
 /** Adds the rows of a resource. */
 typedef void (*volume_metrics_fn)(struct metric_table *table, const struct drbd_resource *resource);
 
-/** Have rows added for each resource, under the lock of the table. Any thread. */
+/** Call add for each DRBD resource, with the lock of the state table held. Any thread. */
 enum outcome volume_metrics_read(struct backend *backend, struct metric_table *table,
                                  volume_metrics_fn add);
 
 /** 1 if a state is the wanted one, else 0; METRIC_ABSENT if it is NULL or unknown. Any thread. */
 double volume_metric_is(const char *state, const char *wanted);
 
-/** A figure as a value; METRIC_ABSENT if it is unknown. Any thread. */
+/** Convert a statistic to a metric value, or to METRIC_ABSENT if it is unknown. Any thread. */
 double volume_metric_figure(uint64_t value, bool unknown);
 
 #endif

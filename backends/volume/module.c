@@ -1,5 +1,5 @@
 /*
- * The kernel's module.
+ * Detects and loads DRBD's kernel module.
  */
 #include <fcntl.h>
 #include <stdio.h>

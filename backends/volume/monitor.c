@@ -1,7 +1,7 @@
 /*
- * Polling for state that DRBD has no events for: whether services run or could start, how full file
+ * Polls for state that DRBD has no events for: whether services run or could start, how full file
  * systems are, and whether a disk holds data. One job does all the checks that are due. A result is
- * dropped if its resource has had a turn since.
+ * discarded if other work has locked its resource (turn.h) in the meantime.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,7 +14,10 @@
 
 #define EVERY_MS 5000
 
-/* The part of a disk that is read: all file systems and partition tables write there. */
+/*
+ * The dd block size, and so the amount read from the start of a disk. All file systems and
+ * partition tables write something within it.
+ */
 #define HEAD "bs=128K"
 
 enum kind { LOOK_SERVICE, LOOK_STANDBY, LOOK_FULLNESS, LOOK_DATA };
@@ -24,22 +27,26 @@ struct look {
     enum kind kind;
     char resource[DRBD_NAME_SIZE];
     unsigned turns;
-    unsigned number;                /* of the volume, or of the service in its ledger */
-    char path[256];                 /* the mount point, or the disk */
-    struct ledger_service *service; /* a copy; owned */
-    const struct lyd_node *node;    /* the configuration of a service on a secondary */
-    bool found; /* the service has ended, or runs astray; the figure is known; there are data */
+    unsigned number;                /* The volume's number, or the service's index in the ledger. */
+    char path[256];                 /* The mount point, or the disk. */
+    struct ledger_service *service; /* An owned copy. */
+    const struct lyd_node *node;    /* For LOOK_STANDBY, the service's configuration. */
+    /*
+     * The result. For each kind in order: the service has ended, it runs on a secondary, the usage
+     * is known, or the disk holds data.
+     */
+    bool found;
     unsigned percent;
 };
 
 struct monitor {
-    struct volume_job job;    /* first */
-    struct snapshot *running; /* holds the nodes of the checks */
+    struct volume_job job;    /* Must be first, for the cast from a job. */
+    struct snapshot *running; /* Keeps the configuration nodes in looks valid. */
     struct look *looks;
     size_t count, room;
 };
 
-/* The job. */
+/* The part that runs on the job's thread. */
 
 static void look_for_data(struct look *look, const atomic_bool *hurry)
 {
@@ -47,14 +54,17 @@ static void look_for_data(struct look *look, const atomic_bool *hurry)
     struct command tool = {
         .hurry = hurry, .limit_ms = COMMAND_QUICK_MS, .output_max = VOLUME_OUTPUT_MAX};
     snprintf(input, sizeof(input), "if=%s", look->path);
-    /* DRBD writes past the page cache. */
+    /* Use direct I/O, because DRBD's writes bypass the disk's page cache. */
     if (volume_tool_run(&tool, ARGUMENTS("dd", input, HEAD, "count=1", "iflag=direct")))
         for (size_t i = 0; !look->found && i < tool.size; i++)
             look->found = tool.output[i];
     free(tool.output);
 }
 
-/* As df(1) counts: blocks that only root may use are not free. */
+/*
+ * Parse a line of stat's output, and compute the usage as df(1) does: blocks reserved for root do
+ * not count as free.
+ */
 static void take_fullness(struct monitor *monitor, const char *line)
 {
     uint64_t all, unused, available;
@@ -114,7 +124,7 @@ static void take(struct volume *volume, struct look *look)
 {
     struct volume_runtime *runtime = volume_runtime_find(volume, look->resource);
     struct volume_disk *disk = runtime ? volume_disk_find(runtime, look->number) : NULL;
-    /* The first service that lacks something is named. */
+    /* Keep the fault of the first service that could not start on this node. */
     if (runtime && look->kind == LOOK_STANDBY && !atomic_load(&volume->ending) &&
         (!look->number || !*runtime->service_lack))
         memcpy(runtime->service_lack, look->service->fault, sizeof(runtime->service_lack));
@@ -131,10 +141,11 @@ static void take(struct volume *volume, struct look *look)
                !drbd_is_primary(drbd_resource_find(&volume->table, runtime->name))) {
         log_warning(AREA_VOLUME, "%s: the unit %s runs without its volume, and is stopped",
                     runtime->name, look->service->unit);
-        look->service->state = SERVICE_RUNNING; /* volume_roles_follow() sees to the rest */
+        look->service->state = SERVICE_RUNNING; /* volume_roles_follow() then stops the unit. */
         ledger_service_put(runtime->ledger, runtime->ledger->service_count, look->service);
     } else if (look->kind == LOOK_FULLNESS && disk) {
-        disk->percent = look->percent ? look->percent : 1; /* 0: not measured */
+        /* At least 1, because 0 means "not measured". */
+        disk->percent = look->percent ? look->percent : 1;
     } else if (look->kind == LOOK_DATA && disk) {
         disk->used = true;
         state_file_changed(volume->stored_state);
@@ -155,7 +166,7 @@ static void on_done(struct volume_job *job)
     free(monitor);
 }
 
-/* What is due. */
+/* Collecting the checks that are due. */
 
 static struct look *add(struct monitor *monitor, enum kind kind,
                         const struct volume_runtime *runtime, unsigned number, const char *path)
@@ -182,8 +193,11 @@ static struct look *add_service(struct monitor *monitor, enum kind kind,
     return look;
 }
 
-/* A boot or a package upgrade may start a unit on a secondary. The unit would write below the mount
- * point, and keep doing so after the next take-over. */
+/*
+ * Add the checks of a resource's services. A secondary is checked too, because a boot or a package
+ * upgrade may start a unit there. That unit would write into the folder below the mount point, and
+ * keep doing so after the next takeover.
+ */
 static void add_services(struct monitor *monitor, struct volume_runtime *runtime,
                          const struct lyd_node *resource, bool primary)
 {
@@ -204,7 +218,10 @@ static void add_services(struct monitor *monitor, struct volume_runtime *runtime
         *runtime->service_lack = 0;
 }
 
-/* Whether a disk holds data matters where it could be exchanged unnoticed, or be formatted. */
+/*
+ * Add the checks of a resource's volumes. A disk is checked for data only where that matters: if it
+ * has external metadata and could be swapped unnoticed, or if it may get a file system.
+ */
 static void add_volumes(struct monitor *monitor, struct volume *volume,
                         struct volume_runtime *runtime, const struct drbd_resource *resource,
                         bool regular)

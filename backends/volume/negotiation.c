@@ -42,7 +42,10 @@ static void on_reconnected(void *arg, const struct command_fault *fault)
         log_warning(AREA_VOLUME, "%s: %s", fault->subject, fault->text);
 }
 
-/* It takes no turn, since the blocked attach holds the turn. */
+/*
+ * Disconnect and reconnect all peers. This does not take the resource's lock (turn.h), because the
+ * blocked attach holds it.
+ */
 static void reconnect(struct volume *volume, const struct drbd_resource *resource)
 {
     struct command_queue *commands = command_queue_new();

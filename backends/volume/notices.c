@@ -15,7 +15,7 @@ static struct lyd_node *begin(const struct volume *volume, const char *name, con
     return notice;
 }
 
-/* The other node of a change, by its name in the configuration. */
+/* Return the configured name of the node that a change is about: the peer, or else this node. */
 static const char *peer_of(const struct volume *volume, const struct drbd_change *change)
 {
     const struct lyd_node *node = volume_node_of(volume, change->resource->name);
@@ -46,7 +46,10 @@ static struct lyd_node *about_volume(const struct volume *volume, const struct d
     return notice;
 }
 
-/* A disk that a commit exchanges is detached by the agent itself. */
+/*
+ * Mark a disk as lost when it becomes Diskless, unless the agent has detached it for a commit that
+ * replaces it.
+ */
 static void follow_disk(struct volume *volume, struct volume_runtime *runtime,
                         const struct drbd_change *change)
 {
@@ -80,7 +83,7 @@ static void log_change(const struct volume *volume, const struct drbd_change *ch
     }
 }
 
-/* The event comes first, since the log may block on its disk or reader. */
+/* Emit the event before logging, because the log may block on its disk or reader. */
 void volume_notify_change(void *arg, const struct drbd_change *change)
 {
     struct volume *volume = arg;
@@ -88,7 +91,7 @@ void volume_notify_change(void *arg, const struct drbd_change *change)
     struct volume_runtime *runtime = volume_runtime_find(volume, name);
     struct lyd_node *notice = NULL;
     if (!runtime || change->news == DRBD_NEWS_SUSPENDED)
-        return; /* an unmanaged resource; or an alarm reports it */
+        return; /* The resource is not ours, or it is a suspension, which an alarm reports. */
     switch (change->news) {
     case DRBD_NEWS_ROLE:
         notice = begin(volume, "volume-role-change", name);
@@ -104,7 +107,7 @@ void volume_notify_change(void *arg, const struct drbd_change *change)
         if (change->news == DRBD_NEWS_DISK)
             follow_disk(volume, runtime, change);
         if (runtime->disk_count > 1 && !strcmp(change->after, "UpToDate"))
-            runtime->settled = false; /* a volume that was added may have got its data */
+            runtime->settled = false; /* A newly added volume may just have received its data. */
         break;
     case DRBD_NEWS_REPLICATION:
         notice = about_volume(volume, change, "volume-replication-change", "peer");

@@ -1,5 +1,6 @@
 /*
- * Gathers what the judge needs, and publishes a judgement and the role of each resource.
+ * Gathers the observations for the volume judge, and publishes the judgement and the role of each
+ * resource.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,7 +22,10 @@ static const char *path_of(const char *name, char path[PATH_SIZE])
     return path;
 }
 
-/* A split brain and a refusal last until all peers replicate. DRBD finds both after "Connected". */
+/*
+ * Keep the flags split_brain and refused set until all peers replicate. The state "Connected" is
+ * not enough, because DRBD detects both problems only after it.
+ */
 static void remember_peers(struct volume *volume, struct volume_runtime *runtime,
                            const struct volume_observation *seen)
 {
@@ -50,7 +54,10 @@ static bool claims_newest(const struct volume *volume, const struct volume_runti
     return volume->table.complete && policy_claims_newest(&facts);
 }
 
-/* An order that has ended is told until the peers have had the time to connect. */
+/*
+ * An order that has ended is still announced to the other members until the peers have had time to
+ * reconnect.
+ */
 void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
 {
     static const unsigned work[] = {[VOLUME_ORDER_DOWN] = WORK_DOWN,
@@ -81,7 +88,10 @@ static void read_peers_work(struct agent *agent, struct volume_observation *seen
     }
 }
 
-/* @param mounts The node's, which are read once for all resources. */
+/*
+ * Judge one resource, and publish the result.
+ * @param mounts Caches the node's mount list, so that it is read once for all resources.
+ */
 static void observe(struct volume *volume, struct volume_runtime *runtime, char **mounts)
 {
     char path[PATH_SIZE];

@@ -1,12 +1,15 @@
 /*
- * Orders on resources: down, disconnect, pause-sync.
+ * Operators' orders for DRBD resources: down, disconnect and pause-sync.
  */
 #include <string.h>
 
 #include "agent/core/agent.h"
 #include "backends/volume/volume.h"
 
-/* An action that gives an order also reconciles the resource. */
+/*
+ * Record a resource's order. Reconcile here only if an order has expired; an action that gives an
+ * order does its own reconciling.
+ */
 static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
 {
     struct volume *volume = arg;

@@ -10,7 +10,7 @@ struct owner {
     uint64_t uuid;
     char resource[128];
     unsigned number;
-    char meta[128], index[16]; /* as in struct drbd_place; empty for NULL */
+    char meta[128], index[16]; /* As in struct drbd_place, with "" for NULL. */
 };
 
 struct volume_owners {

@@ -1,25 +1,30 @@
 /*
- * The volumes that miss their disks, by the device UUID in their metadata. The UUID identifies a
- * renamed disk that has no serial number. Only jobs read metadata, so they get a copy of the list.
+ * A list of the volumes whose disks are detached, with the device UUID of each one's metadata. The
+ * UUID identifies a renamed disk that has no serial number. Only job threads read metadata, so they
+ * get a copy of the list.
  */
 #ifndef NORIA_VOLUME_OWNERS_H
 #define NORIA_VOLUME_OWNERS_H
 
 #include "backends/volume/volume.h"
 
-/** List the volumes whose disks are detached. Core thread. @return For free(); NULL: no memory. */
+/**
+ * List the volumes whose disks are detached. Core thread.
+ * @return A list to release with free(), or NULL if out of memory.
+ */
 struct volume_owners *volume_owners_copy(struct volume *volume);
 
 /**
- * Check that the metadata with the disk's found_uuid are not those of another volume. Any thread.
- * @return false if they are, or if owners is NULL; the disk's state and why say so.
+ * Check that the metadata just read (disk->found_uuid) do not belong to another volume. Any thread.
+ * @return false if they do, or if owners is NULL. disk->state and disk->why then give the reason.
  */
 bool volume_owners_check(const struct volume_owners *owners, const struct drbd_place *place,
                          struct volume_disk *disk);
 
 /**
- * As volume_owners_check(), before a write. It also searches both devices at the positions where
- * the other volumes have their metadata. For the thread of a job.
+ * Check like volume_owners_check(), but more thoroughly, before writing to a disk. It also searches
+ * the disk and the meta-disk at the positions where other volumes have their metadata. Call it on
+ * the thread of a job.
  */
 bool volume_owners_search(const struct volume_owners *owners, const struct drbd_place *place,
                           struct volume_disk *disk);

@@ -1,6 +1,6 @@
 /*
- * Planning a transaction: refuse changes that DRBD would refuse, and have drbdadm try the new
- * drbd.conf. Nothing is changed yet.
+ * Prepares a transaction of the volume backend: refuses changes that DRBD would refuse, and has
+ * drbdadm do a dry run of the new drbd.conf. Nothing is changed yet.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -125,7 +125,10 @@ static enum outcome check_use(const struct volume *volume, const struct change_s
     return refuse_at(node, TAG_IN_USE, why, err);
 }
 
-/* Without the state, a disk that is to be exchanged may be in use. */
+/*
+ * Refuse to remove or replace a volume's disk while DRBD's state is unknown, because the disk may
+ * be in use.
+ */
 static enum outcome check_unknown(const struct volume *volume, const struct change *change,
                                   struct error *err)
 {
@@ -156,7 +159,7 @@ enum outcome volume_check_use(const struct volume *volume, const struct change_s
 
 /* The configuration. */
 
-/* The other resource on whose file system a folder lies, or NULL. */
+/* Return the name of another resource whose file system contains the folder, or NULL. */
 static const char *find_owner(const struct volume *volume, const struct snapshot *running,
                               const struct lyd_node *resource, const char *folder)
 {
@@ -220,7 +223,10 @@ static enum outcome check_mount_points(const struct volume *volume, const struct
     return DONE;
 }
 
-/* The kernel and the metadata would keep a node's former id, and the node would never connect. */
+/*
+ * Refuse a change of a node-id. The kernel and the metadata would keep the old id, and the node
+ * would never connect.
+ */
 static enum outcome check_node_ids(const struct volume *volume, const struct change *change,
                                    struct error *err)
 {
@@ -233,7 +239,7 @@ static enum outcome check_node_ids(const struct volume *volume, const struct cha
         const struct drbd_connection *link =
             resource ? volume_connection_to(resource, change->before->node, volume->node, name)
                      : NULL;
-        const bool had_id = child_node(before, "node-id"); /* else drbdadm has chosen one */
+        const bool had_id = child_node(before, "node-id"); /* If not, drbdadm has chosen an id. */
         if (!child_node(node, "node-id") || (!had_id && !link))
             continue;
         const unsigned former = had_id ? leaf_number(before, "node-id") : link->peer;
@@ -270,7 +276,10 @@ static enum outcome check_values(const struct volume *volume, const struct chang
                : outcome;
 }
 
-/* A mistake would else show on the secondary no sooner than at a fail-over. */
+/*
+ * Check that a service's unit, user and commands exist on this node. Otherwise a secondary would
+ * discover a mistake only at a fail-over.
+ */
 static enum outcome check_service(const struct lyd_node *service, const struct lyd_node *before,
                                   struct command_queue *commands, struct error *err)
 {
@@ -310,7 +319,10 @@ static enum outcome check_services(const struct change *change, struct command_q
     return outcome;
 }
 
-/* A role has one owner: an instance that follows a resource does not lead it, too. */
+/*
+ * Refuse a resource that follows a VRRP instance which in turn tracks that resource. Only one of
+ * the two may decide the role.
+ */
 static enum outcome check_owners(const struct volume *volume, const struct snapshot *running,
                                  struct error *err)
 {
@@ -334,11 +346,11 @@ static enum outcome check_owners(const struct volume *volume, const struct snaps
     return DONE;
 }
 
-/* The trial. */
+/* The trial: drbdadm's dry run of the new drbd.conf. */
 
 #define TRIAL "drbd.conf"
 
-/* The name of a new resource that drbdadm complains of as a keyword, or NULL. */
+/* Return the name of a new resource that drbdadm has rejected as a keyword, or NULL. */
 static const char *find_keyword(const struct change_set *changes, const char *diagnostics)
 {
     char found[DRBD_NAME_SIZE + 16];

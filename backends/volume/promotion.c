@@ -13,7 +13,10 @@
 #include "backends/volume/volume.h"
 #include "base/clock.h"
 
-/* A quorum of half the nodes or fewer lets two partitions write. */
+/*
+ * Return whether the resource's quorum requires more than half of the nodes. A smaller quorum lets
+ * two partitions write.
+ */
 static bool uses_quorum(const struct lyd_node *node)
 {
     const char *quorum = leaf_value(child_node(node, "resource-options"), "quorum");

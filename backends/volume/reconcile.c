@@ -1,10 +1,11 @@
 /*
- * Reconcile the kernel's DRBD with the configuration and the orders, in two steps:
+ * Reconciles the kernel's DRBD with the configuration and the orders, in two steps:
  *
- * 1. A job takes out of use what is to go, and looks at the disks that are to be attached.
- * 2. One `drbdadm adjust` does the rest for all resources. It would also attach disks and connect
- *    peers that are to stay apart; for such a resource, the agent asks it for its commands and runs
- *    the others.
+ * 1. A job ends the use of whatever is to be removed, and examines the disks that are to be
+ * attached.
+ * 2. A single `drbdadm adjust` does the rest for all resources. But adjust would also attach disks
+ * and connect peers that must stay as they are. For such a resource, the agent has `drbdadm -d`
+ * print its commands, and runs only the wanted ones.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -19,14 +20,14 @@
 #include "backends/volume/owners.h"
 #include "backends/volume/volume.h"
 
-/* Until a resource that DRBD has refused is tried again. */
+/* The retry interval for a resource that DRBD has refused. */
 #define AGAIN_MS 10000
 
 /* A disk that is not attached, or that is to be exchanged. */
 struct candidate {
     struct drbd_place place;
     struct volume_disk disk;
-    bool barred;   /* it stays detached without a survey */
+    bool barred;   /* The disk stays detached without being examined. */
     bool may_hang; /* it stays detached while this node is primary */
 };
 
@@ -36,23 +37,24 @@ struct task {
     const struct lyd_node *node;
     unsigned order;
     bool may_be_paused;
-    bool up;        /* the resource is to be up */
-    bool releases;  /* a volume in use is to go */
-    struct use use; /* for that */
+    bool up;        /* The resource should be up. */
+    bool releases;  /* A volume that is in use is to be removed or taken down. */
+    struct use use; /* The input of use_end() if releases is set. */
     struct candidate *candidates;
     size_t count;
-    char *script; /* the commands of 'adjust', where some are left out; else NULL */
+    /* The output of 'drbdadm -d adjust' if some commands must be skipped, or else NULL. */
+    char *script;
     char fault[VOLUME_FAULT_SIZE];
 };
 
 struct batch {
-    struct volume_job job;        /* first */
-    struct volume_owners *owners; /* for the job */
+    struct volume_job job;        /* Must be first, for the cast from a job. */
+    struct volume_owners *owners; /* A copy for the job's thread. */
     struct volume_waiter waiter;
     struct volume_callback callback;
     struct snapshot *running;
     char file[PATH_MAX];
-    bool broken_off; /* commands were left that have not run */
+    bool broken_off; /* The batch was aborted before all commands had run. */
     size_t count;
     struct task tasks[];
 };
@@ -117,7 +119,7 @@ static void plan(struct volume *volume, struct task *task, struct volume_runtime
         task->releases = task->releases || (task->use.primary && task->use.volumes[i].leaves);
 }
 
-/* The job. */
+/* The part that runs on the job's thread. */
 
 static bool needs_job(const struct task *task)
 {
@@ -174,8 +176,11 @@ static bool is_left_out(const struct task *task, char *const *arguments)
     return false;
 }
 
-/* drbdadm makes resources and devices itself, since it notes in /run/drbd which file they are from:
- * the kernel calls it before each synchronisation, and drops the peer if it does not find them. */
+/*
+ * Queue one command of the adjust script. Resources and devices are created through drbdadm,
+ * because it records their configuration file in /run/drbd. The kernel calls drbdadm before each
+ * synchronisation, and drops the peer if drbdadm cannot find them.
+ */
 static void add_line(struct volume *volume, const struct task *task, char *const *arguments,
                      struct command_queue *commands)
 {
@@ -204,8 +209,11 @@ static void add_script(struct volume *volume, struct task *task, struct command_
     drbd_script_free(&script);
 }
 
-/* DRBD 8.4 tells a device without a disk its size only when the nodes connect. One that gets
- * another minor while they are connected would have the size 0, and could not be mounted. */
+/*
+ * Return whether the peers must reconnect. DRBD 8.4 gives a diskless device its size only when the
+ * nodes connect. If such a device gets a new minor while they are connected, it has the size 0 and
+ * cannot be mounted.
+ */
 static bool needs_reconnect(const struct volume *volume, const struct task *task,
                             const struct drbd_resource *resource)
 {
@@ -223,8 +231,10 @@ static bool needs_reconnect(const struct volume *volume, const struct task *task
     return false;
 }
 
-/* With a fencing policy, DRBD 8.4 outdates the peer that a primary disconnects from, whether an
- * agent runs there or not. */
+/*
+ * Queue the disconnect. On a DRBD 8.4 primary, set a fencing policy for its duration: DRBD then
+ * outdates the peer, whether or not an agent runs there.
+ */
 static void add_disconnect(struct volume *volume, const struct task *task,
                            const struct drbd_resource *resource, struct command_queue *commands)
 {
@@ -247,8 +257,11 @@ static void add_disconnect(struct volume *volume, const struct task *task,
     }
 }
 
-/* DRBD keeps a pause while a connection is StandAlone, but hides it. DRBD also refuses to set or
- * end a pause twice. */
+/*
+ * Queue pause-sync or resume-sync if necessary. DRBD keeps a pause while a connection is
+ * StandAlone, but does not report it. DRBD also refuses to set or end a pause twice, so the command
+ * may fail while disconnected.
+ */
 static void add_pause(struct volume *volume, const struct task *task,
                       const struct drbd_resource *resource, struct command_queue *commands)
 {
@@ -266,8 +279,11 @@ static void add_pause(struct volume *volume, const struct task *task,
         command_queue_allow_failure(commands);
 }
 
-/* DRBD 8.4 takes the settings of synchronisations from a peer that connects, and one without a disk
- * has sent the defaults. Setting the options again sends the configured ones. */
+/*
+ * Set the disk options again after an attach. DRBD 8.4 takes its sync settings from a peer that
+ * connects, and a node without a disk has sent the defaults. Setting the options again sends the
+ * configured values.
+ */
 static void add_options(struct volume *volume, const struct task *task,
                         const struct drbd_resource *resource, struct command_queue *commands)
 {
@@ -281,7 +297,10 @@ static void add_options(struct volume *volume, const struct task *task,
     }
 }
 
-/* Whether drbdadm has noted another file for a resource, as for one that was taken over. */
+/*
+ * Return whether drbdadm has recorded a different configuration file for a resource, as it has for
+ * an adopted one.
+ */
 static bool is_of_other_file(const struct batch *batch, const struct drbd_resource *resource)
 {
     char link[64], file[PATH_MAX];
@@ -293,7 +312,10 @@ static bool is_of_other_file(const struct batch *batch, const struct drbd_resour
     return strcmp(file, batch->file) != 0;
 }
 
-/* adjust would remove the connection to a node that has left, and keep its bitmap slot. */
+/*
+ * Remove and forget the peers that have left the configuration. adjust alone would remove the
+ * connection, but leave the peer's bitmap slot in use.
+ */
 static void add_departures(const struct task *task, const struct drbd_resource *resource,
                            struct command_queue *commands)
 {
@@ -303,8 +325,11 @@ static void add_departures(const struct task *task, const struct drbd_resource *
         snprintf(id, sizeof(id), "%u", link->peer);
         bool stays = false;
         CHILDREN(task->node, "node", node)
-            stays = stays || leaf_is(node, "name", link->name) || leaf_is(node, "node-id", id) ||
-                    !child_node(node, "node-id"); /* it may be this peer under another name */
+            stays =
+                stays || leaf_is(node, "name", link->name) || leaf_is(node, "node-id", id) ||
+                !child_node(
+                    node,
+                    "node-id"); /* A node without a node-id may be this peer under another name. */
         if (stays)
             continue;
         command_queue_add(commands, task->name, ARGUMENTS("drbdsetup", "del-peer", task->name, id));
@@ -335,7 +360,7 @@ static void add_commands(struct batch *batch, struct task *task, struct command_
         volume_drbdadm(volume, commands, "disconnect", NULL, task->name);
         volume_drbdadm(volume, commands, "connect", NULL, task->name);
     }
-    if (is_of_other_file(batch, resource)) { /* see add_line() */
+    if (is_of_other_file(batch, resource)) { /* Have drbdadm record our file; see add_line(). */
         volume_drbdadm(volume, commands, "new-resource", NULL, task->name);
         command_queue_allow_failure(commands);
         volume_drbdadm(volume, commands, "new-minor", NULL, task->name);
@@ -345,7 +370,7 @@ static void add_commands(struct batch *batch, struct task *task, struct command_
     add_pause(volume, task, resource, commands);
 }
 
-/* The end. */
+/* Finishing the batch. */
 
 static void conclude(struct volume *volume, const struct task *task, bool done)
 {
@@ -394,8 +419,10 @@ static void on_fresh(struct volume_waiter *waiter)
     free(batch);
 }
 
-/* Add details that DRBD omits: the user of a busy disk, and the algorithm that a number of enum
- * drbd_ret_code (linux/drbd.h) refers to. */
+/*
+ * Set the task's fault, with details that DRBD omits: the user of a busy disk, or the algorithm
+ * that an error number of enum drbd_ret_code (linux/drbd.h) refers to.
+ */
 static void explain_failure(struct task *task, const char *text)
 {
     static const struct {
@@ -428,7 +455,10 @@ static void explain_failure(struct task *task, const char *text)
     }
 }
 
-/* A fault without a subject, as for want of memory, is that of all. */
+/*
+ * Assign a command's failure to its resource, and return whether to continue. A failure without a
+ * subject, such as running out of memory, applies to all resources.
+ */
 static bool on_failed(void *arg, const struct command_fault *fault)
 {
     struct batch *batch = arg;
@@ -480,7 +510,10 @@ static void on_prepared(struct volume_job *job)
     command_queue_run(&job->volume->runner, commands, &callbacks);
 }
 
-/* The last callback may end the turn, so the names are copied to the end of the batch. */
+/*
+ * Allocate a batch with one task for each resource of the turn. The names are copied to the end of
+ * the batch, because the final callback may end the turn and free its names.
+ */
 static struct batch *new_batch(const struct volume_turn *turn)
 {
     const size_t tasks = sizeof(struct batch) + turn->count * sizeof(struct task);

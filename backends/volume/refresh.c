@@ -1,7 +1,7 @@
 /*
- * Making sure that the table is current. The kernel's state is read once, and the waiters wait
- * until the long-running events2 has brought the table to the same state. Only that events2 feeds
- * the table, so no change is reported twice or out of order.
+ * Makes sure that the DRBD state table is current. The kernel's state is read once into a second
+ * table, and the waiters wait until the long-running events2 has brought the main table to the same
+ * state. Only that events2 updates the main table, so no change is reported twice or out of order.
  */
 #include <stdio.h>
 #include <string.h>
@@ -12,16 +12,21 @@
 /* The state may change during the comparison, so it is read again after this time. */
 #define AGAIN_MS 100
 
-/* How long the table may differ from what was read, before it is read anew; and how long a first
- * state is waited for. */
+/*
+ * How long the state table may differ from the kernel's state before it is rebuilt. It is also the
+ * timeout for the table's initial state.
+ */
 #define PATIENCE_MS 5000
 
-/* How long all of a wait may take on a node that is too busy to read the state. */
+/* The overall timeout of a wait, for a node that is too busy to read the state. */
 #define LIMIT_MS 30000
 
 #define LINE_MAX_SIZE 4096
 
-/* DRBD keeps no object for a connection that stands alone in some cases, and one in others. */
+/*
+ * Return whether a resource has the given connection in the same state. A missing connection
+ * matches a StandAlone one, because DRBD only sometimes keeps an object for those.
+ */
 static bool has_connection(const struct drbd_resource *resource, const struct drbd_connection *one)
 {
     for (size_t i = 0; i < resource->connection_count; i++) {

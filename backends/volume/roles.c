@@ -1,6 +1,7 @@
 /*
- * Roles: the one way to make a resource primary or secondary, with its file systems and services.
- * The request comes from an operator, a commit, the resource's VRRP instance, or the device group.
+ * The single code path that makes a resource primary or secondary, with its file systems and
+ * services. The request comes from an operator, a commit, the resource's VRRP instance, or the
+ * device group.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +12,10 @@
 #include "agent/replica/peers.h"
 #include "backends/volume/volume.h"
 
-/* Until a role is tried again: a second more after each failure, up to the second time. */
+/*
+ * The delay before a role change is retried grows by AGAIN_MS with each failure, up to
+ * AGAIN_MOST_MS.
+ */
 #define AGAIN_MS 1000
 #define AGAIN_MOST_MS 5000
 
@@ -21,14 +25,17 @@
 #define FAILURES_MS 600000
 #define YIELD_MS 60000
 
-/* The attempts to connect a peer that DRBD 9 has refused, AGAIN_MOST_MS apart. */
+/*
+ * How often to try to reconnect a peer that DRBD 9 has refused. The attempts are AGAIN_MOST_MS
+ * apart.
+ */
 #define RECONNECTS_MOST 3
 
 /* A change of role in progress. */
 struct move {
-    struct volume_job job; /* first */
+    struct volume_job job; /* Must be first, for the cast from a job. */
     struct volume_waiter waiter;
-    struct snapshot *running; /* holds the configuration that is used */
+    struct snapshot *running; /* Keeps the configuration in use valid. */
     char name[DRBD_NAME_SIZE];
     enum volume_move kind;
     struct volume_callback callback;
@@ -91,7 +98,7 @@ static void note_result(struct volume *volume, struct volume_runtime *runtime,
     }
     runtime->releasing = false;
     runtime->release_failed = !move->done && move->kind == VOLUME_RELEASE;
-    if (runtime->release_failed) /* a busy primary serves on if it can */
+    if (runtime->release_failed) /* A primary that cannot be released keeps serving if it can. */
         runtime->succession.was_fit = false;
     runtime->settled = move->done && move->kind != VOLUME_RELEASE;
     runtime->attempts = move->done ? 0 : runtime->attempts + 1;
@@ -180,7 +187,7 @@ enum need {
     NEEDS_OUTDATING,
     NEEDS_SERVING,
     NEEDS_RELEASING,
-    NEEDS_GUARDING, /* turn auto-promote off */
+    NEEDS_GUARDING, /* Turn auto-promote off. */
     NEEDS_UNGUARDING,
     NEEDS_RECONNECTING,
 };
@@ -193,14 +200,17 @@ static bool has_mounts_or_services(const struct lyd_node *node,
            !ledger_is_empty(runtime->ledger);
 }
 
-/* Whether a secondary can become primary now; its fault says why not. */
+/*
+ * Return whether a secondary can become primary now. If an obstacle prevents it, record that as the
+ * resource's fault.
+ */
 static bool can_promote(struct volume *volume, struct volume_runtime *runtime,
                         const struct volume_facts *facts)
 {
     char why[VOLUME_FAULT_SIZE];
-    /* The peer is primary for a moment in each hand-over. */
+    /* A peer that is still primary is not a fault: that happens briefly in every hand-over. */
     const bool barred = !facts->peers.primary && !volume_may_promote(volume, runtime, facts, why);
-    /* A member that has just started has yet to hear who is primary. */
+    /* A member that has just started may not know yet which node is primary. */
     const bool uninformed =
         !facts->peers.replicating && replica_may_be_stale(volume->backend->agent);
     volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, barred ? why : NULL);
@@ -237,7 +247,10 @@ static enum need find_role_need(struct volume *volume, struct volume_runtime *ru
     return NEEDS_NOTHING;
 }
 
-/* DRBD 9 would promote a node on an open(2) in spite of the obstacles that only the agent knows. */
+/*
+ * Return whether auto-promote must be turned off or on again. With auto-promote, DRBD 9 would
+ * promote the node on an open(2), despite obstacles that only the agent knows.
+ */
 static enum need find_guard_need(const struct volume *volume, const struct volume_runtime *runtime,
                                  const struct lyd_node *node, const struct volume_facts *facts)
 {
@@ -251,7 +264,10 @@ static enum need find_guard_need(const struct volume *volume, const struct volum
     return runtime->guarded ? NEEDS_UNGUARDING : NEEDS_NOTHING;
 }
 
-/* DRBD 9 refuses a former primary that is not demoted yet. Another attempt harms no data. */
+/*
+ * Return whether to retry a refused connection. DRBD 9 refuses a former primary that is not demoted
+ * yet, and another attempt cannot harm any data.
+ */
 static bool needs_reconnecting(struct volume_runtime *runtime, const struct volume_facts *facts)
 {
     if (facts->peers.replicating == facts->peers.all)
@@ -310,7 +326,10 @@ static void add_reconnects(struct volume *volume, struct volume_runtime *runtime
     }
 }
 
-/* For DRBD 9, some versions of drbdadm run "drbdsetup outdate NAME MINOR", which fails. */
+/*
+ * Queue the commands that outdate a resource. With DRBD 9, call drbdsetup directly: some versions
+ * of drbdadm run "drbdsetup outdate NAME MINOR", which fails.
+ */
 static void add_outdating(struct volume *volume, const char *name, struct command_queue *commands)
 {
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, name);
@@ -327,12 +346,13 @@ static void add_outdating(struct volume *volume, const char *name, struct comman
     }
 }
 
-/* The commands for a need that changes no role. */
+/* Return the commands for a step that does not change the role. */
 static struct command_queue *plan_commands(struct volume *volume, struct volume_runtime *runtime,
                                            enum need need)
 {
     struct command_queue *commands = command_queue_new();
-    if (need == NEEDS_OUTDATING) { /* the agent's own record holds, should DRBD refuse this */
+    /* If DRBD refuses this, the agent's own record of staleness still applies. */
+    if (need == NEEDS_OUTDATING) {
         runtime->to_outdate = false;
         add_outdating(volume, runtime->name, commands);
     } else if (need == NEEDS_RECONNECTING) {
@@ -348,7 +368,10 @@ static struct command_queue *plan_commands(struct volume *volume, struct volume_
     return commands;
 }
 
-/* The need may have changed while the turn was waited for. */
+/*
+ * Carry out the resource's next step once it is locked. Determine the step again, because it may
+ * have changed during the wait.
+ */
 static void follow(void *arg)
 {
     struct volume_turn *turn = arg;
@@ -367,8 +390,9 @@ static void follow(void *arg)
 }
 
 /*
- * Frozen I/O blocks the stop of a service and an unmount. A forced demotion fails that I/O, which
- * was never acknowledged. It takes no turn, since the blocked job holds the turn.
+ * Force a demotion that is stuck on frozen I/O, which blocks stopping services and unmounting. The
+ * forced demotion fails that I/O, which was never acknowledged. It does not take the resource's
+ * lock (turn.h), because the blocked job holds it.
  */
 static void break_frozen_io(struct volume *volume, struct volume_runtime *runtime)
 {

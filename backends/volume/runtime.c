@@ -1,5 +1,6 @@
 /*
- * The agent's runtime state of each configured resource, beside the kernel's table.
+ * The state that the agent keeps in memory for each configured resource, in addition to the table
+ * of the kernel's state.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,7 +56,7 @@ static void forget_retired(struct volume *volume, struct volume_runtime *runtime
             (size_t)(&volume->retired[--volume->retired_count] - runtime) * sizeof(*runtime));
 }
 
-/* Move the stored members, and leave the other ones. */
+/* Move the fields that a rollback must restore, and leave all others unchanged. */
 static void move_stored(struct volume_runtime *to, struct volume_runtime *from)
 {
     to->known = from->known;
@@ -100,7 +101,8 @@ static bool configure(struct volume *volume, const struct lyd_node *node, bool g
         break;
     }
     uv_mutex_lock(&volume->lock);
-    if (!runtime->configured && volume->orders) /* it may be back, as a change was reverted */
+    /* Reload the order: a revert may have brought the resource back. */
+    if (!runtime->configured && volume->orders)
         orders_read(volume->orders, runtime->name, &runtime->order);
     runtime->configured = true;
     uv_mutex_unlock(&volume->lock);
@@ -157,7 +159,10 @@ const struct lyd_node *volume_node_of(const struct volume *volume, const char *n
     return lookup_node(volume->backend->schema, volume->running, VOLUME_RESOURCE, name);
 }
 
-/* Whether a resource has a minor, or an address of this node such as "ipv4:10.0.0.1:7788". */
+/*
+ * Return whether object is one of a resource's minors, or its address on this node, such as
+ * "ipv4:10.0.0.1:7788".
+ */
 static bool has_object(const struct volume *volume, const struct lyd_node *resource,
                        const char *object)
 {
@@ -192,7 +197,8 @@ const char *volume_name_of(void *arg, const char *object)
 const char *volume_peer_name(const struct lyd_node *resource, const char *own, const char *name)
 {
     const struct lyd_node *node;
-    if (strcmp(name, "peer") != 0) /* DRBD 8.4 has no name for its one peer */
+    /* Only DRBD 8.4 uses "peer", since it has no name for its single peer. */
+    if (strcmp(name, "peer") != 0)
         return name;
     LY_LIST_FOR(lyd_child(resource), node)
     {

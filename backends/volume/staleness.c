@@ -1,13 +1,13 @@
 /*
- * Whether the data of this node are current. Without fencing, DRBD calls a disk UpToDate though its
- * peer has gone on alone, so the agent draws its own conclusions:
+ * Tracks whether this node's data are current. Without fencing, DRBD calls a disk UpToDate even
+ * though its peer has continued alone, so the agent draws its own conclusions:
  *
- * - A resource that has come up, and has not met a peer since, may be behind, unless it was the
- *   last one to be primary alone.
- * - A secondary is behind when somebody has disconnected it from a primary, and when another node
- *   stays primary or VRRP master without it (policy_bypass_step()).
- * - A secondary is behind when a member that DRBD does not reach reports newer data.
- * - The last good copy is never behind.
+ * - A resource that has come up and has not met a peer since may be stale, unless this node was the
+ *   last to be primary alone.
+ * - A secondary is stale if somebody has disconnected it from a primary, or if another node stays
+ *   primary or VRRP master without it (policy_bypass_step()).
+ * - A secondary is stale if a member that DRBD does not reach reports newer data.
+ * - The last good copy is never stale.
  */
 #include <stdio.h>
 #include <string.h>
@@ -15,7 +15,10 @@
 #include "agent/datastore/lookup.h"
 #include "backends/volume/volume.h"
 
-/* A disk that is Negotiating has not been compared with a peer's yet. */
+/*
+ * Return whether a volume lacks the disk that it should have. A Negotiating disk counts as lacking,
+ * because it has not been compared with a peer's yet.
+ */
 static bool lacks_disk(const struct volume_runtime *runtime, const struct drbd_resource *resource)
 {
     for (size_t i = 0; i < resource->device_count; i++) {
@@ -39,14 +42,18 @@ static void fall_behind(struct volume *volume, struct volume_runtime *runtime, c
 {
     log_warning(AREA_VOLUME, "%s: the data of this node %s: %s", runtime->name,
                 runtime->ahead ? "may have diverged" : "are outdated", why);
-    runtime->to_outdate = !runtime->ahead; /* else both have written, which DRBD finds by itself */
+    /* If this node was ahead, both nodes have written, which DRBD detects by itself. */
+    runtime->to_outdate = !runtime->ahead;
     set(volume, &runtime->met, false);
     set(volume, &runtime->ahead, false);
 }
 
 /* Events. */
 
-/* A deliberate disconnect passes through TearDown or Disconnecting; a lost connection does not. */
+/*
+ * Handle a change of a connection's state. A deliberate disconnect passes through TearDown or
+ * Disconnecting, whereas a lost connection does not.
+ */
 static void see_connection(struct volume *volume, struct volume_runtime *runtime,
                            const struct drbd_resource *resource, const struct drbd_event *event)
 {
@@ -90,13 +97,13 @@ void volume_staleness_event(struct volume *volume, const struct drbd_event *even
     }
 }
 
-/* The table. */
+/* Conclusions from the state table. */
 
 static void note(struct volume *volume, struct volume_runtime *runtime,
                  const struct drbd_resource *resource, struct volume_facts *facts)
 {
     const struct peer_counts *peers = &facts->peers;
-    if (!runtime->known) /* trust a resource that was up before the agent */
+    if (!runtime->known) /* With no stored state, trust a resource that was already up. */
         set(volume, &runtime->met, resource);
     set(volume, &runtime->known, true);
     if (!resource) {
@@ -116,7 +123,8 @@ static void note(struct volume *volume, struct volume_runtime *runtime,
         runtime->to_outdate = false;
         set(volume, &runtime->met, true);
         ahead = !peers->current && (facts->primary ? facts->up_to_date : ahead && !peers->primary);
-    } else if (lacks_disk(runtime, resource)) { /* a disk that comes now has not met the peer */
+    } else if (lacks_disk(runtime, resource)) {
+        /* A disk that is attached later has not been compared with the peer's. */
         set(volume, &runtime->met, false);
     }
     facts->met = runtime->met;

@@ -13,7 +13,7 @@
 #include "backends/volume/use/mounts.h"
 #include "backends/volume/volume.h"
 
-/* A leaf-list of reasons. */
+/* Add a leaf-list entry for each enum drbd_reason bit in reasons. */
 static void add_reasons(struct state_writer *writer, struct lyd_node *node, const char *leaf,
                         unsigned reasons)
 {
@@ -25,7 +25,7 @@ static void add_reasons(struct state_writer *writer, struct lyd_node *node, cons
             writer->outcome = fail_memory(writer->err);
 }
 
-/* A figure, unless DRBD has printed no number for it. */
+/* Add a statistic, unless DRBD has given no number for it. */
 static void add_figure(struct state_writer *writer, struct lyd_node *node, const char *leaf,
                        uint64_t value, bool unknown)
 {
@@ -68,7 +68,10 @@ static void add_peer_device(struct state_writer *writer, struct lyd_node *node,
     add_figure(writer, node, "statistics/unacked", device->unacked, device->unknown & DRBD_UNACKED);
 }
 
-/* A row for each other node. @param resource NULL: DRBD lacks it, and the rows have only names. */
+/*
+ * Add a row for each other node.
+ * @param resource NULL if the resource is down. The rows then have only names.
+ */
 static void add_peers(struct state_writer *writer, struct lyd_node *node,
                       const struct volume *volume, const struct drbd_resource *resource,
                       const struct lyd_node *configured)

@@ -1,6 +1,7 @@
 /*
- * What outlives the agent and a boot of the node: which disks the volumes had, and whether this
- * node's data may be behind. The file has a line for each resource, and then one for each volume:
+ * Stores the state that must survive a restart of the agent and a reboot: which disks the volumes
+ * had, and whether this node's data may be stale. The file has a line for each resource, followed
+ * by one for each of its volumes:
  *
  *     resource NAME MET AHEAD STRANGER [LAST-COPY RESUMES GUARDED]
  *     volume NUMBER STATE IDENTITY META-IDENTITY USED ERASED [UUID [FRESH]]
@@ -19,7 +20,10 @@ static const char *const states[] = {"fine", "lost", "bare", "missing", "foreign
 static bool write_state(FILE *stream, const void *arg)
 {
     const struct volume *volume = arg;
-    /* A start rolls a pending confirmed commit back, and then needs the retired resources, too. */
+    /*
+     * Store the removed (retired) resources too. A restart rolls back an unconfirmed commit, which
+     * may bring them back.
+     */
     for (size_t i = 0; i < volume->runtime_count + volume->retired_count; i++) {
         const struct volume_runtime *runtime = i < volume->runtime_count
                                                    ? &volume->runtimes[i]

@@ -52,7 +52,10 @@ static void on_fresh(struct volume_waiter *waiter)
     turn->begin(turn->arg);
 }
 
-/* A turn that begins may end at once and change the list, so each search starts at its head. */
+/*
+ * Grant every turn that need not wait. A granted turn may end at once and change the list, so the
+ * search restarts from the head each time.
+ */
 static void grant(struct volume *volume)
 {
     for (struct volume_turn *turn = volume->turns; turn;) {

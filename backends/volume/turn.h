@@ -1,10 +1,11 @@
 /*
- * What all work on resources is made of: turns, a table that is known to be current, and jobs.
+ * The building blocks of all work on DRBD resources: turns (locks on resources), refreshes (waits
+ * until the state table is current), and jobs (blocking work on a thread).
  *
- *     take the turn ─► refresh ─► plan from the table ─► jobs, commands ─► refresh ─► answer
+ *     take the turn -> refresh -> plan from the table -> jobs, commands -> refresh -> reply
  *
- * Once the agent ends, each of these calls back at once and does nothing, so that all work that is
- * under way comes to its end by its usual path. Core thread.
+ * Once the agent is stopping, each of these does nothing and calls back at once, so that all work
+ * in progress ends by its usual path. Core thread.
  */
 #ifndef NORIA_VOLUME_TURN_H
 #define NORIA_VOLUME_TURN_H
@@ -19,30 +20,35 @@ struct volume;
 
 /* refresh.c */
 
-/** A waiter for the table. Embedded in the caller's structure. */
+/** A callback that waits until the state table is current. Embed it in the caller's structure. */
 struct volume_waiter {
     void (*fresh)(struct volume_waiter *waiter);
-    struct volume_waiter *next; /**< refresh.c's. */
+    struct volume_waiter *next; /**< Private to refresh.c. */
 };
 
-/** The comparison of the table with the kernel's state. refresh.c's own. */
+/** The state of the comparison between the state table and the kernel. Private to refresh.c. */
 struct volume_refresh {
     uv_timer_t timer;
-    struct volume_waiter *served, *next; /**< Waiters from before this read, and since. */
-    struct program *program;             /**< `drbdsetup events2 --now`, or NULL. */
-    struct drbd_table seen;              /**< That program's output. */
-    uint64_t began, looked;              /**< The start of the wait, and of the last read. */
-    uint64_t compared;                   /**< The end of the first read; 0: not yet. */
-    bool anew;                           /**< The table is being read anew. */
+    /** The waiters that the current read serves, and those that arrived after it began. */
+    struct volume_waiter *served, *next;
+    struct program *program; /**< The running `drbdsetup events2 --now`, or NULL. */
+    struct drbd_table seen;  /**< The kernel's state according to `drbdsetup events2 --now`. */
+    uint64_t began, looked;  /**< When the wait began, and when the last read began. */
+    uint64_t compared;       /**< When the first read ended, or 0 if it has not. */
+    bool anew;               /**< The state table is being rebuilt from scratch. */
 };
 
 /**
- * Wait until the table shows all that has happened so far: DRBD's tools end before events2 has
- * told their effect. If the state cannot be read, the wait ends with a table that is not complete.
+ * Call the waiter once the state table shows everything that has happened so far. This is needed
+ * because DRBD's tools exit before events2 has reported their effect. If the state cannot be read,
+ * the waiter is called with a table that is not complete.
  */
 void volume_refresh(struct volume *volume, struct volume_waiter *waiter);
 
-/** The table has changed, or nothing is watched any more. */
+/**
+ * Check the waiters again. Call it when the state table has changed, or when the kernel is no
+ * longer watched.
+ */
 void volume_refresh_wake(struct volume *volume);
 
 /** End all waits. */
@@ -50,9 +56,12 @@ void volume_refresh_end(struct volume *volume);
 
 /* turn.c */
 
-/** The exclusive right to change some resources. Embedded in its owner; begin with {0}. */
+/**
+ * A turn is an exclusive lock on a set of resources. Embed it in its owner, and initialise it with
+ * {0}.
+ */
 struct volume_turn {
-    struct volume_waiter waiter; /**< First, for the cast from a waiter. */
+    struct volume_waiter waiter; /**< Must be first, for the cast from a waiter. */
     struct volume *volume;
     char (*names)[DRBD_NAME_SIZE]; /**< Owned. */
     size_t count, room;
@@ -62,42 +71,49 @@ struct volume_turn {
     struct volume_turn *next;
 };
 
-/** Add a resource, before the turn is taken. @return false for want of memory. */
+/** Add a resource to a turn, before volume_turn_take(). Return false if out of memory. */
 bool volume_turn_add(struct volume_turn *turn, const char *name);
 
-/** Wait for earlier turns on these resources, and for the table. begin() may be called at once. */
+/**
+ * Call begin() once all earlier turns on these resources have ended and the state table is current.
+ * It may be called before this function returns.
+ */
 void volume_turn_take(struct volume *volume, struct volume_turn *turn, void (*begin)(void *arg),
                       void *arg);
 
 /** Release a turn if it was taken, and empty it. */
 void volume_turn_end(struct volume_turn *turn);
 
-/** Whether a turn on a resource is held or waited for. */
+/** Return whether any turn (lock) on a resource is held or queued. */
 bool volume_is_busy(const struct volume *volume, const char *name);
 
 /* worker.c */
 
-/** Work that waits for programs, on a thread of its own. Part of its owner's structure. */
+/**
+ * Blocking work, such as waiting for programs, that runs on its own thread. Embed it in its owner's
+ * structure.
+ */
 struct volume_job {
-    void (*run)(struct volume_job *job);  /**< On that thread. */
-    void (*done)(struct volume_job *job); /**< On the core thread, also if it could not be run. */
+    void (*run)(struct volume_job *job); /**< Runs on the job's thread. */
+    /** Runs on the core thread afterwards, even if the job could not run. */
+    void (*done)(struct volume_job *job);
     struct volume *volume;
-    bool ran; /**< Out: run() was called. */
+    bool ran; /**< Set if run() was called. */
     uv_thread_t thread;
     atomic_bool ended;
     struct volume_job *next;
 };
 
-/** Why a job did not run, as a fault. */
+/** The fault text for a job that did not run. */
 #define VOLUME_NOT_RUN "The agent ends, or cannot start a thread."
 
-/** Begin a job. done() may be called at once. */
+/** Start a job. done() may be called before this function returns. */
 void volume_job_start(struct volume *volume, struct volume_job *job);
 
-/** Call done() of the jobs that have ended: the callback of volume->job_ended. */
+/** Call done() for each job that has ended. This is the callback of volume->job_ended. */
 void volume_jobs_collect(uv_async_t *handle);
 
-/** Wait for all jobs, which volume->ending hurries. */
+/** Wait until all jobs have ended. Setting volume->ending makes them end quickly. */
 void volume_jobs_end(struct volume *volume);
 
 #endif

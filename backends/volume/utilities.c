@@ -41,7 +41,10 @@ void volume_utilities_look(struct volume *volume)
         volume->asking = program_start(volume->backend->loop, &options);
 }
 
-/* The tools run as root, so a folder that the agent cannot search may have them. */
+/*
+ * Return whether a tool is in none of the colon-separated folders. A folder that the agent cannot
+ * search counts as having the tool, because the tools run as root.
+ */
 static bool is_missing(const char *tool, const char *folders)
 {
     char path[PATH_MAX];

@@ -14,7 +14,7 @@
 
 #define HOUR (3600 * INT64_C(1000000000))
 
-/* The delay before a verification that could not begin is retried. */
+/* The delay before the agent retries a verification that it could not start. */
 #define AGAIN_MS 60000
 
 #define FILE_MAX ((size_t)1 << 24)
@@ -34,7 +34,7 @@ static struct volume_verification *verification_of(struct volume_runtime *runtim
     return &runtime->verifications[runtime->verification_count++];
 }
 
-/* Following them. */
+/* Tracking the start and end of verifications. */
 
 static void begin_verification(struct volume_verification *check,
                                const struct drbd_peer_device *device)
@@ -46,7 +46,11 @@ static void begin_verification(struct volume_verification *check,
     check->differences = 0;
 }
 
-/* DRBD marks differing blocks as out of sync. @param whole All blocks were compared. */
+/*
+ * Record the end of a verification. DRBD marks differing blocks as out of sync, so the growth of
+ * that count is the result.
+ * @param whole Whether all blocks were compared.
+ */
 static void end_verification(struct volume_verification *check, const char *name,
                              uint64_t out_of_sync, bool whole)
 {
@@ -79,7 +83,10 @@ void volume_verification_update(struct volume *volume, const struct drbd_change 
         state_file_changed(volume->verifications);
 }
 
-/* The peer's device that a volume is verified with; else one of the volume, or NULL. */
+/*
+ * Return the peer device against which a volume is being verified. If no verification runs, return
+ * the volume's first peer device, or NULL if it has none.
+ */
 static const struct drbd_peer_device *find_peer_device(const struct drbd_resource *resource,
                                                        unsigned number)
 {
@@ -128,9 +135,12 @@ const char *volume_result_name(enum volume_result result)
     return result == VOLUME_NEVER ? NULL : results[result];
 }
 
-/* Beginning them. */
+/* Starting scheduled verifications. */
 
-/* Of two nodes with one schedule, the primary begins; with two or none, the first by name. */
+/*
+ * Return whether this node is to start the verification, since both nodes have the same schedule.
+ * The primary starts it. If both nodes have the same role, the node whose name sorts first does.
+ */
 static bool is_ours(const struct volume *volume, const struct drbd_resource *resource,
                     const struct lyd_node *node)
 {
@@ -201,7 +211,7 @@ void volume_verifications_begin(struct volume *volume)
     }
 }
 
-/* Storing them. */
+/* Storing the results. */
 
 static bool write_verifications(FILE *stream, const void *arg)
 {

@@ -1,13 +1,14 @@
 /*
- * The inside of the volume backend, for its files.
+ * The internal interface between the files of the volume backend.
  *
  *     configuration ──resource_file──► drbd.conf ──trial──► rename, `drbdadm adjust` ──► kernel
  *     table ◄──────── lines of one `drbdsetup events2`, which runs all the time ◄──────────┘
  *     readers ◄── table        notices, judge, roles ◄── changes of the table
  *
- * Whatever changes a resource takes its turn first (turn.h), and then plans from the table.
+ * "The table" is the agent's copy of the kernel's DRBD state. Code that changes a resource first
+ * takes the resource's turn, a first-come lock (turn.h), and then plans from the table.
  *
- * Core thread, but for what the lock guards, which readers look at.
+ * Core thread. Readers on other threads may access only what volume->lock guards.
  */
 #ifndef NORIA_VOLUME_VOLUME_H
 #define NORIA_VOLUME_VOLUME_H
@@ -32,7 +33,7 @@
 
 #define VOLUME_FILE "drbd.conf"
 
-/** Orders on a resource. */
+/** The kinds of orders that an operator can put on a resource. */
 enum volume_order {
     VOLUME_ORDER_NONE = ORDER_NONE,
     VOLUME_ORDER_DOWN,
@@ -52,44 +53,57 @@ enum volume_result {
 /** The last verification of a volume. */
 struct volume_verification {
     unsigned volume;
-    int64_t noted;          /**< Since when its schedule counts, in nanoseconds since 1970 UTC. */
-    int64_t started, ended; /**< 0: not yet. */
+    /**
+     * When the agent created this record, in nanoseconds since 1970 UTC. The first interval counts
+     * from here.
+     */
+    int64_t noted;
+    int64_t started, ended; /**< Each is 0 until it has happened. */
     enum volume_result result;
-    uint64_t before, differences; /**< KiB. */
+    /** The KiB that were out of sync at the start, and the KiB that were found to differ. */
+    uint64_t before, differences;
 };
 
-/** Why a disk is not attached. The agent attaches none but those that are fine. */
+/** Whether a disk can be attached, and if not, why. The agent attaches only VOLUME_DISK_FINE. */
 enum volume_disk_state {
     VOLUME_DISK_FINE,
-    VOLUME_DISK_LOST,    /**< Detached by a fault or by hand: an operator attaches it. */
-    VOLUME_DISK_BARE,    /**< The disk has no metadata. */
+    VOLUME_DISK_LOST, /**< A fault or a user has detached the disk. An operator must attach it. */
+    VOLUME_DISK_BARE, /**< The disk has no metadata. */
     VOLUME_DISK_MISSING, /**< No such device yet, as after a boot; or its attach may hang. */
-    VOLUME_DISK_FOREIGN, /**< It is another disk, or its metadata are of another version. */
+    /** The device is not the expected disk, or its metadata have another DRBD version. */
+    VOLUME_DISK_FOREIGN,
 };
 
-/** The state of a volume's disk on this node. A plain value. */
+/** The state of a volume's disk on this node. The struct owns no memory and may be copied. */
 struct volume_disk {
     unsigned number;
 
-    /* Stored: */
+    /* The members from here to `fresh` are stored on disk. */
     enum volume_disk_state state;
-    uint64_t identity, meta_identity; /**< Of the devices that were attached last; 0: unknown. */
-    uint64_t uuid;                    /**< The device UUID of their metadata; 0: unknown. */
-    bool used;                        /**< The disk has held data since its metadata were made. */
-    bool erased;                      /**< Erased on an operator's order, and not writable since. */
-    bool fresh; /**< A commit has added the volume, and it was never attached. */
+    /** These identify the data and metadata devices that were attached last. 0 means unknown. */
+    uint64_t identity, meta_identity;
+    uint64_t uuid; /**< The device UUID in the disk's DRBD metadata. 0 means unknown. */
+    bool used;     /**< The disk has held data since its metadata were made. */
+    /** An operator has had the disk erased, and nothing can have written to it since. */
+    bool erased;
+    bool fresh; /**< A commit has added the volume, and its disk has never been attached. */
 
-    char why[512];       /**< The state's meaning, and the remedy. */
-    uint64_t found_uuid; /**< What the last survey has read, until the disk is attached. */
-    bool postponed;      /**< It is fresh, and its first metadata are still to be tried. */
-    bool changed;        /**< The kernel may still have the disk of the configuration before. */
-    bool required;       /**< The commit that names it fails if the device is missing. */
-    bool confirmed;      /**< The running attach accepts metadata with another UUID. */
-    bool noted;          /**< The identities belong to the attached devices. */
-    bool probe;          /**< The disk may have been written since the last check for data. */
-    uint64_t written;    /**< DRBD's count of writes at that check. */
-    unsigned percent;    /**< How full its file system is, where that is mounted. */
-    bool had_data;       /**< Current data were within reach, so the volume is not new. */
+    char why[512]; /**< A message that explains `state` and gives the remedy. */
+    /**
+     * The device UUID that volume_disk_survey() has read last. It is cleared once the disk is
+     * attached.
+     */
+    uint64_t found_uuid;
+    bool postponed; /**< It is fresh, and its first metadata are still to be tried. */
+    /** A commit has changed the disk, and the kernel may still use the previous one. */
+    bool changed;
+    bool required;  /**< The commit that configures this disk fails if the device is missing. */
+    bool confirmed; /**< The attach in progress may accept metadata with a different UUID. */
+    bool noted;     /**< The disk is attached, and `identity` and `meta_identity` are up to date. */
+    bool probe;     /**< The disk may have been written since the last check for data. */
+    uint64_t written; /**< DRBD's write counter at the last check for data. */
+    unsigned percent; /**< How full the volume's file system is, if it is mounted on this node. */
+    bool had_data;    /**< The volume has had access to up-to-date data, so it is not new. */
 };
 
 /** Kinds of faults of a resource, in the order in which they are shown. */
@@ -100,115 +114,145 @@ enum volume_fault {
     VOLUME_FAULTS,
 };
 
-/** The runtime state of a resource, beside the kernel's table. Times by uv_now() are uint64_t. */
+/**
+ * The agent's own state of a resource, in addition to what the kernel reports. Times of type
+ * uint64_t come from uv_now().
+ */
 struct volume_runtime {
     char name[DRBD_NAME_SIZE];
-    bool configured; /**< Else the resource is to be taken down. */
+    /** If false, the resource has left the configuration and is to be taken down. */
+    bool configured;
     struct order order;
     char *faults[VOLUME_FAULTS]; /**< Each may be NULL. Owned. */
     const char *fault;           /**< The first of the faults, or NULL. */
-    unsigned turns;              /**< The number of turns so far. */
+    unsigned turns; /**< How often the resource's turn (its lock, see turn.h) has been taken. */
 
-    /* reconcile.c */
+    /* State of reconcile.c. */
     bool needs_reconcile; /**< The kernel may differ from the configuration or order. */
-    bool pending;         /**< drbd.conf marks that for the next agent. */
-    bool not_undone;      /**< An undo has failed, and is not made up for yet. */
-    bool may_be_paused;   /**< A pause has ended, which DRBD hides in StandAlone. */
+    /** drbd.conf marks the resource as not reconciled, in case the agent restarts. */
+    bool pending;
+    bool not_undone; /**< A rollback has failed, and the resource is not repaired yet. */
+    /**
+     * A pause-sync order has ended, but DRBD may still be paused: it does not show a pause in the
+     * state StandAlone.
+     */
+    bool may_be_paused;
     uint64_t reconcile_again;
 
-    /* staleness.c; met, ahead, last_copy and stranger are stored. */
-    bool known;       /**< met and ahead are stored, or were found out. */
-    bool met;         /**< The data were compared with a peer's since the resource came up. */
-    bool ahead;       /**< Has had newer data than all peers, and no peer has caught up. */
-    bool last_copy;   /**< No peer had good data when last seen. Counts only with ahead. */
-    bool stranger;    /**< No replication with any peer since the metadata were made. */
-    bool to_outdate;  /**< A primary goes on alone: run 'drbdadm outdate'. */
-    bool greeting;    /**< A peer is connected, and replication has not begun. */
-    bool refused;     /**< A connection has ended in that state. */
-    bool split_brain; /**< The peers have both written. */
-    char split_peer[DRBD_NAME_SIZE]; /**< DRBD's name of that peer, or "". */
+    /* State of staleness.c. `met`, `ahead`, `last_copy` and `stranger` are stored on disk. */
+    bool known;     /**< `met` and `ahead` are valid: they were loaded or have been determined. */
+    bool met;       /**< The data were compared with a peer's since the resource came up. */
+    bool ahead;     /**< This node has had newer data than all peers, and no peer has caught up. */
+    bool last_copy; /**< No peer had good data when last seen. Valid only while `ahead` is set. */
+    /** The resource has not replicated with any peer since its metadata were created. */
+    bool stranger;
+    /** A primary peer continues without this node, so 'drbdadm outdate' must be run here. */
+    bool to_outdate;
+    bool greeting; /**< A peer is connected, and replication has not begun. */
+    bool refused;  /**< A connection has ended before replication began. */
+    /** DRBD has reported a split brain: this node and a peer have both written. */
+    bool split_brain;
+    char split_peer[DRBD_NAME_SIZE]; /**< DRBD's name for the peer in the split brain, or "". */
     struct bypass_state bypass;
-    enum volume_score score; /**< For readers of the state. */
-    bool scored;             /**< The score was computed since the agent's start. */
+    /** The resource's score, kept for readers of the operational state. */
+    enum volume_score score;
+    bool scored; /**< The score was computed since the agent's start. */
 
-    /* address.c */
-    char instance[DRBD_NAME_SIZE]; /**< The VRRP instance that follows, or "". */
-    bool was_master;               /**< The instance was master since the promotion. */
-    uint64_t backup_since;         /**< Since when it is backup before that; 0: not. */
-    bool electing;                 /**< The instance may still become master: the role stays. */
+    /* State of address.c. */
+    char instance[DRBD_NAME_SIZE]; /**< The VRRP instance that the resource follows, or "". */
+    bool was_master; /**< The VRRP instance has been master since the resource was promoted. */
+    /**
+     * Since when the resource is primary while its VRRP instance is backup and has not been master
+     * yet. Otherwise 0.
+     */
+    uint64_t backup_since;
+    bool electing; /**< The VRRP instance may still become master, so the resource stays primary. */
     bool peer_behind;
     struct address_state address;
 
-    /* roles.c; succession.resumes and guarded are stored. */
+    /* State of roles.c. `succession.resumes` and `guarded` are stored on disk. */
     struct succession_state succession;
     bool releasing;      /**< A demotion is under way. */
     bool release_failed; /**< The last change of role was a demotion, and has failed. */
     bool guarded;        /**< The agent has turned auto-promote off. */
-    unsigned guard_turn; /**< When auto-promote went off. A later turn may reset the option. */
-    unsigned reconnects; /**< Attempts to connect refused peers. */
+    /**
+     * The value of `turns` when auto-promote was turned off. Work in a later turn may reset the
+     * option.
+     */
+    unsigned guard_turn;
+    unsigned reconnects; /**< The number of attempts to reconnect peers that DRBD has refused. */
     uint64_t force_again, reconnect_again;
     struct ledger *ledger; /**< Owned. */
     bool settled;          /**< The primary's file systems and services are set up. */
-    unsigned attempts;     /**< That have failed in a row. */
-    unsigned failures;     /**< Of services, lately. */
+    unsigned attempts;     /**< The number of consecutive failed role changes. */
+    unsigned failures;     /**< The number of recent failures of services. */
     uint64_t move_again, failed_at, yields_until;
 
-    int64_t parted; /**< When changes last ceased to go to a peer, in nanoseconds since 1970. */
+    int64_t parted; /**< When replication to a peer last stopped, in nanoseconds since 1970. */
 
-    /* observe.c */
-    uint64_t came_up;    /**< When it was last down, or disconnected by an order; 0: unknown. */
-    bool awaits_peers;   /**< It has not replicated with all peers since then. */
-    unsigned told_order; /**< The enum volume_order that the peers are told of. */
-    uint64_t ordered_at; /**< When that order was last in force. */
+    /* State of observe.c. */
+    /** When the resource was last down, or disconnected by an order. 0 means unknown. */
+    uint64_t came_up;
+    bool awaits_peers;   /**< The resource has not replicated with all peers since `came_up`. */
+    unsigned told_order; /**< The order that is reported to the peers, as an enum volume_order. */
+    uint64_t ordered_at; /**< When `told_order` was last in force. */
 
-    /* negotiation.c */
-    uint64_t negotiation_ends; /**< Until when a disk may stay Negotiating; 0: none is. */
+    /* State of negotiation.c. */
+    /** The deadline for a disk to leave the state Negotiating. 0 if no disk is in that state. */
+    uint64_t negotiation_ends;
 
-    /* monitor.c */
-    char service_lack[VOLUME_FAULT_SIZE]; /**< Why a secondary could not start a service, or "". */
+    /* State of monitor.c. */
+    /** Why this secondary would be unable to start one of the services, or "". */
+    char service_lack[VOLUME_FAULT_SIZE];
 
-    uint64_t verify_again;                     /**< When a verification may begin. */
+    uint64_t verify_again; /**< The earliest time at which a verification may be started. */
     struct volume_verification *verifications; /**< Owned. */
     size_t verification_count, verification_room;
     struct volume_disk *disks; /**< One for each configured volume. Owned. */
     size_t disk_count, disk_room;
 };
 
-/** The backend's own. */
+/** The private state of the volume backend. */
 struct volume {
     struct backend *backend;
     struct snapshot *running;  /**< The configuration that is applied. */
-    char *folder;              /**< Of drbd.conf. Owned. */
+    char *folder;              /**< The folder that holds drbd.conf. Owned. */
     char node[DRBD_NAME_SIZE]; /**< Name of this node. */
     struct orders *orders;
-    struct state_file *verifications; /**< What verifications found. */
+    struct state_file *verifications; /**< The file with the results of verifications. */
     struct state_file *stored_state;  /**< The stored state of disks and peers. */
     struct command_runner runner;
-    struct program *events, *count; /**< `drbdsetup events2`: for good, and for figures. */
-    struct program *asking;         /**< `drbdadm --version`, or NULL. */
-    struct volume_turn *turns;      /**< Held or waited for, the oldest first. */
-    struct volume_job *jobs;        /**< Those at work. */
+    /**
+     * Two runs of `drbdsetup events2`: `events` runs permanently, and `count` runs briefly to read
+     * statistics.
+     */
+    struct program *events, *count;
+    struct program *asking; /**< The running `drbdadm --version`, or NULL. */
+    /** The turns (resource locks) that are held or waited for, oldest first. */
+    struct volume_turn *turns;
+    struct volume_job *jobs; /**< The jobs that are running. */
     uv_async_t job_ended;
     struct volume_refresh refresh;
-    atomic_bool ending;    /**< The agent ends: nothing new begins. */
-    bool taken_over;       /**< The former agent's state was examined. */
-    bool unwritten;        /**< drbd.conf is outdated after a failed write. */
-    bool stale;            /**< A line was not understood: all is to be read anew. */
-    bool count_failed;     /**< The last request for figures got no answer. */
+    atomic_bool ending; /**< The agent is shutting down, so no new work starts. */
+    bool taken_over; /**< volume_take_over() has examined what the previous agent process left. */
+    bool unwritten;  /**< drbd.conf is outdated after a failed write. */
+    /** A line of events2 could not be parsed, so the whole state must be read again. */
+    bool stale;
+    bool count_failed;     /**< The last request for statistics has timed out. */
     uint64_t ran_at;       /**< When events2 was last seen to run, by uv_now(). */
-    bool monitoring;       /**< A job looks at services, file systems and disks. */
-    uint64_t monitored_at; /**< When services and file systems were last looked at. */
+    bool monitoring;       /**< A job is checking services, file systems and disks. */
+    uint64_t monitored_at; /**< When services and file systems were last checked. */
     uint64_t begun_at;     /**< When events2 was started. */
-    uint64_t restart_at;   /**< When events2 is started again, by uv_now(); 0: it runs. */
-    uint64_t counted_at;   /**< When figures were last asked for. */
+    uint64_t restart_at;   /**< When to restart events2, by uv_now(). 0 while it runs. */
+    uint64_t counted_at;   /**< When statistics were last requested. */
     struct standing_follower standing;
     struct readiness_follower readiness;
     uv_timer_t tick;
-    atomic_bool wanted; /**< A reader has looked at the figures. */
+    atomic_bool wanted; /**< A reader has read the statistics, so they should be refreshed soon. */
     unsigned trials;
-    unsigned handles; /**< Of the loop, that are still to be closed. */
+    unsigned handles; /**< The number of libuv handles that are still to be closed. */
 
-    uv_mutex_t lock; /**< Guards what follows; only the core thread changes it. */
+    uv_mutex_t lock; /**< Guards the members below. Only the core thread changes them. */
     enum drbd_version version;
     char module[32];    /**< Version of the kernel's module, or "". */
     char utilities[32]; /**< Version of drbd-utils, or "". */
@@ -216,7 +260,7 @@ struct volume {
     struct volume_runtime *runtimes;
     size_t runtime_count, runtime_room;
 
-    /** The stored members of removed resources, for a rollback. */
+    /** The persistent state of removed resources, kept in case the removal is rolled back. */
     struct volume_runtime *retired;
     size_t retired_count, retired_room;
 };
@@ -224,13 +268,13 @@ struct volume {
 /** The callback for the end of work on resources. */
 struct volume_callback {
     /**
-     * Called when the table shows the result; perhaps at once.
-     * @param name The first resource at fault, or NULL.
-     * @param fault Why; NULL: all is done.
+     * Called once volume->table shows the result of the work, which may be immediately.
+     * @param name The first resource that has failed, or NULL.
+     * @param fault The error message, or NULL on success.
      */
     void (*done)(void *arg, const char *name, const char *fault);
     void *arg;
-    bool stops; /**< The first fault ends the work on all resources. */
+    bool stops; /**< If true, the first failure stops the work on all resources. */
 };
 
 /* runtime.c */
@@ -238,40 +282,51 @@ struct volume_callback {
 /** A resource's runtime state, or NULL. Valid until a runtime is added or dropped. */
 struct volume_runtime *volume_runtime_find(const struct volume *volume, const char *name);
 
-/** The same, added if need be. @return NULL for want of memory. */
+/** Return a resource's runtime state, and add it if it is missing. Return NULL if out of memory. */
 struct volume_runtime *volume_runtime_add(struct volume *volume, const char *name);
 
-/** Retire a resource that is neither configured nor up. */
+/**
+ * Drop the runtime state of a resource that is neither configured nor up. Its persistent part moves
+ * to volume->retired.
+ */
 void volume_runtime_drop(struct volume *volume, struct volume_runtime *runtime);
 
 /**
- * Keep runtime state for the resources of volume->running. Others stay until they are dropped.
- * @param goes_back Resources that come back get their former state.
- * @return false for want of memory.
+ * Make sure that each resource of volume->running has runtime state. The state of other resources
+ * stays until volume_runtime_drop().
+ * @param goes_back Whether this is a rollback. If so, restored resources get their former state.
+ * @return false if out of memory.
  */
 bool volume_runtimes_set(struct volume *volume, bool goes_back);
 
-/** Set a fault of a resource, and log it if it is new. @param fault NULL: clear this kind. */
+/**
+ * Set a fault of a resource, and log it if it is new.
+ * @param fault The message, or NULL to clear the fault of this kind.
+ */
 void volume_runtime_set_fault(struct volume *volume, struct volume_runtime *runtime,
                               enum volume_fault kind, const char *fault);
 
-/** Free them. */
+/** Free the runtime state of all resources. */
 void volume_runtimes_free(struct volume *volume);
 
 /** The configuration of a resource in volume->running, or NULL. */
 const struct lyd_node *volume_node_of(const struct volume *volume, const char *name);
 
 /**
- * The resource that DRBD's tools mean by an object of struct command_failure. @param arg struct
- * volume.
- * @return Never NULL; if no resource has such a minor or address, the object itself, as a name.
+ * Return the name of the resource that owns a minor number or an address, by which DRBD's tools
+ * name the object in a struct command_failure.
+ * @param arg The struct volume.
+ * @return Never NULL. If no resource matches, `object` itself is returned as the name.
  */
 const char *volume_name_of(void *arg, const char *object);
 
-/** The other node of a connection by the name that DRBD has for it. @return Never NULL. */
+/**
+ * Translate DRBD's name of a connection into the configured name of the peer node. DRBD 8.4 calls
+ * its only peer "peer". Never returns NULL.
+ */
 const char *volume_peer_name(const struct lyd_node *resource, const char *own, const char *name);
 
-/** The connection to a node of the configuration, or NULL. Any thread. */
+/** Return DRBD's connection to the configured node named `peer`, or NULL. Any thread. */
 const struct drbd_connection *volume_connection_to(const struct drbd_resource *resource,
                                                    const struct lyd_node *node, const char *own,
                                                    const char *peer);
@@ -286,92 +341,118 @@ struct volume_owners;
 /** The state of a volume's disk, or NULL. */
 struct volume_disk *volume_disk_find(const struct volume_runtime *runtime, unsigned number);
 
-/** Have a record for each volume of a configured resource. @return false for want of memory. */
+/**
+ * Make runtime->disks hold a record for each volume of a configured resource. Return false if out
+ * of memory.
+ */
 bool volume_disks_set(struct volume_runtime *runtime, const struct lyd_node *node);
 
-/** Where a volume is on this node. It borrows from the configuration. */
+/** Return the devices that hold a volume on this node. The result points into the configuration. */
 struct drbd_place volume_disk_place(struct volume *volume, const struct lyd_node *place);
 
 /**
- * Check that no other volume misses a device of this one, as after a change of their names.
- * @return false: one does; the disk's state and why say so.
+ * Check that this volume's devices do not belong to another volume, as can happen after device
+ * names have changed.
+ * @return false if a device belongs to another volume. disk->state and disk->why then say so.
  */
 bool volume_disk_check_owner(struct volume *volume, const struct drbd_place *place,
                              struct volume_disk *disk);
 
 /**
- * Find out whether a disk may be attached: sets its state and why. For the thread of a job.
- * @return Whether the version of its metadata is the only obstacle.
+ * Find out whether a disk may be attached, and set disk->state and disk->why. Call it on the thread
+ * of a job.
+ * @return Whether the version of the disk's metadata is the only obstacle.
  */
 bool volume_disk_survey(const struct volume_owners *owners, const struct drbd_place *place,
                         struct volume_disk *disk);
 
-/** What to do about metadata of the other version, as sentences. Static; any thread. */
+/**
+ * Return advice, in whole sentences, for a disk whose metadata are for the other DRBD version. The
+ * string is static. Any thread.
+ */
 const char *volume_disk_version_advice(const struct drbd_place *place);
 
 /** Note that a disk was detached by a fault, or by hand. */
 void volume_disk_lose(struct volume *volume, struct volume_disk *disk);
 
-/** Update the state of a resource's disks, and its fault of disks, from the table. */
+/** Update the state of a resource's disks and its VOLUME_FAULT_DISK from volume->table. */
 void volume_disks_follow(struct volume *volume, struct volume_runtime *runtime,
                          const struct lyd_node *node);
 
 /* stored_state.c */
 
-/** Read the stored state of disks and peers, after the configuration. @return false: no memory. */
+/**
+ * Load the stored state of disks and peers. Call it after the configuration is set. Return false if
+ * out of memory.
+ */
 bool volume_stored_state_open(struct volume *volume);
 
 /* staleness.c */
 
-/** Take part in a line of events2, before the table does. */
+/**
+ * Update the staleness state from a line of events2. Call it before the line is applied to
+ * volume->table.
+ */
 void volume_staleness_event(struct volume *volume, const struct drbd_event *event);
 
 /**
- * Judge from the table whether a resource's data are stale, and inform VRRP.
- * @param node Or NULL.
+ * Decide from volume->table whether a resource's data are stale, and inform VRRP.
+ * @param node The resource's configuration. May be NULL.
  */
 void volume_staleness_update(struct volume *volume, struct volume_runtime *runtime,
                              const struct lyd_node *node);
 
 /* promotion.c */
 
-/** Update the facts that the agent remembers of a resource's data. */
+/** Copy what the agent remembers about a resource's data (met, ahead, last_copy) into `facts`. */
 void volume_recall(const struct volume_runtime *runtime, struct volume_facts *facts);
 
-/** All that decides a resource's role now. @param node Its configuration, or NULL. */
+/**
+ * Collect all current facts that decide a resource's role.
+ * @param node The resource's configuration, or NULL.
+ */
 struct volume_facts volume_gather(const struct volume *volume, const struct volume_runtime *runtime,
                                   const struct lyd_node *node);
 
 /**
- * Whether a resource may become primary without an operator's confirmation.
- * @param[out] why If not: the cause and the remedy.
+ * Return whether a resource may become primary without an operator's confirmation.
+ * @param[out] why Receives the cause and the remedy if the result is false.
  */
 bool volume_may_promote(const struct volume *volume, const struct volume_runtime *runtime,
                         const struct volume_facts *facts, char why[VOLUME_FAULT_SIZE]);
 
 /* address.c */
 
-/** Tell a resource's VRRP instance how fit this node is. @param instance "": it follows none. */
+/**
+ * Tell a resource's VRRP instance how fit this node is to become master.
+ * @param instance The instance's name, or "" if the resource follows no instance.
+ */
 void volume_address_update(struct volume *volume, struct volume_runtime *runtime,
                            const char *instance, const struct volume_facts *facts);
 
 /* conf_file.c */
 
-/** The text of drbd.conf. @return NULL with the error. To be freed. */
+/** Generate the text of drbd.conf. The caller frees it. On failure, return NULL and set `err`. */
 char *volume_file_text(const struct volume *volume, const struct snapshot *running,
                        struct error *err);
 
 /**
- * Replace drbd.conf atomically. The file also names the pending resources.
- * @param text NULL: that of volume->running.
- * @return false with errno, which is logged.
+ * Replace drbd.conf atomically. The file also lists the resources that are not reconciled yet.
+ * @param text The new content, or NULL to generate it from volume->running.
+ * @return false on failure, which is logged and leaves errno set.
  */
 bool volume_file_put(struct volume *volume, const char *text);
 
-/** Add the resources that an earlier agent has left to be taken down or mended. At the start. */
+/**
+ * Read the previous agent process's drbd.conf, and add the resources that still have to be taken
+ * down or repaired. Call it at startup.
+ */
 void volume_file_recall(struct volume *volume);
 
-/** Find which resources are not as an earlier agent has left them, and write drbd.conf. */
+/**
+ * After a start of the agent, mark the running resources that need to be reconciled, and write
+ * drbd.conf.
+ */
 void volume_take_over(struct volume *volume);
 
 /* module.c */
@@ -384,10 +465,12 @@ void volume_module_load(struct command_queue *commands);
 
 /* utilities.c */
 
-/** Ask drbd-utils for their version. */
+/** Run `drbdadm --version` in the background, and store the version of drbd-utils. */
 void volume_utilities_look(struct volume *volume);
 
-/** The name of a program of drbd-utils that is not in PATH, or NULL. Static. */
+/**
+ * Return the name of a program of drbd-utils that is not in PATH, or NULL. The string is static.
+ */
 const char *volume_missing_utility(void);
 
 /** The advice for a missing module, as whole sentences. */
@@ -399,65 +482,97 @@ const char *volume_missing_utility(void);
 
 /* reconcile.c */
 
-/** Whether the kernel is to have a resource. @param node Its configuration, or NULL. */
+/**
+ * Return whether a resource should be up in the kernel.
+ * @param node The resource's configuration, or NULL.
+ */
 bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_runtime *runtime);
 
-/** Reconcile the resources of a turn with their configuration and orders. Failures are retried. */
+/**
+ * Reconcile the resources that `turn` has locked with their configuration and orders. Failures are
+ * retried.
+ */
 void volume_reconcile(struct volume_turn *turn, const struct volume_callback *callback);
 
 /** Reconcile the resources that need it and whose retry is due. */
 void volume_reconcile_due(struct volume *volume);
 
-/** Add `drbdadm VERB OPTION NAME`. @param option NULL: none. @param name "r0" or "r0/1". */
+/**
+ * Add `drbdadm VERB OPTION NAME` to a command queue.
+ * @param option May be NULL.
+ * @param name A resource ("r0") or a volume ("r0/1").
+ */
 void volume_drbdadm(struct volume *volume, struct command_queue *commands, const char *verb,
                     const char *option, const char *name);
 
 /* verification.c */
 
-/** Take part in the beginning or end of a verification. The lock is held. */
+/**
+ * Record a change of replication state if it starts or ends a verification. The caller holds
+ * volume->lock.
+ */
 void volume_verification_update(struct volume *volume, const struct drbd_change *change);
 
 /**
- * Catch up with verifications that began or ended while the kernel was not watched. An ended
- * verification counts as interrupted, since its extent is unknown. The lock is held.
+ * Catch up with verifications that began or ended while the agent was not watching the kernel. An
+ * ended verification counts as interrupted, since it is unknown how far it got. The caller holds
+ * volume->lock.
  */
 void volume_verifications_refresh(struct volume *volume);
 
 /** Begin the verifications that are due. */
 void volume_verifications_begin(struct volume *volume);
 
-/** Name of a result in the model; NULL: there is none. */
+/** Return the name of a result in the YANG model, or NULL for VOLUME_NEVER. */
 const char *volume_result_name(enum volume_result result);
 
-/** Read the stored results, after the configuration. @return false for want of memory. */
+/**
+ * Load the stored results of verifications. Call it after the configuration is set. Return false if
+ * out of memory.
+ */
 bool volume_verifications_open(struct volume *volume);
 
 /* roles.c */
 
-/** Changes of a role. */
+/** The kinds of role changes. */
 enum volume_move {
-    VOLUME_SERVE,   /**< Become primary if need be, mount, start the services. */
-    VOLUME_FORCE,   /**< The same, and the local data count as current. */
-    VOLUME_ADAPT,   /**< As VOLUME_SERVE; a file system that fails its first mount is no fault. */
+    VOLUME_SERVE, /**< Become primary if need be, mount, start the services. */
+    VOLUME_FORCE, /**< Like VOLUME_SERVE, but declare the local data up to date. */
+    /** Like VOLUME_SERVE, but a failed first mount of a file system does not count as an error. */
+    VOLUME_ADAPT,
     VOLUME_RELEASE, /**< Stop the services, unmount, become secondary. */
 };
 
-/** Describe a resource for use.h. @return false: no memory. use->volumes is to be freed. */
+/**
+ * Fill `use` with a resource's description for the functions of use.h. The caller frees
+ * use->volumes. Return false if out of memory.
+ */
 bool volume_use_of(const struct volume *volume, const struct volume_runtime *runtime,
                    const struct lyd_node *node, struct use *use);
 
-/** Change the role of a resource whose turn the caller has. */
+/**
+ * Change the role of a resource. The caller must hold the resource's turn (its lock, see turn.h).
+ */
 void volume_move(struct volume *volume, const char *name, enum volume_move kind,
                  const struct volume_callback *callback);
 
-/** A resource's wanted role: that of its VRRP instance, else its present role. */
+/**
+ * Return the role that a resource should have: the role of its VRRP instance if it follows one, and
+ * otherwise its present role.
+ */
 enum standing_role volume_wanted_role(const struct volume *volume, const struct lyd_node *node);
 
-/** Note that a service has failed: it is started again, or the address is given away. */
+/**
+ * Record that a service has failed. The service is restarted, or after repeated failures the VRRP
+ * address is handed to the peer.
+ */
 void volume_service_failed(struct volume *volume, struct volume_runtime *runtime,
                            const char *fault);
 
-/** Give resources the roles, mounts and services that they are to have. @param name NULL: all. */
+/**
+ * Give resources the roles, mounts and services that they should have.
+ * @param name The resource, or NULL for all.
+ */
 void volume_roles_follow(struct volume *volume, const char *name);
 
 /* negotiation.c */
@@ -469,7 +584,9 @@ void volume_roles_follow(struct volume *volume, const char *name);
 bool volume_attach_may_hang(const struct volume *volume, const struct drbd_resource *resource,
                             unsigned number);
 
-/** Connect a secondary anew if one of its disks stays Negotiating. Called each second. */
+/**
+ * Reconnect a secondary if one of its disks is stuck in the state Negotiating. Called each second.
+ */
 void volume_negotiations_watch(struct volume *volume);
 
 /* monitor.c */
@@ -481,19 +598,20 @@ void volume_monitor(struct volume *volume);
 
 /** The plan of a transaction. */
 struct volume_plan {
-    struct volume_waiter waiter; /**< First, for the cast from a waiter. */
+    struct volume_waiter waiter; /**< Must be first, because a waiter is cast to its plan. */
     struct volume *volume;
     struct backend_step *step; /**< The step in progress. */
-    char *text;                /**< drbd.conf; NULL: no resource is left. Owned. */
-    char trial[32];            /**< The name of the trial's file. */
+    char *text;                /**< The new drbd.conf, or NULL if no resource is left. Owned. */
+    char trial[32];            /**< The name of the file for drbdadm's dry run. */
     struct volume_turn turn;
-    bool undoing; /**< The commit is being undone. */
+    bool undoing; /**< The commit is being rolled back. */
     bool applied; /**< The apply is done, and was not reverted. */
-    bool reverts; /**< That is the step; else the apply has failed. */
+    bool reverts; /**< The rollback is a revert step, and not the cleanup after a failed apply. */
     size_t at;    /**< The change whose file systems and services are adapted next. */
-    bool *unwell; /**< For each change: the resource had a fault before. Owned. */
+    /** For each change, whether the resource had a fault before the commit. Owned. */
+    bool *unwell;
     char fault[VOLUME_FAULT_SIZE + 128]; /**< Why the apply has failed, or "". */
-    char left[VOLUME_FAULT_SIZE + 128];  /**< Why the undo has failed, or "". */
+    char left[VOLUME_FAULT_SIZE + 128];  /**< Why the rollback has failed, or "". */
 };
 
 /** In a device group, call create-metadata for the volumes that a stored commit has added. */
@@ -502,20 +620,26 @@ void volume_create_first_metadata(struct volume *volume, const struct change_set
 /** Make up for those calls that had to wait, or that the last agent has not made. */
 void volume_resume_first_metadata(struct volume *volume);
 
-/** Whether a transaction is about more than the instances of VRRP that resources may follow. */
+/**
+ * Return whether a transaction changes the volume configuration, and not only the VRRP instances
+ * that resources may follow.
+ */
 bool volume_is_concerned(const struct change_set *changes);
 
 /** The name of the resource that a change is about; NULL if it is about none. */
 const char *volume_change_name(const struct change *change);
 
-/** Whether a disk is a logical volume that the same configuration has. */
+/** Return whether `disk` is the path of an LVM logical volume that is configured in `running`. */
 bool volume_is_logical(const struct schema *schema, const struct snapshot *running,
                        const char *disk);
 
 /** How to make a resource secondary, as a sentence. A static string. */
 const char *volume_demotion_advice(const struct lyd_node *node);
 
-/** Refuse changes below resources in use, by the table as it is now. */
+/**
+ * Reject changes that would pull a device away from a resource in use, judging by the current
+ * volume->table.
+ */
 enum outcome volume_check_use(const struct volume *volume, const struct change_set *changes,
                               struct error *err);
 
@@ -526,24 +650,30 @@ void volume_release(struct backend *backend, void *plan);
 
 /* watch.c */
 
-/** Begin or end to watch the kernel, as there are resources or none. */
+/** Start watching the kernel if there are resources, and stop if there are none. */
 void volume_watch(struct volume *volume);
 
 /** Stop watching the kernel. */
 void volume_watch_end(struct volume *volume);
 
-/** Start events2 anew, and read the whole state. */
+/** Restart events2, and read the whole state again. */
 void volume_watch_anew(struct volume *volume);
 
-/** Act on the table: update disks, staleness, conditions and roles. @param name NULL: of all. */
+/**
+ * Update disks, staleness, conditions and roles from volume->table.
+ * @param name The resource, or NULL for all.
+ */
 void volume_evaluate(struct volume *volume, const char *name);
 
-/** The timer of each second: restart events2, read statistics, judge all resources. */
+/**
+ * The timer callback that runs each second. It restarts events2 and reads statistics when due, and
+ * evaluates all resources.
+ */
 void volume_tick(uv_timer_t *timer);
 
 /* adopt.c */
 
-/** The running resources as configuration; see struct backend_ops. */
+/** Describe the running resources as configuration. See struct backend_ops. */
 enum outcome volume_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err);
 
 /* state.c */
@@ -553,19 +683,28 @@ enum outcome volume_operational(struct backend *backend, const struct state_requ
 
 /* notices.c */
 
-/** Emit the event for a change of state, and log it. The lock is held. */
+/** Emit the event for a change of state, and log it. The caller holds volume->lock. */
 void volume_notify_change(void *arg, const struct drbd_change *change);
 
-/** A verification has come to its end. @param differences In KiB. */
+/**
+ * Emit the event for a completed verification.
+ * @param differences The amount of differing data, in KiB.
+ */
 void volume_notify_verified(const struct volume *volume, const struct drbd_change *change,
                             uint64_t differences);
 
 /* observe.c */
 
-/** Publish the judgements and roles of resources. Called often. @param name NULL: of all. */
+/**
+ * Publish the conditions and roles of resources. Called often.
+ * @param name The resource, or NULL for all.
+ */
 void volume_observe(struct volume *volume, const char *name);
 
-/** Tell the other members of a resource's order and demotion, and of newer data here. */
+/**
+ * Report to the other group members which order is on a resource, whether it is being demoted, and
+ * whether this node has newer data.
+ */
 void volume_tell_work(struct volume *volume, struct volume_runtime *runtime);
 
 /** Withdraw the judgement and the role of a resource that is not configured any more. */
@@ -577,7 +716,7 @@ extern const struct backend_operation volume_operations[];
 
 /* orders.c */
 
-/** Begin with orders. @return false for want of memory. */
+/** Set up the handling of operators' orders. Return false if out of memory. */
 bool volume_orders_open(struct volume *volume);
 
 /** Name of an order's kind. */

@@ -1,6 +1,6 @@
 /*
- * Watching the kernel: one `drbdsetup events2` for all resources, and a short one now and then for
- * the statistics, which DRBD does not send by itself.
+ * Watch the kernel's DRBD state. One permanent `drbdsetup events2` covers all resources. A second
+ * one runs briefly from time to time to read the statistics, which DRBD does not send by itself.
  */
 #include <fcntl.h>
 #include <stdio.h>
@@ -13,20 +13,23 @@
 #include "base/process.h"
 #include "distribution.h"
 
-/* Until events2 is started again after it has ended, in milliseconds. */
+/* The delay before events2 is restarted after it has exited. */
 #define AGAIN_MS 5000
 
-/* events2 is replaced when a signal has kept it stopped for so long. */
+/* events2 is restarted when a signal has kept it stopped for this time. */
 #define STOPPED_MS 10000
 
-/* The age at which statistics are read again: with readers or a synchronisation, and without. */
+/*
+ * The age at which statistics are read again: FRESH_MS while they have readers or a synchronisation
+ * runs, and STALE_MS otherwise.
+ */
 #define FRESH_MS 2000
 #define STALE_MS 30000
 
 #define EVENT_MAX 4096
 #define COUNT_LIMIT_MS 20000
 
-/* How long the first state may be waited for. */
+/* How long events2 may take to report the initial state. */
 #define SILENT_MS 10000
 
 static bool has_resources(const struct volume *volume)
@@ -34,7 +37,7 @@ static bool has_resources(const struct volume *volume)
     return volume->runtime_count;
 }
 
-/* The state. */
+/* Following the kernel's state. */
 
 void volume_evaluate(struct volume *volume, const char *name)
 {
@@ -53,7 +56,10 @@ void volume_evaluate(struct volume *volume, const char *name)
     volume_roles_follow(volume, name);
 }
 
-/* Report the backend's status while events2 works. A take-over needs the other programs, too. */
+/*
+ * Report the backend's status while events2 works. A working events2 is not enough, because a
+ * failover also needs the other programs of drbd-utils.
+ */
 static void report_tools(struct volume *volume)
 {
     const char *missing = volume_missing_utility();
@@ -88,7 +94,7 @@ static void on_line(void *arg, const char *line)
     uv_mutex_unlock(&volume->lock);
     if (volume->stale) {
         log_warning(AREA_VOLUME, "the state is read anew: drbdsetup says '%s'", line);
-        return; /* volume_tick() ends the program, which is about to say more */
+        return; /* volume_tick() restarts events2, which still has output to deliver. */
     }
     if (first && volume->table.complete) {
         report_tools(volume);
@@ -109,7 +115,10 @@ static void forget(struct volume *volume)
     uv_mutex_unlock(&volume->lock);
 }
 
-/* @param how What became of events2; NULL: drbdsetup is missing. */
+/*
+ * Handle the loss of events2: forget the state, schedule a restart, and report the backend as down.
+ * @param how What has happened to events2, or NULL if drbdsetup is missing.
+ */
 static void lose_events(struct volume *volume, const char *how)
 {
     volume->events = NULL;
@@ -152,14 +161,15 @@ static void begin(struct volume *volume)
 static void on_loaded(void *arg, const struct command_fault *fault)
 {
     struct volume *volume = arg;
-    if (!volume->restart_at) /* nothing is watched any more, as the agent ends */
+    if (!volume->restart_at) /* Watching has stopped because the agent is shutting down. */
         return;
     if (volume_module_look(volume)) {
         volume->restart_at = 0;
         volume_watch(volume);
     } else {
         backend_report_down(volume->backend, "%s", VOLUME_NO_MODULE);
-        for (size_t i = 0; i < volume->runtime_count; i++) /* all are down, which VRRP is to know */
+        /* Tell VRRP that all resources are down. */
+        for (size_t i = 0; i < volume->runtime_count; i++)
             volume_staleness_update(volume, &volume->runtimes[i],
                                     volume_node_of(volume, volume->runtimes[i].name));
         volume->restart_at = uv_now(volume->backend->loop) + AGAIN_MS;
@@ -206,7 +216,7 @@ void volume_watch_anew(struct volume *volume)
     begin(volume);
 }
 
-/* The figures. */
+/* Reading statistics. */
 
 static void on_count_line(void *arg, const char *line)
 {
@@ -252,7 +262,7 @@ static bool is_busy(const struct drbd_table *table)
     return false;
 }
 
-/* The alarm of an undo that has failed ends when all its resources are right. */
+/* Clear the alarm about a failed rollback once all affected resources are repaired. */
 static void report_restored(struct volume *volume)
 {
     for (size_t i = 0; i < volume->runtime_count; i++)
@@ -261,7 +271,10 @@ static void report_restored(struct volume *volume)
     backend_report_restored(volume->backend);
 }
 
-/* events2 is silent while nothing changes, so only the process's state shows a SIGSTOP. */
+/*
+ * Return whether a signal has stopped a program. events2 is silent while nothing changes, so only
+ * the process state reveals a SIGSTOP.
+ */
 static bool is_stopped(const struct program *program)
 {
     return process_read(program_pid(program)).state == 'T';

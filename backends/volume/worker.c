@@ -1,5 +1,6 @@
 /*
- * Jobs: each has a thread, so that a service that is slow to stop holds up no other resource.
+ * Jobs that may block. Each job has its own thread, so that a service that is slow to stop does not
+ * delay other resources.
  */
 #include "backends/volume/volume.h"
 
@@ -25,7 +26,10 @@ void volume_job_start(struct volume *volume, struct volume_job *job)
     volume->jobs = job;
 }
 
-/* done() may begin other jobs, so each search starts at the head of the list. */
+/*
+ * Join the jobs that have ended, or all jobs, and call their done(). The search restarts at the
+ * head of the list each time, because done() may start other jobs.
+ */
 static void collect(struct volume *volume, bool all)
 {
     for (struct volume_job **link = &volume->jobs; *link;) {

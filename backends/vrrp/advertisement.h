@@ -1,6 +1,6 @@
 /*
- * VRRP advertisements of versions 2 and 3 (RFC 3768, 5.1; RFC 5798, 5.1), as far as they say who
- * holds which addresses. Pure functions, any thread.
+ * Parse VRRP advertisements of versions 2 and 3 (RFC 3768, 5.1; RFC 5798, 5.1), far enough to learn
+ * which router holds which addresses. Pure functions. Any thread.
  */
 #ifndef NORIA_VRRP_ADVERTISEMENT_H
 #define NORIA_VRRP_ADVERTISEMENT_H
@@ -12,20 +12,23 @@
 /** One advertisement. */
 struct vrrp_advertisement {
     unsigned version, router_id;
-    unsigned priority;        /**< 0: its sender gives the addresses up. */
-    const uint8_t *addresses; /**< Within the packet. */
-    size_t count, width;      /**< How many, and the octets of each: 4 or 16. */
+    unsigned priority;        /**< 0 means that the sender gives the addresses up. */
+    const uint8_t *addresses; /**< Points into the packet. */
+    size_t count, width;      /**< The number of addresses, and the size of each: 4 or 16 bytes. */
 };
 
 /**
- * Read what a raw socket has received: with IPv4 it begins with the IP header. The checksum is left
- * to keepalived, whose peers compute it in two ways.
- * @return false: it is no advertisement.
+ * Parse a packet from a raw socket. An IPv4 packet begins with the IP header. The checksum is left
+ * to keepalived, because its peers compute it in two different ways.
+ * @return false if the packet is not an advertisement.
  */
 bool vrrp_advertisement_read(const uint8_t *packet, size_t size, bool ipv6,
                              struct vrrp_advertisement *advertisement);
 
-/** Whether it lists an address, which is of its family and in network order. */
+/**
+ * Return whether an advertisement lists an address. The address must be of the advertisement's
+ * family, in network byte order.
+ */
 bool vrrp_advertisement_has(const struct vrrp_advertisement *advertisement, const uint8_t *address);
 
 #endif

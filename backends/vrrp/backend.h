@@ -1,12 +1,12 @@
 /*
- * The VRRP backend: virtual routers, by a keepalived of its own.
+ * The VRRP backend. It implements virtual routers by running its own keepalived.
  */
 #ifndef NORIA_VRRP_BACKEND_H
 #define NORIA_VRRP_BACKEND_H
 
 #include "agent/core/backend.h"
 
-/** Claims /noria-vrrp:vrrp. */
+/** The backend for the configuration under /noria-vrrp:vrrp. */
 extern const struct backend_ops vrrp_backend;
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * Why an instance or a group has another state: from what is known at that moment of orders, of the
- * agent's own findings, of interfaces and of the configuration. keepalived does not say it.
+ * Work out why a VRRP instance or group has changed its state, since keepalived does not say. The
+ * cause is inferred from the current orders, the agent's own findings, the interfaces and the
+ * configuration.
  *
  * Core thread.
  */
@@ -11,13 +12,16 @@
 
 struct vrrp;
 
-/** A cause. */
+/** The cause of a state change. */
 struct vrrp_cause {
-    const char *name; /**< As in the type 'cause' of yang/noria-vrrp.yang. A static string. */
-    char detail[384]; /**< For people: what it is about; may be empty. */
+    const char *name; /**< A value of the type 'cause' in yang/noria-vrrp.yang. A static string. */
+    char detail[384]; /**< Human-readable details. May be empty. */
 };
 
-/** Find the cause of the state that an item has now. @param before Its state before. */
+/**
+ * Find out why an instance or group has entered its current state.
+ * @param before The previous state.
+ */
 void vrrp_cause_find(const struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_state before,
                      struct vrrp_cause *cause);
 

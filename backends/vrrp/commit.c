@@ -1,6 +1,6 @@
 /*
- * The second half of a transaction: keepalived is told the configuration. A start takes the same
- * way.
+ * The second half of a transaction, which passes the configuration to keepalived. The agent's
+ * startup uses the same code.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -18,9 +18,12 @@
 #include "backends/vrrp/vrrp.h"
 #include "base/file.h"
 
-/* Telling keepalived. */
+/* Passing the configuration to keepalived. */
 
-/* It needs no place on stable storage: keepalived is told by an agent, which has written it. */
+/*
+ * Write keepalived's configuration file. The file need not reach stable storage, because the agent
+ * always writes it before it makes keepalived read it.
+ */
 static bool write_configuration(const struct vrrp *vrrp, const struct vrrp_text *text)
 {
     char path[PATH_MAX];
@@ -52,7 +55,7 @@ static void note_groups(struct vrrp *vrrp)
     vrrp_states_link(&vrrp->states);
 }
 
-/* The multicast groups. */
+/* Copy the configured multicast group addresses into vrrp->states. */
 static void note_addresses(struct vrrp *vrrp)
 {
     const struct lyd_node *top = lookup_container(vrrp->backend->schema, vrrp->running, VRRP_TOP);
@@ -78,7 +81,8 @@ void vrrp_note_configured(struct vrrp *vrrp)
             struct vrrp_item *item = vrrp_states_find(&vrrp->states, list == 1, name, true);
             if (!item)
                 continue;
-            if (!list && vrrp->orders) /* it may be there again, as a change was reverted */
+            /* A rollback may have restored the instance, so read its order again. */
+            if (!list && vrrp->orders)
                 item->order = vrrp_order_in_force(vrrp, name);
             item->configured = item->due = true;
             *item->member_of = '\0';
@@ -99,7 +103,10 @@ void vrrp_note_configured(struct vrrp *vrrp)
     vrrp_heartbeat_wake(vrrp);
 }
 
-/* keepalived does not say that it does without an instance which it is not told any more. */
+/*
+ * Record whether an instance is enabled. The agent resets the state of a disabled instance itself,
+ * because keepalived reports nothing for an instance that has left its configuration.
+ */
 static void note_enabled(struct vrrp *vrrp, const struct lyd_node *instance)
 {
     struct vrrp_item *item =
@@ -119,7 +126,10 @@ static void note_enabled(struct vrrp *vrrp, const struct lyd_node *instance)
         vrrp_hold_begin_learning(item);
 }
 
-/* By what is new in a change; NULL: all. */
+/*
+ * Call note_enabled() for each added or changed instance, or for all instances if `changes` is
+ * NULL.
+ */
 static void note_all_enabled(struct vrrp *vrrp, const struct change_set *changes)
 {
     const struct unit *unit = schema_unit_find(vrrp->backend->schema, VRRP_INSTANCE);
@@ -138,7 +148,10 @@ static void set_running(struct vrrp *vrrp, const struct snapshot *running)
     snapshot_unref(before);
 }
 
-/* Whether a change is about more than what instances say that stay: about which there are. */
+/*
+ * Return whether the changes do more than edit existing instances, and so may affect which
+ * instances and groups exist.
+ */
 static bool is_about_which(const struct change_set *changes)
 {
     for (size_t i = 0; i < changes->count; i++) {
@@ -163,7 +176,8 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
     vrrp_own_write(vrrp, changes);
     if (!text->instances) {
         vrrp_process_end(&vrrp->process);
-        if (!vrrp->process.pid) /* else backend.c says so when it has ended: it may hang */
+        /* Otherwise backend.c reports this once keepalived has exited, since it may hang. */
+        if (!vrrp->process.pid)
             backend_report_up(vrrp->backend);
     } else {
         if (vrrp_process_want(&vrrp->process) && news)
@@ -213,7 +227,7 @@ static void rename_items(struct vrrp *vrrp, const struct change_set *changes, bo
     change_set_free(&joined);
 }
 
-/* Steps. */
+/* The steps of a transaction. */
 
 void vrrp_apply(struct backend *backend, struct backend_step *step)
 {

@@ -1,5 +1,5 @@
 /*
- * What VRRP may do as root.
+ * The programs that the VRRP backend may run as root.
  */
 #include "privilege/grants.h"
 

@@ -1,8 +1,10 @@
 /*
- * Tells a guard (agent/readiness/guard.h) the instances and sync groups with track-readiness.
+ * Register the instances and sync groups that have track-readiness with the guard, the process that
+ * gives services up while the agent is dead or hangs (agent/readiness/guard.h).
  *
- * The guard does what the agent does on a node that is not ready: the instance passes through its
- * fault state, and then has the priority 1. So it still takes over from a master that fails.
+ * The guard does what the agent does on a node that is not ready: it puts the instance through the
+ * fault state, and then gives it priority 1. The instance can thus still take over from a master
+ * that fails.
  */
 #include "agent/readiness/guard.h"
 
@@ -15,13 +17,19 @@
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/vrrp.h"
 
-/* Whether an item of the same sync group is the item, or an enabled member of it. */
+/*
+ * Return whether `instance` is enabled, and is either `item` itself or a member of the group
+ * `item`. Both must be in one sync group.
+ */
 static bool is_part(const struct vrrp_item *instance, const struct vrrp_item *item)
 {
     return !instance->disabled && (item->group ? !instance->group : instance == item);
 }
 
-/* Only the agent demotes a volume, so the addresses must stay with it. */
+/*
+ * Return whether a DRBD resource follows the instance. The guard must not move such an instance's
+ * addresses, because only the agent can demote the resource.
+ */
 static bool has_volume(const struct agent *agent, const char *instance)
 {
     EACH_ENTRY(agent->schema, agent->running, "/noria-volume:volumes/resource", entry)
@@ -83,7 +91,10 @@ bool vrrp_guard_has_acted(const struct vrrp *vrrp, const struct vrrp_item *item)
            !vrrp_file_has(vrrp->folder, kind_of_file(item), item->name, item->filed_as);
 }
 
-/* The sync daemons have not followed the move, so the node lacks the new master's connections. */
+/*
+ * Called when the guard has ended. Instances that the guard has given up must learn the new
+ * master's connections, because the IPVS sync daemons have not followed that failover.
+ */
 static void on_ended(void *arg)
 {
     struct vrrp *vrrp = arg;

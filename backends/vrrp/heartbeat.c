@@ -1,9 +1,10 @@
 /*
- * Whether the process of keepalived that speaks VRRP still works.
+ * Detect whether keepalived's VRRP process hangs.
  *
  * keepalived reads a tracked file whenever a writer closes it (trackers/track_file.c). So the agent
- * opens and closes one each second, and inotify reports keepalived's reading. Unlike an account,
- * that costs the same for any number of instances, and leaves no line in keepalived's log.
+ * opens and closes one such file each second, and inotify reports whether keepalived reads it.
+ * Unlike requesting a state dump, this costs the same for any number of instances, and leaves no
+ * line in keepalived's log.
  */
 #include <fcntl.h>
 #include <limits.h>
@@ -16,7 +17,7 @@
 
 #define BEAT_MS 1000
 
-/* keepalived hangs when it has missed so many in a row. */
+/* keepalived counts as hung after this many missed heartbeats in a row. */
 #define MISSED_MAX 2
 
 bool vrrp_hangs(const struct vrrp *vrrp)
@@ -24,7 +25,10 @@ bool vrrp_hangs(const struct vrrp *vrrp)
     return vrrp->process.pid && vrrp->heartbeat.missed >= MISSED_MAX;
 }
 
-/* An instance that keepalived has reported, and whose file it therefore tracks; or NULL. */
+/*
+ * Return an instance that keepalived has reported, or NULL. keepalived is sure to track that
+ * instance's file.
+ */
 static const struct vrrp_item *find_running(const struct vrrp *vrrp)
 {
     for (size_t i = 0; i < vrrp->states.count; i++)
@@ -33,7 +37,10 @@ static const struct vrrp_item *find_running(const struct vrrp *vrrp)
     return NULL;
 }
 
-/* @return Whether keepalived owes an answer now. */
+/*
+ * Send a heartbeat by opening and closing a tracked file.
+ * @return Whether keepalived is now expected to read the file.
+ */
 static bool ask(struct vrrp *vrrp)
 {
     const struct vrrp_item *item = find_running(vrrp);
@@ -55,7 +62,8 @@ static void on_beat(uv_timer_t *timer)
     const bool hung = vrrp_hangs(vrrp);
     char events[4096];
     const bool missed = heartbeat->asked && read(heartbeat->inotify, events, sizeof(events)) <= 0;
-    heartbeat->works |= heartbeat->asked && !missed; /* keepalived may lack inotify */
+    /* keepalived may have been built without inotify, and then never answers. */
+    heartbeat->works |= heartbeat->asked && !missed;
     if (missed && (heartbeat->works || vrrp_process_is_stopped(&vrrp->process)))
         heartbeat->missed++;
     else

@@ -1,16 +1,23 @@
 #include "backends/vrrp/hold.h"
 
-/* A master is heard within so many advertisements. An election takes three. */
+/*
+ * If there is a master, it is heard within this many advertisement intervals. An election takes
+ * three.
+ */
 #define LISTENING_INTERVALS 2
 
-/* A master that comes later sends all its connections from their start. */
+/*
+ * Return whether the instance has finished learning the master's connections. If no master is
+ * heard, there is nothing to learn, because a later master synchronises each connection from its
+ * start.
+ */
 static bool has_learnt(const struct vrrp_item *item, const struct vrrp_hold_facts *facts)
 {
     const struct vrrp_hold *hold = &item->hold;
     const uint64_t passed = facts->now - hold->learning_since;
     if (!hold->master_priority)
         return passed >= LISTENING_INTERVALS * facts->interval_ms;
-    /* A master that lowers its priority wants to be relieved. */
+    /* A master that lowers its priority wants another node to take over. */
     return passed >= facts->learning_ms || item->heard_priority < hold->master_priority;
 }
 
@@ -30,7 +37,10 @@ static void update_learning(struct vrrp_item *item, const struct vrrp_hold_facts
     hold->learning = !has_learnt(item, facts);
 }
 
-/* keepalived's own delay of the preemption begins when the hold ends. */
+/*
+ * Return whether the instance would preempt the master before it has learnt the connections.
+ * keepalived's own preemption delay starts only when the hold ends, so it counts as learning time.
+ */
 static bool would_preempt_too_soon(const struct vrrp_hold *hold,
                                    const struct vrrp_hold_facts *facts)
 {
@@ -39,7 +49,10 @@ static bool would_preempt_too_soon(const struct vrrp_hold *hold,
            passed + facts->preempt_ms < facts->learning_ms;
 }
 
-/* A master that serves without its agent is better than a node that knows that it cannot. */
+/*
+ * Return whether to stay held while the master's agent is silent. A master that serves without its
+ * agent is better than a node that knows it cannot serve.
+ */
 static bool waits_for_agent(const struct vrrp_item *item, const struct vrrp_hold_facts *facts)
 {
     const struct service_peers *peers = &facts->peers;
@@ -55,12 +68,15 @@ bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *fact
     struct vrrp_hold *hold = &item->hold;
     if (item->state != VRRP_INITIALIZE)
         hold->inherited = false;
-    if (hold->inherited) /* it may be master */
+    if (hold->inherited) /* The instance may be master. */
         return false;
     update_learning(item, facts);
     const bool only_learns = hold->learning && facts->readiness == READINESS_NOT_YET;
     const bool barred = !facts->allowed && !only_learns;
-    /* A lower priority alone does not move the addresses to a node that does not preempt. */
+    /*
+     * A barred master must step down, because a lower priority alone does not move the addresses to
+     * a node that does not preempt.
+     */
     hold->steps_down = item->state == VRRP_MASTER && !item->deposed && barred &&
                        (hold->steps_down || !hold->barred);
     if (hold->barred && !barred)

@@ -1,6 +1,8 @@
 /*
- * The hold: an instance that is not ready has the lowest priority. So it preempts no master, and
- * still takes over from one that fails. Pure; any thread. Times are those of the loop's clock.
+ * Decide whether to hold an instance, which means to give it the lowest priority while it is not
+ * ready. A held instance preempts no master, but still takes over from a master that fails.
+ *
+ * Pure functions. Any thread. Times are on the event loop's clock.
  */
 #ifndef NORIA_VRRP_HOLD_H
 #define NORIA_VRRP_HOLD_H
@@ -8,23 +10,27 @@
 #include "agent/readiness/readiness.h"
 #include "backends/vrrp/keepalived/states.h"
 
-/** A hold outlasts the silence of the master's agent by this time, as that may only restart. */
+/**
+ * A hold lasts this much longer when the master's agent falls silent, because that agent may only
+ * be restarting.
+ */
 #define VRRP_HOLD_GRACE_MS 30000
 
-/** What a hold goes by, beside the item. */
+/** The inputs of vrrp_hold_update(), apart from the item itself. */
 struct vrrp_hold_facts {
-    bool allowed; /**< readiness_allows(). */
+    bool allowed; /**< The result of readiness_allows(). */
     enum readiness readiness;
     struct service_peers peers;
-    int priority; /**< As configured, as are the next four. */
+    int priority; /**< The configured priority. The next four members are configuration, too. */
     bool preempts;
-    bool tracks; /**< track-readiness. */
+    bool tracks; /**< The setting track-readiness. */
     uint64_t preempt_ms, interval_ms;
-    uint64_t learning_ms; /**< vrrp_sync_learning_ms(). */
+    /** How long a backup needs to learn the master's connections, from vrrp_sync_learning_ms(). */
+    uint64_t learning_ms;
     uint64_t now;
 };
 
-/** Bring item->hold up to date. @return Whether it may change by time alone. */
+/** Update item->hold. @return Whether the hold may change merely because time passes. */
 bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *facts);
 
 #endif

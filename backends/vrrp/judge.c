@@ -25,14 +25,14 @@ enum {
     LATE,
 };
 
-/* keepalived follows a commit, an order or the first results of tracking within this time. */
+/* keepalived acts on a commit, an order or the first tracking results within this time. */
 #define FOLLOW_SECONDS 10
 
-/* A start may wait ten seconds for the device group. */
+/* The time allowed for keepalived's start, which may wait ten seconds for the device group. */
 #define START_SECONDS 20
 
 static const struct condition_kind kinds[] = {
-    /* The alarm of the first two is backend-down. */
+    /* NOT_RUNNING and SILENT need no alarm of their own, because backend-down covers them. */
     [NOT_RUNNING] = {"vrrp-not-running", "not running", CONDITION_UNKNOWN, ALARM_WARNING,
                      .wait = WAIT_PENDING, .topic = VRRP_TOPIC_ENGINE, .readiness = READINESS_NOT},
     [SILENT] = {"vrrp-silent", "unknown", CONDITION_UNKNOWN, ALARM_WARNING,
@@ -67,7 +67,7 @@ static const struct condition_kind kinds[] = {
     [STATIC_MISSING] = {"noria-vrrp:vrrp-static-address-missing", "missing",
                         .severity = ALARM_MAJOR, .alarm = true, .delay = FOLLOW_SECONDS,
                         .wait = WAIT_PENDING, .topic = VRRP_TOPIC_ENGINE},
-    /* SILENT takes its place before the delay is over. */
+    /* SILENT replaces this condition before its delay is over. */
     [LATE] = {"vrrp-late", "late", CONDITION_PENDING, .delay = 60, .wait = WAIT_HIDDEN,
               .topic = VRRP_TOPIC_ENGINE, .readiness = READINESS_NOT_YET},
     [LEARNING] = {"vrrp-learning", "learning", CONDITION_PENDING, .readiness = READINESS_NOT_YET},
@@ -75,14 +75,17 @@ static const struct condition_kind kinds[] = {
 
 const struct condition_table vrrp_conditions = CONDITION_TABLE(kinds);
 
-/* Addresses. */
+/* Judging addresses. */
 
 static bool is_shared(const struct ifaddrs *link)
 {
     return !(link->ifa_flags & (IFF_LOOPBACK | IFF_NOARP));
 }
 
-/* getifaddrs(3) gives the label of an address, "eth0:1", in place of its interface. */
+/*
+ * Return whether `link` belongs to the given interface. For a labelled address, getifaddrs(3)
+ * returns the label, such as "eth0:1", instead of the interface name.
+ */
 static bool is_on(const struct ifaddrs *link, const struct lyd_node *address, const char *interface)
 {
     const size_t length = strcspn(link->ifa_name, ":");
@@ -91,8 +94,9 @@ static bool is_on(const struct ifaddrs *link, const struct lyd_node *address, co
 }
 
 /*
- * Where the node has a configured address; NULL: not where it belongs.
- * @param made keepalived makes and names the interface, so that any shared link counts.
+ * Find a configured address in the node's address list. Return NULL if it is not on the expected
+ * interface.
+ * @param made Whether keepalived creates and names the interface. If so, any shared link matches.
  */
 static const struct ifaddrs *find_address(const struct ifaddrs *link,
                                           const struct lyd_node *address, const char *interface,
@@ -137,7 +141,10 @@ const struct ifaddrs *vrrp_find_on_shared_link(const struct ifaddrs *links,
     return link && is_shared(link) ? link : NULL;
 }
 
-/* The conditions are the instance's, so the first address with a fault gives the text. */
+/*
+ * Judge one address of an instance. The conditions belong to the instance, so the first faulty
+ * address provides their text.
+ */
 static void judge_address(const struct vrrp_observation *seen, const struct lyd_node *address,
                           struct judgement *judgement)
 {
@@ -169,7 +176,7 @@ static void judge_address(const struct vrrp_observation *seen, const struct lyd_
                           text, link->ifa_name);
 }
 
-/* Instances and sync groups. */
+/* Judging instances and sync groups. */
 
 static void judge_fail_over(const struct vrrp_observation *seen, struct judgement *judgement)
 {
@@ -192,7 +199,8 @@ static void judge_state(const struct vrrp_observation *seen, struct judgement *j
 {
     const struct vrrp_item *item = seen->item;
     if (item->state != VRRP_MASTER && item->state != VRRP_BACKUP && item->state != VRRP_FAULT) {
-        if (seen->engine == VRRP_ENGINE_RUNNING) /* else the engine's condition says why */
+        /* Otherwise the condition about keepalived itself gives the reason. */
+        if (seen->engine == VRRP_ENGINE_RUNNING)
             judgement_add_for(judgement, NOT_STARTED, seen->node,
                               "keepalived reports it as neither master nor backup.")
                 ->delay += seen->startup_delay;
@@ -212,7 +220,10 @@ static void judge_state(const struct vrrp_observation *seen, struct judgement *j
     }
 }
 
-/* Alarms from before the agent's start stay until the agent can know better. */
+/*
+ * Keep the alarms from before the agent's start until the agent has enough information to judge
+ * them.
+ */
 static void hold_unknown(const struct vrrp_observation *seen, struct judgement *judgement)
 {
     const bool never_reported = !seen->item->last_change;
@@ -243,7 +254,7 @@ static void judge_item(const struct vrrp_observation *seen, struct judgement *ju
         judge_address(seen, address, judgement);
 }
 
-/* keepalived itself. */
+/* Judging keepalived itself. */
 
 static void judge_static(const struct vrrp_observation *seen, const struct lyd_node *address,
                          struct judgement *judgement)

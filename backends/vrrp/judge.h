@@ -1,6 +1,8 @@
 /*
- * The judge of VRRP: whether keepalived, each instance, each sync group and each static address do
- * what is configured. Pure; any thread.
+ * The VRRP judge, which derives conditions from an observation. It checks whether keepalived, each
+ * instance, each sync group and each static address behave as configured.
+ *
+ * Pure functions. Any thread.
  */
 #ifndef NORIA_VRRP_JUDGE_H
 #define NORIA_VRRP_JUDGE_H
@@ -11,48 +13,53 @@
 #include "agent/event/judgement.h"
 #include "backends/vrrp/keepalived/states.h"
 
-/** The topics of judgements. */
+/** What a judgement is about. */
 enum vrrp_topic {
-    VRRP_TOPIC_ITEM,   /**< One instance or sync group, which is the scope. */
+    VRRP_TOPIC_ITEM,   /**< One instance or sync group. Its path is the judgement's scope. */
     VRRP_TOPIC_ENGINE, /**< keepalived and the static addresses; the scope is VRRP_TOP. */
 };
 
-/** What keepalived's process does. */
+/** The state of the keepalived process. */
 enum vrrp_engine {
-    VRRP_ENGINE_UNUSED,   /**< No instance is enabled, so it need not run. */
-    VRRP_ENGINE_STARTING, /**< Its start is under way, or waits for the device group. */
-    VRRP_ENGINE_DOWN,     /**< It has ended, or cannot be started. */
-    VRRP_ENGINE_SILENT,   /**< It runs, and does not answer. */
+    VRRP_ENGINE_UNUSED,   /**< No instance is enabled, so keepalived need not run. */
+    VRRP_ENGINE_STARTING, /**< keepalived is starting, or its start waits for the device group. */
+    VRRP_ENGINE_DOWN,     /**< keepalived has exited, or cannot be started. */
+    VRRP_ENGINE_SILENT,   /**< keepalived runs, but does not answer. */
     VRRP_ENGINE_RUNNING,
 };
 
-/** What is known for one judgement. All is borrowed. */
+/** The input of one judgement. All pointers are borrowed. */
 struct vrrp_observation {
     enum vrrp_engine engine;
-    const struct ifaddrs *links; /**< The node's addresses; NULL: they cannot be read. */
+    const struct ifaddrs *links; /**< The node's addresses, or NULL if they cannot be read. */
     unsigned startup_delay;      /**< Seconds for which keepalived is told to wait at its start. */
 
-    /* Of VRRP_TOPIC_ENGINE: */
+    /* These members are for VRRP_TOPIC_ENGINE. */
     struct entry_list statics; /**< The configured static addresses. */
-    bool late;                 /**< An account or a heartbeat is overdue. */
+    bool late;                 /**< keepalived's state dump or heartbeat is overdue. */
 
-    /* Of VRRP_TOPIC_ITEM: */
-    const struct lyd_node *node; /**< Its configuration. */
+    /* These members are for VRRP_TOPIC_ITEM. */
+    const struct lyd_node *node; /**< The configuration of the instance or group. */
     const struct vrrp_item *item;
-    bool disabled;                 /**< The instance is, or all members of the group are. */
-    const struct order *fail_over; /**< On it, or on a member of its sync group; or NULL. */
-    bool successor_silent;         /**< The node that took the addresses over is heard no more. */
-    bool rivals_unknown;           /**< The agent has not listened for other masters for long. */
+    bool disabled; /**< The instance is disabled, or all members of the group are. */
+    /** The fail-over order on the item or on a member of its sync group, or NULL. */
+    const struct order *fail_over;
+    bool successor_silent; /**< The node that took the addresses over is no longer heard. */
+    /** The agent has not yet listened long enough to rule out a second master. */
+    bool rivals_unknown;
 };
 
 /** The kinds of conditions. */
 extern const struct condition_table vrrp_conditions;
 
-/** Where the node has an instance's address on a link with neighbours; or NULL. Borrowed. */
+/**
+ * Find an instance's address in `links`. Return the entry if the address is on a link with
+ * neighbours (neither loopback nor NOARP), and NULL otherwise. The result is borrowed.
+ */
 const struct ifaddrs *vrrp_find_on_shared_link(const struct ifaddrs *links,
                                                const struct lyd_node *address);
 
-/** Judge what the judgement's topic names. */
+/** Judge keepalived itself or one item, depending on judgement->topic. */
 void vrrp_judge(const struct vrrp_observation *seen, struct judgement *judgement);
 
 #endif

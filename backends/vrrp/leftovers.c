@@ -1,7 +1,9 @@
 /*
- * Addresses that a dead or hung keepalived has left on a link. They serve clients until another
- * node becomes master. Then the agent removes them, as two holders would take each other's clients.
- * Volumes and the other members then treat the instance as one in its fault state.
+ * Remove the addresses that a dead or hung keepalived has left on a link.
+ *
+ * These addresses keep serving clients until another node becomes master. Then the agent removes
+ * them, because two holders would take each other's clients. Volumes and the other members then
+ * treat the instance as being in the fault state.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -18,7 +20,7 @@
 #include "privilege/address.h"
 #include "privilege/privilege.h"
 
-/* @return An errno. */
+/* Delete an address from its interface. Return 0 or an errno value. */
 static int delete_address(const struct lyd_node *address, const struct ifaddrs *link)
 {
     const int family = link->ifa_addr->sa_family;
@@ -41,17 +43,20 @@ static int delete_address(const struct lyd_node *address, const struct ifaddrs *
     return error;
 }
 
-/* @return Whether the address is gone. */
+/* Remove a leftover address if the node has it. Return whether the address is gone. */
 static bool remove_address(const struct vrrp *vrrp, struct vrrp_item *item,
                            const struct ifaddrs *links, const struct lyd_node *address)
 {
     const struct ifaddrs *link = vrrp_find_on_shared_link(links, address);
     const char *text = leaf_value(address, "address");
-    /* A keepalived that wakes up does not put an address back that it does not track. */
+    /*
+     * Keep a no-track address while keepalived only hangs, because keepalived would not restore it
+     * on waking up.
+     */
     if (!link || (vrrp->process.pid && leaf_flag(address, "no-track")))
         return !link;
     const int error = delete_address(address, link);
-    if (error) { /* the alarm on two holders stays */
+    if (error) { /* The alarm about two holders of the address stays active. */
         log_debug(AREA_VRRP, "cannot remove %s: %s", text, strerror(error));
         return false;
     }
@@ -78,7 +83,10 @@ static void remove_addresses(struct vrrp *vrrp, struct vrrp_item *item, const st
     item->abandoned = false;
 }
 
-/* A reload may place the addresses again without a change of the state. */
+/*
+ * Clear item->deposed if one of the instance's addresses is back. A reload may add the addresses
+ * again without a state change.
+ */
 static void check_return(struct vrrp *vrrp, struct vrrp_item *item, const struct ifaddrs *links)
 {
     const struct lyd_node *node =
@@ -88,7 +96,10 @@ static void check_return(struct vrrp *vrrp, struct vrrp_item *item, const struct
             vrrp_tell_deposed(vrrp, item, false);
 }
 
-/* A member's word does not count against a hung keepalived: that member's may hang, too. */
+/*
+ * Return whether another node is master. While the local keepalived only hangs, a member's report
+ * that it serves is not enough, because that member's keepalived may hang too.
+ */
 static bool has_other_master(const struct vrrp *vrrp, const struct vrrp_item *item,
                              const struct lyd_node *node)
 {
@@ -100,7 +111,10 @@ static bool has_other_master(const struct vrrp *vrrp, const struct vrrp_item *it
            readiness_peers(vrrp->backend->agent, SERVICE_INSTANCE, item->name).serving;
 }
 
-/* An owner's addresses are the node's own. */
+/*
+ * Instances with priority 255 are skipped, because an address owner's addresses belong to the node
+ * itself.
+ */
 void vrrp_leftovers_remove(struct vrrp *vrrp)
 {
     struct ifaddrs *links = NULL;

@@ -1,6 +1,6 @@
 /*
- * The interfaces of this node, as a reader of the state finds them. Pure but for the list, which
- * getifaddrs(3) makes; any thread.
+ * Add the details of this node's interfaces to the operational state. The functions are pure, apart
+ * from the list that getifaddrs(3) provides. Any thread.
  */
 #ifndef NORIA_VRRP_LINKS_H
 #define NORIA_VRRP_LINKS_H
@@ -10,9 +10,9 @@
 #include "agent/core/backend.h"
 
 /**
- * Add what is known of the interfaces of an instance, and of those that it or a group names.
- * @param links As getifaddrs() found them; NULL: none.
- * @param node Of an instance, a group, or a static address or route: a reader's own copy.
+ * Add the state of the interfaces that a configuration node uses or names.
+ * @param links The result of getifaddrs(), or NULL if there is none.
+ * @param node The reader's own copy of an instance, a group, or a static address or route.
  */
 enum outcome vrrp_links_add(const struct ifaddrs *links, struct lyd_node *node, struct error *err);
 

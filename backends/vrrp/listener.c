@@ -1,7 +1,9 @@
 /*
- * Advertisements that keepalived does not report: it drops those of another virtual router or
- * version, and all in its fault state. The agent hears them by raw sockets of its own, while an
- * instance takes part or has handed its addresses over. They also tell whether a backup preempts.
+ * Listen for the advertisements that keepalived does not report. keepalived drops those of another
+ * virtual router or VRRP version, and drops all of them in the fault state.
+ *
+ * The agent receives them on its own raw sockets while an instance is master or backup, or has
+ * handed its addresses over. The advertisements also show whether a backup preempts.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -18,19 +20,25 @@
 #include "base/array.h"
 #include "privilege/privilege.h"
 
-/* The sockets are read at intervals, and so many packets each time: a flood costs no more. */
+/*
+ * The sockets are polled every READ_MS for at most PACKETS_MAX packets, which bounds the cost of a
+ * flood.
+ */
 #define READ_MS 500
 #define PACKETS_MAX 512
 
-/* A socket that cannot be opened is not tried again, until no instance needs it. */
+/*
+ * Marks a socket that could not be opened. It is retried only after a time in which no instance
+ * needed it.
+ */
 #define FAILED_SOCKET (-2)
 
-/* A virtual address of an instance that is listened for. */
+/* A virtual address of an instance, to be looked for in advertisements. */
 struct watched {
     struct vrrp_item *item;
     unsigned router_id, version;
     uint8_t address[16];
-    bool empty; /* it stands for an instance that advertises no address */
+    bool empty; /* The instance advertises no address, so `address` is unused. */
 };
 
 struct watch_list {
@@ -96,14 +104,17 @@ static void take(struct vrrp *vrrp, const struct watch_list *list,
     for (size_t i = 0; i < list->count; i++) {
         const struct watched *watched = &list->all[i];
         struct vrrp_item *item = watched->item;
-        /* Routers of different links may well have the same link-local address, or none. */
+        /*
+         * Routers on different links may share a link-local address or have no address, so the VRID
+         * must match too.
+         */
         const bool local = watched->empty || (heard->width == 16 && watched->address[0] == 0xfe &&
                                               (watched->address[1] & 0xc0) == 0x80);
         if ((watched->empty ? heard->count : !vrrp_advertisement_has(heard, watched->address)) ||
             (local && heard->router_id != watched->router_id))
             continue;
         item->heard_priority = (int)heard->priority;
-        if (!heard->priority) /* the master gives up */
+        if (!heard->priority) /* Priority 0 means that the master gives up. */
             continue;
         const bool master = item->state == VRRP_MASTER && !item->deposed;
         if (master && !local)
@@ -118,8 +129,9 @@ static void take(struct vrrp *vrrp, const struct watch_list *list,
 }
 
 /*
- * A packet's sender. RFC 5798, 7.1: only one with a TTL of 255 is from the link.
- * @return false if it is from elsewhere.
+ * Write a packet's source address into `sender`.
+ * @return false if the packet is not from the local link, that is, if its TTL is not 255 (RFC 5798,
+ *     7.1).
  */
 static bool find_sender(struct msghdr *message, char sender[INET6_ADDRSTRLEN])
 {
@@ -158,7 +170,10 @@ static void read_packets(struct vrrp *vrrp, int fd, bool ipv6, const struct watc
     }
 }
 
-/* keepalived has joined the multicast groups, and a raw socket gets what any socket has joined. */
+/*
+ * Open a raw VRRP socket. It need not join the multicast groups: keepalived has joined them, and a
+ * raw socket receives the groups that any socket has joined.
+ */
 static int open_socket(bool ipv6)
 {
     static const int on = 1;
@@ -172,7 +187,10 @@ static int open_socket(bool ipv6)
     return fd;
 }
 
-/* The memberships of a dead keepalived have ended with it. A repeated join does no harm. */
+/*
+ * Join an instance's multicast group, because the memberships of a dead keepalived have ended with
+ * it. A repeated join is harmless.
+ */
 static void join_group(const struct vrrp *vrrp, int fd, bool ipv6, const struct vrrp_item *item)
 {
     const struct lyd_node *node =

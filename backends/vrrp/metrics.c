@@ -1,5 +1,5 @@
 /*
- * Figures of VRRP instances, as keepalived last said them.
+ * The metrics of VRRP instances, as keepalived last reported them.
  */
 #include "backends/vrrp/metrics.h"
 

@@ -1,8 +1,9 @@
 /*
- * Gathers what the judge needs, and publishes its judgements.
+ * Gather the observation for the VRRP judge (judge.h), and publish the resulting conditions.
  *
- * An item is judged when it is marked as due: after its change, and after each account of
- * keepalived. While a condition may end without an event, a timer judges again.
+ * An instance or group is judged when it is marked as due, which happens after it has changed and
+ * after each state dump of keepalived. While a condition may end without an event, a timer repeats
+ * the judgement.
  */
 #include <stdio.h>
 #include <string.h>
@@ -17,17 +18,22 @@
 
 #define AGAIN_MS 1000
 
-/* A standby whose keepalived owes an account for so long may not take over. */
+/* A standby must not take over while keepalived's state dump is overdue by more than this. */
 #define LATE_MS 2000
 
-/* keepalived's last answer is believed for so long. */
+/* keepalived's last answer stays valid for this time. */
 #define FRESH_MS 30000
 
-/* Two masters that hear each other settle it at once. The alarm stays longer, so that it is seen.
+/*
+ * How long the alarm about a second master lasts. Two masters that hear each other resolve the
+ * conflict at once, but the alarm should stay long enough to be noticed.
  */
 #define RIVAL_MS 10000
 
-/* A successor is lost after this time and four of its advertisements. */
+/*
+ * The node that took the addresses over counts as lost after a silence of this time plus four
+ * advertisement intervals.
+ */
 #define SUCCESSOR_MS 10000
 
 static enum vrrp_engine find_engine(const struct vrrp *vrrp)
@@ -41,7 +47,10 @@ static enum vrrp_engine find_engine(const struct vrrp *vrrp)
     return vrrp->failed ? VRRP_ENGINE_DOWN : VRRP_ENGINE_STARTING;
 }
 
-/* The members of a sync group move together, so the order on one holds for all. */
+/*
+ * Complete the observation from the item's sync group. The members move together, so a fail-over
+ * order on one applies to all.
+ */
 static void observe_group(const struct vrrp_item *item, struct vrrp_observation *seen)
 {
     bool enabled = false;
@@ -55,7 +64,10 @@ static void observe_group(const struct vrrp_item *item, struct vrrp_observation 
     seen->disabled = seen->disabled || !enabled;
 }
 
-/* @return Whether a condition may end without an event. */
+/*
+ * Judge an observation, and publish the conditions.
+ * @return Whether a condition may end without an event.
+ */
 static bool publish(struct vrrp *vrrp, const char *scope, const struct vrrp_observation *seen,
                     struct judgement *judgement)
 {
@@ -67,7 +79,10 @@ static bool publish(struct vrrp *vrrp, const char *scope, const struct vrrp_obse
     return unsettled;
 }
 
-/* @param seen What holds for all items. */
+/*
+ * Judge one instance or group, and publish its conditions.
+ * @param seen The part of the observation that is common to all items.
+ */
 static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_observation seen)
 {
     const uint64_t now = uv_now(vrrp->backend->loop);

@@ -1,7 +1,6 @@
 /*
- * The agent's own state as something to be tracked: the quorums of virtual servers, the agent's
- * health and the roles of volumes, each a number in a file that keepalived watches. keepalived
- * alone knows none of them.
+ * Let keepalived track state that only the agent knows: the quorums of virtual servers, the agent's
+ * health, and the roles of volumes. Each is a number in a file that keepalived watches.
  *
  * Core thread.
  */
@@ -16,18 +15,21 @@ struct change_set;
 struct vrrp;
 
 /**
- * Whether the agent is unwell: a backend that serves clients is down.
- * @param[out] why For people, if it is.
+ * Return whether the agent is unhealthy, which means that a backend that serves clients is down.
+ * @param[out] why Receives a human-readable reason if the result is true.
  */
 bool vrrp_own_unwell(struct agent *agent, char *why, size_t room);
 
-/** Put what is tracked into its files: by what is new in a change; NULL: by anything. */
+/**
+ * Write the agent's tracked files: those that the added or changed entries track, or all if
+ * `changes` is NULL.
+ */
 void vrrp_own_write(const struct vrrp *vrrp, const struct change_set *changes);
 
 /**
- * Hold the lock that says that the agent is alive, until the agent ends, however it does. A script
- * of keepalived tries it (generate.c).
- * @return A descriptor, or -1 with errno.
+ * Take the lock that shows that the agent is alive. The lock is held until the agent exits, however
+ * that happens. A keepalived script tests it (generate.c).
+ * @return A descriptor, or -1 with errno set.
  */
 int vrrp_own_hold(const char *folder);
 

@@ -1,5 +1,5 @@
 /*
- * Instances follow the node's readiness (hold.h) and its maintenance.
+ * Make VRRP instances follow the node's readiness (hold.h) and its maintenance mode.
  */
 #include <string.h>
 
@@ -14,7 +14,10 @@
 
 #define AGAIN_MS 200
 
-/* The backend's own snapshot is newer during its commit, and older after one of directors alone. */
+/*
+ * Return the newer of the backend's and the agent's running configuration. The backend's is newer
+ * during a VRRP commit, and older after a commit that changed only directors.
+ */
 static const struct snapshot *newest(const struct vrrp *vrrp)
 {
     const struct snapshot *stored = vrrp->backend->agent->running;
@@ -50,7 +53,7 @@ static void tell_hold(const struct vrrp *vrrp, const struct vrrp_item *item)
                item->hold.steps_down ? "gives its addresses away" : "does not preempt", reason);
 }
 
-/* @return As vrrp_hold_update(). */
+/* Update an item's hold. Return whether the hold may change merely because time passes. */
 static bool update(struct vrrp *vrrp, struct vrrp_item *item)
 {
     const struct vrrp_hold before = item->hold;

@@ -1,9 +1,9 @@
 /*
- * Addresses that other programs remove from a master: keepalived gives way then and comes back, and
- * does not say why.
+ * Detect virtual addresses that other programs remove from a master. keepalived then leaves the
+ * master state and returns, without saying why.
  *
- * The kernel tells of each removal who asked for it. What it tells waits in a socket until a state
- * has changed, or the next account is due.
+ * The kernel reports each removal, and who requested it, by netlink. These reports wait in the
+ * socket until a state changes or the next state dump is due.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -38,16 +38,20 @@ void vrrp_removals_close(struct vrrp *vrrp)
 }
 
 /*
- * Whether a program other than keepalived asked for it. The first socket of a program has its
- * process's number; keepalived's commands come from its second one, which has a number above them.
+ * Return whether a netlink port belongs to a program other than keepalived. The port of a program's
+ * first netlink socket is its PID. keepalived sends its commands from its second socket, whose port
+ * is above all PIDs.
  */
 static bool is_foreign(uint32_t port)
 {
-    /* A program that has ended is no daemon. */
+    /*
+     * A process that has already exited counts as foreign, since it cannot be the keepalived
+     * daemon.
+     */
     return port && port <= INT32_MAX && strcmp(process_read((pid_t)port).name, "keepalived") != 0;
 }
 
-/* An address of IPv6 has many texts. */
+/* Compare two addresses in canonical form, because an IPv6 address can be written in many ways. */
 static bool is_same(const char *configured, int family, const char *address)
 {
     unsigned char binary[16];

@@ -1,5 +1,6 @@
 /*
- * VRRP on a member of a device group, whose instances are written once for all members.
+ * What is special about VRRP on a member of a device group, where the instances are configured once
+ * for all members.
  */
 #include <errno.h>
 #include <ifaddrs.h>
@@ -40,7 +41,10 @@ const char *vrrp_instance_exclusive(const struct entry *instance)
            "owner. Give the group a lower priority, and 255 to one member as its member value.";
 }
 
-/* Nothing can hold an owner back, so its new priority is a planned move. */
+/*
+ * Reject priority 255 on a member that is not ready while a ready member serves. Nothing can keep
+ * an address owner from preempting, so the new priority amounts to a planned failover.
+ */
 static enum outcome check_ready(struct backend_step *step, const struct entry *instance)
 {
     struct agent *agent = step->backend->agent;

@@ -1,11 +1,11 @@
 /*
- * The inside of the VRRP backend, for its files.
+ * The internal interface between the files of the VRRP backend.
  *
  *     configuration ──generate──► keepalived.conf ──trial──► rename, SIGHUP ──► keepalived
  *     state of instances ◄──notice── FIFO ◄─────────────────────────────────────────┘
  *     orders, quorums ──► tracked files ──────────────────────────────────────────► │
  *
- * Core thread, but for the states, which have a lock.
+ * Core thread. Other threads may read only vrrp->states, under its lock.
  */
 #ifndef NORIA_VRRP_VRRP_H
 #define NORIA_VRRP_VRRP_H
@@ -22,54 +22,56 @@
 /** Name of the backend. */
 #define VRRP_BACKEND "vrrp"
 
-/** keepalived hangs when so many accounts in a row do not come. */
+/** keepalived counts as hung after this many unanswered requests for a state dump in a row. */
 #define VRRP_UNANSWERED_MAX 3
 
-/** Two masters that hear each other have settled within this time which one stays. */
+/** Two masters that hear each other agree within this time on which one stays master. */
 #define VRRP_SETTLED_MS 2000
 
 /** The state of heartbeat.c. */
 struct vrrp_heartbeat {
     uv_timer_t timer;
-    int inotify;     /**< Or -1. */
-    bool asked;      /**< An answer is due. */
+    int inotify;     /**< -1 if it is not open. */
+    bool asked;      /**< A heartbeat was sent, and its answer is due. */
     bool works;      /**< This keepalived has answered before. */
-    unsigned missed; /**< Answers in a row. */
+    unsigned missed; /**< The number of consecutive missed answers. */
 };
 
 /** The backend's data. */
 struct vrrp {
     struct backend *backend;
-    char *folder;             /**< Of the files. Owned. */
-    struct snapshot *running; /**< What keepalived was last told. One reference. */
-    struct vrrp_memo memo;    /**< What was generated last. */
-    unsigned trials;          /**< Numbers the files that are tried. */
+    char *folder; /**< The folder of the backend's files. Owned. */
+    /** A reference to the configuration that keepalived was last given. */
+    struct snapshot *running;
+    struct vrrp_memo memo; /**< The cache of the last generated text. */
+    unsigned trials;       /**< A counter that numbers the files for `keepalived -t`. */
     struct vrrp_process process;
     struct vrrp_states states;
     struct vrrp_lines lines;
-    int fifo; /**< Or -1. */
+    int fifo; /**< keepalived's notification FIFO, or -1. */
     uv_poll_t listen;
-    uv_fs_event_t watch;    /**< On the folder: an account has come. */
-    uv_timer_t account_due; /**< When an account is asked for although nobody reads. */
-    unsigned unanswered;    /**< How many times in a row it was asked for in vain. */
-    int64_t answered;       /**< When keepalived last answered or began, by milliseconds_now(). */
-    int64_t awaited;        /**< Since when an account is awaited, likewise; or 0. */
-    bool failed;            /**< keepalived has ended by itself, or could not be started. */
-    uint64_t started;       /**< When the backend did, on the loop's clock. */
-    uv_timer_t again;       /**< Judges again what is unsettled. */
-    uv_timer_t listener;    /**< When the next two are read (listener.c). */
-    int advertisements[2];  /**< Raw sockets of IPv4 and IPv6; below 0: closed. */
-    unsigned handles;       /**< That are to be closed at the end. */
+    uv_fs_event_t watch;    /**< Watches the folder for a new state dump. */
+    uv_timer_t account_due; /**< Requests a state dump periodically, even without readers. */
+    unsigned unanswered;    /**< The number of consecutive unanswered requests for a state dump. */
+    int64_t answered;       /**< When keepalived last answered or started, by milliseconds_now(). */
+    int64_t awaited;        /**< Since when a state dump is awaited, by milliseconds_now(), or 0. */
+    bool failed;            /**< keepalived has exited unexpectedly, or could not be started. */
+    uint64_t started;       /**< When the backend started, on the loop's clock. */
+    uv_timer_t again;       /**< Repeats the judgements that may change without an event. */
+    uv_timer_t listener;    /**< Polls the `advertisements` sockets (listener.c). */
+    int advertisements[2];  /**< The raw sockets for IPv4 and IPv6. Negative if closed. */
+    unsigned handles;       /**< The number of libuv handles to close at shutdown. */
     struct steering_follower follower;
     struct standing_follower standing;
     struct readiness_follower readiness;
-    uv_timer_t holds;       /**< Updates the holds that change by time. */
-    int64_t off_duty_since; /**< Of the maintenance that the instances follow, or 0. */
-    struct orders *orders;  /**< On instances. */
-    int removals;           /**< Tells of addresses that are removed (removals.c), or -1. */
-    int alive;              /**< Held while the agent is (own.h), or -1. */
+    uv_timer_t holds;       /**< Updates the holds (hold.h) that change as time passes. */
+    int64_t off_duty_since; /**< When the maintenance that the instances follow began, or 0. */
+    struct orders *orders;  /**< The operators' orders on instances. */
+    int removals; /**< The netlink socket that reports removed addresses (removals.c), or -1. */
+    int alive;    /**< The file that stays locked while the agent is alive (own.h), or -1. */
     struct guard *guard;
-    struct transactions_follower commits; /**< For the guard: volumes matter to it. */
+    /** Updates the guard after commits, since its list depends on the volumes too. */
+    struct transactions_follower commits;
     struct vrrp_heartbeat heartbeat;
     uv_timer_t patience; /**< Runs while a commit waits for keepalived (plan.c). */
 };
@@ -78,46 +80,59 @@ struct vrrp {
 struct vrrp_plan {
     struct vrrp *vrrp;
     struct backend_step *step;
-    struct vrrp_text text; /**< For keepalived. */
-    enum outcome outcome;  /**< Of its generation, with the error, while keepalived tries a part. */
+    struct vrrp_text text; /**< The new keepalived.conf. */
+    /** The outcome of generating `text`. It is kept, with `error`, during the dry run. */
+    enum outcome outcome;
     struct error error;
-    struct vrrp_text trial; /**< What keepalived tries. */
-    char *tried;            /**< The file that keepalived tries. Owned. */
-    unsigned waits;         /**< How often it has found keepalived stuck. */
-    bool stuck;             /**< It still is, and the change is made all the same. */
+    struct vrrp_text trial; /**< The text for the dry run by `keepalived -t`. */
+    char *tried;            /**< The file for the dry run. Owned. */
+    unsigned waits;         /**< How often the commit has found keepalived stuck. */
+    bool stuck;             /**< keepalived is still stuck, and the change is made anyway. */
 };
 
-/* plan.c: the first half of a transaction. The first two as in struct backend_ops. */
+/*
+ * plan.c: the first half of a transaction. These two functions are callbacks of struct backend_ops.
+ */
 
 void vrrp_prepare(struct backend *backend, struct backend_step *step);
 void vrrp_release(struct backend *backend, void *plan);
 
-/** @return FAILED if keepalived is stopped or hangs, and so would not carry a change out. */
+/** Return FAILED if keepalived is stopped or hangs, and so would not carry out a change. */
 enum outcome vrrp_check_working(const struct vrrp *vrrp, struct error *err);
 
-/* commit.c: the second half. The first two as in struct backend_ops. */
+/*
+ * commit.c: the second half of a transaction. These two functions are callbacks of struct
+ * backend_ops.
+ */
 
 void vrrp_apply(struct backend *backend, struct backend_step *step);
 void vrrp_revert(struct backend *backend, struct backend_step *step);
 
-/** Note which instances and groups there are now; what was wrong with others is forgotten. */
+/**
+ * Update vrrp->states to the instances and groups of vrrp->running. Removed ones lose their state
+ * and their alarms.
+ */
 void vrrp_note_configured(struct vrrp *vrrp);
 
 /**
- * Have keepalived do what a snapshot says. One that does it already is only asked for an account.
- * @param changes Since what it did before. NULL: not known.
- * @return false with errno.
+ * Make keepalived run a configuration. If keepalived already has this text, it is only asked for a
+ * state dump.
+ * @param changes The changes since the previous configuration, or NULL if they are unknown.
+ * @return false on failure, with errno set.
  */
 bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct vrrp_text *text,
                const struct change_set *changes);
 
 /* sharing.c: what differs on a member of a device group. */
 
-/** vrrp_generate() with this node's addresses. */
+/** Call vrrp_generate() with this node's addresses. */
 enum outcome vrrp_text_make(struct vrrp *vrrp, const struct snapshot *snapshot,
                             struct vrrp_text *text, struct error *err);
 
-/** The rule exclusive() of instances (agent/core/sharing.h): addresses have one owner. */
+/**
+ * The exclusive() rule for instances (agent/core/sharing.h). Only one member may be the address
+ * owner, with priority 255.
+ */
 const char *vrrp_instance_exclusive(const struct entry *instance);
 
 /** Refuse a commit that makes this member an owner of addresses while it is not ready. */
@@ -125,45 +140,58 @@ enum outcome vrrp_check_new_owner(struct backend_step *step);
 
 /* fifo.c */
 
-/** Make the FIFO if it is missing, and listen to it. @return false with errno. */
+/**
+ * Create keepalived's notification FIFO if it is missing, and start reading it. On failure, return
+ * false with errno set.
+ */
 bool vrrp_fifo_open(struct vrrp *vrrp);
 
-/** Listen no more; the handle is being closed. */
+/** Stop reading the FIFO, and start closing its handle. */
 void vrrp_fifo_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));
 
 /* watch.c */
 
-/** Be ready for keepalived's accounts of itself. */
+/** Prepare to receive keepalived's state dumps. */
 void vrrp_account_open(struct vrrp *vrrp);
 
-/** Somebody reads counters: have them renewed if they are old. Any thread. */
+/**
+ * Note that a reader wants the counters, so that they are refreshed if they are old. Any thread.
+ */
 void vrrp_account_wanted(struct vrrp *vrrp);
 
 /* heartbeat.c */
 
-/** Be ready to watch keepalived. */
+/** Initialise the heartbeat that detects a hung keepalived. */
 void vrrp_heartbeat_open(struct vrrp *vrrp);
 
-/** There may be instances now: watch keepalived for as long as there are any. */
+/**
+ * Start the heartbeat, because there may be new instances. It stops by itself when none are left.
+ */
 void vrrp_heartbeat_wake(struct vrrp *vrrp);
 
-/** Watch no more; the handle is being closed. */
+/** Stop the heartbeat, and start closing its timer. */
 void vrrp_heartbeat_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));
 
-/** Whether keepalived runs, and has done no work for VRRP in the last seconds. */
+/** Return whether keepalived is running but has not answered the last heartbeats. */
 bool vrrp_hangs(const struct vrrp *vrrp);
 
 /* leftovers.c */
 
-/** Remove the addresses of a dead or hung keepalived that another master has taken. */
+/**
+ * Remove the addresses that a dead or hung keepalived has left, once another master has taken them
+ * over.
+ */
 void vrrp_leftovers_remove(struct vrrp *vrrp);
 
 /* guard.c */
 
-/** Set vrrp->guard, before the tracked files are read or written. @return false: no memory. */
+/**
+ * Set vrrp->guard. Call it before the tracked files are read or written. Return false if out of
+ * memory.
+ */
 bool vrrp_guard_open(struct vrrp *vrrp);
 
-/** Let the guard go on without the agent. */
+/** Detach from the guard process, which keeps running without the agent. */
 void vrrp_guard_close(struct vrrp *vrrp);
 
 /** Whether the guard has changed an item's tracked file. Reads the file. */
@@ -171,22 +199,28 @@ bool vrrp_guard_has_acted(const struct vrrp *vrrp, const struct vrrp_item *item)
 
 /* notices.c */
 
-/** An instance or a group has another state: tell it, and its cause. */
+/** Announce that an instance or a group has changed its state, with the cause. */
 void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before);
 
-/** Tell whether an instance that keepalived reports as master has lost all of its addresses. */
+/**
+ * Set and announce whether an instance has lost all its addresses although keepalived reports it as
+ * master.
+ */
 void vrrp_tell_deposed(struct vrrp *vrrp, struct vrrp_item *item, bool deposed);
 
-/** Note in an item why it is in its fault state, if it is. */
+/** If an item is in the fault state, record the reason in item->fault. */
 void vrrp_note_fault(const struct vrrp *vrrp, struct vrrp_item *item, bool may_pass);
 
-/** An instance or a group is not configured any more: its alarms end, and nobody follows it. */
+/**
+ * Announce that an instance or a group has left the configuration. Its alarms end, and other
+ * backends stop following it.
+ */
 void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item);
 
 /** An item has lost this name by a rename. The steering moves its standing. */
 void vrrp_tell_renamed(struct vrrp *vrrp, const struct vrrp_item *item);
 
-/** keepalived has ended: no instance takes part any more, which is told. */
+/** Reset all instances after keepalived has exited, and announce their new state. */
 void vrrp_tell_end(struct vrrp *vrrp);
 
 /* removals.c */
@@ -194,50 +228,63 @@ void vrrp_tell_end(struct vrrp *vrrp);
 /** Listen for addresses that are removed. */
 void vrrp_removals_open(struct vrrp *vrrp);
 
-/** Note at each instance what other programs have removed of it: removed_at, removed. */
+/**
+ * Read the pending reports of addresses that other programs have removed, and set `removed` and
+ * `removed_at` of the affected instances.
+ */
 void vrrp_removals_take(struct vrrp *vrrp);
 
-/** Listen no more. */
+/** Stop listening for removed addresses. */
 void vrrp_removals_close(struct vrrp *vrrp);
 
 /* masters.c */
 
-/** An instance has another state, says the FIFO: find out why. */
+/**
+ * Start finding out why an instance has changed its state. Called when the FIFO reports the change.
+ */
 void vrrp_masters_changed(struct vrrp *vrrp, struct vrrp_item *item);
 
 /**
- * An account of an instance has come: tell why it is master, if that was not known yet, and errors.
- * @param before What was counted before; NULL: not known.
+ * Handle an instance's entry in a new state dump. Report why the instance is master, if that was
+ * not known yet, and report protocol errors.
+ * @param before The previous counters, or NULL if they are unknown.
  */
 void vrrp_masters_counted(struct vrrp *vrrp, const struct vrrp_dumped *dumped,
                           const struct vrrp_counters *before);
 
 /* observe.c */
 
-/** Be ready to publish judgements. */
+/** Initialise the publishing of conditions. */
 void vrrp_observe_open(struct vrrp *vrrp);
 
-/** Judge keepalived and the items that are due, and publish that. */
+/** Judge keepalived and the items that are marked as due, and publish the conditions. */
 void vrrp_observe(struct vrrp *vrrp);
 
-/** The same for all items. */
+/** Like vrrp_observe(), but judge all items. */
 void vrrp_observe_all(struct vrrp *vrrp);
 
-/** A master hears another one: a condition until none is heard for a while. @param text For it. */
+/**
+ * Record that a master has heard another master. This raises a condition, which lasts until no
+ * other master has been heard for a while.
+ * @param text The condition's text.
+ */
 void vrrp_rival_heard(struct vrrp *vrrp, struct vrrp_item *item, const char *text);
 
 /* listener.c */
 
-/** Be ready to hear advertisements. */
+/** Initialise the listener for VRRP advertisements. */
 void vrrp_listener_open(struct vrrp *vrrp);
 
-/** There may be instances now, or an order on one: listen for as long as there are any. */
+/**
+ * Start the listener, because there may be new instances or orders. It stops by itself when no
+ * instance is left.
+ */
 void vrrp_listener_wake(struct vrrp *vrrp);
 
-/** Read the advertisements that have come. */
+/** Read the advertisements that have arrived. */
 void vrrp_listener_read(struct vrrp *vrrp);
 
-/** Listen no more; the handle is being closed. */
+/** Stop listening, and start closing the listener's timer. */
 void vrrp_listener_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));
 
 /* readiness.c */
@@ -245,33 +292,44 @@ void vrrp_listener_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle))
 /** Follow the node's readiness, and take over the holds that an earlier agent has left. */
 void vrrp_holds_open(struct vrrp *vrrp);
 
-/** Update all holds, and put them and the orders into the files that keepalived watches. */
+/**
+ * Update all holds (hold.h), and write them and the orders into the files that keepalived tracks.
+ */
 void vrrp_holds_write(struct vrrp *vrrp);
 
-/** An instance is about to take part, and may lack the master's connections. */
+/**
+ * Start the learning phase of an instance that is about to join the election, and may lack the
+ * master's connections.
+ */
 void vrrp_hold_begin_learning(struct vrrp_item *item);
 
-/** An item has another state. @param cause Its name (cause.h). */
+/**
+ * Update the hold after an item has changed its state.
+ * @param cause The name of the cause (cause.h).
+ */
 void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, const char *cause);
 
 /* orders.c */
 
-/** The order on an instance. A maintenance of the member counts as a fail-over. */
+/**
+ * Return the order that is in force on an instance. While this member is in maintenance, that
+ * counts as a fail-over order.
+ */
 struct order vrrp_order_in_force(const struct vrrp *vrrp, const char *name);
 
-/** Note in all instances that a maintenance has begun or ended, if it has. */
+/** Update the orders of all instances if this member's maintenance has begun or ended. */
 void vrrp_orders_follow_duty(struct vrrp *vrrp);
 
-/** STANDING_GIVES_WAY of an instance has changed. */
+/** Update an instance after its STANDING_GIVES_WAY (agent/steering/standing.h) has changed. */
 void vrrp_orders_follow_volumes(struct vrrp *vrrp, const char *name);
 
-/** Take the orders over that are stored, and be ready for others. @return false: no memory. */
+/** Load the stored orders, and start accepting new ones. Return false if out of memory. */
 bool vrrp_orders_open(struct vrrp *vrrp);
 
 /** Put all orders into the files that keepalived watches. */
 void vrrp_orders_write(struct vrrp *vrrp);
 
-/** The actions of instances. */
+/** The handlers of the YANG actions on instances. */
 void vrrp_fail_over(struct backend *backend, struct backend_call *call);
 void vrrp_override_priority(struct backend *backend, struct backend_call *call);
 void vrrp_resume(struct backend *backend, struct backend_call *call);

@@ -14,7 +14,7 @@ static const char state_filter[] =
     "<netconf-state xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring\">"
     "<datastores/><sessions/></netconf-state>";
 
-/* The user of a session, or "". */
+/* Return the user of the session with this ID, or "". */
 static const char *user_of(const struct lyd_node *state, const char *id)
 {
     DATA_FOR(state, "sessions/session", session) {
@@ -112,7 +112,7 @@ void company_explain(struct session *session, struct error *err)
     company_clear(&company);
 }
 
-/* With containers that are empty: they are filters, or are to go. */
+/* Empty containers are printed too, because they act as filters, or are to be deleted. */
 char *candidate_xml(const struct lyd_node *tree)
 {
     char *xml = NULL;

@@ -1,6 +1,6 @@
 /*
- * The agent's candidate datastore, which all users share: 'noria commit' commits the edits of
- * earlier calls of 'noria set', and those of other users.
+ * Access to the agent's candidate datastore. All users share it, so 'noria commit' commits the
+ * edits of earlier 'noria set' calls, and also those of other users.
  */
 #ifndef NORIA_CLIENT_CANDIDATE_H
 #define NORIA_CLIENT_CANDIDATE_H
@@ -9,45 +9,60 @@
 
 #include "cli/session.h"
 
-/** Who is at work on the configuration. Zero-initialise it; end it with company_clear(). */
+/** Who has edited or locked the candidate. Zero-initialise it, and free it with company_clear(). */
 struct company {
-    char *self;   /**< The session's user, as the agent knows the name; NULL: it does not say. */
-    char *others; /**< Other users whose changes are in the candidate: "anna, ben"; NULL: none. */
-    char own_edit[48]; /**< When this user has last edited it, or "". */
-    char *holder;      /**< Who has locked the candidate: "anna (session 12)"; NULL: nobody. */
-    uint32_t holder_session; /**< The number of that session. */
-    bool edited;             /**< Whether there are changes that were not committed. */
-    bool known; /**< false: the candidate's state was not readable; ignore the other members. */
+    /** This session's user name as the agent knows it, or NULL if the agent does not report it. */
+    char *self;
+    /** The other users with changes in the candidate, such as "anna, ben", or NULL. */
+    char *others;
+    char own_edit[48]; /**< When this user last edited the candidate, or "". */
+    char *holder; /**< Who else has locked the candidate, such as "anna (session 12)", or NULL. */
+    uint32_t holder_session; /**< The ID of the session that holds the lock. */
+    bool edited;             /**< The candidate has uncommitted changes. */
+    /** If false, the candidate's state could not be read, and the other members must be ignored. */
+    bool known;
 };
 
-/** Ask the agent. What cannot be read is not there. */
+/**
+ * Query the agent for who has edited or locked the candidate. What cannot be read is left empty.
+ */
 void company_read(struct session *session, struct company *company);
 
 void company_clear(struct company *company);
 
-/** Say on standard error that others have changes in the candidate, if that is so. */
+/** Warn on standard error if other users have changes in the candidate. */
 void company_warn(const struct company *company);
 
-/** Warn that the changes of others, if there were any, have been dropped. */
+/** Warn that other users' changes have been discarded, if there were any. */
 void company_warn_discarded(const struct company *company);
 
-/** Have an error that a lock is the cause of name who holds it. */
+/** If a lock has caused an error, replace the error by one that names the lock's holder. */
 void company_explain(struct session *session, struct error *err);
 
-/** The elements of a tree as XML: a filter, or an edit. @return To be freed; NULL: no memory. */
+/**
+ * Print a tree as XML, for use as a filter or an edit. The caller frees the result, which is NULL
+ * if out of memory.
+ */
 char *candidate_xml(const struct lyd_node *tree);
 
-/** Read configuration with types. @param path A tree as of draft_path(), or NULL for all. */
+/**
+ * Read configuration as a tree that is typed by the agent's schema.
+ * @param path A tree from draft_path() that selects a part, or NULL for everything.
+ */
 enum outcome candidate_read(struct session *session, NC_DATASTORE source,
                             const struct lyd_node *path, struct lyd_node **tree, struct error *err);
 
 /**
- * Bring the commits of others into a candidate that is private, or that this session has locked.
- * @return REFUSED for a conflict, and if the candidate is neither.
+ * Merge the commits of other users into a candidate that is private, or that this session has
+ * locked.
+ * @return REFUSED on a conflict, or if the candidate is neither private nor locked.
  */
 enum outcome candidate_update(struct session *session, struct error *err);
 
-/** Send an edit: all of it is made, or nothing. @param edit NULL: there is nothing to do. */
+/**
+ * Send an edit to the candidate. It is applied completely or not at all. If `edit` is NULL, nothing
+ * is done.
+ */
 enum outcome candidate_edit(struct session *session, const struct lyd_node *edit,
                             struct error *err);
 

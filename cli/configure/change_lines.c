@@ -1,5 +1,5 @@
 /*
- * set and delete: a line of words becomes an edit of the candidate.
+ * The commands set and delete, which turn a line of words into an edit of the candidate.
  */
 #include <string.h>
 
@@ -33,7 +33,7 @@ enum status configure_finish(struct session *session, enum outcome outcome,
     return STATUS_WELL;
 }
 
-/* Whether a word is a path, whose prefixes may be those of any module. */
+/* Return whether any word is a path with prefixes, which may refer to any module. */
 static bool has_path(char *const *words, size_t count)
 {
     for (size_t i = 0; i < count; i++)
@@ -42,13 +42,19 @@ static bool has_path(char *const *words, size_t count)
     return false;
 }
 
-/* Try a line with some modules. @return Whether that is enough; if not, the draft is empty. */
+/*
+ * Try to parse a line with only some of the YANG modules loaded. Return whether they suffice. If
+ * not, the draft is left empty.
+ */
 static bool try_modules(struct session *session, enum module_choice choice, char *const *words,
                         size_t count, struct draft *draft)
 {
     const char *colon = strchr(*words, ':');
     draft->ctx = session_schema_of(session, choice, colon ? colon + 1 : *words, NULL);
-    /* Respelling could take the name of a node that is missing for a value. */
+    /*
+     * With the fewest modules, parse literally. Translating other spellings could mistake the name
+     * of a node in a missing module for a value.
+     */
     const enum outcome outcome = !draft->ctx ? FAILED
                                  : choice == MODULES_DEFINING
                                      ? draft_set_literally(draft, words, count, NULL)
@@ -63,8 +69,9 @@ static bool try_modules(struct session *session, enum module_choice choice, char
 }
 
 /*
- * To load all modules takes several times as long as the rest of the command, so the fewest are
- * tried first. Passwords need all, as the agent is called for keys.
+ * Parse the words of 'set' into a draft. Loading all modules takes several times as long as the
+ * rest of the command, so smaller sets are tried first. Passwords need all modules, because the
+ * agent is called to make their keys.
  */
 static enum outcome make_draft(struct session *session, char *const *words, size_t count,
                                bool all_modules, struct draft *draft, struct error *err)
@@ -99,7 +106,11 @@ enum status configure_set(struct session *session, int argc, char **argv)
     return status;
 }
 
-/* @param[out] old The part of the candidate that the words lead to; the draft has what is left. */
+/*
+ * Read the part of the candidate that the words select, and apply the deletion to a copy of it in
+ * `draft`.
+ * @param[out] old That part before the deletion.
+ */
 static enum outcome delete_words(struct session *session, char *const *words, size_t count,
                                  struct lyd_node **old, struct draft *draft, struct error *err)
 {
@@ -114,7 +125,10 @@ static enum outcome delete_words(struct session *session, char *const *words, si
     return outcome == DONE ? draft_delete(draft, words, count, err) : outcome;
 }
 
-/* Deletions that do more than they say. @param old, left As delete_words() gives them. */
+/*
+ * Warn about deletions with side effects. `old` and `left` are the trees before and after, from
+ * delete_words().
+ */
 static void warn_of_deletion(const struct lyd_node *old, const struct lyd_node *left)
 {
     const struct lyd_node *before = data_find(old, "virtual-server");

@@ -142,7 +142,7 @@ const struct command configure_commands[] = {
     {.name = NULL},
 };
 
-/* Other names, and what only programs call: --help does not show them. */
+/* Aliases, and commands that only programs call. --help does not list them. */
 const struct command hidden_commands[] = {
     {.name = "shell",
      .usage = "",

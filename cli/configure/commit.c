@@ -1,8 +1,9 @@
 /*
- * commit, discard and validate.
+ * The commands commit, discard and validate.
  *
- * A commit that waits to be confirmed outlives its session by a token, which has the user's name:
- * so another call of noria can confirm it, and another user's commit does not by mistake.
+ * An unconfirmed commit outlives its session through a persist token that contains the user's name.
+ * So a later call of noria by this user can confirm it, and another user's commit cannot confirm it
+ * by mistake.
  */
 #include <getopt.h>
 #include <inttypes.h>
@@ -18,13 +19,13 @@
 #include "view/data.h"
 #include "view/format.h"
 
-/* So many members of a device group can be passed over. */
+/* The maximum number of members that --without can name. */
 #define WITHOUT_MAX 7
 
-/* What a commit is to be. */
+/* The options of 'noria commit'. */
 struct terms {
     const char *comment;
-    unsigned confirm; /* seconds; 0: it need not be confirmed */
+    unsigned confirm; /* The timeout for the confirmation in seconds, or 0 for a plain commit. */
     bool cancel, alone, yes;
     const char *without[WITHOUT_MAX];
     size_t without_count;
@@ -40,7 +41,7 @@ static enum status read_terms(int argc, char **argv, struct terms *terms)
                                           {"yes", no_argument, NULL, 'y'},
                                           {NULL, 0, NULL, 0}};
     int option;
-    optind = 0; /* getopt_long() begins anew */
+    optind = 0; /* Reset getopt_long(). */
     while ((option = getopt_long(argc, argv, ":y", names, NULL)) != -1) {
         double seconds;
         if (option == 'x') {
@@ -68,7 +69,10 @@ static enum status read_terms(int argc, char **argv, struct terms *terms)
     return STATUS_WELL;
 }
 
-/* @param persist_id The token of the commit that this one confirms, or NULL. */
+/*
+ * Send the commit request.
+ * @param persist_id The token of the commit that this one confirms, or NULL.
+ */
 static enum outcome send_commit(struct session *session, const struct terms *terms,
                                 const char *token, const char *persist_id, struct error *err)
 {
@@ -99,7 +103,10 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
     return outcome;
 }
 
-/* @return The node 'agent' with the commit that waits to be confirmed, if any; to be freed. */
+/*
+ * Read the container 'agent' with the unconfirmed commit, if there is one. The caller frees the
+ * result.
+ */
 static struct lyd_node *read_pending(struct session *session)
 {
     struct lyd_node *data = NULL;
@@ -109,7 +116,7 @@ static struct lyd_node *read_pending(struct session *session)
     return data;
 }
 
-/* Another user's commit waits to be confirmed. */
+/* Replace an error by one that explains that another user's commit is still unconfirmed. */
 static void explain_pending(struct session *session, struct error *err)
 {
     struct lyd_node *data = read_pending(session);
@@ -127,8 +134,9 @@ static void explain_pending(struct session *session, struct error *err)
 }
 
 /*
- * Commit; if a commit of this user waits to be confirmed, that is refused first.
- * @param[out] confirmed Whether one was.
+ * Commit the candidate. If the agent refuses because a commit is unconfirmed, retry with this
+ * user's token.
+ * @param[out] confirmed Whether an earlier commit was confirmed.
  */
 static enum outcome commit(struct session *session, const struct terms *terms, const char *token,
                            bool *confirmed, struct error *err)
@@ -136,12 +144,13 @@ static enum outcome commit(struct session *session, const struct terms *terms, c
     struct error second = {0};
     enum outcome outcome = send_commit(session, terms, token, NULL, err);
     *confirmed = false;
-    /* What an engine refuses as in use has a path; a pending commit has none. */
+    /* An engine's in-use error has a path, and the error for an unconfirmed commit has none. */
     if (outcome != REFUSED || err->tag != TAG_IN_USE || err->path)
         return outcome;
     outcome = send_commit(session, terms, token, token, &second);
     *confirmed = outcome == DONE;
-    if (outcome == REFUSED && second.tag == TAG_INVALID_VALUE && !second.path) /* the token */
+    /* The token was wrong, so the commit is another user's. */
+    if (outcome == REFUSED && second.tag == TAG_INVALID_VALUE && !second.path)
         explain_pending(session, err);
     else
         error_move(err, &second);
@@ -149,7 +158,7 @@ static enum outcome commit(struct session *session, const struct terms *terms, c
     return outcome;
 }
 
-/* Take back this user's commit; as root, anybody's. */
+/* Cancel this user's unconfirmed commit. root may cancel any user's. */
 static enum outcome cancel(struct session *session, const char *token, struct error *err)
 {
     static const char forced[] = "<cancel-commit xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\">"
@@ -178,7 +187,10 @@ static enum outcome cancel(struct session *session, const char *token, struct er
     return outcome;
 }
 
-/* Whether the history has a rollback at all; to read all revisions takes a millisecond. */
+/*
+ * Return whether the history contains any rollback. This avoids reading all revisions, which takes
+ * a millisecond.
+ */
 static bool has_rollback(struct session *session)
 {
     struct lyd_node *data = NULL;
@@ -192,8 +204,9 @@ static bool has_rollback(struct session *session)
 }
 
 /*
- * Who confirms too late must not believe that the commit holds.
- * @param own_edit When the edits were made that have just been committed; "": there were none.
+ * Warn if an unconfirmed commit has just been rolled back, so that a user who confirms too late
+ * does not believe that it is in effect.
+ * @param own_edit The time of the edits that have just been committed, or "" if there were none.
  */
 static void warn_of_rollback(struct session *session, const char *own_edit)
 {
@@ -222,7 +235,10 @@ static void warn_of_rollback(struct session *session, const char *own_edit)
     lyd_free_all(data);
 }
 
-/* @param sync The node group-sync, which names the members that have the commit; or NULL. */
+/*
+ * Print the result of a successful commit.
+ * @param sync The node group-sync, which names the members that have the commit. May be NULL.
+ */
 static void print_commit(const struct company *company, const struct terms *terms, bool confirmed,
                          const struct lyd_node *sync)
 {
@@ -246,7 +262,10 @@ static void print_commit(const struct company *company, const struct terms *term
     terminal_print(PLAIN, ".\n");
 }
 
-/* What a rollback has left on the disks, and who has the commit. An older agent has neither. */
+/*
+ * Read the notes on what a rollback has left on the disks, and which members have the commit. An
+ * older agent reports neither.
+ */
 static struct lyd_node *read_effects(struct session *session)
 {
     struct lyd_node *data = NULL;

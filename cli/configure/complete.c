@@ -1,5 +1,5 @@
 /*
- * complete: what can stand in place of the last word, for the completion of bash and zsh.
+ * The hidden command complete, which lists the completions of the last word for bash and zsh.
  */
 #include "cli/configure/complete.h"
 
@@ -13,8 +13,9 @@
 #include "cli/terminal.h"
 
 /*
- * Commands whose words are names of the YANG modules, or whose first word is the key of a list,
- * and the second one that of a list in it.
+ * The commands whose arguments can be completed. If `list` is NULL, the arguments are names from
+ * the YANG modules. Otherwise the first is a key of `list`, and the second a key of the nested list
+ * `inner`.
  */
 static const struct {
     const char *name;
@@ -35,7 +36,7 @@ static const struct {
     {"diagnose", NEXT_EXISTS, "virtual-server", NULL},
 };
 
-/* Operations stand in state, too. */
+/* Read operational state. 'noria call' needs it, because actions can also belong to state nodes. */
 static enum outcome read_state(struct session *session, const struct lyd_node *path,
                                struct lyd_node **tree, struct error *err)
 {
@@ -122,7 +123,7 @@ static void offer_configuration(struct session *session, char **words, size_t co
     error_clear(&err);
 }
 
-/* Take the options and their values out of a command's words. @return How many are left. */
+/* Remove the options and their values from a command's words. Return the number of words left. */
 static size_t drop_options(const struct command *command, const char *subcommand, char **words,
                            size_t count)
 {

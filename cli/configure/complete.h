@@ -1,5 +1,5 @@
 /*
- * What can come next in a command whose words are names of the YANG modules.
+ * Completion for the commands whose arguments are names from the YANG modules.
  */
 #ifndef NORIA_CLIENT_COMPLETE_H
 #define NORIA_CLIENT_COMPLETE_H
@@ -9,18 +9,20 @@
 #include "cli/grammar/next.h"
 
 /**
- * Find what can follow the words of a command, with the keys and values that the candidate has.
- * @param command "set", "delete" and so on; of others nothing is known.
- * @param[out] next To be ended with next_clear().
+ * Find the words that can follow a command's arguments, including the keys and values in the
+ * candidate.
+ * @param command A name such as "set" or "delete". A command without such arguments gives no words.
+ * @param[out] next Free it with next_clear().
  */
 enum outcome complete_configuration(struct session *session, const char *command,
                                     char *const *words, size_t count, struct next *next,
                                     struct error *err);
 
 /**
- * Write what can follow the words of a command, and what each means: for --help behind them.
- * @param words The command and its words, ended by NULL.
- * @return Whether anything is known to follow.
+ * Print the words that can follow a command's arguments, with their meanings. This serves a --help
+ * after the arguments.
+ * @param words The command and its arguments, terminated by NULL.
+ * @return Whether any word is known to follow.
  */
 bool complete_explain(struct session *session, char **words);
 

@@ -20,7 +20,7 @@ void complete_redirect(complete_taker take, void *arg)
 
 void complete_offer(const char *word, const char *about, const char *begin)
 {
-    char *safe = terminal_text(word); /* a shell may show words as they are */
+    char *safe = terminal_text(word); /* A shell may print the word unescaped. */
     const bool fits = safe && !strcmp(safe, word) && !strncmp(word, begin, strlen(begin));
     if (fits && taker)
         taker(taker_arg, word, about);
@@ -29,14 +29,17 @@ void complete_offer(const char *word, const char *about, const char *begin)
     free(safe);
 }
 
-/* The texts of --help. */
+/* Parsing the --help texts. */
 
-/* An indented line such as "  -y, --yes    do not ask" or "  noria group leave    stop ...". */
+/*
+ * An indented line of a help text, such as "  -y, --yes    do not ask" or "  noria group leave
+ * stop ...".
+ */
 struct help_line {
     char syntax[96], about[96];
 };
 
-/* Read the next such line, and advance the text. @return false at the end. */
+/* Parse the next indented line of a help text, and advance *text. Return false at the end. */
 static bool read_line(const char **text, struct help_line *line)
 {
     while (*text && **text) {
@@ -54,7 +57,10 @@ static bool read_line(const char **text, struct help_line *line)
     return false;
 }
 
-/* @return Whether the line begins with "noria COMMAND SUBCOMMAND". */
+/*
+ * If the line begins with "noria COMMAND SUBCOMMAND", copy the subcommand to `name` and return
+ * true.
+ */
 static bool read_subcommand(const struct help_line *line, char name[static 32])
 {
     return sscanf(line->syntax, "noria %*s %31[a-z-]", name) == 1;
@@ -72,8 +78,8 @@ void complete_subcommands(const struct command *command, const char *begin)
 /* A search among the options of a command. */
 struct search {
     const char *word;
-    bool offers;      /* the options that begin with the word are printed */
-    bool takes_value; /* the word is an option that needs a value */
+    bool offers;      /* Print the options that begin with `word`. */
+    bool takes_value; /* Result: `word` is an option that needs a value. */
 };
 
 /* The options in a text such as "[--confirm SECONDS|--cancel]". */
@@ -127,12 +133,13 @@ bool complete_takes_value(const struct command *command, const char *subcommand,
     return search.takes_value;
 }
 
-/* Names that the agent knows. */
+/* Completing names that come from the agent. */
 
 static const struct source {
-    const char *words;    /* that the names follow, each between spaces */
-    const char *commands; /* likewise; NULL: any */
-    const char *filter;   /* it selects nothing but the names and the keys above them */
+    const char *words; /* The words that these names can follow, each between spaces. */
+    /* The commands that this applies to, each between spaces. NULL means any. */
+    const char *commands;
+    const char *filter; /* Selects only the names and the keys above them. */
     const char *list, *leaf, *about;
 } sources[] = {
     {" --member --without --from --take remove hand-over maintenance take-back ", NULL,
@@ -204,7 +211,7 @@ static bool is_among(const char *words, const char *word)
     return !strchr(word, ' ') && strstr(words, spaced);
 }
 
-/* A shell drops the words that come twice. */
+/* Offer the names in a tree. Duplicates do no harm, because the shell drops them. */
 static void offer_entries(const struct source *source, const struct lyd_node *node,
                           const char *begin)
 {

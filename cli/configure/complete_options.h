@@ -1,8 +1,8 @@
 /*
- * Completion of options, of subcommands, and of the names that these take.
+ * Completion of options, of subcommands, and of the names that they take as values.
  *
- * Options and subcommands are read from the texts of --help, so that the two cannot differ. Names
- * come from the agent. One thread.
+ * Options and subcommands are parsed from the --help texts, so that completion and help cannot
+ * differ. Names come from the agent. Not thread-safe.
  */
 #ifndef NORIA_CLIENT_COMPLETE_OPTIONS_H
 #define NORIA_CLIENT_COMPLETE_OPTIONS_H
@@ -13,22 +13,25 @@
 void complete_offer(const char *word, const char *about, const char *begin);
 
 /**
- * Offer the options that a command has.
- * @param command NULL: those in front of a command.
- * @param subcommand The word behind the command; may be NULL.
+ * Offer the options of a command.
+ * @param command The command, or NULL for the global options.
+ * @param subcommand The word after the command. May be NULL.
  */
 void complete_options(const struct command *command, const char *subcommand, const char *begin);
 
 /** Offer the subcommands of a command, if it has some. */
 void complete_subcommands(const struct command *command, const char *begin);
 
-/** Whether a word is an option of a command that needs a value. Parameters as above. */
+/**
+ * Return whether `word` is an option that needs a value. The other parameters are as for
+ * complete_options().
+ */
 bool complete_takes_value(const struct command *command, const char *subcommand, const char *word);
 
 /**
- * Offer the names that can follow a word, such as members behind "--member".
- * @param session NULL: nothing is offered.
- * @param command The command's name; "" in front of a command.
+ * Offer the names that can follow a word, such as member names after "--member".
+ * @param session If NULL, nothing is offered.
+ * @param command The command's name, or "" for a global option.
  * @param word An option, a subcommand, or the command's name.
  */
 void complete_names(struct session *session, const char *command, const char *word,

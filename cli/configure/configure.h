@@ -8,17 +8,17 @@
 #include "cli/configure/candidate.h"
 #include "cli/grammar/line.h"
 
-/** Print what differs between two trees, in colours. @return Whether anything does. */
+/** Print the difference between two trees in colour. Return whether they differ. */
 bool configure_print_difference(const struct lyd_node *old, const struct lyd_node *new);
 
 /**
- * Have an edit made in the candidate, and tell of others whose changes are there.
- * @param err In: what went wrong before, if outcome is not DONE.
+ * Apply an edit to the candidate, and warn if other users have changes there.
+ * @param err If `outcome` is not DONE, the caller's error, which is printed instead.
  */
 enum status configure_finish(struct session *session, enum outcome outcome,
                              const struct lyd_node *edit, struct error *err);
 
-/** Free the warnings of a draft. @param tell Print them first. */
+/** Free the warnings of a draft. If `tell` is true, print them first. */
 void configure_warn(struct line *doubts, bool tell);
 
 /** Print what differs between an old revision and the running configuration. */

@@ -1,5 +1,5 @@
 /*
- * edit: the configuration as a file in the user's editor.
+ * The command edit, which opens the configuration as a file in the user's editor.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -20,10 +20,13 @@ static const char heading[] =
     "# Lines that you change, add or remove here are changed in the configuration.\n"
     "# Passwords and keys are not here; they stay as they are.\n";
 
-/* Put in front of the text when it was wrong; taken out when it is read again. */
+/*
+ * The prefix of an error line that is put above an invalid text. Such lines are dropped when the
+ * file is read again.
+ */
 static const char mistake[] = "#! ";
 
-/* @return Whether the editor ended as it should. */
+/* Run the user's editor on a file. Return whether it has exited successfully. */
 static bool run_editor(const char *file)
 {
     const char *editor = getenv("VISUAL");
@@ -33,7 +36,7 @@ static bool run_editor(const char *file)
         editor = getenv("EDITOR");
     if (!editor || !*editor)
         editor = "vi";
-    /* The variable may have options, as in git. */
+    /* Use a shell, because the variable may contain options, as in git. */
     if (asprintf(&command, "%s \"$1\"", editor) < 0)
         return false;
     fflush(stdout);
@@ -51,7 +54,7 @@ static bool run_editor(const char *file)
     return false;
 }
 
-/* All lines of a file but those that tell a mistake. */
+/* Read a file without the error lines that start with "#! ". */
 static char *read_text(const char *file)
 {
     char *text = NULL, *line = NULL;
@@ -108,7 +111,10 @@ static enum outcome read_tree(struct session *session, const char *text, struct 
     return outcome;
 }
 
-/* @return The letter that was typed, one of those given; the last one at the end of input. */
+/*
+ * Ask until the user types one of `letters`, and return that letter. At the end of input, return
+ * the last of `letters`.
+ */
 static char ask(const char *question, const char *letters)
 {
     char *line = NULL;
@@ -126,7 +132,7 @@ static char ask(const char *question, const char *letters)
     return answer;
 }
 
-/* Let the user write until the text is a configuration. @return false: it was given up. */
+/* Run the editor until the text is a valid configuration. Return false if the user gives up. */
 static bool edit_text(struct session *session, const char *file, struct lyd_node **tree)
 {
     for (;;) {
@@ -148,16 +154,16 @@ static bool edit_text(struct session *session, const char *file, struct lyd_node
     }
 }
 
-/* One run of the command. */
+/* The state of one 'noria edit'. */
 struct editing {
     struct session *session;
-    struct lyd_node *path; /* of the part that is edited, or NULL */
-    struct lyd_node *old;  /* that part when the editor was started, without secrets */
+    struct lyd_node *path; /* The path of the part that is edited, or NULL for all. */
+    struct lyd_node *old;  /* The edited part as it was when the editor started, without secrets. */
     const char *file;
-    bool keep; /* the file stays, so that the user's work is not lost */
+    bool keep; /* Keep the file, so that the user's work is not lost. */
 };
 
-/* Others may have changed the same nodes while the editor was open. */
+/* Refuse the edit if somebody else has changed the same nodes while the editor was open. */
 static enum outcome check_meanwhile(struct editing *editing, const struct lyd_node *tree,
                                     struct error *err)
 {
@@ -226,7 +232,10 @@ static enum status edit_tree(struct editing *editing)
     return status;
 }
 
-/* A file that nobody else can read, with the lines of a tree. */
+/*
+ * Create a temporary file that only the user can read, and write a tree into it as configuration
+ * lines.
+ */
 static bool make_file(char *file, const struct lyd_node *tree)
 {
     int fd = mkostemps(file, 6, O_CLOEXEC);

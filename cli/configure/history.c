@@ -1,5 +1,5 @@
 /*
- * history, rollback, and the comparison with an old revision.
+ * The commands history and rollback, and the comparison with an old revision.
  */
 #include <stdio.h>
 #include <stdlib.h>

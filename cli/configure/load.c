@@ -1,5 +1,6 @@
 /*
- * load: a file of lines, JSON or XML becomes an edit of the candidate.
+ * The command load, which turns a file of configuration lines, JSON or XML into an edit of the
+ * candidate.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -17,11 +18,11 @@
 
 struct load {
     struct session *session;
-    const char *name; /* of the file, for messages */
+    const char *name; /* The file's name, for messages. */
     const char *text;
     bool replace;
-    struct draft draft;       /* what the file configures */
-    struct lyd_node *present; /* the candidate, if it has been read */
+    struct draft draft;       /* The configuration in the file. */
+    struct lyd_node *present; /* The candidate, once it has been read. */
     bool is_read;
 };
 
@@ -33,9 +34,12 @@ static enum outcome read_candidate(struct load *load, struct error *err)
     return candidate_read(load->session, NC_DATASTORE_CANDIDATE, NULL, &load->present, err);
 }
 
-/* Lines. */
+/* Files of configuration lines. */
 
-/* Whether a line deletes: then it takes what is there to know what that is. */
+/*
+ * Return whether a text has a 'delete' line. If so, the candidate must be read to know what the
+ * line deletes.
+ */
 static bool has_deletion(const char *text)
 {
     struct line line = {0};
@@ -87,8 +91,9 @@ static void unwrap(struct lyd_node **tree)
 }
 
 /*
- * Refuse what libyang could not read by the schema.
- * @param lenient Leave what an edit of NETCONF may have to the agent: an empty leaf to be deleted.
+ * Refuse nodes that libyang could not match to the schema.
+ * @param lenient Let nodes pass that a NETCONF edit may contain, such as an empty leaf that is to
+ *     be deleted. The agent then checks them.
  */
 static enum outcome check_nodes(const struct load *load, const struct lyd_node *node, bool lenient,
                                 struct error *err)
@@ -126,7 +131,10 @@ static enum outcome check_nodes(const struct load *load, const struct lyd_node *
 static enum outcome read_data(struct load *load, LYD_FORMAT format, struct error *err)
 {
     struct ly_ctx *ctx = (struct ly_ctx *)load->draft.ctx;
-    /* With LYD_PARSE_OPAQ, libyang misreads an entry whose key comes behind other members. */
+    /*
+     * Try strict parsing first, because with LYD_PARSE_OPAQ libyang misreads a list entry whose key
+     * follows other members.
+     */
     const bool is_read =
         format == LYD_JSON &&
         !lyd_parse_data_mem(ctx, load->text, format, LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0,
@@ -148,13 +156,16 @@ static enum outcome read_data(struct load *load, LYD_FORMAT format, struct error
     return check_nodes(load, load->draft.tree, format == LYD_XML && !load->replace, err);
 }
 
-/* @param[out] edit To be freed; NULL: there is nothing to do. */
+/*
+ * Turn the file into an edit of the candidate.
+ * @param[out] edit The caller frees it. NULL if there is nothing to do.
+ */
 static enum outcome make_edit(struct load *load, struct lyd_node **edit, struct error *err)
 {
     const char first = load->text[strspn(load->text, " \t\r\n")];
     const char *lines = first == '<' || first == '{' ? NULL : load->text;
     const bool deletes = lines && !load->replace && has_deletion(lines);
-    if (!first) /* as of a program that has failed */
+    if (!first) /* Empty input may come from a program that has failed. */
         return refuse(err, TAG_INVALID_VALUE, NULL, "%s is empty. Nothing was changed.",
                       load->name);
     enum outcome outcome = lines ? read_lines(load, deletes, err)

@@ -1,6 +1,6 @@
 /*
- * Keys and hashes, made of passwords. The agent makes the keys of SNMPv3, as it knows its engine
- * ID; hashes are made here.
+ * Make keys and hashes from passwords. Hashes are computed here. The agent makes the SNMPv3 keys,
+ * because it knows its engine ID.
  */
 #include "cli/configure/passwords.h"
 
@@ -17,7 +17,7 @@
 #include "view/data.h"
 #include "view/format.h"
 
-/* Bytes of a password: the most that SNMP takes, and the least (RFC 3414, 11.2). */
+/* The maximum and minimum length of an SNMP password, in bytes (RFC 3414, 11.2). */
 #define PASSWORD_MAX 255
 #define SNMP_PASSWORD_MIN 8
 
@@ -37,7 +37,7 @@ static void wipe(char *text)
 
 /* Getting a password. */
 
-/* @return The first line, to be wiped; NULL: errno says why. */
+/* Read one line. The caller frees it with wipe(). On failure, return NULL with errno set. */
 static char *read_line(FILE *in)
 {
     char line[4096] = "";
@@ -95,7 +95,7 @@ static enum outcome get(const struct password *password, const char *what, char 
                           file ? file : "standard input", strerror(reason));
 }
 
-/* What is made of it. */
+/* Making hashes and keys. */
 
 static enum outcome put(struct lyd_node *parent, const char *path, const char *value,
                         struct error *err)
@@ -121,7 +121,11 @@ static enum outcome make_hash(struct lyd_node *user, const char *text, struct er
     return outcome;
 }
 
-/* What the candidate has of a user. @param[out] tree To be freed. @param[out] held May be NULL. */
+/*
+ * Read a user's configuration from the candidate.
+ * @param[out] tree The caller frees it.
+ * @param[out] held The user's node in `tree`, or NULL if the candidate has no such user.
+ */
 static enum outcome read_user(struct session *session, const struct lyd_node *user,
                               struct lyd_node **tree, struct lyd_node **held, struct error *err)
 {
@@ -142,7 +146,10 @@ static enum outcome read_user(struct session *session, const struct lyd_node *us
     return outcome;
 }
 
-/* A leaf of a user as the lines have it, or else as it is configured; NULL: neither has it. */
+/*
+ * Return a user's leaf from the new lines (`user`), or else from the candidate (`held`). Return
+ * NULL if neither has it.
+ */
 static const char *setting(const struct lyd_node *user, const struct lyd_node *held,
                            const char *path)
 {

@@ -1,6 +1,6 @@
 /*
- * Keys and hashes, made of the passwords that lines have named (cli/grammar/password.h). One
- * thread.
+ * Make keys and hashes from the passwords in configuration lines (cli/grammar/password.h). Not
+ * thread-safe.
  */
 #ifndef NORIA_CLIENT_PASSWORDS_H
 #define NORIA_CLIENT_PASSWORDS_H
@@ -8,14 +8,17 @@
 #include "cli/grammar/draft.h"
 #include "cli/session.h"
 
-/** From now on standard input holds lines or commands: no password is read from it as a pipe. */
+/**
+ * Declare that standard input carries configuration lines or commands, so that no password is read
+ * from it unless it is a terminal.
+ */
 void passwords_leave_input(void);
 
 /**
  * Get each password of a draft, and put its key or hash into the draft's tree. A password that was
- * left out is asked for on the terminal, or is the first line of standard input.
- * @param draft Made with all modules of the session.
- * @return REFUSED: a password is missing or too short, or a user has no protocol.
+ * left out is asked for on the terminal, or else read from the first line of standard input.
+ * @param draft It must have been parsed with all YANG modules of the session.
+ * @return REFUSED if a password is missing or too short, or a user has no protocol.
  */
 enum outcome passwords_make(struct session *session, struct draft *draft, struct error *err);
 

@@ -11,7 +11,10 @@
 #define VOLUME "xmlns=\"urn:noria:yang:noria-volume\""
 #define STORAGE "xmlns=\"urn:noria:yang:noria-storage\""
 
-/* Spares other nodes the loading of the schema, and a second validation of the candidate. */
+/*
+ * Return whether the node has a cluster, volumes or storage. On other nodes, skipping the preview
+ * saves loading the schema and validating the candidate twice.
+ */
 static bool may_have_preview(struct session *session)
 {
     struct lyd_node *data = NULL;
@@ -29,7 +32,9 @@ static bool may_have_preview(struct session *session)
     return found;
 }
 
-/* @return To be freed. NULL: nothing happens, the commit will say its error, or the agent is old.
+/*
+ * Ask the agent for the preview. The caller frees it. The result is NULL if the commit affects
+ * nothing, if it will fail with its own error, or if the agent is too old.
  */
 static struct lyd_node *read_preview(struct session *session)
 {
@@ -59,7 +64,7 @@ static void print_action(const struct lyd_node *action)
                        *from ? from : to);
 }
 
-/* @return Whether a person has to agree to it. */
+/* Print a preview. Return whether the user must confirm the commit. */
 static bool show(const struct lyd_node *preview)
 {
     if (data_find(preview, "taken-down"))
@@ -100,7 +105,10 @@ static bool is_agreed(void)
     return agreed;
 }
 
-/* The cluster or the candidate may change while the person thinks, so the preview is read again. */
+/*
+ * The preview is read again after the user's answer, because the cluster or the candidate may have
+ * changed meanwhile.
+ */
 bool preview_is_accepted(struct session *session)
 {
     if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO) || !may_have_preview(session))

@@ -1,5 +1,5 @@
 /*
- * What a commit would do to the cluster, shown to a person at a terminal before the commit.
+ * Before a commit, show a user at a terminal what the commit would do to the cluster.
  */
 #ifndef NORIA_CLIENT_PREVIEW_H
 #define NORIA_CLIENT_PREVIEW_H

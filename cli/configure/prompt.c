@@ -16,32 +16,35 @@
 #include "cli/grammar/line.h"
 #include "cli/terminal.h"
 
-/* Lines that are kept. */
+/* The number of lines that the history keeps. */
 #define HISTORY_MAX 1000
 
-/* Words that are listed at most. */
+/* The maximum number of completions that are listed. */
 #define SHOWN_MAX 100
 
 struct prompt {
     struct session *session;
-    EditLine *editor; /* NULL: nobody types */
+    EditLine *editor; /* NULL if the input is not a terminal. */
     History *history;
-    char *file; /* of the history, or NULL */
-    char *text; /* "noria# " */
+    char *file; /* The history file, or NULL. */
+    char *text; /* The prompt string, such as "noria# ". */
     char *line;
     size_t room;
 };
 
-/* What a word that begins so can be. Zero-initialise it; end it with next_clear(). */
+/* The words that are typed up to the cursor. Free `words` with line_clear(). */
 struct typed {
     struct line words;
     const char *last; /* the word at the cursor, which may be "" */
-    bool open;        /* it has a quote that is not closed */
+    bool open;        /* The last word has an unclosed quote. */
 };
 
 /* History */
 
-/* ~/.local/state/noria/history, with its folders. @return NULL: there is no place for it. */
+/*
+ * Return the path of the history file, normally ~/.local/state/noria/history, and create its
+ * folders. Return NULL if there is no place for it.
+ */
 static char *find_history(void)
 {
     const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
@@ -144,7 +147,7 @@ static bool fits(const struct next_word *next, const struct typed *typed)
     return next->word && !strncmp(next->word, typed->last, strlen(typed->last));
 }
 
-/* Write a text that stands to the right of others, in as many lines as it takes. */
+/* Print a text in the right-hand column, wrapped to `width`. */
 static void show_about(const char *text, int indent, int width)
 {
     while ((int)strlen(text) > width) {
@@ -159,7 +162,7 @@ static void show_about(const char *text, int indent, int width)
     terminal_print(PLAIN, "%s\n", text);
 }
 
-/* What can come next, below the line; with values of which only the kind is known. */
+/* List the possible next words below the input line. A free-form value is shown as "<value>". */
 static void show_next(const struct next *next, const struct typed *typed)
 {
     int width = 0, room = terminal.width > 20 ? terminal.width : 80;
@@ -182,7 +185,7 @@ static void show_next(const struct next *next, const struct typed *typed)
         terminal_print(FAINT, "  and %zu more\n", shown - SHOWN_MAX);
 }
 
-/* Put a word in place of what is typed of it. */
+/* Replace the partly typed word by its completion. */
 static void put_word(EditLine *editor, const struct typed *typed, const char *word)
 {
     char *quoted = NULL;
@@ -196,7 +199,7 @@ static void put_word(EditLine *editor, const struct typed *typed, const char *wo
     word_write(out, word);
     fputc(' ', out);
     if (!fclose(out)) {
-        /* libedit counts characters there, not bytes. */
+        /* el_deletestr() counts characters, not bytes. */
         size_t characters = mbstowcs(NULL, typed->last, 0);
         if (length && characters != (size_t)-1)
             el_deletestr(editor, (int)characters);
@@ -205,7 +208,10 @@ static void put_word(EditLine *editor, const struct typed *typed, const char *wo
     free(quoted);
 }
 
-/* How many letters all words that fit have in common. */
+/*
+ * Return the length of the common prefix of all matching words. Also set the first match and the
+ * number of matches.
+ */
 static size_t common_length(const struct next *next, const struct typed *typed, const char **first,
                             size_t *count)
 {
@@ -270,7 +276,7 @@ static unsigned char complete(EditLine *editor, int key)
     return result;
 }
 
-/* What a command takes whose words are no names of the configuration. */
+/* Print the help of a command whose arguments are not configuration names. */
 static void explain_command(const char *name)
 {
     const struct command *command = command_find(name);
@@ -288,7 +294,7 @@ static unsigned char explain(EditLine *editor, int key)
     struct error err = {0};
     el_get(editor, EL_CLIENTDATA, &prompt);
     read_typed(editor, &typed);
-    if (typed.open) { /* a part of a text */
+    if (typed.open) { /* Inside quotes, "?" is an ordinary character. */
         el_insertstr(editor, "?");
         line_clear(&typed.words);
         return CC_REFRESH;
@@ -304,7 +310,9 @@ static unsigned char explain(EditLine *editor, int key)
     return CC_REDISPLAY;
 }
 
-/* ^C drops the line, and not the session with what it has changed. */
+/*
+ * The handler of ^C. It drops only the current line, so that the session and its changes survive.
+ */
 static unsigned char drop_line(EditLine *editor, int key)
 {
     const LineInfoW *info = el_wline(editor);

@@ -1,5 +1,6 @@
 /*
- * The prompt: a line editor with completion, "?" and history, by libedit. One at a time.
+ * The interactive prompt: a line editor with completion, "?" help and history, based on libedit.
+ * Only one prompt may exist at a time.
  */
 #ifndef NORIA_CLIENT_PROMPT_H
 #define NORIA_CLIENT_PROMPT_H
@@ -11,21 +12,21 @@
 struct prompt;
 
 /**
- * Begin reading lines: from a terminal with a prompt, from anything else as they are.
- * @return To be ended with prompt_end(); NULL for want of memory.
+ * Start reading lines. A terminal gets a prompt and line editing, and other input is read as it is.
+ * @return A handle for prompt_end(), or NULL if out of memory.
  */
 struct prompt *prompt_begin(struct session *session);
 
-/** Free it and keep the history; NULL is legal. */
+/** Save the history and free the prompt, which may be NULL. */
 void prompt_end(struct prompt *prompt);
 
-/** Read a line. @return It belongs to the prompt until the next call; NULL: there is none. */
+/** Read a line, which stays valid until the next call. Return NULL at the end of input. */
 const char *prompt_read(struct prompt *prompt);
 
-/** Remember the line that was read last. Those with passwords or keys are not to be remembered. */
+/** Add the last line to the history. Do not call it for lines with passwords or keys. */
 void prompt_remember(struct prompt *prompt);
 
-/** Whether somebody types. */
+/** Return whether the input comes from a terminal. */
 bool prompt_is_live(const struct prompt *prompt);
 
 #endif

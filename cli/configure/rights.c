@@ -1,5 +1,6 @@
 /*
- * Names of access control that lead nowhere. YANG allows them, as the entry may come later.
+ * Warn about user and group names that access control does not define. YANG allows such names,
+ * because they may be defined later.
  */
 #include "cli/configure/rights.h"
 
@@ -25,7 +26,10 @@ static bool has_group(const struct lyd_node *nacm, const char *name)
     return !strcmp(name, "*");
 }
 
-/* Rules also apply to a group of the system, which 'nacm groups' need not have. */
+/*
+ * Return whether a name is a configured system-group. Rules apply to such a group even if 'nacm
+ * groups' lacks it.
+ */
 static bool is_system_group(struct session *session, const char *name)
 {
     struct error err = {0};
@@ -61,7 +65,7 @@ static void warn_of_name(struct session *session, const struct lyd_node *leaf)
                        "<nacm xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-acm\"/>", &nacm,
                        &err);
     if (!data_find(nacm, "groups") || data_is(nacm, "enable-nacm", "false"))
-        ; /* this user may not read the groups, or they have no effect */
+        ; /* This user cannot read the groups, or NACM is off. */
     else if (is_group_of_rules(leaf) && !has_group(nacm, name) && !is_system_group(session, name))
         terminal_error("warning: there is no group '%s' in 'nacm groups', so these rules apply to "
                        "nobody",
@@ -78,7 +82,7 @@ void rights_warn(struct session *session, const struct lyd_node *edit)
 {
     for (const struct lyd_node *node = edit; node; node = node->next) {
         if (!node->schema || lyd_find_meta(node->meta, NULL, "ietf-netconf:operation"))
-            continue; /* it is deleted */
+            continue; /* The edit deletes this node. */
         if (!(node->schema->nodetype & LYD_NODE_TERM))
             rights_warn(session, lyd_child(node));
         else if (lyd_parent(node) && (is_writer(node) || is_group_of_rules(node)))

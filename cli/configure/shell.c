@@ -1,6 +1,6 @@
 /*
- * configure: all commands at a prompt, in one session that has locked the candidate, or has a
- * private one.
+ * The command configure, a prompt at which all commands run in one session. That session locks the
+ * candidate, or has a private candidate.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,11 +19,17 @@
 struct shell {
     struct session *session;
     struct prompt *prompt;
-    bool locked; /* nobody else changes the candidate; what is not committed goes with the lock */
-    bool warned; /* that there are such changes */
+    /*
+     * Nobody else can change the candidate, and uncommitted changes are lost when the session ends.
+     */
+    bool locked;
+    bool warned; /* The user was warned of uncommitted changes. */
 };
 
-/* A script that fails must leave the candidate as it was, with the changes that it had. */
+/*
+ * Lock a candidate that already has changes. The option keep-changes makes sure that a failing
+ * script leaves those changes as they were.
+ */
 static enum outcome lock_with_changes(struct shell *shell, struct error *err)
 {
     static const char request[] =
@@ -35,15 +41,18 @@ static enum outcome lock_with_changes(struct shell *shell, struct error *err)
 }
 
 /*
- * Lock the candidate. That fails while it has changes that were not committed: then it stays
- * shared at a prompt.
- * @return REFUSED: somebody else has locked it.
+ * Lock the candidate. A plain lock fails while the candidate has uncommitted changes. An
+ * interactive prompt then continues without the lock, and a script uses lock_with_changes().
+ * @return REFUSED if somebody else holds the lock.
  */
 static enum outcome lock(struct shell *shell, struct error *err)
 {
     struct company company = {0};
     shell->locked = session_has_private(shell->session);
-    if (shell->locked) /* a limit is met now, and not after some typing */
+    /*
+     * Use the private candidate at once, so that a limit is hit before the user has typed anything.
+     */
+    if (shell->locked)
         return candidate_update(shell->session, err);
     enum outcome outcome =
         session_send(shell->session, nc_rpc_lock(NC_DATASTORE_CANDIDATE), NULL, err);
@@ -75,7 +84,10 @@ static bool has_secret(const struct lyd_node *siblings)
     return false;
 }
 
-/* Lines with passwords and keys are not for the history; nor are those that cannot be read. */
+/*
+ * Return whether a line may enter the history. Lines with passwords or keys may not, and neither
+ * may a 'set' or 'call' that cannot be parsed.
+ */
 static bool is_for_history(struct shell *shell, const struct line *line)
 {
     struct draft draft = {.ctx = session_schema(shell->session, NULL)};
@@ -90,7 +102,10 @@ static bool is_for_history(struct shell *shell, const struct line *line)
     return outcome == DONE && !secret;
 }
 
-/* @return Whether to leave: not at first, while there are changes that would be lost. */
+/*
+ * Return whether the session may end. If uncommitted changes would be lost, the first attempt at a
+ * terminal only gives a warning.
+ */
 static bool may_leave(struct shell *shell)
 {
     struct company company = {0};
@@ -111,7 +126,7 @@ static bool may_leave(struct shell *shell)
     return true;
 }
 
-/* Run the command that a line has. */
+/* Run the command in a line. */
 static enum status run(struct shell *shell, struct line *line)
 {
     bool named = !strcmp(line->list[0], "noria");
@@ -132,14 +147,16 @@ static enum status run(struct shell *shell, struct line *line)
         terminal_print(PLAIN, "'?' lists what can come next, Tab completes it; 'exit' leaves.\n");
         return STATUS_WELL;
     }
-    /* Commands look for the end of their words, and may move or drop them; the line frees its own.
+    /*
+     * Pass a NULL-terminated copy of the array, because commands may move or drop words, and `line`
+     * must still free them.
      */
     char **copy = calloc((size_t)count + 1, sizeof(*copy));
     if (!copy)
         return STATUS_UNKNOWN;
     memcpy(copy, words, (size_t)count * sizeof(*copy));
     shell->warned = false;
-    if (shell->locked) /* a conflict is told by the commit */
+    if (shell->locked) /* Ignore errors here, as the commit reports any conflict. */
         candidate_update(shell->session, NULL);
     const enum status status = command_check(command, count, copy)
                                    ? command_perform(command, shell->session, count, copy)
@@ -148,7 +165,7 @@ static enum status run(struct shell *shell, struct line *line)
     return status;
 }
 
-/* @return Whether to go on. */
+/* Parse and run one line of input. Return whether to read another. */
 static bool take_line(struct shell *shell, const char *text, enum status *status)
 {
     struct line line = {0};
@@ -168,7 +185,7 @@ static bool take_line(struct shell *shell, const char *text, enum status *status
     }
     line_clear(&line);
     fflush(stdout);
-    /* A script ends with its first mistake, and leaves nothing behind. */
+    /* A script stops at its first error, and its uncommitted changes are dropped. */
     return goes_on && (*status == STATUS_WELL || prompt_is_live(shell->prompt));
 }
 

@@ -1,5 +1,5 @@
 /*
- * config and compare: the configuration, and what differs, as lines.
+ * The commands config and compare, which print the configuration and its differences as lines.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,7 +21,10 @@ bool configure_print_difference(const struct lyd_node *old, const struct lyd_nod
     return lines_write_difference(stdout, old, new, &style);
 }
 
-/* A container that held nothing but secrets is printed, too: it has their annotation. */
+/*
+ * Print a tree as XML or JSON. A container that is empty because its secrets are withheld is
+ * printed too, since it carries the annotation about them.
+ */
 static void print_data(struct lyd_node *tree, LYD_FORMAT format)
 {
     const bool withheld = !terminal.secrets && withheld_mark(tree);
@@ -74,7 +77,9 @@ enum status configure_compare(struct session *session, int argc, char **argv)
     if (argc > 1)
         return configure_compare_revision(session, argv[1]);
     company_read(session, &company);
-    /* A private candidate with a conflict would seem to undo all later commits. */
+    /*
+     * Update a private candidate first. With a conflict, it would seem to undo all later commits.
+     */
     enum outcome outcome = session_has_private(session) ? candidate_update(session, &err) : DONE;
     if (outcome == DONE && (!company.known || company.edited)) {
         outcome = candidate_read(session, NC_DATASTORE_RUNNING, NULL, &running, &err);

@@ -1,6 +1,6 @@
 /*
- * A packet that is only imagined, as a plain value. Some of it is unknown, such as the address of
- * the client.
+ * A hypothetical packet, to be run through the firewall's rules. It is a plain value. Parts of it
+ * may be unknown, such as the client's address.
  */
 #ifndef NORIA_FIREWALL_PACKET_H
 #define NORIA_FIREWALL_PACKET_H
@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** What conntrack makes of a packet. The values are those of "ct state". */
+/** The conntrack state of a packet. The values are those of "ct state". */
 enum firewall_state {
     FIREWALL_STATE_UNKNOWN = 0,
     FIREWALL_INVALID = 1,
@@ -18,21 +18,21 @@ enum firewall_state {
     FIREWALL_UNTRACKED = 64,
 };
 
-/** One end of a packet's way. Texts are borrowed. NULL and 0 mean unknown. */
+/** The source or destination of a packet. Strings are borrowed. NULL and 0 mean unknown. */
 struct firewall_end {
     const char *address;
     uint16_t port;
-    const char *interface; /**< By which the packet comes, or leaves; "": none. */
+    const char *interface; /**< The interface of arrival or departure, or "" for none. */
 };
 
 /** A packet. Rules may change its state and its mark. */
 struct firewall_packet {
     bool is_v6;
-    uint8_t protocol;  /**< IPPROTO_*; 0: unknown. */
-    uint8_t tcp_flags; /**< TH_* */
+    uint8_t protocol;  /**< An IPPROTO_* value, or 0 if unknown. */
+    uint8_t tcp_flags; /**< A mask of TH_* flags. */
     struct firewall_end from, to;
-    bool to_local;  /**< Its destination is an address of this node. */
-    bool multicast; /**< Its destination is a group. */
+    bool to_local;  /**< The destination is an address of this node. */
+    bool multicast; /**< The destination is a multicast group. */
     enum firewall_state state;
     uint32_t mark;
     bool mark_unknown;

@@ -1,5 +1,6 @@
 /*
- * The expressions of <linux/netfilter/nf_tables.h>, on registers in which each bit may be unknown.
+ * An interpreter for the expressions of <linux/netfilter/nf_tables.h>. Each bit of its registers
+ * may be unknown.
  */
 #include "cli/firewall/rule.h"
 
@@ -14,18 +15,18 @@
 #include <netpacket/packet.h>
 #include <string.h>
 
-#define SIZE NFT_DATA_VALUE_MAXLEN /* of all registers together */
+#define SIZE NFT_DATA_VALUE_MAXLEN /* The size of all registers together. */
 
-/* A value, a header, or all registers. */
+/* Partly known bytes: a value, a packet header, or all registers. */
 struct bits {
     uint8_t value[SIZE];
-    uint8_t known[SIZE]; /* a mask */
+    uint8_t known[SIZE]; /* A mask of the bits that are known. */
 };
 
 struct evaluation {
     const struct firewall *firewall;
     const struct firewall_chain *chain;
-    struct firewall_bytes expression; /* the attributes of the present one */
+    struct firewall_bytes expression; /* The attributes of the current expression. */
     struct bits registers;
     struct firewall_effect effect;
 };
@@ -52,7 +53,7 @@ unsigned firewall_destination_type(const struct firewall_packet *packet)
 
 /* -- Registers -------------------------------------------------------------------------------- */
 
-/* @param data NULL: unknown. */
+/* Set `size` bytes at offset `at`. If `data` is NULL, mark them as unknown. */
 static void set_bits(struct bits *bits, size_t at, const void *data, size_t size)
 {
     for (size_t i = 0; i < size && at + i < SIZE; i++) {
@@ -89,7 +90,10 @@ static struct firewall_bytes constant(const struct evaluation *run, uint16_t typ
     return firewall_value(firewall_value(run->expression, type), NFTA_DATA_VALUE);
 }
 
-/* Where the register lies that an attribute names; SIZE: nowhere. */
+/*
+ * Return the byte offset of the register that an attribute names, or SIZE if it names no data
+ * register.
+ */
 static size_t place_of(const struct evaluation *run, uint16_t type)
 {
     const size_t name = number(run, type);
@@ -104,7 +108,10 @@ static struct bits load(const struct evaluation *run, uint16_t type)
     return bits_from(&run->registers, place_of(run, type));
 }
 
-/* The kernel fills the last register up with zeros. */
+/*
+ * Store a value in the register that an attribute names. Like the kernel, pad the last register
+ * with zeros.
+ */
 static void store_bits(struct evaluation *run, uint16_t type, const struct bits *bits, size_t size)
 {
     for (size_t i = 0, at = place_of(run, type); at < SIZE && (i < size || i % NFT_REG32_SIZE);
@@ -114,7 +121,7 @@ static void store_bits(struct evaluation *run, uint16_t type, const struct bits 
     }
 }
 
-/* @param data NULL: unknown. */
+/* Store bytes in the register that an attribute names. If `data` is NULL, they are unknown. */
 static void store(struct evaluation *run, uint16_t type, const void *data, size_t size)
 {
     struct bits bits = {0};
@@ -203,7 +210,7 @@ static void run_meta(struct evaluation *run)
     }
 }
 
-/* The translation by IPVS is no "ct status dnat". */
+/* Evaluate a conntrack expression. NAT by IPVS does not set "ct status dnat". */
 static void run_ct(struct evaluation *run)
 {
     const enum firewall_state state = run->effect.packet.state;
@@ -232,7 +239,7 @@ static void run_fib(struct evaluation *run)
 
 /* -- Expressions that compute and compare ----------------------------------------------------- */
 
-/* A shift has no mask, so its result is unknown. */
+/* Evaluate a bitwise expression. A shift has no mask, so its result is left unknown. */
 static void run_bitwise(struct evaluation *run)
 {
     const struct firewall_bytes mask = constant(run, NFTA_BITWISE_MASK);
@@ -273,7 +280,7 @@ static void run_range(struct evaluation *run)
     firewall_require(&run->effect, known, within == (number(run, NFTA_RANGE_OP) == NFT_RANGE_EQ));
 }
 
-/* @param data Attributes NFTA_DATA_*: a verdict, or a value for a register. */
+/* Apply NFTA_DATA_* attributes, which hold either a verdict or a value for a register. */
 static void take_data(struct evaluation *run, uint16_t type, struct firewall_bytes data)
 {
     const struct firewall_bytes verdict = firewall_value(data, NFTA_DATA_VERDICT);
@@ -312,7 +319,10 @@ static void run_lookup(struct evaluation *run)
 
 /* -- Rules ------------------------------------------------------------------------------------ */
 
-/* The packet is within all limits. */
+/*
+ * Evaluate an expression that uses no registers. The packet is assumed to be within all rate
+ * limits.
+ */
 static void run_statement(struct evaluation *run, const char *name)
 {
     struct firewall_effect *effect = &run->effect;

@@ -10,21 +10,24 @@
 
 #include "base/array.h"
 
-#define DATAGRAM_SIZE 65536 /* more than the kernel puts into one */
+#define DATAGRAM_SIZE 65536 /* More than the kernel puts into one datagram. */
 #define TYPE(MESSAGE) (NFNL_SUBSYS_NFTABLES << 8 | (MESSAGE))
 
-/* The beginning of a message. */
+/* The header of an nftables netlink message. */
 struct head {
     struct nlmsghdr netlink;
     union {
         struct nfgenmsg nftables;
-        int error; /* of NLMSG_ERROR and NLMSG_DONE; negative */
+        int error; /* The negative errno of NLMSG_ERROR or NLMSG_DONE. */
     };
 };
 
 /* -- Messages --------------------------------------------------------------------------------- */
 
-/* Take a message or an attribute. @return What follows its header; absent if it is malformed. */
+/*
+ * Consume a message or an attribute of `length` bytes. Return what follows its header, or {0} if it
+ * is malformed.
+ */
 static struct firewall_bytes take(struct firewall_bytes *all, size_t header, size_t length)
 {
     if (length < header || length > all->size)
@@ -120,7 +123,7 @@ static void note_table(struct firewall *firewall, uint8_t family, struct firewal
             firewall->chains[i].filters = false;
 }
 
-/* The rules of a chain follow each other. */
+/* Extend a chain's range of rules by one rule. The rules of a chain are adjacent in the dump. */
 static void note_rule(struct firewall *firewall, uint8_t family, struct firewall_bytes rule)
 {
     const struct firewall_chain beside = {.family = family,
@@ -158,9 +161,9 @@ bool firewall_index(struct firewall *firewall)
     return true;
 }
 
-/* -- The kernel, which has answered when send(2) returns -------------------------------------- */
+/* Requests to the kernel. Each reply is ready as soon as send(2) returns. */
 
-/* It has room for two names and a key. */
+/* A netlink request with room for two names and a key. */
 struct request {
     struct head head;
     uint8_t attributes[4 * NFT_NAME_MAXLEN];
@@ -174,7 +177,9 @@ static struct head new_head(int message, uint8_t family, uint16_t flags)
                          .nftables = {.nfgen_family = family}};
 }
 
-/* Add all objects of one kind to the messages. @return 0 or an errno. */
+/*
+ * Dump all objects of one kind, and append them to firewall->messages. Return 0 or an errno value.
+ */
 static int dump(struct firewall *firewall, int message)
 {
     const struct head request = new_head(message, NFPROTO_UNSPEC, NLM_F_DUMP);
@@ -222,7 +227,10 @@ void firewall_clear(struct firewall *firewall)
     *firewall = (struct firewall){.fd = -1};
 }
 
-/* @param data NULL: the attributes that follow are nested in this one. */
+/*
+ * Append an attribute to a request. If `data` is NULL, the next `size` bytes of attributes are
+ * nested in it.
+ */
 static void put(struct request *request, uint16_t type, const void *data, size_t size)
 {
     const struct nlattr header = {(uint16_t)(NLA_HDRLEN + size), data ? type : type | NLA_F_NESTED};
@@ -238,7 +246,7 @@ static void put_name(struct request *request, uint16_t type, const char *name)
     put(request, type, name, strnlen(name, NFT_NAME_MAXLEN) + 1);
 }
 
-/* @return 0 or an errno. */
+/* Send a request, and receive the attributes of the reply. Return 0 or an errno value. */
 static int ask(int fd, const struct request *request, uint8_t answer[FIREWALL_ANSWER_SIZE],
                struct firewall_bytes *attributes)
 {
@@ -284,7 +292,7 @@ int firewall_look_up(const struct firewall *firewall, const struct firewall_chai
     put(&request, NFTA_SET_ELEM_KEY, NULL, value);
     put(&request, NFTA_DATA_VALUE, key.data, key.size);
     int error = ask(firewall->fd, &request, answer, &found);
-    if (error == ENOENT) { /* the element "*" takes all other keys */
+    if (error == ENOENT) { /* Try the catch-all element "*", which matches all other keys. */
         const uint32_t flags = htonl(NFT_SET_ELEM_CATCHALL);
         request.head.netlink.nlmsg_len = (uint32_t)named;
         put(&request, NFTA_SET_ELEM_LIST_ELEMENTS, NULL, 2 * header + sizeof flags);

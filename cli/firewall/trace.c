@@ -5,10 +5,11 @@
 #include "cli/firewall/rule.h"
 #include "privilege/privilege.h"
 
-#define DEPTH_MOST 32     /* of jumps and gotos; the kernel allows 16 */
-#define RULES_MOST 100000 /* at one hook; beyond them, the packet passes */
+#define DEPTH_MOST 32 /* The limit on nested jumps and gotos. The kernel allows 16. */
+/* The limit on rules evaluated at one hook. Beyond it, the packet passes. */
+#define RULES_MOST 100000
 
-/* The walk from one chain at a hook. */
+/* The state of a walk that starts at one base chain. */
 struct walk {
     struct firewall_trace *trace;
     size_t rules;
@@ -17,8 +18,9 @@ struct walk {
 };
 
 /*
- * A rule may have changed the packet. A reply keeps its state: its destination is unknown, but is
- * not the virtual address for which a rule says "notrack".
+ * Merge the effect of a rule that only may have matched: what it would change becomes unknown. A
+ * reply keeps its conntrack state, because its destination, though unknown, is not the virtual
+ * address for which a rule says "notrack".
  */
 static void merge(struct firewall_packet *packet, const struct firewall_packet *other)
 {
@@ -27,7 +29,7 @@ static void merge(struct firewall_packet *packet, const struct firewall_packet *
         packet->state = FIREWALL_STATE_UNKNOWN;
 }
 
-/* @return NF_ACCEPT, NF_DROP or NFT_RETURN. */
+/* Run a packet through a chain's rules. Return NF_ACCEPT, NF_DROP or NFT_RETURN. */
 static int walk_chain(struct walk *walk, const struct firewall_chain *chain,
                       struct firewall_packet *packet, unsigned depth)
 {
@@ -65,7 +67,7 @@ static bool is_before(const struct firewall_chain *one, const struct firewall_ch
     return one->priority != other->priority ? one->priority < other->priority : one < other;
 }
 
-/* @param after NULL: the first one is wanted. */
+/* Return the hook's next chain in the order of priority, or its first chain if `after` is NULL. */
 static const struct firewall_chain *next_chain(const struct firewall_trace *trace, uint32_t hook,
                                                const struct firewall_chain *after)
 {

@@ -1,9 +1,9 @@
 /*
- * The way of an imagined packet through the chains of a firewall. The agent's own table is left
- * out. One thread.
+ * Trace a hypothetical packet through the chains of a firewall. The agent's own table is skipped.
+ * Not thread-safe.
  *
- * A rule that may drop the packet, such as a list of blocked clients, is taken not to match. A rule
- * that may accept the packet makes a later drop uncertain.
+ * A rule that only may drop the packet, such as a list of blocked clients, is assumed not to match.
+ * A rule that may accept the packet makes a later drop uncertain.
  */
 #ifndef NORIA_FIREWALL_TRACE_H
 #define NORIA_FIREWALL_TRACE_H
@@ -11,21 +11,21 @@
 #include "cli/firewall/packet.h"
 #include "cli/firewall/ruleset.h"
 
-/** Where a packet is dropped or rejected; {0}: nowhere. */
+/** The place where a packet is dropped or rejected. {0} means that it passes. */
 struct firewall_drop {
     const struct firewall_chain *chain; /**< Borrowed from the ruleset. */
-    uint64_t handle;                    /**< Of the rule; 0: the chain's policy. */
+    uint64_t handle;                    /**< The rule's handle, or 0 for the chain's policy. */
     bool certain;
 };
 
-/** A packet on its way. The caller sets the first three members. */
+/** The state of a packet's trace. The caller sets the first three members. */
 struct firewall_trace {
     const struct firewall *firewall;
     struct firewall_packet packet;
     uint32_t wanted_mark;
     bool may_get_mark;         /**< A rule on the way may set the wanted mark. */
-    struct firewall_drop drop; /**< The first certain one, or else the first one. */
-    size_t chains;             /**< Those at hooks that it has entered. */
+    struct firewall_drop drop; /**< The first certain drop, or else the first possible drop. */
+    size_t chains;             /**< The number of base chains that the packet has entered. */
 };
 
 /** Take the packet through the chains of a hook (NF_INET_*) whose priority is at most `last`. */

@@ -1,5 +1,6 @@
 /*
- * Matches and targets that iptables-nft puts into rules of nftables, as for ufw and Docker.
+ * Evaluate the xtables matches and targets that iptables-nft puts into nftables rules, for example
+ * for ufw and Docker.
  */
 #include "cli/firewall/rule.h"
 
@@ -12,7 +13,9 @@
 #include <linux/netfilter/xt_tcpudp.h>
 #include <string.h>
 
-/* The parameters of an extension. Later revisions of conntrack and CT begin as these do. */
+/*
+ * The parameters of an extension. Later revisions of conntrack and CT start with the same members.
+ */
 union info {
     struct xt_conntrack_mtinfo2 conntrack;
     struct xt_addrtype_info_v1 addrtype;
@@ -65,7 +68,10 @@ static void match_tcp(struct firewall_effect *effect, const struct xt_tcp *info)
             info->invflags & XT_TCP_INV_FLAGS);
 }
 
-/* A port with a flag begins a range. */
+/*
+ * Return whether a multiport match lists a port. A port whose entry in `pflags` is set starts a
+ * range.
+ */
 static bool lists_port(const struct xt_multiport_v1 *info, uint16_t port)
 {
     for (size_t i = 0; i < info->count && i < XT_MULTI_PORTS; i++)
@@ -111,7 +117,7 @@ void firewall_match_extension(struct firewall_effect *effect, struct firewall_by
     }
 }
 
-/* Other targets, such as LOG, let the packet go on. */
+/* Targets that are not handled here, such as LOG, let the packet continue. */
 void firewall_target_extension(struct firewall_effect *effect, struct firewall_bytes target)
 {
     struct firewall_packet *packet = &effect->packet;

@@ -1,5 +1,5 @@
 /*
- * The edit that makes one tree of configuration of another.
+ * Compute the edit that turns one configuration tree into another.
  */
 #include "cli/grammar/change.h"
 
@@ -9,7 +9,7 @@
 #include "cli/grammar/pairs.h"
 #include "cli/grammar/place.h"
 
-/* An edit that grows: at the top it has no parent. */
+/* One level of an edit under construction. At the top level, `parent` is NULL. */
 struct edit {
     struct lyd_node *parent;
     struct lyd_node *top;
@@ -21,7 +21,7 @@ static bool is_changeable(const struct lyd_node *node)
     if (!node->schema || !(node->schema->flags & LYS_CONFIG_W) || node->flags & LYD_DEFAULT ||
         node->schema->flags & LYS_KEY)
         return false;
-    /* A container without a meaning of its own is as good as absent while nothing is in it. */
+    /* A non-presence container counts as absent while it is empty. */
     if (node->schema->nodetype != LYS_CONTAINER || node->schema->flags & LYS_PRESENCE)
         return true;
     const struct lyd_node *child = lyd_child(node);
@@ -48,8 +48,10 @@ static LY_ERR mark(struct lyd_node *node, const char *name, const char *value)
 static LY_ERR add_changes(struct edit *edit, const struct lyd_node *old,
                           const struct lyd_node *new);
 
-/* Of a container without a meaning of its own goes what the tree has of it: the agent may have
- * more. */
+/*
+ * Remove only the known content of a non-presence container. The container itself stays, because
+ * the agent may have more in it.
+ */
 static LY_ERR add_removal_of_content(struct edit *edit, const struct lyd_node *node)
 {
     struct edit below = {0};
@@ -62,7 +64,7 @@ static LY_ERR add_removal_of_content(struct edit *edit, const struct lyd_node *n
     return error;
 }
 
-/* Of an entry that is to go, its keys are enough. */
+/* Add the removal of a node to the edit. A list entry needs only its keys for that. */
 static LY_ERR add_removal(struct edit *edit, const struct lyd_node *node)
 {
     struct lyd_node *copy;
@@ -78,7 +80,9 @@ static LY_ERR add_removal(struct edit *edit, const struct lyd_node *node)
     return insert(edit, copy);
 }
 
-/* Whether entries that users order have to be put in their order again: not if new ones are last.
+/*
+ * Return whether the edit must restate the order of a user-ordered list. It need not if the old
+ * entries keep their order and the new ones come last.
  */
 static bool needs_order(const struct lyd_node *old, const struct lyd_node *first)
 {
@@ -95,7 +99,10 @@ static bool needs_order(const struct lyd_node *old, const struct lyd_node *first
     return pair_reordered(old, first);
 }
 
-/* @param ordered Whether the node is to become the last of its list. */
+/*
+ * Add a node to the edit if it is new or has changed.
+ * @param ordered Whether to move the node to the end of its list.
+ */
 static LY_ERR add_change(struct edit *edit, const struct lyd_node *old, const struct lyd_node *node,
                          bool ordered)
 {
@@ -149,7 +156,10 @@ enum outcome change_between(const struct lyd_node *old, const struct lyd_node *n
     return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot make the edit (libyang: %d).", error);
 }
 
-/* The instance of a node among other siblings, or NULL; of a leaf, whatever its value. */
+/*
+ * Return the node that corresponds to `node` among `siblings`, or NULL. A leaf matches whatever its
+ * value.
+ */
 static const struct lyd_node *find_twin(const struct lyd_node *siblings,
                                         const struct lyd_node *node)
 {
@@ -169,7 +179,10 @@ static bool is_same(const struct lyd_node *a, const struct lyd_node *b)
 static const struct lyd_node *find_conflict(const struct lyd_node *old, const struct lyd_node *one,
                                             const struct lyd_node *other);
 
-/* Each of the three instances of a node may be absent. */
+/*
+ * Compare the three versions of a node, and return a conflicting node or NULL. Each version may be
+ * NULL.
+ */
 static const struct lyd_node *judge_node(const struct lyd_node *old, const struct lyd_node *one,
                                          const struct lyd_node *other)
 {
@@ -181,7 +194,10 @@ static const struct lyd_node *judge_node(const struct lyd_node *old, const struc
     return node;
 }
 
-/* A node that both sides have deleted is no conflict, so those of the old tree need no turn. */
+/*
+ * Find a conflict among siblings. Nodes that exist only in `old` need no check, because both sides
+ * have deleted them.
+ */
 static const struct lyd_node *find_conflict(const struct lyd_node *old, const struct lyd_node *one,
                                             const struct lyd_node *other)
 {

@@ -1,5 +1,5 @@
 /*
- * Lines of words that set configuration.
+ * Parse lines of words that set configuration.
  */
 #include "cli/grammar/draft.h"
 
@@ -16,10 +16,10 @@
 #include "cli/grammar/value.h"
 #include "cli/grammar/walk.h"
 
-/* Warnings that a draft collects at most. */
+/* The maximum number of warnings in a draft. */
 #define DOUBTS_MAX 10
 
-/* The nodes that a line has named, so that it says nothing twice and does not contradict itself. */
+/* The nodes that a line has named so far, kept to detect repetitions and contradictions. */
 struct named {
     const struct lyd_node **nodes;
     size_t count;
@@ -43,7 +43,7 @@ static enum outcome note_named(struct named *named, const struct lyd_node *node,
     return DONE;
 }
 
-/* Whether two nodes of one place are in different cases of a choice. */
+/* Return whether two sibling nodes are in different cases of a choice. */
 static bool exclude_each_other(const struct lysc_node *one, const struct lysc_node *other)
 {
     for (; one->parent && one->parent->nodetype & (LYS_CASE | LYS_CHOICE); one = one->parent) {
@@ -57,7 +57,10 @@ static bool exclude_each_other(const struct lysc_node *one, const struct lysc_no
     return false;
 }
 
-/* What is set replaces what other cases of its choices had, as in NETCONF (RFC 7950, 7.9). */
+/*
+ * Remove the nodes of the other cases when a node in a choice is set, as NETCONF does (RFC 7950,
+ * 7.9).
+ */
 static enum outcome leave_other_cases(const struct walk *walk, const struct lysc_node *node,
                                       const struct named *named, struct error *err)
 {
@@ -93,7 +96,10 @@ static enum outcome set_inner(struct walk *walk, const struct lysc_node *node, s
     return note_named(named, walk->at, err);
 }
 
-/* A line that is respelt may set a leaf twice, which replaces nothing. */
+/*
+ * Record which line has set a leaf, and note if it replaces an earlier line's value. A respelt line
+ * may set a leaf twice, which does not count as replacing.
+ */
 static void note_line(struct draft *draft, struct lyd_node *leaf)
 {
     if (leaf->priv && leaf->priv != draft->line_end)
@@ -101,7 +107,7 @@ static void note_line(struct draft *draft, struct lyd_node *leaf)
     leaf->priv = (void *)draft->line_end;
 }
 
-/* The values of a leaf-list that are there already stay. */
+/* Set a leaf, or add a value to a leaf-list. The existing values of a leaf-list stay. */
 static enum outcome put_value(struct walk *walk, const struct lysc_node *node, const char *value,
                               struct named *named, struct error *err)
 {
@@ -148,14 +154,17 @@ void draft_doubt(struct draft *draft, const char *format, ...)
     free(doubt);
 }
 
-/* "$6$salt$hash", or what is meant as such: no password, and not to be hashed again. */
+/*
+ * Return whether a word starts like a crypt hash, "$6$salt$hash". Such a word is not a password,
+ * and must not be hashed again.
+ */
 static bool looks_like_hash(const char *word)
 {
     size_t method = *word == '$' ? strspn(word + 1, "0123456789abcdefghijklmnopqrstuvwxyz") : 0;
     return method && method <= 4 && word[1 + method] == '$';
 }
 
-/* "password", "password-file" of a user: its value is made later. */
+/* Parse a user's "password" or "password-file". The hash or key is made later. */
 static enum outcome set_password(struct walk *walk, struct error *err)
 {
     struct password password = {.use = password_word(&walk->place, *walk->words),
@@ -179,7 +188,10 @@ static bool password_follows(const struct walk *walk)
     return use && !(use == PASSWORD_HASH && walk->count > 1 && looks_like_hash(walk->words[1]));
 }
 
-/* The module's pattern takes a placeholder such as '$6$...', with which nobody can log in. */
+/*
+ * Return whether the next word is an incomplete hash such as '$6$...'. The YANG pattern accepts it,
+ * but nobody could log in with it.
+ */
 static bool is_half_a_hash(const struct walk *walk, const struct lysc_node *node)
 {
     const char *word = *walk->words;
@@ -227,7 +239,10 @@ static enum outcome set_leaf(struct walk *walk, const struct lysc_node *node, st
     return outcome;
 }
 
-/* "virtual-server name web": the key's own name stands where its value does. */
+/*
+ * Return whether the user has written a key's name in place of its value, as in "virtual-server
+ * name web".
+ */
 static bool key_is_its_name(const struct walk *walk)
 {
     const struct lysc_node *list = walk->place.in;
@@ -237,8 +252,8 @@ static bool key_is_its_name(const struct walk *walk)
 }
 
 /*
- * A key that is named, and a place that is left by a name of a place above it: the error says what
- * is to be written.
+ * Look a name up at the current place. Two common mistakes get an error that says what to write
+ * instead: a name that belongs to an enclosing node, and a key that is written with its name.
  */
 static enum outcome look_up(const struct walk *walk, const char *name,
                             const struct lysc_node **node, struct error *err)
@@ -271,7 +286,7 @@ static enum outcome look_up(const struct walk *walk, const char *name,
     return place_look_up(&walk->place, name, node, err);
 }
 
-/* A name may stand for a node in a container that was not named: go into that. */
+/* Enter the node's container if the line has omitted the container's name. */
 static enum outcome set_unnamed(struct walk *walk, const struct lysc_node *node,
                                 struct named *named, struct error *err)
 {
@@ -297,8 +312,8 @@ static enum outcome set_next(struct walk *walk, struct named *named, struct erro
 }
 
 /*
- * A container without a meaning of its own, such as 'tunnel', says nothing alone; nor does the way
- * to an operation that is not named.
+ * Return whether the line is incomplete. It is if it ends at an empty non-presence container, such
+ * as 'tunnel', or if a call does not reach an operation.
  */
 static bool says_nothing(const struct walk *walk)
 {
@@ -307,7 +322,7 @@ static bool says_nothing(const struct walk *walk)
         return true;
     const struct lyd_node *key = in && in->nodetype == LYS_LIST ? lyd_child(walk->at) : NULL;
     if (key && !key->next && place_named_case(&walk->place, lyd_get_value(key)))
-        return true; /* respell() adds the case */
+        return true; /* respell() will add the choice's case. */
     return in && in->nodetype == LYS_CONTAINER && !(in->flags & LYS_PRESENCE) &&
            !lyd_child(walk->at) && !walk->has_password;
 }
@@ -332,7 +347,10 @@ enum outcome draft_set(struct draft *draft, char *const *words, size_t count, st
 {
     struct respelt respelt;
     const size_t doubts = draft->doubts ? draft->doubts->count : 0;
-    /* Most lines are in the schema's words. Of any other, the first try sets only its beginning. */
+    /*
+     * Try the literal line first, since most lines use the schema's words. A failed attempt has
+     * only set the line's beginning.
+     */
     if (draft_set_literally(draft, words, count, NULL) == DONE)
         return DONE;
     while (draft->doubts && draft->doubts->count > doubts)
@@ -365,7 +383,7 @@ static enum outcome find_path(struct draft draft, char *const *words, size_t cou
             outcome = set_next(&walk, &named, err);
             continue;
         }
-        /* All entries of a list. */
+        /* A list name without keys selects all entries. */
         outcome = set_unnamed(&walk, node, &named, err);
         if (outcome == DONE && lyd_new_opaq2(walk.at, draft.ctx, node->name, NULL, NULL,
                                              node->module->ns, walk.at ? NULL : &draft.tree))

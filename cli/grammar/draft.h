@@ -1,11 +1,12 @@
 /*
- * A draft: a tree of configuration that lines of words change, as the schema reads them.
+ * A draft is a configuration tree that is built from lines of words, which are parsed by the YANG
+ * schema.
  *
  *     virtual-server web address 192.0.2.80 port 80 persistence timeout 300
  *
- * Behind the name of a list come its keys, behind that of a leaf its value; several leaves can
- * follow each other, and a container or an entry leads into it. Lines can be spelt as other
- * programs have it (respell.h). A value of one thread.
+ * A list's name is followed by its keys, and a leaf's name by its value. Several leaves can follow
+ * each other. After a container or a list entry, the line continues inside it. Lines may also use
+ * the spellings of other programs (respell.h). Only one thread may use a draft.
  */
 #ifndef NORIA_CLI_DRAFT_H
 #define NORIA_CLI_DRAFT_H
@@ -18,57 +19,71 @@
 #include "cli/grammar/line.h"
 #include "cli/grammar/password.h"
 
-/** A tree that is being written. */
+/** A configuration tree under construction. */
 struct draft {
-    const struct ly_ctx *ctx; /**< The modules. Borrowed. */
+    const struct ly_ctx *ctx; /**< The YANG modules. Borrowed. */
     struct lyd_node *tree;    /**< Top-level nodes. Owned by whoever made the draft. */
-    bool calls;               /**< A line is the call of an operation, with its input. */
-    struct line *doubts;      /**< Gets warnings about values; borrowed, may be NULL. */
-    /** Gets the passwords that lines name; borrowed. NULL: lines have to give keys and hashes. */
+    /** A line calls an operation and gives its input, instead of setting configuration. */
+    bool calls;
+    struct line *doubts; /**< Collects warnings about values. Borrowed, and may be NULL. */
+    /**
+     * Collects the passwords in the lines. Borrowed. If NULL, lines must give keys and hashes
+     * instead.
+     */
     struct passwords *passwords;
-    /** Where in its text the line at hand ends, or NULL. A leaf's 'priv' says which line set it. */
+    /**
+     * The end of the current line in its text, or NULL. It is stored in a leaf's 'priv' to identify
+     * the line that has set the leaf.
+     */
     const char *line_end;
-    const struct lysc_node *replaced; /**< The last leaf whose value an earlier line had set. */
+    /** The last leaf for which a line has replaced the value from an earlier line. */
+    const struct lysc_node *replaced;
 };
 
-/** Add a warning, as printf writes it, unless the draft has it or has enough. */
+/**
+ * Add a printf-formatted warning to a draft, unless it is a duplicate or the draft has too many.
+ */
 void draft_doubt(struct draft *draft, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 /**
- * Do what a line says: add what it names, or give it another value.
- * @return REFUSED: the error names the word that is wrong; the tree may hold a part of the line.
+ * Apply a line to the draft: add the nodes that it names, or change their values.
+ * @return REFUSED if a word is wrong, which the error names. The tree may then hold a part of the
+ *     line.
  */
 enum outcome draft_set(struct draft *draft, char *const *words, size_t count, struct error *err);
 
-/** The same for a line that has only the schema's own names: none is respelt (respell.h). */
+/**
+ * Like draft_set(), but accept only the schema's own names, and not the spellings of other programs
+ * (respell.h).
+ */
 enum outcome draft_set_literally(struct draft *draft, char *const *words, size_t count,
                                  struct error *err);
 
 /**
- * Delete what a line names: entries and containers with all that is in them; leaves of one place,
- * each with its value or without.
- * @return REFUSED: it is not there, or has another value.
+ * Delete what a line names. That is either a list entry or container with all its content, or some
+ * sibling leaves, each named with or without its value.
+ * @return REFUSED if a node does not exist, or has a different value.
  */
 enum outcome draft_delete(struct draft *draft, char *const *words, size_t count, struct error *err);
 
 /**
- * Do what all lines of a text say, each by draft_set(), or draft_delete() if it begins with
- * "delete"; one that begins with "set" is as one without. Two lines that give a leaf different
- * values, and a quote that runs over other lines, become warnings.
- * @param[out] line Number of the line that is wrong, if one is.
+ * Apply all lines of a text. A line that begins with "delete" goes to draft_delete(), and any other
+ * to draft_set(). A leading "set" is optional. There is a warning if two lines give a leaf
+ * different values, or if a quote runs over other lines.
+ * @param[out] line On an error, the number of the wrong line.
  */
 enum outcome draft_read(struct draft *draft, const char *text, unsigned *line, struct error *err);
 
 /**
- * The place that words lead to, as a tree of nothing but the containers, entries and keys on the
- * way: a subtree filter for what is there. A leaf at the end is left out.
- * @param[out] tree Owned by the caller; NULL: the top.
+ * Turn words into a subtree filter for the node that they name. The filter has only the containers,
+ * list entries and keys on the path. A final leaf is left out.
+ * @param[out] tree Owned by the caller. NULL means the top level.
  */
 enum outcome draft_path(const struct ly_ctx *ctx, char *const *words, size_t count,
                         struct lyd_node **tree, struct error *err);
 
-/** The same of words that lead to an operation. */
+/** Like draft_path(), but for words that name an operation. */
 enum outcome draft_path_to_call(const struct ly_ctx *ctx, char *const *words, size_t count,
                                 struct lyd_node **tree, struct error *err);
 

@@ -1,5 +1,5 @@
 /*
- * Lines of words that delete configuration.
+ * Parse lines of words that delete configuration.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -9,7 +9,7 @@
 #include "cli/grammar/value.h"
 #include "cli/grammar/walk.h"
 
-/* Take nodes out, of which the first may be the first of the tree. */
+/* Free a node, and update draft->tree if it was the first top-level node. */
 static void drop(struct walk *walk, struct lyd_node *node)
 {
     if (walk->draft->tree == node)
@@ -17,7 +17,7 @@ static void drop(struct walk *walk, struct lyd_node *node)
     lyd_free_tree(node);
 }
 
-/* Whether the next word is a value of a leaf, as it is there. */
+/* Return the existing leaf or leaf-list entry whose value is the next word, or NULL. */
 static struct lyd_node *find_value(const struct walk *walk, const struct lysc_node *node)
 {
     struct lyd_node *sibling, *found = NULL;
@@ -32,7 +32,10 @@ static struct lyd_node *find_value(const struct walk *walk, const struct lysc_no
     return found;
 }
 
-/* A leaf goes with or without its value behind it; of a leaf-list, all values or the one named. */
+/*
+ * Delete a leaf, whose value may follow its name. For a leaf-list, delete the named value, or all
+ * values if none is named.
+ */
 static enum outcome delete_leaf(struct walk *walk, const struct lysc_node *node, struct error *err)
 {
     struct lyd_node *sibling, *next, *named = find_value(walk, node);
@@ -68,7 +71,10 @@ static enum outcome go_into(struct walk *walk, const struct lysc_node *node, str
     if (!found && node->nodetype == LYS_LIST)
         return refuse(err, TAG_DATA_MISSING, NULL, "There is no %s '%s'%s.", node->name, *key,
                       place_keys(node) > 1 ? " with these keys" : "");
-    /* The container was not read, as it lacks what the further words name. */
+    /*
+     * The container may be missing only because it lacks the entry that the next words name, so
+     * report that entry.
+     */
     const struct lysc_node *list =
         walk->count > 1 ? lys_find_child(node, node->module, *walk->words, 0, LYS_LIST, 0) : NULL;
     if (!found && list && place_is_secret(list))
@@ -83,7 +89,10 @@ static enum outcome go_into(struct walk *walk, const struct lysc_node *node, str
     return DONE;
 }
 
-/* The container of a list that was named without it: nobody is told of that. */
+/*
+ * Enter the container of a list that was named without it. An error mentions only the list, since
+ * the user has not named the container.
+ */
 static enum outcome go_into_container_of(struct walk *walk, const struct lysc_node *list,
                                          struct error *err)
 {
@@ -110,7 +119,8 @@ static enum outcome delete_line(struct draft *draft, char *const *words, size_t 
             break;
         walk.words++;
         walk.count--;
-        if (node->nodetype == LYS_LIST && !walk.count) /* says which keys are missing */
+        /* This gives the error that names the missing keys. */
+        if (node->nodetype == LYS_LIST && !walk.count)
             return walk_read_keys(&walk, node, NULL, &(struct lyd_node *){NULL}, err);
         if (!walk.place.in && lysc_data_parent(node))
             outcome = go_into_container_of(&walk, node, err);

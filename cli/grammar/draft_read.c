@@ -1,5 +1,5 @@
 /*
- * Texts of many lines, as files have them.
+ * Parse texts with many configuration lines, such as files.
  */
 #include <string.h>
 
@@ -7,7 +7,9 @@
 #include "cli/grammar/line.h"
 #include "cli/grammar/member_line.h"
 
-/* Only the rows: an entry whose own lines a person has deleted must not come back by such a line.
+/*
+ * Apply a line that sets a value for one member of a device group. Only the member's rows are
+ * merged, so that the line does not recreate an entry whose own lines the user has deleted.
  */
 static enum outcome set_for_member(struct draft *draft, char *const *words, size_t count,
                                    struct error *err)
@@ -35,7 +37,10 @@ static enum outcome take_line(struct draft *draft, const struct line *line, stru
                    : draft_set(draft, line->list + sets, line->count - sets, err);
 }
 
-/* Whether a word holds a line that begins as its own line does: a quote is probably missing. */
+/*
+ * Return whether a quoted word contains a line that starts with the same word as its own line. A
+ * closing quote is then probably missing.
+ */
 static bool swallows_lines(const struct line *line)
 {
     const size_t length = strlen(line->list[0]);
@@ -48,7 +53,10 @@ static bool swallows_lines(const struct line *line)
 
 #define RUNAWAY_QUOTE "A quote that begins in line %u goes on to line %u: is its end missing?"
 
-/* @param last The number of the line in which the words end. */
+/*
+ * Apply a line, and warn about a runaway quote or a replaced value.
+ * @param last The number of the line on which the words end.
+ */
 static enum outcome take_with_doubts(struct draft *draft, const struct line *line, unsigned last,
                                      struct error *err)
 {

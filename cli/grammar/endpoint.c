@@ -1,5 +1,5 @@
 /*
- * Words that hold the values of several leaves.
+ * Split a word that holds the values of several leaves.
  */
 #include "cli/grammar/endpoint.h"
 
@@ -19,7 +19,10 @@ static const struct lysc_node *sibling(const struct lysc_node *leaf, const char 
     return found == leaf ? NULL : found;
 }
 
-/* "connect-port" for "connect-address"; "port" for what else says where a peer is. */
+/*
+ * Return the port leaf that goes with an address leaf: "connect-port" for "connect-address", and
+ * "port" for "address", "server", "host" and "multicast-group".
+ */
 static const struct lysc_node *port_of(const struct lysc_node *leaf)
 {
     static const char *const hosts[] = {"address", "server", "host", "multicast-group"};
@@ -40,7 +43,10 @@ static const struct lysc_node *protocol_of(const struct lysc_node *leaf)
     return found ? found : sibling(leaf, "transport");
 }
 
-/* @param value NULL: the word has no such part. @return false: the part has no leaf. */
+/*
+ * Add one part of a word to endpoint->more. `value` is NULL if the word lacks that part. Return
+ * false if there is a value but no leaf for it.
+ */
 static bool add(struct endpoint *endpoint, const struct lysc_node *leaf, const char *value)
 {
     if (!value || !leaf)
@@ -50,7 +56,9 @@ static bool add(struct endpoint *endpoint, const struct lysc_node *leaf, const c
     return true;
 }
 
-/* End a text at a separator. @return What follows it; NULL if there is none. */
+/*
+ * Terminate a string at a separator, and return what follows. Return NULL if `separator` is NULL.
+ */
 static char *cut(char *separator)
 {
     if (!separator)
@@ -59,7 +67,7 @@ static char *cut(char *separator)
     return separator + 1;
 }
 
-/* Take "udp:", "udp6:" or "tcp://" from the beginning. @return The protocol, or NULL. */
+/* Consume a prefix such as "udp:", "udp6:" or "tcp://". Return the protocol, or NULL. */
 static const char *take_protocol(char **text)
 {
     for (size_t i = 0; i < sizeof(protocols) / sizeof(*protocols); i++) {
@@ -75,7 +83,9 @@ static const char *take_protocol(char **text)
     return NULL;
 }
 
-/* Take the port from "HOST:PORT" or "[HOST]:PORT", and the brackets. @return The port, or NULL. */
+/*
+ * Cut the port off "HOST:PORT" or "[HOST]:PORT", and remove the brackets. Return the port, or NULL.
+ */
 static char *take_port(char **host)
 {
     char *close = **host == '[' ? strchr(*host, ']') : NULL, *colon = strchr(*host, ':');
@@ -104,7 +114,7 @@ bool endpoint_split(const struct lysc_node *leaf, const char *word, struct endpo
     const struct lysc_node *length_leaf = is_main ? sibling(leaf, "prefix-length") : NULL;
     if (length && !length_leaf && strpbrk(host, ".:") &&
         !strcmp(length, strchr(host, ':') ? "128" : "32"))
-        length = NULL; /* the address alone says that */
+        length = NULL; /* A plain address already implies /32 or /128. */
     endpoint->value = host;
     endpoint->count = 0;
     return value_fits(leaf, host) && add(endpoint, port_of(leaf), port) &&

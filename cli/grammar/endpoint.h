@@ -9,20 +9,22 @@
 #include <netinet/in.h>
 #include <stdbool.h>
 
-/** The values in a word. */
+/** The values that a word was split into. */
 struct endpoint {
-    char text[320];    /**< Holds the values. */
-    const char *value; /**< Of the leaf itself. */
+    char text[320];    /**< The buffer that the values point into. */
+    const char *value; /**< The value of the leaf itself. */
     struct {
-        const struct lysc_node *leaf; /**< A sibling of the leaf; a key comes first. */
+        /** A sibling of the leaf. In `more`, a list key comes first. */
+        const struct lysc_node *leaf;
         const char *value;
     } more[4];
-    size_t count; /**< Of more. */
+    size_t count; /**< The number of entries in `more`. */
 };
 
 /**
- * Split a word into a value of a leaf and values of its siblings.
- * @return false: the word is no such thing, or a sibling that it needs does not exist.
+ * Split a word into the value of a leaf and the values of its siblings.
+ * @return false if the word does not have such a form, or if a sibling that it needs does not
+ *     exist.
  */
 bool endpoint_split(const struct lysc_node *leaf, const char *word, struct endpoint *endpoint);
 

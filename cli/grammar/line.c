@@ -9,7 +9,7 @@
 
 #include "base/array.h"
 
-/* Characters that a shell takes as they are, beside letters and digits. */
+/* The characters, apart from letters and digits, that need no quoting in a shell. */
 static const char plain[] = "_@%+=:,./-";
 
 void line_clear(struct line *words)
@@ -35,7 +35,7 @@ enum outcome line_add(struct line *words, const char *word, struct error *err)
     return take_word(words, strdup(word), err);
 }
 
-/* A character as UTF-8; one that no text can have becomes "?". */
+/* Write a code point as UTF-8. An invalid code point becomes "?". */
 static void put_character(FILE *out, unsigned long code)
 {
     if (!code || code > 0x10ffff || (code >= 0xd800 && code < 0xe000)) {
@@ -53,7 +53,7 @@ static void put_character(FILE *out, unsigned long code)
     }
 }
 
-/* What stands behind a backslash in $'...'. @return Where it ends. */
+/* Decode the escape sequence after a backslash in $'...'. Return the position after it. */
 static const char *read_escape(const char *at, FILE *out)
 {
     static const char letters[] = "abefnrtv\\'\"?", codes[] = "\a\b\033\f\n\r\t\v\\'\"?";
@@ -77,7 +77,10 @@ static const char *read_escape(const char *at, FILE *out)
     return at;
 }
 
-/* A part in quotes. @return Where it ends: behind the closing quote, or the end of the text. */
+/*
+ * Read a quoted part of a word. Return the position after the closing quote, or the end of the
+ * text.
+ */
 static const char *read_quoted(const char *at, char kind, FILE *out, bool *closed)
 {
     char quote = kind == '"' ? '"' : '\'';
@@ -93,7 +96,7 @@ static const char *read_quoted(const char *at, char kind, FILE *out, bool *close
     return *at ? at + 1 : at;
 }
 
-/* One word. @return Where it ends. */
+/* Read one word, and return the position after it. */
 static const char *read_word(const char *at, FILE *out, bool *closed)
 {
     while (*closed && *at && !strchr(" \t\r\n", *at)) {
@@ -109,12 +112,14 @@ static const char *read_word(const char *at, FILE *out, bool *closed)
     return at;
 }
 
-/* To the next word, or to the end of a line that has words. */
+/*
+ * Skip blanks and comments up to the next word. If `has_words` is set, stop at the end of the line.
+ */
 static const char *skip_to_word(const char *at, unsigned *line, bool has_words)
 {
     for (;;) {
         at += strspn(at, " \t\r");
-        if (*at == '\\' && at[1] == '\n') /* the line goes on */
+        if (*at == '\\' && at[1] == '\n') /* A backslash continues the line. */
             at++;
         else if (*at == '#')
             at += strcspn(at, "\n");
@@ -156,7 +161,7 @@ enum outcome line_read(const char **text, unsigned *line, struct line *words, st
                   words->line);
 }
 
-/* The character at a place. @return Its length, 0 if it is none of UTF-8. */
+/* Decode one UTF-8 character into *code. Return its length in bytes, or 0 if it is invalid. */
 static size_t character_at(const unsigned char *at, unsigned long *code)
 {
     size_t length = *at < 0x80 ? 1 : *at < 0xc2 ? 0 : *at < 0xe0 ? 2 : *at < 0xf0 ? 3 : 4;
@@ -169,7 +174,7 @@ static size_t character_at(const unsigned char *at, unsigned long *code)
     return length;
 }
 
-/* Control codes, and characters that change how a terminal shows those around them. */
+/* Return whether a character is a control code, or changes how a terminal shows its neighbours. */
 static bool is_hidden(unsigned long code)
 {
     return code < 0x20 || (code >= 0x7f && code < 0xa0) || code == 0xad || code == 0x61c ||
@@ -177,7 +182,7 @@ static bool is_hidden(unsigned long code)
            (code >= 0x2060 && code <= 0x206f) || code == 0xfeff;
 }
 
-/* A text of which some characters have to be spelt. */
+/* Write a word in the form $'...', with escape sequences. */
 static void write_escaped(FILE *out, const char *word)
 {
     unsigned long code;

@@ -1,6 +1,7 @@
 /*
- * Words of a line, quoted as in a shell: 'as it is', "with \" and \\", $'with \n and \u20ac'.
- * A line that is printed here can be pasted into bash, too. Pure functions; any thread.
+ * Read and write the words of a line, quoted as in a shell: 'as it is', "with \" and \\", $'with \n
+ * and \u20ac'. A line that is printed here can also be pasted into bash. Pure functions. Any
+ * thread.
  */
 #ifndef NORIA_CLI_LINE_H
 #define NORIA_CLI_LINE_H
@@ -11,32 +12,36 @@
 
 #include "base/outcome.h"
 
-/** The words of a line; zero-initialise it ({0}) and end it with line_clear(). */
+/** The words of a line. Initialise it with {0}, and free it with line_clear(). */
 struct line {
-    char **list;   /**< Owned, as each word is. */
-    size_t count;  /**< How many there are. */
-    size_t room;   /**< For how many there is room. */
-    unsigned line; /**< Number of the line in which they begin, from 1. */
-    bool touched;  /**< The text ended right behind the last word: more of it may come. */
+    char **list;   /**< The array and the words are owned. */
+    size_t count;  /**< The number of words. */
+    size_t room;   /**< The capacity of `list`. */
+    unsigned line; /**< The number of the line on which the words begin, from 1. */
+    bool touched;  /**< The text ends directly after the last word, which may be incomplete. */
 };
 
 /**
- * Read the next line that has words; a "#" in front of a word begins a comment. Quoted words may go
- * on over line ends.
- * @param[in,out] text Where to read; moves behind what was read.
- * @param[in,out] line Number of the line there, from 1.
- * @param[out] words What was there before is freed. No words: the text has ended.
- * @return REFUSED: a quote is not closed; the words hold what there is up to the end.
+ * Read the next line that has words. A "#" at the start of a word begins a comment. A quoted word
+ * may span lines.
+ * @param[in,out] text The position to read from. It advances past what was read.
+ * @param[in,out] line The line number at that position, from 1.
+ * @param[out] words Its previous content is freed. It is empty at the end of the text.
+ * @return REFUSED if a quote is not closed. `words` then holds everything up to the end of the
+ *     text.
  */
 enum outcome line_read(const char **text, unsigned *line, struct line *words, struct error *err);
 
-/** Add a copy of a word. @return FAILED for want of memory. */
+/** Append a copy of a word. Return FAILED if out of memory. */
 enum outcome line_add(struct line *words, const char *word, struct error *err);
 
-/** Free the words and leave none. */
+/** Free the words, and leave the line empty. */
 void line_clear(struct line *words);
 
-/** Write a word so that line_read() and a shell read it as it is. No control code is written. */
+/**
+ * Write a word, quoted so that line_read() and a shell read it back unchanged. Control characters
+ * are escaped.
+ */
 void word_write(FILE *out, const char *word);
 
 #endif

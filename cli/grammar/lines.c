@@ -1,5 +1,5 @@
 /*
- * Configuration as lines.
+ * Print configuration as lines.
  */
 #include "cli/grammar/lines.h"
 
@@ -13,18 +13,21 @@
 #include "cli/grammar/value.h"
 #include "cli/grammar/withheld.h"
 
-/* A line goes on in another one when it is wider than this. */
+/* Leaves continue on a new line when a line would get wider than this. */
 #define WIDTH 100
 
-/* What is being written: a line begins with a mark and the words that lead to its place. */
+/*
+ * The state of the printer. Each line starts with `mark`, followed by the words of the path to its
+ * node.
+ */
 struct writer {
     FILE *out;
     struct place place;
-    char *way;        /* The words to the place, with a space behind them; owned. */
-    const char *mark; /* In front of each line. */
-    const char *end;  /* Behind each line. */
-    size_t width;     /* Of the line that is open; 0: none is. */
-    bool secrets;     /* They are written as any other value. */
+    char *way;        /* The words of the current path, with a trailing space. Owned. */
+    const char *mark; /* The prefix of each line. */
+    const char *end;  /* The suffix of each line. */
+    size_t width;     /* The width of the unfinished line, or 0 if there is none. */
+    bool secrets;     /* Write secrets like any other value. */
     bool any;         /* Whether anything was written. */
 };
 
@@ -39,14 +42,14 @@ static void begin_line(struct writer *writer, const char *comment)
 {
     end_line(writer);
     size_t length = strlen(writer->way);
-    /* Without the space, if nothing follows. */
+    /* Omit the path's trailing space, as nothing may follow. */
     fprintf(writer->out, "%s%s%.*s", writer->mark, comment, length ? (int)length - 1 : 0,
             writer->way);
     writer->width = length ? length : 1;
     writer->any = true;
 }
 
-/* A leaf behind others of its place, or in a line of its own. */
+/* Append a leaf to the line of its siblings, or start a new line for it. */
 static void write_leaf(struct writer *writer, const struct lyd_node *leaf, bool *begun)
 {
     char *text = NULL;
@@ -69,17 +72,17 @@ static void write_leaf(struct writer *writer, const struct lyd_node *leaf, bool 
     free(text);
 }
 
-/* Of a secret nothing but its name. */
+/* Write a comment with only the name of a secret. */
 static void write_secret(struct writer *writer, const struct lyd_node *node)
 {
     if (node->prev->next && node->prev->schema == node->schema)
-        return; /* the first stands for all */
+        return; /* One comment covers all entries of a list. */
     begin_line(writer, "# ");
     fprintf(writer->out, "%s%s" WITHHELD_COMMENT, *writer->way ? " " : "", node->schema->name);
     end_line(writer);
 }
 
-/* The words that lead into a node, behind those that lead to it. */
+/* Return the current path, extended by a node's name and keys. */
 static char *way_into(const struct writer *writer, const struct lyd_node *node)
 {
     char *way = NULL;
@@ -103,8 +106,8 @@ static char *way_into(const struct writer *writer, const struct lyd_node *node)
 }
 
 /*
- * Go into a node; leave_node() ends that. The way to a list whose name is enough at the top does
- * not name its container.
+ * Extend the writer's path by a node, until leave_node(). If a list's name alone is enough at the
+ * top level, its container is left out of the path.
  */
 static bool enter_node(struct writer *writer, const struct lyd_node *node, struct writer *before)
 {
@@ -142,7 +145,7 @@ static bool is_hidden(const struct writer *writer, const struct lyd_node *node)
     return !writer->secrets && place_is_secret(node->schema);
 }
 
-/* Whether a node has lines of its own. */
+/* Return whether printing a node gives at least one configuration line. */
 static bool has_lines(const struct writer *writer, const struct lyd_node *node)
 {
     const struct lyd_node *child = lyd_child(node);
@@ -158,8 +161,9 @@ static bool has_lines(const struct writer *writer, const struct lyd_node *node)
 static void write_node(struct writer *writer, const struct lyd_node *node);
 
 /*
- * First the leaves, then what is below.
- * @param needs_line Whether there has to be a line, so that the place is there when it is read.
+ * Write sibling nodes: first the leaves, then the containers and lists.
+ * @param needs_line Whether to write a line even without content, so that reading the output
+ *     creates the parent.
  */
 static void write_children(struct writer *writer, const struct lyd_node *siblings, bool needs_line)
 {
@@ -186,7 +190,10 @@ static void write_children(struct writer *writer, const struct lyd_node *sibling
     }
 }
 
-/* The line of one member of a row. @param tree Of member_line_tree(). */
+/*
+ * Write the "--member" line of a row for one member.
+ * @param tree The result of member_line_tree().
+ */
 static void write_for_member(struct writer *writer, const char *member, const struct lyd_node *tree)
 {
     struct writer own = *writer;
@@ -211,9 +218,9 @@ static void write_for_member(struct writer *writer, const char *member, const st
 }
 
 /*
- * A member value or a placement, as the lines that make it.
- * @param other Another version of the row, whose lines are left out; or NULL.
- * @return false: it is no row that such lines can make, and nothing is written.
+ * Write a member-value or placement entry of a device group as the "--member" lines that create it.
+ * @param other Another version of the entry, whose lines are left out. May be NULL.
+ * @return false, without writing anything, if no such lines can create the node.
  */
 static bool write_row(struct writer *writer, const struct lyd_node *row,
                       const struct lyd_node *other)
@@ -269,9 +276,9 @@ void lines_write_with_secrets(FILE *out, const struct lyd_node *tree)
     write_children(&writer, tree, false);
 }
 
-/* The difference. */
+/* Printing differences. */
 
-/* The leaves that are in one tree with a value that the other does not have there. */
+/* Write the leaves that `others` lacks, or has with a different value. */
 static void write_changed_leaves(struct writer *writer, const struct lyd_node *siblings,
                                  const struct lyd_node *others)
 {
@@ -303,7 +310,7 @@ static void write_changed_secrets(struct writer *writer, const struct lyd_node *
     }
 }
 
-/* The order of entries that their users order: each that is not behind the one of before. */
+/* Write a comment for each user-ordered list whose order differs from that in `others`. */
 static void write_order(struct writer *writer, const struct lyd_node *siblings,
                         const struct lyd_node *others)
 {
@@ -339,7 +346,10 @@ static void write_one_side(struct writer *writer, const char *mark, const struct
     }
 }
 
-/* @return As write_row(), for both versions. */
+/*
+ * Write the removed and added "--member" lines of a changed row. Return false unless write_row()
+ * can write both versions.
+ */
 static bool write_changed_row(struct writer *writer, const struct marks *marks,
                               const struct lyd_node *old, const struct lyd_node *new)
 {

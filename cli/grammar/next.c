@@ -1,5 +1,5 @@
 /*
- * What can come next in a line.
+ * Find the words that can come next in a line.
  */
 #include "cli/grammar/next.h"
 
@@ -14,18 +14,22 @@
 #include "cli/grammar/respell.h"
 #include "cli/grammar/value.h"
 
-/* Where a line has led to: to a place, or to a key or value that is still to come. */
+/*
+ * The parser's position after the typed words: either inside a node, or before a key or value that
+ * is still missing.
+ */
 struct course {
     struct place place;
-    const struct lyd_node *at;      /* siblings at the place that exist, or NULL */
-    const struct lysc_node *wanted; /* the leaf or list whose value or key comes next, or NULL */
-    size_t keys;                    /* how many keys of that list stand there */
-    size_t named;                   /* how many words there are up to the last name */
+    const struct lyd_node *at;      /* The existing nodes at this position, or NULL. */
+    const struct lysc_node *wanted; /* The leaf or list whose value or key comes next, or NULL. */
+    size_t keys;                    /* The number of that list's keys that are already typed. */
+    size_t named;                   /* The number of words up to and including the last name. */
     char *const *key_words;
-    const struct lysc_node **given; /* the leaves of the place that the line has */
+    const struct lysc_node **given; /* The leaves at this position that the line already has. */
     size_t given_count;
     size_t given_room;
-    struct respelt respelt; /* the line in the schema's words; the last of these lines counts */
+    /* The line translated into the schema's words. Of several lines, only the last is used. */
+    struct respelt respelt;
 };
 
 void next_clear(struct next *next)
@@ -38,7 +42,7 @@ void next_clear(struct next *next)
     *next = (struct next){0};
 }
 
-/* Takes both texts. */
+/* Append a word and its description. The list takes ownership of both strings. */
 static void add(struct next *next, char *word, char *about)
 {
     bool room = array_grow(&next->words, next->count, &next->room, sizeof(*next->words));
@@ -50,7 +54,7 @@ static void add(struct next *next, char *word, char *about)
     free(about);
 }
 
-/* The first sentence of a description, in one line. */
+/* Write the first sentence of a YANG description on one line. */
 static void write_sentence(FILE *out, const char *text)
 {
     for (; text && *text; text++) {
@@ -79,7 +83,7 @@ static char *sentence(const char *text)
     return NULL;
 }
 
-/* What a node means; of a leaf its default and units, too. */
+/* Return a one-line description of a node. For a leaf, it includes the units and the default. */
 static char *describe_node(const struct lysc_node *node, bool with_type)
 {
     char *text = NULL, *type = with_type ? value_describe(node) : NULL;
@@ -111,7 +115,7 @@ static char *describe_node(const struct lysc_node *node, bool with_type)
     return NULL;
 }
 
-/* Values. */
+/* Offering values. */
 
 static bool add_identity(const struct lysc_ident *identity, void *arg)
 {
@@ -126,7 +130,10 @@ static void add_items(struct next *next, const struct lysc_type_bitenum_item *it
     add(next, strdup(items[i].name), sentence(items[i].dsc));
 }
 
-/* The agent sorts entries, so that those with the same first key are neighbours. */
+/*
+ * Return whether a word was the last one added. This finds all duplicates, because the agent sorts
+ * entries, so equal first keys are adjacent.
+ */
 static bool has_just_added(const struct next *next, const char *word)
 {
     const char *last = next->count ? next->words[next->count - 1].word : NULL;
@@ -143,7 +150,7 @@ static void add_existing(struct next *next, const struct lyd_node *leaf, const c
         add(next, strdup(value), strdup(about));
 }
 
-/* What a reference can name: the leaves at its end that exist, wherever they are. */
+/* Offer the possible values of a leafref: all existing instances of its target leaf. */
 static void add_targets(struct next *next, const struct lyd_node *siblings,
                         const struct lysc_node *target)
 {
@@ -161,7 +168,7 @@ static void add_targets(struct next *next, const struct lyd_node *siblings,
     }
 }
 
-/* The leaf that a reference leads to: the atoms of a path end with it. */
+/* Return the target of a leafref, which is the last atom of its path. */
 static const struct lysc_node *target_of(const struct lysc_node *node)
 {
     const struct lysc_type_leafref *type =
@@ -203,14 +210,14 @@ static void add_values(struct next *next, const struct lyd_node *tree, const str
     }
 }
 
-/* Whether add_values() tells all values that there can be. */
+/* Return whether add_values() lists all possible values of a leaf. */
 static bool is_closed(const struct lysc_node *node)
 {
     LY_DATA_TYPE type = value_type(node)->basetype;
     return type == LY_TYPE_ENUM || type == LY_TYPE_BOOL || type == LY_TYPE_IDENT;
 }
 
-/* The course of a line. */
+/* Parsing the typed words. */
 
 static bool has_keys(const struct lyd_node *entry, const struct course *course)
 {
@@ -290,7 +297,10 @@ static void course_clear(struct course *course)
     respelt_clear(&course->respelt);
 }
 
-/* A leaf that is to be deleted or shown needs no value. */
+/*
+ * Parse the typed words, and advance `course`. A leaf that is to be deleted or shown needs no
+ * value.
+ */
 static enum outcome follow(struct course *course, enum next_purpose purpose, char *const *words,
                            size_t count, struct error *err)
 {
@@ -317,7 +327,7 @@ static enum outcome follow(struct course *course, enum next_purpose purpose, cha
     return outcome;
 }
 
-/* What it leads to. */
+/* Offering keys and names. */
 
 static void add_keys(struct next *next, const struct course *course, const struct lyd_node *tree,
                      enum next_purpose purpose)
@@ -389,7 +399,8 @@ static void add_names(struct next *next, const struct course *course, const stru
 static void add_passwords(struct next *next, const struct place *place)
 {
     enum password_use use = password_word(place, "password");
-    if (use && use != PASSWORD_HASH) /* that one is a leaf */
+    /* With PASSWORD_HASH, "password" is a leaf and already offered. */
+    if (use && use != PASSWORD_HASH)
         add(next, strdup("password"),
             strdup("The password, of which the key is made; it is asked for if none follows"));
     if (use)
@@ -426,7 +437,10 @@ enum outcome next_find(const struct ly_ctx *ctx, const struct lyd_node *tree,
     return outcome;
 }
 
-/* Add the names of nodes to a filter, from the top to one. @return The last one, or NULL. */
+/*
+ * Add the path from the top to a schema node to a filter. Return the filter's last node, or NULL on
+ * failure.
+ */
 static struct lyd_node *add_way(const struct ly_ctx *ctx, const struct lysc_node *node,
                                 struct lyd_node **filter)
 {
@@ -440,7 +454,9 @@ static struct lyd_node *add_way(const struct ly_ctx *ctx, const struct lysc_node
     return made;
 }
 
-/* Of entries nothing but their keys: there may be many. */
+/*
+ * Build a filter that selects only the keys of a list's entries, since there may be many entries.
+ */
 static enum outcome filter_keys(const struct ly_ctx *ctx, const struct course *course,
                                 struct lyd_node **filter, struct error *err)
 {
@@ -449,7 +465,10 @@ static enum outcome filter_keys(const struct ly_ctx *ctx, const struct course *c
     struct lyd_node *list = *filter;
     while (list && lyd_child(list))
         list = lyd_child(list)->prev;
-    /* Behind leaves the path ends where these are: then all of that place is read. */
+    /*
+     * If the line has leaves before the list, the path ends at their parent, which is then read
+     * whole.
+     */
     bool ends = list && !list->schema;
     for (size_t i = 0; outcome == DONE && ends && place_key(course->wanted, i); i++) {
         const struct lysc_node *key = place_key(course->wanted, i);

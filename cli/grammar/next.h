@@ -1,5 +1,6 @@
 /*
- * What can come next in a line: for completion, and for "?". Pure functions; any thread.
+ * Find the words that can come next in a line, for completion and for "?". Pure functions. Any
+ * thread.
  */
 #ifndef NORIA_CLI_NEXT_H
 #define NORIA_CLI_NEXT_H
@@ -10,45 +11,45 @@
 
 #include "base/outcome.h"
 
-/** Something that can come next. */
+/** One possible next word. */
 struct next_word {
-    char *word;  /**< The word; NULL: any value of a kind, which "about" describes. Owned. */
-    char *about; /**< What it means, in a line. Owned. */
+    char *word;  /**< The word, or NULL for a free-form value that `about` describes. Owned. */
+    char *about; /**< A one-line description. Owned. */
 };
 
-/** All that can come next; zero-initialise it and end it with next_clear(). */
+/** The list of possible next words. Zero-initialise it, and free it with next_clear(). */
 struct next {
     struct next_word *words; /**< Owned. */
-    size_t count;            /**< How many there are. */
-    size_t room;             /**< For how many there is room. */
+    size_t count;            /**< The number of words. */
+    size_t room;             /**< The capacity of `words`. */
 };
 
-/** What a line does. */
+/** The purpose of a line, which decides what is offered. */
 enum next_purpose {
-    NEXT_SET,    /**< Any name can follow, and any value. */
-    NEXT_EXISTS, /**< What is there can follow: to be shown, or deleted. */
-    NEXT_CALL,   /**< What leads to an operation can follow, of entries those that are there. */
+    NEXT_SET,    /**< Offer all names and values. */
+    NEXT_EXISTS, /**< Offer only existing nodes, for showing or deleting. */
+    NEXT_CALL,   /**< Offer the paths to operations, through existing list entries only. */
 };
 
 /**
- * Find what can come next.
- * @param tree The configuration, for NEXT_CALL with state: of it come keys and values that exist.
- * May be NULL.
- * @param words What stands in front, whole words all.
- * @return REFUSED: these words are wrong already.
+ * Find the words that can come next.
+ * @param tree The configuration, including state for NEXT_CALL. It provides the existing keys and
+ *     values. May be NULL.
+ * @param words The complete words that are already typed.
+ * @return REFUSED if those words are already wrong.
  */
 enum outcome next_find(const struct ly_ctx *ctx, const struct lyd_node *tree,
                        enum next_purpose purpose, char *const *words, size_t count,
                        struct next *next, struct error *err);
 
 /**
- * What of the tree next_find() needs to know keys and values that exist.
- * @param[out] filter A subtree filter, owned by the caller; NULL: nothing is needed.
+ * Build a filter for the part of the tree from which next_find() takes existing keys and values.
+ * @param[out] filter A subtree filter, owned by the caller. NULL if no data are needed.
  */
 enum outcome next_filter(const struct ly_ctx *ctx, enum next_purpose purpose, char *const *words,
                          size_t count, struct lyd_node **filter, struct error *err);
 
-/** Free all that was found. */
+/** Free the list of words, and empty it. */
 void next_clear(struct next *next);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * The nodes of two trees that stand for the same.
+ * Find the corresponding nodes of two trees.
  */
 #include "cli/grammar/pairs.h"
 

@@ -1,5 +1,5 @@
 /*
- * The nodes of two trees that stand for the same: by them trees are compared. Pure functions.
+ * Find the corresponding nodes of two trees, in order to compare the trees. Pure functions.
  */
 #ifndef NORIA_CLI_PAIRS_H
 #define NORIA_CLI_PAIRS_H
@@ -8,18 +8,18 @@
 #include <stdbool.h>
 
 /**
- * The node among others that stands for the same: the leaf whatever its value, the value of a
- * leaf-list, the entry with the same keys.
- * @param siblings Any of the others; may be NULL.
+ * Return the node among `siblings` that corresponds to `node`: the same leaf with any value, the
+ * same value of a leaf-list, or the list entry with the same keys.
+ * @param siblings Any one of the siblings. May be NULL.
  */
 struct lyd_node *pair_of(const struct lyd_node *siblings, const struct lyd_node *node);
 
-/** The same of a leaf or a value of a leaf-list, if the value is the same, too. */
+/** Like pair_of() for a leaf or a leaf-list value, but the values must be equal too. */
 struct lyd_node *pair_same(const struct lyd_node *siblings, const struct lyd_node *node);
 
 /**
- * Whether entries or values that their users order are in another order among the others.
- * @param first The first of them. Those that are on one side alone do not count.
+ * Return whether a user-ordered list or leaf-list has a different order among `siblings`.
+ * @param first The list's first entry. Entries that exist in only one tree are ignored.
  */
 bool pair_reordered(const struct lyd_node *siblings, const struct lyd_node *first);
 

@@ -1,57 +1,64 @@
 /*
- * Passwords in lines. The configuration stores keys (SNMPv3) and hashes (NETCONF) of users'
- * passwords; a line names the password, and where it is:
+ * Passwords in configuration lines. The configuration stores only keys (SNMPv3) and hashes
+ * (NETCONF) of users' passwords. A line gives the password in one of three forms:
  *
  *     password TEXT     password-file FILE     password
  *
- * The last form asks, and holds for any other secret, too. A draft only collects these; whoever has
- * a session and a terminal makes the values. Pure functions; any thread.
+ * The last form prompts for the password, and also works for any other secret. A draft only
+ * collects the passwords. Code with a session and a terminal then makes the values. Pure functions.
+ * Any thread.
  */
 #ifndef NORIA_CLI_PASSWORD_H
 #define NORIA_CLI_PASSWORD_H
 
 #include "cli/grammar/place.h"
 
-/** What is made of a password. */
+/** What a password is turned into. */
 enum password_use {
     PASSWORD_NONE,
     PASSWORD_HASH,        /**< The leaf 'password' of a NETCONF user. */
     PASSWORD_AUTH_KEY,    /**< The leaf 'key' in 'auth' of an SNMPv3 user. */
     PASSWORD_PRIVACY_KEY, /**< The leaf 'key' in 'privacy'. */
     PASSWORD_BOTH_KEYS,   /**< Both keys of an SNMPv3 user. */
-    PASSWORD_AS_IT_IS,    /**< The value of a leaf that is secret. */
+    PASSWORD_AS_IT_IS,    /**< The unchanged value of a secret leaf. */
 };
 
 /** A password that a line has named. */
 struct password {
     enum password_use use;
-    char *place;                  /**< Path of the container or entry that has it. Owned. */
+    char *place; /**< The path of the container or entry that the password belongs to. Owned. */
     const struct lysc_node *leaf; /**< For PASSWORD_AS_IT_IS. */
-    char *word;                   /**< The password, or the file; NULL: it is asked for. Owned. */
+    char *word; /**< The password or the file's name, or NULL to prompt for it. Owned. */
     bool in_file;
 };
 
-/** Zero-initialise it, and end it with passwords_clear(). */
+/** A list of passwords. Zero-initialise it, and free it with passwords_clear(). */
 struct passwords {
     struct password *list; /**< Owned. */
     size_t count, room;
 };
 
-/** What a word is at a place, if it is "password" or "password-file" of a user. */
+/**
+ * If `word` is a user's "password" or "password-file" at this place, return the password's use.
+ * Otherwise return PASSWORD_NONE.
+ */
 enum password_use password_word(const struct place *place, const char *word);
 
-/** Whether the word behind "password" is the next name, so that the password is to be asked for. */
+/**
+ * Return whether the word after "password" is the name of the next node. The password is then
+ * omitted, and is prompted for.
+ */
 bool password_is_left_out(const struct place *place, const char *word);
 
 /**
- * Note a password, in place of an earlier one for the same use.
- * @param password Its place is ignored; its word is copied.
- * @param place The node that has it.
+ * Add a password to the list. It replaces an earlier password for the same use.
+ * @param password Its `place` is ignored, and its `word` is copied.
+ * @param place The node that the password belongs to.
  */
 enum outcome passwords_add(struct passwords *passwords, struct password password,
                            const struct lyd_node *place, struct error *err);
 
-/** Wipe and free all. */
+/** Wipe and free all passwords. */
 void passwords_clear(struct passwords *passwords);
 
 #endif

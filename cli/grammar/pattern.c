@@ -1,6 +1,7 @@
 /*
- * Patterns in words. Most are a set of characters, perhaps with another set for the first one, and
- * are described by that. The others are known by their beginning.
+ * Describe patterns in words. Most patterns are a character class, perhaps with another class for
+ * the first character, and their description is generated. The others are looked up in a table by
+ * their beginning.
  */
 #include "cli/grammar/pattern.h"
 
@@ -55,7 +56,10 @@ struct set {
     bool has[128];
 };
 
-/* Read "[a-z_\-]". @return Where it ends; NULL: it is no plain set of ASCII characters. */
+/*
+ * Parse a character class such as "[a-z_\-]". Return the position after it, or NULL if it is not a
+ * simple class of ASCII characters.
+ */
 static const char *read_set(const char *at, struct set *set)
 {
     *set = (struct set){{false}};
@@ -91,7 +95,7 @@ static void write_set(FILE *out, const struct set *set)
     int signs = 0;
     for (int c = '!'; c <= '~'; c++)
         signs += ispunct(c) && set->has[c];
-    if (signs > 24) { /* of 32 */
+    if (signs > 24) { /* ASCII has 32 punctuation characters. */
         fputs("ASCII characters", out);
         if (!set->has[' '] || signs < 32)
             fprintf(out, " without%s%s", set->has[' '] ? "" : " spaces",
@@ -111,7 +115,10 @@ static void write_set(FILE *out, const struct set *set)
     write_signs(out, set, true);
 }
 
-/* "[set]+", "[set]*", "[first][set]*" or "[first]([set])*". */
+/*
+ * Describe a pattern of the form "[set]+", "[set]*", "[first][set]*" or "[first]([set])*". Return
+ * false for other forms.
+ */
 static bool describe_sets(FILE *out, const char *pattern)
 {
     struct set first, rest;

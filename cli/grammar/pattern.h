@@ -1,5 +1,6 @@
 /*
- * The patterns of the YANG modules in words, for error messages. A pure function; any thread.
+ * Describe the patterns of the YANG modules in words, for error messages. Pure function. Any
+ * thread.
  */
 #ifndef NORIA_CLI_PATTERN_H
 #define NORIA_CLI_PATTERN_H
@@ -8,9 +9,10 @@
 #include <stdio.h>
 
 /**
- * Write what a text has to be: "a full path, such as /usr/local/bin/check".
+ * Write a description of the texts that a pattern accepts, such as "a full path, such as
+ * /usr/local/bin/check".
  * @param pattern A regular expression of XML Schema.
- * @return false: there are no words for this pattern, and nothing was written.
+ * @return false, without writing anything, if there is no description for this pattern.
  */
 bool pattern_describe(FILE *out, const char *pattern);
 

@@ -1,5 +1,5 @@
 /*
- * Places in the configuration, and the names that can stand there.
+ * Find the names that a line may use at a place in the schema.
  */
 #include "cli/grammar/place.h"
 
@@ -8,7 +8,7 @@
 
 #include "base/like.h"
 
-/* Names that a message tells at most. */
+/* The maximum number of names that a message lists. */
 #define NAMES_MAX 30
 
 bool place_is_operation(const struct lysc_node *node)
@@ -16,7 +16,7 @@ bool place_is_operation(const struct lysc_node *node)
     return node->nodetype & (LYS_RPC | LYS_ACTION);
 }
 
-/* Whether a whole tree of data is among what an operation takes: no words are that. */
+/* Return whether an operation has anydata as input, which words cannot express. */
 static bool takes_any(const struct lysc_node *operation)
 {
     const struct lysc_node *child = NULL;
@@ -25,7 +25,10 @@ static bool takes_any(const struct lysc_node *operation)
     return child;
 }
 
-/* Without lys_getnext(), which takes twice as long: each name has all modules searched. */
+/*
+ * Return whether a node is or contains an operation that a line can call. This avoids
+ * lys_getnext(), which takes twice as long, because all modules are searched for each name.
+ */
 static bool leads_to_operation(const struct lysc_node *node)
 {
     const struct lysc_node *child;
@@ -64,13 +67,16 @@ static const struct lysc_node *next_child(const struct place *place, const struc
     return last;
 }
 
-/* libnetconf2 has each client implement yuma-ncx, which describes YANG's own statements. */
+/*
+ * Return whether a line can name a module's nodes. yuma-ncx is skipped: libnetconf2 makes each
+ * client implement it, but it only describes YANG's own statements.
+ */
 static bool has_names(const struct lys_module *module)
 {
     return module->implemented && strcmp(module->name, "yuma-ncx") != 0;
 }
 
-/* The top-level node behind another one, or the first; in the order of the modules. */
+/* Return the next top-level node in the order of the modules, or the first if `last` is NULL. */
 static const struct lysc_node *next_top(const struct place *place, const struct lysc_node *last)
 {
     uint32_t index = 0;
@@ -89,20 +95,29 @@ static const struct lysc_node *next_top(const struct place *place, const struct 
     return NULL;
 }
 
-/* Whether a node stands in a container that need not be named at a place. */
+/*
+ * Return whether a node is not a direct child of the place, but lies in a container whose name can
+ * be omitted.
+ */
 static bool is_inside(const struct place *place, const struct lysc_node *node)
 {
     return lysc_data_parent(node) != place->in;
 }
 
-/* Whether a container of state stands between a place and operations. */
+/*
+ * Return whether a node is a state container on the path to an operation, so that its name can be
+ * omitted.
+ */
 static bool is_passed(const struct place *place, const struct lysc_node *node)
 {
     return place->in && place->calls && node->nodetype == LYS_CONTAINER &&
            node->flags & LYS_CONFIG_R;
 }
 
-/* What can be named without its container: lists at the top, and what leads on through state. */
+/*
+ * Iterate over the nodes that can be named without their container: the lists in a top-level
+ * container, and the nodes in a state container that lead to operations.
+ */
 static const struct lysc_node *next_inside(const struct place *place,
                                            const struct lysc_node *container,
                                            const struct lysc_node *last)
@@ -126,7 +141,10 @@ const struct lysc_node *place_next(const struct place *place, const struct lysc_
     return place->in ? next_child(place, place->in, container) : next_top(place, container);
 }
 
-/* The only list of the top-level container that a name is the singular of, or NULL. */
+/*
+ * If `name` is the singular of a top-level container that has exactly one list, return that list.
+ * Otherwise return NULL.
+ */
 static const struct lysc_node *find_singular(const struct place *place, const char *name)
 {
     size_t length = strlen(name);
@@ -141,8 +159,8 @@ static const struct lysc_node *find_singular(const struct place *place, const ch
 }
 
 /*
- * What stands at the place itself comes before what is inside a container there.
- * @param[out] other Another node with the name, or NULL.
+ * Find a node by name. A direct child of the place wins over a node inside an omitted container.
+ * @param[out] other A second node with the same name, or NULL.
  */
 static const struct lysc_node *find(const struct place *place, const char *name,
                                     const struct lysc_node **other)
@@ -184,7 +202,7 @@ bool place_is_offered(const struct place *place, const struct lysc_node *node)
         return !is_passed(place, node);
     if (lysc_data_parent(node))
         return place_is_short(place, node);
-    if (place_is_operation(node)) /* those of NETCONF itself are for programs */
+    if (place_is_operation(node)) /* NETCONF's own operations are only for programs. */
         return strncmp(node->module->name, "ietf-netconf", strlen("ietf-netconf")) != 0;
     const struct lysc_node *only =
         node->nodetype == LYS_CONTAINER ? next_child(place, node, NULL) : NULL;
@@ -203,7 +221,7 @@ const char *place_called(const struct place *place)
     return place->in ? place->in->name : place->calls ? "call" : "the configuration";
 }
 
-/* All names at a place, unless they are too many. */
+/* Write the names that are offered at a place, at most NAMES_MAX of them. */
 static void list_all_names(FILE *out, const struct place *place)
 {
     size_t told = 0;
@@ -242,7 +260,7 @@ static void suggest_entry(FILE *out, const struct place *place, const char *word
         fprintf(out, " An entry is named as in '%s%s %s'.", top, list->name, word);
 }
 
-/* The name that is most like a word, if one is; then all. */
+/* Suggest the name that is closest to a mistyped word, if there is one, and then list all names. */
 static void suggest_names(FILE *out, const struct place *place, const char *word)
 {
     const struct lysc_node *like = NULL;
@@ -251,7 +269,7 @@ static void suggest_names(FILE *out, const struct place *place, const char *word
         if (place_is_offered(place, node) && like_better(word, node->name, &least))
             like = node;
     if (like && !strncmp(word, "no", 2) && strncmp(like->name, "no", 2) != 0)
-        like = NULL; /* that would be its opposite */
+        like = NULL; /* That suggestion would mean the opposite of the word. */
     if (like)
         fprintf(out, "; did you mean '%s'?", like->name);
     fputs(like ? " There can be " : "; there can be ", out);
@@ -345,7 +363,10 @@ static bool is_marked(const struct lysc_node *node)
     return false;
 }
 
-/* Modules of others may have secrets without a mark. */
+/*
+ * Return whether a leaf's name suggests a secret. Third-party modules may have secrets without
+ * nacm:default-deny-all.
+ */
 static bool is_called_secret(const struct lysc_node *node)
 {
     static const char *const names[] = {"password",    "passphrase", "secret",
@@ -361,9 +382,9 @@ static bool is_called_secret(const struct lysc_node *node)
 }
 
 /*
- * libyang hands a mark down to all that is below. That of access control's own container hides who
- * may do what from other users, and that of an operation says who may call it; neither makes a
- * secret of what is below.
+ * A node is secret if it has nacm:default-deny-all, which libyang passes down to all descendants.
+ * There are two exceptions. On the NACM container, that mark only hides who may do what. On an
+ * operation, it only says who may call it.
  */
 bool place_is_secret(const struct lysc_node *node)
 {

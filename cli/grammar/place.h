@@ -1,17 +1,17 @@
 /*
- * Places in the configuration, or among operations, and the names that can stand there: all from
- * the schema.
+ * A "place" is a position in the schema, in the configuration or among the operations. These
+ * functions find the names that a line may use at a place.
  *
- * At the top, the lists of a top-level container can be named without it ("virtual-server" for
- * "virtual-servers virtual-server") where no other node there has that name; so can the only list
- * of a container by the container's singular ("volume" for "volumes resource"). A name that several
- * modules have at one place needs its module in front: "module:name".
+ * At the top level, a list can be named without its container ("virtual-server" for
+ * "virtual-servers virtual-server") if no other node there has that name. The only list of a
+ * container can also be named by the container's singular ("volume" for "volumes resource"). A name
+ * that several modules have at one place needs a prefix: "module:name".
  *
- * Operations are the rpcs at the top, and actions, which stand in containers and entries. There,
- * containers of state need not be named ("cluster node" for "cluster status node"). What follows an
- * operation is its input.
+ * Operations are the RPCs at the top level, and the actions in containers and list entries. On the
+ * path to an action, state containers can be omitted ("cluster node" for "cluster status node").
+ * The words after an operation are its input.
  *
- * Pure functions over a libyang context; any thread.
+ * Pure functions of a libyang context. Any thread.
  */
 #ifndef NORIA_CLI_PLACE_H
 #define NORIA_CLI_PLACE_H
@@ -22,62 +22,75 @@
 
 #include "base/outcome.h"
 
-/** A container, list or operation whose children come next. */
+/** A position in the schema: the container, list or operation whose children can be named next. */
 struct place {
-    const struct ly_ctx *ctx;   /**< The modules. Borrowed. */
-    const struct lysc_node *in; /**< The container, list or operation; NULL: the top. */
-    bool calls;                 /**< What can be named leads to operations, or is their input. */
+    const struct ly_ctx *ctx;   /**< The YANG modules. Borrowed. */
+    const struct lysc_node *in; /**< The container, list or operation, or NULL for the top level. */
+    bool calls; /**< The line calls an operation, so it names the path to it and its input. */
 };
 
 /**
- * The nodes that can be named at a place, one after the other: those that hold configuration, or
- * lead to operations, and are no keys.
- * @param last The one before, NULL for the first.
- * @return NULL: there are no more.
+ * Iterate over the nodes that can be named at a place. These hold configuration or lead to
+ * operations, and are not list keys.
+ * @param last The previous node, or NULL to start.
+ * @return The next node, or NULL at the end.
  */
 const struct lysc_node *place_next(const struct place *place, const struct lysc_node *last);
 
-/** The node with a name, or NULL: there is none, or there are several. */
+/**
+ * Return the node with this name at a place. Return NULL if there is none, or if the name is
+ * ambiguous.
+ */
 const struct lysc_node *place_find(const struct place *place, const char *name);
 
-/** place_find() that says what is wrong with the name, and which could stand there. */
+/**
+ * Like place_find(), but an unknown or ambiguous name gives an error that lists the valid names.
+ */
 enum outcome place_look_up(const struct place *place, const char *name,
                            const struct lysc_node **node, struct error *err);
 
-/** That a name has to follow, and which there are. @return REFUSED. */
+/**
+ * Refuse a line that ends too early. The error lists the names that could follow. Always returns
+ * REFUSED.
+ */
 enum outcome place_refuse_end(const struct place *place, struct error *err);
 
 /**
- * Whether a list at the top is written without its container: one after which the container is
- * called, as "virtual-server" in "virtual-servers".
+ * Return whether a list is written without its top-level container. That is so if the container is
+ * named after the list, as "virtual-servers" is after "virtual-server".
  */
 bool place_is_short(const struct place *place, const struct lysc_node *node);
 
 /** Whether a node is an operation. */
 bool place_is_operation(const struct lysc_node *node);
 
-/** Whether a name is offered at a place. Of two ways to the same node, one is. */
+/**
+ * Return whether completion and messages offer a node's name at a place. If there are two ways to
+ * name a node, only one is offered.
+ */
 bool place_is_offered(const struct place *place, const struct lysc_node *node);
 
-/** Write a node's name as place_find() takes it. */
+/** Write a node's name in a form that place_find() accepts. */
 void place_write_name(FILE *out, const struct place *place, const struct lysc_node *node);
 
-/** How a place is called in messages: the name of its node. */
+/** Return the name of a place for messages, which is normally the name of its node. */
 const char *place_called(const struct place *place);
 
-/** The keys of a list: how many there are. */
+/** Return the number of a list's keys. */
 size_t place_keys(const struct lysc_node *list);
 
-/** A key of a list, by its number from 0, or NULL. */
+/** Return a list's key at an index from 0, or NULL. */
 const struct lysc_node *place_key(const struct lysc_node *list, size_t number);
 
 /**
- * The container of a mandatory choice that an entry is named after, such as 'tcp' of 'check tcp'.
- * @param place A list. @param key The entry's only key. @return NULL: there is none.
+ * If an entry is named after a case of its mandatory choice, return the container of that case,
+ * such as 'tcp' for 'check tcp'. Otherwise return NULL.
+ * @param place The list.
+ * @param key The value of the entry's only key.
  */
 const struct lysc_node *place_named_case(const struct place *place, const char *key);
 
-/** Whether a node's values are for nobody's eyes: a password, a key, a community string. */
+/** Return whether a node's values are secret, as passwords, keys and community strings are. */
 bool place_is_secret(const struct lysc_node *node);
 
 #endif

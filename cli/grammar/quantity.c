@@ -16,12 +16,12 @@
 
 enum kind { TIME = 1, SIZE = 2, RATE = 4, SHARE = 8 };
 
-/* The units of the YANG modules. */
+/* The units that the YANG modules use. */
 static const struct leaf_unit {
     const char *units;
     enum kind kind;
     uint64_t size;
-    const char *name; /* for sentences, if it is another one */
+    const char *name; /* The name for sentences, or NULL if it equals `units`. */
 } leaf_units[] = {
     {"microseconds", TIME, 1, NULL},
     {"milliseconds", TIME, SECOND / 1000, NULL},
@@ -41,7 +41,7 @@ static const struct leaf_unit {
     {"percent", SHARE, 1, NULL},
 };
 
-/* The units that people type, in any letter case. The first word of a row is the one written. */
+/* The units that users can type, in any letter case. Output uses the first word of a row. */
 static const struct suffix {
     const char *words;
     uint64_t kinds, size;
@@ -99,10 +99,11 @@ static bool has_word(const char *words, const char *word, size_t length)
     return false;
 }
 
-/* @return The size of a unit; 0: there is none of this kind. */
+/* Return the size of the unit that a suffix names, or 0 if there is no such unit of this kind. */
 static uint64_t suffix_size(const char *word, size_t length, enum kind kind)
 {
-    if (kind == TIME && length == 1 && *word == 'M') /* a month for systemd */
+    /* Rejected, since "M" means a month in systemd. */
+    if (kind == TIME && length == 1 && *word == 'M')
         return 0;
     if (kind == RATE && length > 2 && !strncasecmp(word + length - 2, "/s", 2))
         length -= 2;
@@ -112,12 +113,15 @@ static uint64_t suffix_size(const char *word, size_t length, enum kind kind)
     return 0;
 }
 
-/* A decimal number: digits / scale. */
+/* A decimal number with the value digits / scale. */
 struct decimal {
     uint64_t digits, scale;
 };
 
-/* @return Where the number ends; NULL: there is none, or it is too long. */
+/*
+ * Parse a decimal number, and return the position after it. Return NULL if there is no number, or
+ * it is too long.
+ */
 static const char *read_decimal(const char *at, struct decimal *number)
 {
     bool point = false, any = false;
@@ -153,7 +157,7 @@ static enum quantity_fit add_term(struct decimal number, uint64_t size, uint64_t
     return QUANTITY_EXACT;
 }
 
-/* "HH:MM:SS" or "DAYS-HH:MM:SS", as Slurm writes times. */
+/* Parse "HH:MM:SS" or "DAYS-HH:MM:SS", as Slurm writes times. */
 static enum quantity_fit read_clock(const char *at, uint64_t *sum)
 {
     static const struct {
@@ -170,7 +174,7 @@ static enum quantity_fit read_clock(const char *at, uint64_t *sum)
     return fit;
 }
 
-/* A time can have several terms: "1h30m". */
+/* Parse a number with a unit. A time may have several terms, as in "1h30m". */
 static enum quantity_fit read_terms(const char *at, enum kind kind, uint64_t *sum)
 {
     enum quantity_fit fit;
@@ -215,7 +219,10 @@ enum quantity_fit quantity_read(const char *word, const char *units, unsigned di
     const struct leaf_unit *unit = find_unit(units);
     if (units)
         return unit ? convert(word, unit, digits, number) : QUANTITY_NONE;
-    /* Without units, "5m" can be minutes or mebibytes, and "10k" is more likely 10,000. */
+    /*
+     * Reject ambiguous suffixes for a leaf without units: "5m" may be minutes or mebibytes, and
+     * "10k" more likely means 10,000.
+     */
     const char *suffix = word + strspn(word, DIGITS ". ");
     if (!strcmp(suffix, "m") || !strcmp(suffix, "k"))
         return QUANTITY_NONE;
@@ -236,7 +243,8 @@ bool quantity_write(const char *number, const char *units, char text[QUANTITY_SI
         if (!suffixes[i].written || !(suffixes[i].kinds & unit->kind) || sum % suffixes[i].size)
             continue;
         best = &suffixes[i];
-        if (best->size == unit->size && sum / best->size < 1000) /* "300s", as the engines say */
+        /* Prefer the leaf's own unit for small numbers, such as "300s", as the engines do. */
+        if (best->size == unit->size && sum / best->size < 1000)
             break;
     }
     if (best)

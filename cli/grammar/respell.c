@@ -1,5 +1,5 @@
 /*
- * A line as people type it, rewritten in the names and values of the schema.
+ * Translate a line as users type it into the names and values of the schema.
  */
 #include "cli/grammar/respell.h"
 
@@ -14,28 +14,28 @@
 #include "cli/grammar/value.h"
 #include "cli/grammar/vocabulary.h"
 
-/* Words that a row of the vocabulary means at most. */
+/* The maximum number of schema names that one vocabulary row expands to. */
 #define MEANS_MAX 4
 
 struct speller {
     struct place place;
     enum respell_purpose purpose;
-    char *const *words; /* what is still to be read */
+    char *const *words; /* The words that are still to be read. */
     size_t count;
     struct respelt *result;
-    struct line way; /* the names and keys that lead to the place */
-    bool shortened;  /* the place is a container whose main leaf was given without its name */
-    bool failed;     /* for want of memory */
+    struct line way; /* The names and keys that lead to `place`. */
+    bool shortened;  /* `place` is a container whose main leaf was given without its name. */
+    bool failed;     /* Memory has run out. */
 };
 
-/* What a word that stands for a name means: nodes, each in the one before, and perhaps a value. */
+/* The expansion of a typed name: a chain of nested schema nodes, and perhaps a value. */
 struct meaning {
     const struct lysc_node *nodes[MEANS_MAX];
     const char *names[MEANS_MAX];
     size_t count;
-    const char *value; /* or NULL */
-    const char *unit;  /* of a bare number, or NULL */
-    char text[80];     /* holds names and value */
+    const char *value; /* May be NULL. */
+    const char *unit;  /* The unit of a bare number, or NULL. */
+    char text[80];     /* The buffer that `names` and `value` point into. */
 };
 
 /* Output. */
@@ -60,7 +60,10 @@ static bool begin_line(struct respelt *result)
     return true;
 }
 
-/* Leave containers: a line cannot go up, so another one begins at the place above. */
+/*
+ * Leave `levels` containers. A line cannot go back up, so this starts a new line with the path to
+ * the outer place.
+ */
 static void go_up(struct speller *speller, size_t levels)
 {
     for (; levels && speller->way.count; levels--) {
@@ -108,7 +111,7 @@ static bool means_row(struct place place, const struct synonym *row, struct mean
     return true;
 }
 
-/* The name itself, or the name in other letters. */
+/* Match a word with a schema name, exactly or in a variant spelling (vocabulary_same()). */
 static bool means_name(struct place place, const char *word, struct meaning *meaning)
 {
     *meaning = (struct meaning){.count = 0};
@@ -125,7 +128,7 @@ static bool is_boolean(const struct lysc_node *node)
     return node->nodetype == LYS_LEAF && value_type(node)->basetype == LY_TYPE_BOOL;
 }
 
-/* "nopreempt", "no-alpha". */
+/* Match a negated flag, such as "nopreempt" or "no-alpha". */
 static bool means_opposite(struct place place, const char *word, struct meaning *meaning)
 {
     if (strncasecmp(word, "no", 2) != 0 || !means_name(place, word + 2, meaning))
@@ -153,7 +156,7 @@ static bool is_name_at(struct place place, const char *word)
     return password_word(&place, word) || find_meaning(place, word, &meaning);
 }
 
-/* Whether the next word is a name here, or at a place that the line has passed. */
+/* Return whether the next word is a name at the current place or an enclosing one. */
 static bool name_follows(const struct speller *speller)
 {
     struct place place = speller->place;
@@ -170,7 +173,10 @@ static bool is_bare_number(const char *word)
     return *word && !word[strspn(word, "0123456789.")];
 }
 
-/* A number whose unit is in the vocabulary, or is the next word. @return Whether it was put. */
+/*
+ * Emit a bare number with its unit, which is the next word or comes from the vocabulary. Return
+ * whether anything was emitted.
+ */
 static bool put_with_unit(struct speller *speller, const struct lysc_node *leaf, const char *word,
                           const char *unit)
 {
@@ -188,7 +194,7 @@ static bool put_with_unit(struct speller *speller, const struct lysc_node *leaf,
     return put(speller, joined), true;
 }
 
-/* "a,b" for a leaf-list. */
+/* Emit each value of a comma-separated word, such as "a,b", for a leaf-list. */
 static void put_each(struct speller *speller, const char *name, const char *word)
 {
     for (const char *at = word, *end = word; *end; at = end + 1) {
@@ -239,7 +245,10 @@ static void take_value(struct speller *speller, const struct lysc_node *leaf, co
     }
 }
 
-/* "real-server 10.0.0.1 port 80": a key's name is left out, that of the first if both are named. */
+/*
+ * Return whether the next word is the name of a key, and so is to be dropped, as "port" in
+ * "real-server 10.0.0.1 port 80". The first key's name counts only if the second key is named too.
+ */
 static bool key_is_named(const struct speller *speller, const struct lysc_node *list, size_t number)
 {
     const struct lysc_node *key = place_key(list, number), *second = place_key(list, 1);
@@ -269,13 +278,16 @@ static void take_keys(struct speller *speller, const struct lysc_node *list)
             i++;
         }
     }
-    if (speller->purpose != RESPELL_NAME) /* the keys alone name an entry */
+    if (speller->purpose != RESPELL_NAME) /* The keys are enough to name an entry. */
         put_siblings(speller, &endpoint);
 }
 
 /* Containers and entries. */
 
-/* A mistyped name must not become the name of an interface. */
+/*
+ * Return whether a word resembles a schema name at a place. A mistyped name must not be taken as a
+ * value, such as an interface name.
+ */
 static bool is_like_a_name(const struct place *place, const char *word)
 {
     size_t least = like_limit(word);
@@ -285,7 +297,10 @@ static bool is_like_a_name(const struct place *place, const char *word)
     return like;
 }
 
-/* "persistence 300", "preempt": the value of the place's main leaf, without that leaf's name. */
+/*
+ * Handle a short form, in which the place's main leaf is set without its name, as in "persistence
+ * 300" or "preempt".
+ */
 static void take_main_leaf(struct speller *speller)
 {
     struct endpoint endpoint;
@@ -299,7 +314,8 @@ static void take_main_leaf(struct speller *speller)
                 : NULL;
         if (!leaf || leaf->nodetype != LYS_LEAF)
             continue;
-        speller->shortened |= row->in != NULL; /* also alone: "persistence scheduler wrr" */
+        /* This also holds without a value, as in "persistence scheduler wrr". */
+        speller->shortened |= row->in != NULL;
         const bool named = word && name_follows(speller);
         if (word && !named && !(is_boolean(leaf) && isdigit((unsigned char)*word)) &&
             (value_fits(leaf, word) || endpoint_split(leaf, word, &endpoint))) {
@@ -317,8 +333,9 @@ static void take_main_leaf(struct speller *speller)
 }
 
 /*
- * "check tcp", "check http url /health": an entry that is named after a case of its mandatory
- * choice has that case, unless the line goes on with another setting of the entry.
+ * If an entry is named after a case of its mandatory choice, enter that case, as in "check tcp" or
+ * "check http url /health". This is skipped if the line continues with another setting of the
+ * entry.
  */
 static void take_named_case(struct speller *speller)
 {
@@ -344,7 +361,9 @@ static void take_meaning(struct speller *speller, const struct meaning *meaning)
                 put(speller, meaning->value);
             else
                 take_value(speller, node, meaning->names[i], meaning->unit);
-            /* The word stood for a leaf below: the words behind it are of the place that it is in.
+            /*
+             * The word stood for a nested leaf, so go back up: the following words belong to the
+             * place where the word was typed.
              */
             if (i && speller->purpose != RESPELL_NAME &&
                 (speller->count || speller->purpose == RESPELL_BEGUN))
@@ -366,8 +385,9 @@ static void take_meaning(struct speller *speller, const struct meaning *meaning)
 }
 
 /*
- * Whether the next word ends the container that the line is in. A leaf of the place above does so
- * only behind a short form: "health port 81" is a mistake, not the virtual server's port.
+ * Return whether the next word belongs to the parent of the current container. A leaf of the parent
+ * counts only after a short form. So "health port 81" is an error, and does not set the virtual
+ * server's port.
  */
 static bool leaves_container(const struct speller *speller)
 {
@@ -381,7 +401,7 @@ static bool leaves_container(const struct speller *speller)
     return speller->shortened || !(meaning.nodes[0]->nodetype & LYD_NODE_TERM);
 }
 
-/* @return false: the next word has no meaning. */
+/* Translate the next word. Return false if it is unknown. */
 static bool take_next(struct speller *speller)
 {
     struct meaning meaning;

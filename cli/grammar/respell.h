@@ -1,14 +1,15 @@
 /*
- * A line as people type it, rewritten in the names and values of the schema:
+ * Respelling translates a line as users type it into the names and values of the schema. For
+ * example, the first line here becomes the other two:
  *
  *     vrrp_instance web nopreempt advert_int 1 virtual_ipaddress 192.0.2.1/24
  *
  *     vrrp instance web preempt enabled false
  *     vrrp instance web advertise-interval 1s virtual-address 192.0.2.1 prefix-length 24
  *
- * Words that the schema has keep their meaning. Words that have no meaning stay as they are, so
- * that whoever reads the result names the mistake. Spellings of a single value are value.h's.
- * Pure functions; any thread.
+ * Words of the schema keep their meaning. Unknown words are left unchanged, so that the parser of
+ * the result reports them. value.h handles the spellings of a single value. Pure functions. Any
+ * thread.
  */
 #ifndef NORIA_CLI_RESPELL_H
 #define NORIA_CLI_RESPELL_H
@@ -18,23 +19,27 @@
 
 /** What a line is for. */
 enum respell_purpose {
-    RESPELL_SET,   /**< It sets values. */
-    RESPELL_BEGUN, /**< It will set values, and more words are to come. */
-    RESPELL_NAME,  /**< It names one thing, to be shown or deleted: the result is one line. */
+    RESPELL_SET,   /**< The line sets values. */
+    RESPELL_BEGUN, /**< The line sets values, but is not complete yet. */
+    RESPELL_NAME,  /**< The line names one node to show or delete. The result is one line. */
 };
 
-/** The lines that one line has become; end it with respelt_clear(). */
+/** The lines that respell() has made from one line. Free them with respelt_clear(). */
 struct respelt {
     struct line *lines; /**< Owned. */
     size_t count;       /**< At least 1. */
     size_t room;
 };
 
-/** Rewrite a line. @param top The place at which it begins. @return FAILED for want of memory. */
+/**
+ * Translate a line into the names and values of the schema.
+ * @param top The place in the schema at which the line begins.
+ * @return FAILED if out of memory.
+ */
 enum outcome respell(struct place top, enum respell_purpose purpose, char *const *words,
                      size_t count, struct respelt *result, struct error *err);
 
-/** Free the lines and leave none. */
+/** Free the lines, and leave the result empty. */
 void respelt_clear(struct respelt *result);
 
 #endif

@@ -82,7 +82,7 @@ void value_each_identity(const struct lysc_type *type,
     }
 }
 
-/* An identity that is looked for by its name, without its module. */
+/* The state of a search for an identity by its name without a module. */
 struct wanted {
     const char *name;
     const struct lysc_ident *found;
@@ -99,7 +99,10 @@ static bool compare_name(const struct lysc_ident *identity, void *arg)
     return !wanted->several;
 }
 
-/* An identity with its module; any other word as it is. @return NULL for want of memory. */
+/*
+ * Return a copy of a word, with the module prefix added if it names exactly one identity. Return
+ * NULL if out of memory.
+ */
 static char *value_of_word(const struct lysc_node *node, const char *word)
 {
     const struct lysc_type *type = value_type(node);
@@ -135,7 +138,9 @@ static bool add_name(const struct lysc_ident *identity, void *arg)
     return ftell(out) < 400;
 }
 
-/* Types of texts that most people know by the name of the type; others by their pattern. */
+/*
+ * Describe a text type. Well-known types are described by their name, and others by their pattern.
+ */
 static void describe_text(FILE *out, const struct lysc_node *node, const struct lysc_type *type)
 {
     struct lysc_pattern *const *patterns =
@@ -174,7 +179,10 @@ static void describe_number(FILE *out, const struct lysc_type *type, const char 
 
 static void describe(FILE *out, const struct lysc_node *node, const struct lysc_type *type);
 
-/* Types that are described alike, such as networks of IPv4 and of IPv6, are one. */
+/*
+ * Describe a union. Adjacent member types with the same description, such as IPv4 and IPv6
+ * networks, appear once.
+ */
 static void describe_union(FILE *out, const struct lysc_node *node,
                            const struct lysc_type_union *type)
 {
@@ -198,7 +206,7 @@ static void describe_union(FILE *out, const struct lysc_node *node,
 
 static void describe(FILE *out, const struct lysc_node *node, const struct lysc_type *type)
 {
-    /* These words are what schema_allowed() wants to hear of a value that is wrong. */
+    /* schema_allowed() expects an error message about a wrong value, so pass it these words. */
     char *allowed = schema_allowed(node, "Invalid value");
     const char *units = quantity_name(value_units(node));
     LY_ARRAY_COUNT_TYPE i;
@@ -236,7 +244,7 @@ char *value_describe(const struct lysc_node *node)
     return NULL;
 }
 
-/* A text of the modules, whose lines are folded. */
+/* Write a multi-line text from a YANG module on one line. */
 static void write_unfolded(FILE *out, const char *text)
 {
     for (; *text; text++) {
@@ -246,7 +254,7 @@ static void write_unfolded(FILE *out, const char *text)
     }
 }
 
-/* The pattern of a text that libyang's message is about, or NULL. */
+/* Return the pattern that libyang's error message says is violated, or NULL. */
 static const struct lysc_pattern *broken_pattern(const struct lysc_type *type, const char *message)
 {
     struct lysc_pattern *const *patterns =
@@ -262,7 +270,10 @@ static const struct lysc_pattern *broken_pattern(const struct lysc_type *type, c
     return NULL;
 }
 
-/* The rule that a word breaks, as a sentence in lower case unless it is the module's. */
+/*
+ * Write the rule that a word violates. It continues the caller's sentence in lower case, unless it
+ * is the YANG module's own text.
+ */
 static void write_rule(FILE *out, const struct lysc_node *node, const char *word,
                        const char *message)
 {
@@ -325,7 +336,10 @@ static enum outcome refuse_value(const struct lysc_node *node, const char *word,
     return outcome;
 }
 
-/* YANG has the character DEL, too, which messages do without. */
+/*
+ * Return whether a word is a valid YANG string. YANG also allows DEL, at which yang_string_length()
+ * stops.
+ */
 static bool is_yang_string(const char *word)
 {
     while (*(word += yang_string_length(word, SIZE_MAX)) == '\x7f')
@@ -339,7 +353,8 @@ char *value_as_typed(const struct lysc_node *node, const char *word)
     char *value = is_yang_string(word) ? value_of_word(node, word) : NULL;
     LY_ERR error =
         value ? lyd_value_validate(ctx, node, value, strlen(value), NULL, NULL, NULL) : LY_EMEM;
-    if (!error || error == LY_EINCOMPLETE) /* of a reference: the agent looks where it leads */
+    /* For a leafref, the agent checks that the target exists. */
+    if (!error || error == LY_EINCOMPLETE)
         return value;
     ly_err_clean(ctx, NULL);
     free(value);

@@ -1,7 +1,9 @@
 /*
- * Values of leaves as words: identities go without their module where one alone has the name, times
- * and sizes have a unit. A word that is no value as it stands may be another spelling of one.
- * Pure functions over a libyang context; any thread.
+ * Convert between the values of leaves and the words of a line. An identity needs no module prefix
+ * if its name is unique, and times and sizes have a unit. A word that is not a valid value as typed
+ * may be another spelling of one.
+ *
+ * Pure functions of a libyang context. Any thread.
  */
 #ifndef NORIA_CLI_VALUE_H
 #define NORIA_CLI_VALUE_H
@@ -12,10 +14,13 @@
 
 #include "base/outcome.h"
 
-/** The type behind references. */
+/** Return a leaf's type, with leafrefs resolved. */
 const struct lysc_type *value_type(const struct lysc_node *node);
 
-/** Whether a type is one of the IETF's whose name has a part: "-address", "-prefix", "date". */
+/**
+ * Return whether a type is an IETF type whose name contains `part`, such as "-address", "-prefix"
+ * or "date".
+ */
 bool value_type_is(const struct lysc_type *type, const char *part);
 
 /** Whether a type is a whole or a decimal number. */
@@ -27,29 +32,35 @@ const char *value_units(const struct lysc_node *node);
 /** How many decimal places a leaf has. */
 unsigned value_digits(const struct lysc_node *node);
 
-/** Whether a leaf is given by its name alone, without a value. */
+/** Return whether a leaf has the type empty, so that its name takes no value. */
 bool value_is_absent(const struct lysc_node *node);
 
 /**
- * Call a function for each identity that a value of a type can be; for a union, of all its types.
- * @param each Returns false to have no more.
+ * Call a function for each identity that a type allows. For a union, this covers all member types.
+ * @param each Returns false to stop the iteration.
  */
 void value_each_identity(const struct lysc_type *type,
                          bool (*each)(const struct lysc_ident *identity, void *arg), void *arg);
 
-/** A word as libyang reads it. @return To be freed; NULL: it is no value as it stands. */
+/**
+ * Return a word in the form that libyang accepts, or NULL if it is not a valid value as typed. The
+ * caller frees the result.
+ */
 char *value_as_typed(const struct lysc_node *node, const char *word);
 
-/** The same of a word in any spelling: "5s", "0x10", "http", "DR", "yes" (value_spelling.c). */
+/**
+ * Like value_as_typed(), but also accept other spellings, such as "5s", "0x10", "http", "DR" and
+ * "yes" (value_spelling.c).
+ */
 char *value_read(const struct lysc_node *node, const char *word);
 
-/** Whether value_read() takes a word. */
+/** Return whether value_read() accepts a word. */
 bool value_fits(const struct lysc_node *node, const char *word);
 
 /**
- * A warning about a bare number that is hardly meant in the leaf's unit, or about a network with
- * the address of a host (value_doubt.c).
- * @return A sentence, to be freed; NULL: there is no doubt.
+ * Check for a suspicious value: a bare number that is unlikely to be meant in the leaf's unit, or a
+ * network with host bits set (value_doubt.c).
+ * @return A warning sentence, which the caller frees, or NULL if the value is plausible.
  */
 char *value_doubt(const struct lysc_node *node, const char *word);
 
@@ -57,14 +68,16 @@ char *value_doubt(const struct lysc_node *node, const char *word);
 void value_write(FILE *out, const struct lyd_node *leaf);
 
 /**
- * What a value may be, in a few words: "0 to 65535", "an address of IPv4 or IPv6", "text".
- * @return To be freed; NULL for want of memory.
+ * Describe the valid values of a leaf in a few words, such as "0 to 65535", "an address of IPv4 or
+ * IPv6" or "text".
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *value_describe(const struct lysc_node *node);
 
 /**
- * value_read() that says what is wrong.
- * @return REFUSED: it names the word, unless that is a secret, and says what it could be.
+ * Like value_read(), but explain what is wrong with an invalid word.
+ * @return REFUSED for an invalid word. The error lists the valid values, and quotes the word unless
+ *     it is secret.
  */
 enum outcome value_check(const struct lysc_node *node, const char *word, char **value,
                          struct error *err);

@@ -1,6 +1,6 @@
 /*
- * Values that are valid, and hardly meant: "advertise-interval 1" is 10 ms, and "10.1.2.3/8" is
- * 10.0.0.0/8.
+ * Warn about values that are valid but probably not intended. For example, "advertise-interval 1"
+ * means 10 ms, and "10.1.2.3/8" means 10.0.0.0/8.
  */
 #include <arpa/inet.h>
 #include <stdlib.h>
@@ -10,18 +10,21 @@
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 
-/* The unit that people think of, where a leaf has a smaller one. */
+/* For leaves with a small unit, the larger unit that users probably have in mind. */
 static const struct {
     const char *units, *expected;
-    double most;  /* A larger number is meant as it is. */
-    double alone; /* The same for a leaf whose default is not known. */
+    double most;  /* A larger number than this is taken as intended. */
+    double alone; /* Replaces `most` for a leaf whose default is not known. */
 } small_units[] = {
     {"microseconds", "ms", 5000, 999}, {"milliseconds", "s", 60, 0},
     {"centiseconds", "s", 10, 10},     {"tenths of a second", "s", 60, 0},
     {"mebibytes", "GiB", 64, 32},      {"kibibytes per second", "MiB/s", 1000, 0},
 };
 
-/* The default of a leaf, or that of the engine if the description names it; 0: it is not known. */
+/*
+ * Return a leaf's default, or the engine's default if the leaf's description names it. Return 0 if
+ * neither is known.
+ */
 static double usual_value(const struct lysc_node *node)
 {
     const char *named = node->dsc ? strstr(node->dsc, "Default:") : NULL;
@@ -30,7 +33,7 @@ static double usual_value(const struct lysc_node *node)
     return named ? (double)strtoull(named + strlen("Default:"), NULL, 10) : 0;
 }
 
-/* @return The unit that a number is more likely meant in, or NULL. */
+/* Return the unit that the user has more likely meant for a bare number, or NULL. */
 static const char *likely_unit(const struct lysc_node *node, uint64_t number)
 {
     const char *units = value_units(node);
@@ -54,7 +57,7 @@ static bool is_network(const struct lysc_type *type)
                : value_type_is(type, "-prefix");
 }
 
-/* Clear the bits behind a length, as libyang does. @return Whether any was set. */
+/* Clear the host bits after a prefix length, as libyang does. Return whether any was set. */
 static bool clear_host(unsigned char address[16], unsigned long length)
 {
     bool any = false;

@@ -1,6 +1,6 @@
 /*
- * Other spellings of a value, by the leaf's type and units. They are tried only for a word that is
- * no value as it stands, so free text stays as typed.
+ * Accept alternative spellings of a value, depending on the leaf's type and units. They are tried
+ * only if the word is not valid as typed, so free text is never changed.
  */
 #include <arpa/inet.h>
 #include <ctype.h>
@@ -15,7 +15,7 @@
 
 #define HEX "0123456789abcdefABCDEF"
 
-/* Longer words have no other spelling. */
+/* Alternative spellings are not tried for longer words. */
 #define WORD_MAX 255
 
 static bool ends_with(const char *name, const char *end)
@@ -25,7 +25,10 @@ static bool ends_with(const char *name, const char *end)
 
 /* Numbers. */
 
-/* @return The prefix length of a network mask such as 255.255.255.0; -1: it is none. */
+/*
+ * Return the prefix length of a network mask such as 255.255.255.0, or -1 if the word is not a
+ * mask.
+ */
 static int length_of_mask(const char *word)
 {
     unsigned char mask[16] = {0};
@@ -41,7 +44,7 @@ static int length_of_mask(const char *word)
     return length;
 }
 
-/* @return The port of a service in /etc/services; -1: there is none. */
+/* Return the port of a service in /etc/services, or -1 if it is unknown. */
 static int port_of_service(const char *word)
 {
     char name[WORD_MAX + 1] = "", room[1024];
@@ -52,7 +55,10 @@ static int port_of_service(const char *word)
     return found ? ntohs((uint16_t)found->s_port) : -1;
 }
 
-/* "5packets", "20/s", or the leaf's own unit of any other kind. */
+/*
+ * Return whether a word is a number followed by the leaf's own unit, such as "5packets" or "20/s".
+ * Set *length to the number of digits.
+ */
 static bool has_own_unit(const char *word, const char *units, size_t *length)
 {
     *length = strspn(word, "0123456789");
@@ -90,7 +96,7 @@ static char *spell_number(const struct lysc_node *node, const struct lysc_type *
     return found < 0 ? NULL : strdup(number);
 }
 
-/* Names: of enumerations, bits, identities and booleans. */
+/* The names of enumerations, bits, identities and booleans. */
 
 struct search {
     const char *word;
@@ -140,7 +146,7 @@ static const char *spell_name(const struct lysc_type *type, const char *word)
     return name;
 }
 
-/* "fallback,port": each name by itself. */
+/* Translate a list of bit names, such as "fallback,port", one name at a time. */
 static char *spell_bits(const struct lysc_type *type, const char *word)
 {
     char copy[WORD_MAX + 1], *rest = NULL, *names = NULL;
@@ -157,7 +163,7 @@ static char *spell_bits(const struct lysc_type *type, const char *word)
     return names;
 }
 
-/* Texts with a form. */
+/* Strings with a fixed format. */
 
 static char *spell_address(const char *word)
 {
@@ -166,7 +172,10 @@ static char *spell_address(const char *word)
                                                                  : NULL;
 }
 
-/* An address alone is a network of one host; a mask can stand for the length. */
+/*
+ * Translate a network. A plain address becomes a network of one host, and a mask becomes a prefix
+ * length.
+ */
 static char *spell_prefix(const char *word)
 {
     const char *slash = strchrnul(word, '/');
@@ -182,7 +191,10 @@ static char *spell_prefix(const char *word)
     return prefix;
 }
 
-/* "0x80001f88", as Net-SNMP prints it, or "02-00-5e": bytes as the pattern wants them. */
+/*
+ * Rewrite hexadecimal bytes, such as "0x80001f88" from Net-SNMP or "02-00-5e", with or without
+ * colons as the YANG pattern requires.
+ */
 static char *spell_bytes(const char *word, bool colons)
 {
     char bytes[2 * WORD_MAX], *to = bytes;
@@ -209,7 +221,7 @@ static char *spell_text(const struct lysc_type *type, const char *word)
         return spell_address(word);
     if (strstr(form, "[0-9a-fA-F]{2}"))
         return spell_bytes(word, strchr(form, ':'));
-    if (*word == '.' && strstr(form, "(\\.(0|")) /* an OID, as Net-SNMP prints it */
+    if (*word == '.' && strstr(form, "(\\.(0|")) /* Net-SNMP prints an OID with a leading dot. */
         return strdup(word + 1);
     word += *word == '-' || *word == '+';
     if (strstr(form, "INFINITY") && (!strcasecmp(word, "inf") || !strcasecmp(word, "infinity")))
@@ -217,7 +229,9 @@ static char *spell_text(const struct lysc_type *type, const char *word)
     return NULL;
 }
 
-/* @param spelt Taken; may be NULL. @return What libyang takes for it, or NULL. */
+/*
+ * Return value_as_typed() of `spelt`, or NULL if it is invalid. `spelt` may be NULL, and is freed.
+ */
 static char *if_valid(const struct lysc_node *node, char *spelt)
 {
     char *value = spelt ? value_as_typed(node, spelt) : NULL;

@@ -175,7 +175,7 @@ const struct synonym vocabulary_settings[] = {
     {"sport", "source-port", NULL, NULL},
     {"dport", "destination-port", NULL, NULL},
     {"uidrange", "user-range", NULL, NULL},
-    /* Mail and SNMP. AES-128 is the only cipher, so its name says nothing. */
+    /* Mail and SNMP. AES-128 is the only cipher, so its name is simply dropped. */
     {"notification_email_from", "from", "mail", NULL},
     {"smtp_server", "smtp server", NULL, NULL},
     {"smtp_helo_name", "smtp helo-name", NULL, NULL},
@@ -252,7 +252,7 @@ const struct synonym vocabulary_values[] = {
     {NULL, NULL, NULL, NULL},
 };
 
-/* Here 'means' is the leaf's value if the container stands alone. */
+/* In this table, `means` is the leaf's value if the container is named without a value. */
 const struct synonym vocabulary_main_leaves[] = {
     {"timeout", NULL, "persistence", NULL},
     {"type", NULL, "tunnel", NULL},
@@ -268,7 +268,7 @@ const struct synonym vocabulary_main_leaves[] = {
     {NULL, NULL, NULL, NULL},
 };
 
-/* A '-' in front of a digit is a sign. */
+/* Skip '-' and '_', except at the start of a word before a digit, where '-' is a minus sign. */
 static const char *skip_joints(const char *at, const char *begin, const char *end)
 {
     while (at < end && (*at == '-' || *at == '_') && (at > begin || !isdigit((unsigned char)at[1])))

@@ -1,35 +1,48 @@
 /*
- * The words that keepalived, ipvsadm, ldirectord, ip(8) and Net-SNMP have for Noria's settings and
- * values, as data. A row holds only where the schema has what the row names, so most rows need no
- * place. Constant; any thread.
+ * Tables of the words that keepalived, ipvsadm, ldirectord, ip(8) and Net-SNMP use for Noria's
+ * settings and values. A row applies only where the schema has the nodes that it names, so most
+ * rows need no explicit restriction. The tables are constant. Any thread.
  */
 #ifndef NORIA_CLI_VOCABULARY_H
 #define NORIA_CLI_VOCABULARY_H
 
 #include <stdbool.h>
 
-/** Other words for one setting or value. */
+/** The alternative words for one setting or value. */
 struct synonym {
-    const char
-        *words; /**< Separated by spaces; compared by vocabulary_same(). NULL ends a table. */
-    const char *means; /**< The value; or the names that lead to the setting, and its value. */
-    const char *in;    /**< The only leaves (of a value) or places (of a setting); NULL: any. */
-    const char *unit;  /**< The unit of a bare number, where it is not that of the leaf. */
+    const char *words; /**< The synonyms, separated by spaces and compared by vocabulary_same().
+                          NULL ends a table. */
+    /**
+     * For a value, Noria's word. For a setting, the names that lead to it, optionally followed by
+     * its value.
+     */
+    const char *means;
+    /**
+     * Restricts the row to these leaves (for a value) or parent nodes (for a setting). NULL means
+     * any.
+     */
+    const char *in;
+    const char *unit; /**< The unit of a bare number, if it differs from the leaf's unit. */
 };
 
-/** Settings. The first row that fits a place holds. */
+/** The synonyms of settings. The first row that fits a place in the schema is used. */
 extern const struct synonym vocabulary_settings[];
 
-/** Values. A row without a leaf holds for enumerations, identities, bits and booleans. */
+/**
+ * The synonyms of values. A row without `in` applies to enumerations, identities, bits and
+ * booleans.
+ */
 extern const struct synonym vocabulary_values[];
 
-/** Leaves whose name can be left out behind a container or an entry: "persistence 300". */
+/**
+ * The leaves whose name can be omitted after a container or a list entry, as in "persistence 300".
+ */
 extern const struct synonym vocabulary_main_leaves[];
 
 /** Whether two words are the same apart from letter case, '-' and '_'. */
 bool vocabulary_same(const char *word, const char *other);
 
-/** Whether a row has a word, and holds in a leaf or place. @param in Its name. */
+/** Return whether a row contains a word, and applies to the leaf or parent node named `in`. */
 bool vocabulary_has(const struct synonym *row, const char *word, const char *in);
 
 #endif

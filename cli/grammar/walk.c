@@ -1,5 +1,5 @@
 /*
- * A way through a tree of configuration, along names and keys.
+ * A cursor that follows names and keys through a configuration tree.
  */
 #include "cli/grammar/walk.h"
 
@@ -8,7 +8,10 @@
 
 #include "cli/grammar/value.h"
 
-/* lyd_new_list() takes keys as arguments; no list of any module that we know has more than five. */
+/*
+ * The maximum number of keys, needed because lyd_new_list() takes them as arguments. No list in a
+ * known module has more than five.
+ */
 #define KEYS_MAX 8
 
 struct walk walk_begin(struct draft *draft, char *const *words, size_t count)
@@ -35,7 +38,10 @@ static enum outcome refuse_missing_key(const struct lysc_node *list, const struc
     return REFUSED;
 }
 
-/* Of words like "real-server address 10.0.0.1", say what is too much. */
+/*
+ * Parse the value of a key. If the word is a leaf's name instead, as in "real-server address
+ * 10.0.0.1", the error says what to change.
+ */
 static enum outcome read_key(const struct lysc_node *list, const struct lysc_node *key,
                              const char *word, char **value, struct error *err)
 {

@@ -1,5 +1,5 @@
 /*
- * Secrets that a saved configuration lacks.
+ * Track the secrets that were left out of a saved configuration.
  */
 #include "cli/grammar/withheld.h"
 
@@ -11,7 +11,7 @@
 #include "cli/grammar/place.h"
 #include "cli/grammar/wording.h"
 
-/* Secrets that an error names at most. */
+/* The maximum number of secrets that an error names. */
 #define NAMED_MAX 20
 
 static bool is_secret(const struct lyd_node *node)
@@ -38,7 +38,7 @@ static bool mark(struct lyd_node *parent)
         last = node->schema;
         lyd_free_tree(node);
     }
-    if (length) /* an older agent's modules lack the annotation */
+    if (length) /* This may fail, since an older agent's modules lack the annotation. */
         lyd_new_meta(LYD_CTX(parent), parent, NULL, "noria-agent:withheld", names, 0, NULL);
     return any || length;
 }
@@ -69,11 +69,11 @@ bool withheld_is_marked(const struct lyd_node *tree)
 
 struct check {
     const struct lyd_node *tree, *present;
-    FILE *out; /* gets the secrets that are missing */
+    FILE *out; /* Receives the names of the missing secrets. */
     size_t missing;
 };
 
-/* The node of another tree that stands for the same, or NULL. */
+/* Return the node in `tree` that corresponds to a node of another tree, or NULL. */
 static const struct lyd_node *twin(const struct lyd_node *tree, const struct lyd_node *node)
 {
     return pair_of(lyd_parent(node) ? lyd_child(twin(tree, lyd_parent(node))) : tree, node);
@@ -92,7 +92,7 @@ static void check_secret(struct check *check, const struct lyd_node *parent, con
     const struct lyd_node *entry = parent;
     while (entry && entry->schema->nodetype != LYS_LIST)
         entry = lyd_parent(entry);
-    if ((entry && !twin(check->tree, entry)) || /* somebody has removed its lines */
+    if ((entry && !twin(check->tree, entry)) || /* The entry was removed from the file. */
         has_child(twin(check->tree, parent), name) ||
         has_child(twin(check->present, parent), name) || check->missing++ >= NAMED_MAX)
         return;
@@ -117,7 +117,10 @@ static void check_marks(struct check *check, struct lyd_node *node)
     }
 }
 
-/* @param comment The words between "# " and WITHHELD_COMMENT. Other comments name no secret. */
+/*
+ * Check the secret that a comment names. A comment that does not parse as a path is ignored.
+ * @param comment The words between "# " and WITHHELD_COMMENT.
+ */
 static void check_comment(struct check *check, const struct ly_ctx *ctx, const char *comment)
 {
     struct line words = {0};

@@ -1,7 +1,7 @@
 /*
- * Secrets that a saved configuration lacks. Lines have a comment in a secret's place, JSON and XML
- * the annotation noria-agent:withheld, so that 'load' does not open a door in silence. Pure
- * functions; any thread.
+ * Track the secrets that were left out of a saved configuration, so that 'load' does not silently
+ * drop a protection. In configuration lines a comment replaces each secret, and in JSON and XML the
+ * annotation noria-agent:withheld does. Pure functions. Any thread.
  */
 #ifndef NORIA_CLI_WITHHELD_H
 #define NORIA_CLI_WITHHELD_H
@@ -11,29 +11,32 @@
 
 #include "base/outcome.h"
 
-/** What ends the comment that stands for a secret in lines. */
+/** The end of the comment that replaces a secret in configuration lines. */
 #define WITHHELD_COMMENT " is set, and not shown"
 
-/** Replace the secrets below the top-level nodes by annotations. @return Whether there were any. */
+/**
+ * Replace the secrets below the top-level nodes by "withheld" annotations. Return whether there
+ * were any secrets.
+ */
 bool withheld_mark(struct lyd_node *tree);
 
-/** Whether a tree has such annotations. */
+/** Return whether a tree has "withheld" annotations. */
 bool withheld_is_marked(const struct lyd_node *tree);
 
 /**
- * Check that each secret which a file has left out is in the file after all, or configured already.
- * Takes the annotations out of the tree.
- * @param lines The file's text if it has lines, else NULL.
- * @param tree What the file configures.
+ * Check that each secret that a file marks as withheld is either set elsewhere in the file, or
+ * already configured. The annotations are removed from the tree.
+ * @param lines The file's text if it consists of configuration lines, else NULL.
+ * @param tree The configuration in the file.
  * @param present The configuration that the file is loaded into.
- * @return REFUSED: it names the secrets.
+ * @return REFUSED if secrets are missing. The error names them.
  */
 enum outcome withheld_check(const struct ly_ctx *ctx, const char *lines, struct lyd_node *tree,
                             const struct lyd_node *present, struct error *err);
 
 /**
- * Take those secrets out of the present configuration that another tree lacks, so that the edit
- * between the two leaves them alone.
+ * Remove from `present` the secrets that `tree` lacks, so that the edit from `present` to `tree`
+ * does not delete them.
  */
 void withheld_keep(struct lyd_node *present, const struct lyd_node *tree);
 

@@ -17,7 +17,7 @@ static size_t name_length(const char *at)
     return length;
 }
 
-/* @return Where a name begins, behind its prefix. */
+/* Skip an optional "prefix:", and return the start of the name. */
 static const char *skip_prefix(const char *at)
 {
     size_t length = name_length(at);
@@ -25,7 +25,10 @@ static const char *skip_prefix(const char *at)
                                                                                  : at;
 }
 
-/* "[name='web']". @param out Gets the value; may be NULL. @return Its end; NULL: it is none. */
+/*
+ * Parse a predicate such as "[name='web']". Return the position after it, or NULL if there is none.
+ * @param out Receives the key's value. May be NULL.
+ */
 static const char *read_key(FILE *out, const char *at)
 {
     if (*at != '[')
@@ -44,7 +47,9 @@ static const char *read_key(FILE *out, const char *at)
     return end + 2;
 }
 
-/* Whether a top-level container is called after the list that follows, which then stands alone. */
+/*
+ * Return whether a top-level container is named after the list that follows it, and so is omitted.
+ */
 static bool is_left_out(const char *name, size_t length)
 {
     const char *list = name[length] == '/' ? skip_prefix(name + length + 1) : "";
@@ -54,7 +59,10 @@ static bool is_left_out(const char *name, size_t length)
 
 static const char *write_path(FILE *out, const char *at);
 
-/* @return What follows a step "/name" or "/prefix:name"; NULL: the path has another one there. */
+/*
+ * Skip the path step "/name" or "/prefix:name", and return what follows. Return NULL if the path
+ * has a different step here.
+ */
 static const char *skip_step(const char *at, const char *name)
 {
     const char *own = at && *at == '/' ? skip_prefix(at + 1) : "";
@@ -64,8 +72,9 @@ static const char *skip_step(const char *at, const char *name)
 }
 
 /*
- * A member value or a placement of a device group, whose first key is a path itself.
- * @return Where the path ends; NULL: it is of something else.
+ * Translate the path of a device group's member-value or placement entry, whose first key is itself
+ * a path.
+ * @return The position after the path, or NULL if it is the path of something else.
  */
 static const char *write_row(FILE *out, const char *at)
 {
@@ -86,7 +95,7 @@ static const char *write_row(FILE *out, const char *at)
     return (next = skip_step(end, "value")) ? next : end;
 }
 
-/* @return Where the path ends. */
+/* Write a path as words, and return the position after it. */
 static const char *write_path(FILE *out, const char *at)
 {
     const char *behind_row = write_row(out, at);
@@ -108,7 +117,10 @@ static const char *write_path(FILE *out, const char *at)
     return at;
 }
 
-/* A path of the modules, or a list's name with keys; not the path of a file. */
+/*
+ * Return whether a text starts with a YANG path, or with a list's name and keys. A file's path does
+ * not count.
+ */
 static bool is_path(const char *at)
 {
     if (*at != '/')
@@ -127,7 +139,10 @@ static void write_text(FILE *out, const char *text)
     }
 }
 
-/* The list in "/p:lists/p:list/p:key", a reference's path. @return Its length; 0: there is none. */
+/*
+ * Find the list's name in a leafref path such as "/p:lists/p:list/p:key". Return the name's length,
+ * or 0 if there is none.
+ */
 static int find_list(const char *path, const char **list)
 {
     const char *last = NULL;
@@ -143,7 +158,10 @@ static int find_list(const char *path, const char **list)
     return *list ? (int)name_length(*list) : 0;
 }
 
-/* 'Invalid leafref value "x" - no target instance "/p:lists/p:list/p:key" with the same value.' */
+/*
+ * Translate libyang's 'Invalid leafref value "x" - no target instance "/p:lists/p:list/p:key" with
+ * the same value.'
+ */
 static void write_reference(FILE *out, const char *rest)
 {
     const char *end = strstr(rest, "\" - no "), *list = NULL;
@@ -156,7 +174,7 @@ static void write_reference(FILE *out, const char *rest)
         fputs("The value names something that does not exist.", out);
 }
 
-/* 'When condition "../type = 'gfs2'" not satisfied.' */
+/* Translate libyang's 'When condition "../type = 'gfs2'" not satisfied.' */
 static void write_condition(FILE *out, const char *rest)
 {
     char name[64], value[64], end[2];
@@ -166,7 +184,9 @@ static void write_condition(FILE *out, const char *rest)
         fputs("This setting does not go with the others there.", out);
 }
 
-/* 'Unique data leaf(s) "a b/c" not satisfied in "/x[k='1']" and "/x[k='2']".' */
+/*
+ * Translate libyang's 'Unique data leaf(s) "a b/c" not satisfied in "/x[k='1']" and "/x[k='2']".'
+ */
 static void write_unique(FILE *out, const char *rest)
 {
     const char *first = strstr(rest, " in \"/"), *second = strstr(rest, "\" and \"/");

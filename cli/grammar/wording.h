@@ -1,6 +1,6 @@
 /*
- * What the agent says to programs, in the words of 'noria set'. The schema is not needed. Pure
- * functions; any thread.
+ * Translate the agent's paths and error messages into the words of 'noria set'. This needs no
+ * schema. Pure functions. Any thread.
  */
 #ifndef NORIA_CLI_WORDING_H
 #define NORIA_CLI_WORDING_H
@@ -9,20 +9,21 @@
 #include <stddef.h>
 
 /**
- * A path as words: "vrrp instance web version" for "/noria-vrrp:vrrp/instance[name='web']/version".
- * @return To be freed; NULL for want of memory.
+ * Translate a path into words. "/noria-vrrp:vrrp/instance[name='web']/version" becomes "vrrp
+ * instance web version".
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *wording_of_path(const char *path);
 
 /**
- * With how many words of a line the words of a path begin.
- * @param[out] whole Whether those are all words of the path. May be NULL.
+ * Return how many of the leading `words` match the first words of a path's translation.
+ * @param[out] whole Whether they cover the whole path. May be NULL.
  */
 size_t wording_shared_words(const char *path, char *const *words, size_t count, bool *whole);
 
 /**
- * A message with words in place of its paths, and of libyang's phrases.
- * @return To be freed; NULL for want of memory.
+ * Translate the paths in a message into words, and replace libyang's phrases by plain sentences.
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *wording_of_message(const char *message);
 

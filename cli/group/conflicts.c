@@ -1,5 +1,6 @@
 /*
- * noria group conflicts, resolve and accept; and the members that a commit has reached.
+ * The commands 'noria group conflicts', 'resolve' and 'accept'. This file also prints which members
+ * a commit has reached.
  */
 #include <getopt.h>
 #include <inttypes.h>
@@ -20,11 +21,12 @@
 #define SYNC_STATUS "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><status/></group-sync>"
 #define PLACEMENT_ROW "/noria-group-sync:group-sync/placement["
 
-/* What 'resolve' decides. All is borrowed. */
+/* A decision of 'noria group resolve'. All pointers are borrowed. */
 struct decision {
     const char *take;
-    const struct lyd_node *status; /* as it was before */
-    const char *const *names;      /* as the agent gets them; none: all conflicts */
+    const struct lyd_node *status; /* The group-sync status before the decision. */
+    /* The conflicts, named as the agent expects. If `count` is 0, the decision covers all. */
+    const char *const *names;
     size_t count;
 };
 
@@ -50,7 +52,10 @@ static const char *value_of(const struct lyd_node *side)
     return *value ? value : data_find(side, "value") ? "(has it)" : "(lacks it)";
 }
 
-/* The value of a placement is a list of members, and follows the member of its side. */
+/*
+ * Return the words between a side's member and its value. Only a placement needs some, because its
+ * value is a list of members.
+ */
 static const char *before_value(const struct lyd_node *setting, const struct lyd_node *side)
 {
     return !strncmp(data_text(setting, "row"), PLACEMENT_ROW, strlen(PLACEMENT_ROW)) &&
@@ -118,7 +123,10 @@ static bool lists_side(const struct lyd_node *status, const char *member)
     return false;
 }
 
-/* Name the members in conflict that the list does not show. @return Whether there are any. */
+/*
+ * Print the members that are in conflict but not in the list of conflicts. Return whether there are
+ * any.
+ */
 static bool print_further_members(struct session *session, const struct lyd_node *status)
 {
     struct lyd_node *data = NULL;
@@ -168,7 +176,10 @@ static bool has_lapsed(const struct decision *decision, const struct lyd_node *s
     return false;
 }
 
-/* Say what a decision has done, when conflicts are left. A merge brings up the next two sides. */
+/*
+ * Print the effect of a decision while conflicts remain. After a merge, the conflicts of the next
+ * two sides appear.
+ */
 static void print_progress(const struct decision *decision, const struct lyd_node *status)
 {
     const struct lyd_node *side = data_find(data_find(decision->status, "conflict"), "side");
@@ -207,8 +218,9 @@ static void print_advice(struct session *session, const struct lyd_node *status)
 }
 
 /*
- * @param decision The one that was just made, or NULL.
- * @return The status: critical while conflicts are left.
+ * Read and print the open conflicts.
+ * @param decision The decision that was just made, or NULL.
+ * @return The exit status, which is STATUS_CRITICAL while conflicts remain.
  */
 static enum status show_conflicts(struct session *session, const struct decision *decision,
                                   const char *none)
@@ -263,7 +275,10 @@ static void write_as_printed(FILE *out, const char *word)
         word_write(out, word);
 }
 
-/* Whether words are those of a path, as a shell passes them on from what 'conflicts' prints. */
+/*
+ * Return whether `words` name a path, as they do when the user pastes the output of 'conflicts'
+ * into a shell.
+ */
 static bool spells(const char *path, char *const *words, size_t count)
 {
     bool whole;
@@ -282,7 +297,7 @@ static bool spells(const char *path, char *const *words, size_t count)
     return whole;
 }
 
-/* The path of the conflict or the entry that words name, or NULL. Borrowed. */
+/* Return the path of the conflict or entry that `words` name, or NULL. The string is borrowed. */
 static const char *find_entry(const struct lyd_node *status, char *const *words, size_t count)
 {
     DATA_FOR(status, "conflict", conflict) {
@@ -295,7 +310,7 @@ static const char *find_entry(const struct lyd_node *status, char *const *words,
     return NULL;
 }
 
-/* @return To be freed; NULL for want of memory. */
+/* Join words with spaces. The caller frees the result, which is NULL if out of memory. */
 static char *join_words(char *const *words, size_t count)
 {
     struct text text = {0};
@@ -306,7 +321,7 @@ static char *join_words(char *const *words, size_t count)
     return text_take(&text);
 }
 
-/* @return How many conflicts are shown. */
+/* Print the conflicts that a decision covers, and return their number. */
 static size_t print_decision(const struct decision *decision)
 {
     const struct lyd_node *status = decision->status;
@@ -324,7 +339,10 @@ static size_t print_decision(const struct decision *decision)
     return shown;
 }
 
-/* @param edition Of the list that a person has seen, or NULL. */
+/*
+ * Send a decision to the agent.
+ * @param edition The version of the list of conflicts that the user has seen, or NULL.
+ */
 static enum outcome send_decision(struct session *session, const struct decision *decision,
                                   const char *edition, struct error *err)
 {
@@ -354,7 +372,10 @@ static enum status decide(struct session *session, const struct decision *decisi
              shown == 1 ? "this conflict" : "these conflicts");
     if (shown && !group_is_agreed("resolve", question))
         return STATUS_WARNING;
-    /* The agent says why there is nothing to show. An earlier version has no editions. */
+    /*
+     * If no conflict was shown, send edition "0", so that the agent's error explains why. An older
+     * agent has no editions.
+     */
     const char *edition = shown ? data_text(decision->status, "edition") : "0";
     if (send_decision(session, decision,
                       asks && data_find(decision->status, "edition") ? edition : NULL,
@@ -391,7 +412,8 @@ enum status group_resolve_command(struct session *session, int argc, char **argv
     decision.status = data_find(data, "status");
     const char *entry = find_entry(decision.status, words, count);
     char *typed = entry || !count || *words[0] == '/' ? NULL : join_words(words, count);
-    const char *name = entry ? entry : typed; /* the agent refuses what was typed */
+    /* Unknown words are sent as typed, and the agent refuses them. */
+    const char *name = entry ? entry : typed;
     decision.names = name ? &name : (const char *const *)words;
     decision.count = name ? 1 : count;
     const enum status result = decide(session, &decision, asks);

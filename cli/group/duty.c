@@ -14,7 +14,7 @@
 
 #define PAUSE_US 200000
 
-/* The others take a service over within this time. */
+/* The time that the other members get to take a service over. */
 #define TAKE_OVER_MS 30000
 
 static const char volumes_filter[] = "<volumes xmlns=\"urn:noria:yang:noria-volume\"><resource>"
@@ -42,7 +42,7 @@ enum status duty_change(struct session *session, const struct duty_request *requ
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
-/* A dry run has all members assess anew. */
+/* Make all members reassess their readiness, which a dry run does as a side effect. */
 static void refresh_readiness(struct session *session)
 {
     duty_change(session, &(struct duty_request){.verb = DUTY_TAKE_BACK, .force = true}, true);
@@ -57,7 +57,7 @@ static const struct lyd_node *find_service(const struct lyd_node *status, const 
     return NULL;
 }
 
-/* The first member of a service whose leaf has a value, or NULL. */
+/* Return the first member entry of a service in which `leaf` has `value`, or NULL. */
 static const struct lyd_node *find_row(const struct lyd_node *service, const char *leaf,
                                        const char *value)
 {
@@ -67,12 +67,12 @@ static const struct lyd_node *find_row(const struct lyd_node *service, const cha
     return NULL;
 }
 
-/* A move whose takers are waited for. */
+/* The state of a wait for other members to take over the services of `giver`. */
 struct watch {
     const char *giver;
-    const struct lyd_node *before; /* the group's status */
-    struct lyd_node *volumes;      /* their configuration, or NULL */
-    bool late;                     /* a taker that is not ready yet will do */
+    const struct lyd_node *before; /* The group's status before the move. */
+    struct lyd_node *volumes;      /* The configuration of the volumes, or NULL. */
+    bool late; /* The deadline has passed, so a taker that is not ready yet is accepted. */
 };
 
 static bool follows_instance(const struct watch *watch, const struct lyd_node *service)
@@ -84,7 +84,10 @@ static bool follows_instance(const struct watch *watch, const struct lyd_node *s
     return false;
 }
 
-/* What the giver still serves is not lost, unless its address has left. */
+/*
+ * Return whether a service is still served. The member that hands over counts too, except for a
+ * volume that follows a VRRP instance, whose address has left.
+ */
 static bool is_served(const struct watch *watch, const struct lyd_node *service, bool by_fit)
 {
     DATA_FOR(service, "member", row) {
@@ -110,7 +113,9 @@ static const struct lyd_node *find_lost(const struct watch *watch, const struct 
     return NULL;
 }
 
-/* A taker that serves and is not ready will not get ready by itself. */
+/*
+ * Return whether another member serves but reports "not-ready", which does not resolve by itself.
+ */
 static bool has_failed(const struct lyd_node *service, const char *giver)
 {
     const struct lyd_node *row = find_row(service, "serves", "true");
@@ -133,7 +138,7 @@ enum status duty_check_takers(struct session *session, const struct duty_request
     struct watch watch = {.giver = request->member, .before = before};
     enum status result = STATUS_WELL;
     session_get(session, volumes_filter, &watch.volumes, NULL);
-    bool fresh = !data_find(before, "duty"); /* an earlier version assesses nothing */
+    bool fresh = !data_find(before, "duty"); /* An older agent does not assess readiness. */
     for (bool ends = false; !ends; watch.late = milliseconds_now() > deadline) {
         const enum giver_state giver =
             watch.volumes ? giver_read(session, watch.giver) : GIVER_IDLE;
@@ -152,7 +157,8 @@ enum status duty_check_takers(struct session *session, const struct duty_request
             report_lost(lost, watch.giver);
         } else if (lost) {
             usleep(PAUSE_US);
-        } else if (!ends) { /* a taker tells its new role before it has assessed itself in it */
+        } else if (!ends) {
+            /* A taker reports its new role before it has reassessed its readiness in that role. */
             refresh_readiness(session);
             fresh = true;
         }
@@ -187,7 +193,7 @@ enum status duty_wait_until_idle(struct session *session, const struct duty_requ
         if (!*remaining)
             return !read ? STATUS_UNKNOWN : ended ? STATUS_WARNING : STATUS_WELL;
         if (!request->force && giver_read(session, NULL) == GIVER_STUCK)
-            return STATUS_WARNING; /* duty_check_takers() says why */
+            return STATUS_WARNING; /* duty_check_takers() reports the reason. */
         if (milliseconds_now() > deadline) {
             terminal_error("%s stays in maintenance, and still has: %s", member, remaining);
             return STATUS_WARNING;
@@ -199,7 +205,7 @@ enum status duty_wait_until_idle(struct session *session, const struct duty_requ
     }
 }
 
-/* @return Whether the member serves. */
+/* Wait until the member is master of an instance, and return whether it is. */
 static bool wait_for_return(struct session *session, const char *member, const char *instance,
                             int64_t deadline)
 {
@@ -218,7 +224,7 @@ static bool wait_for_return(struct session *session, const char *member, const c
     }
 }
 
-/* Wait until the member serves a volume with its mounts and services; else say why it does not. */
+/* Wait until the member serves a volume with its mounts and services. If it does not, print why. */
 static void wait_for_volume(struct session *session, const char *member, const char *name,
                             int64_t deadline)
 {
@@ -233,7 +239,8 @@ static void wait_for_volume(struct session *session, const char *member, const c
             terminal_print(PLAIN, "%s: %s does not serve the volume yet.%s%s\n", name, member,
                            data_find(row, "reason") ? " " : "", data_text(row, "reason"));
         lyd_free_all(data);
-        if (!ends && works) { /* a member tells its new role before it has assessed itself in it */
+        /* A member reports its new role before it has reassessed its readiness in that role. */
+        if (!ends && works) {
             refresh_readiness(session);
             fresh = true;
         } else if (!ends) {

@@ -1,7 +1,10 @@
 /*
- * "noria group hand-over", "maintenance" and "take-back": a member's services go to the others, and
- * return. Addresses of VRRP move by a fail-over, and announced ones by a drain of the directors;
- * members of every version know those. The member's duty (duty.h) then covers all else.
+ * The commands "noria group hand-over", "maintenance" and "take-back", which move a member's
+ * services to the other members and back.
+ *
+ * VRRP addresses move by a fail-over order, and announced addresses by draining the directors.
+ * Members of every version support these two. A change of the member's duty (duty.h) then covers
+ * all other services.
  */
 #include <getopt.h>
 #include <stdio.h>
@@ -18,7 +21,7 @@
 #include "cli/terminal.h"
 #include "view/data.h"
 
-/* How long the commands wait at most. */
+/* The default timeouts of the commands. */
 #define HAND_OVER_SECONDS 60
 #define MAINTENANCE_SECONDS 300
 #define RETURN_SECONDS 20
@@ -27,7 +30,7 @@ static const char filter[] = "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instanc
                              "<priority/><effective-priority/><preempt/><enabled/><interface/>"
                              "<order/><virtual-address/><excluded-address/></instance></vrrp>";
 
-/* Whether an instance takes part in elections, so that it would become master. */
+/* Return whether an instance takes part in elections, so that it could become master. */
 static bool is_candidate(const struct lyd_node *vrrp, const char *name)
 {
     DATA_FOR(vrrp, "instance", instance)
@@ -52,11 +55,14 @@ struct survey {
     struct lyd_node *vrrp[GROUP_MEMBERS_MAX];
     struct lyd_node *servers[GROUP_MEMBERS_MAX];
     size_t count;
-    struct lyd_node *group;        /* as the first member sees it */
-    const struct lyd_node *status; /* part of that */
+    struct lyd_node *group;        /* The group's state, as the first member sees it. */
+    const struct lyd_node *status; /* The container "status" within `group`. */
 };
 
-/* A member of an earlier version has none, and its operations know no force. */
+/*
+ * Return whether the first member reports a duty. An older agent does not, and its operations lack
+ * the parameter force.
+ */
 static bool has_duty(const struct survey *survey)
 {
     return data_find(survey->status, "duty");
@@ -94,7 +100,10 @@ static bool offers(const struct lyd_node *servers, const char *name)
     return false;
 }
 
-/* The route of an address that VRRP moves follows it, so check_successors() has judged that. */
+/*
+ * Return whether VRRP moves a virtual server's address. Its route then follows the address, so
+ * check_successors() has covered it.
+ */
 static bool moves_by_vrrp(const struct lyd_node *vrrp, const struct lyd_node *server)
 {
     const char *address =
@@ -102,7 +111,10 @@ static bool moves_by_vrrp(const struct lyd_node *vrrp, const struct lyd_node *se
     return gateway_find_owner(vrrp, address);
 }
 
-/* @param survey The member that withdraws its routes is the first. */
+/*
+ * Refuse the move unless another member offers each address that this member announces.
+ * @param survey The member that withdraws its routes must be the first.
+ */
 static enum outcome check_offers(const struct survey *survey, const char *member, struct error *err)
 {
     DATA_FOR(survey->servers[0], "virtual-server", server) {
@@ -120,7 +132,10 @@ static enum outcome check_offers(const struct survey *survey, const char *member
     return DONE;
 }
 
-/* The first virtual server that announces on a director; of any director without a name. */
+/*
+ * Return the first virtual server that announces its address on a director, or on any director if
+ * `director` is NULL.
+ */
 static const struct lyd_node *find_announcing(const struct lyd_node *servers, const char *director)
 {
     DATA_FOR(servers, "virtual-server", server)
@@ -129,7 +144,10 @@ static const struct lyd_node *find_announcing(const struct lyd_node *servers, co
     return NULL;
 }
 
-/* @param deadline 0: drain the directors that announce. Else wait until then for their silence. */
+/*
+ * If `deadline` is 0, drain the first member's directors that announce addresses. Otherwise wait
+ * until the deadline for them to fall silent.
+ */
 static enum status drain_directors(const struct survey *survey, const char *reason,
                                    int64_t deadline)
 {
@@ -153,7 +171,10 @@ static enum status drain_directors(const struct survey *survey, const char *reas
     return status;
 }
 
-/* @param survey The member that gives its addresses away is the first. */
+/*
+ * Refuse the move unless another member could become master of each instance.
+ * @param survey The member that gives its addresses away must be the first.
+ */
 static enum outcome check_successors(const struct survey *survey, const char *member,
                                      struct error *err)
 {
@@ -187,7 +208,10 @@ static const struct lyd_node *find_member(const struct lyd_node *status, const c
     return NULL;
 }
 
-/* Each member that can win has to be in sync. If it tells no readiness, its status counts. */
+/*
+ * Check that each member that could become master is in sync. A member too old to report readiness
+ * is judged by its status instead.
+ */
 static enum outcome check_fitness(const struct survey *survey, const char *command,
                                   struct error *err)
 {
@@ -209,7 +233,10 @@ static enum outcome check_fitness(const struct survey *survey, const char *comma
     return DONE;
 }
 
-/* A bound address does not follow its gateway to a member of an earlier version. */
+/*
+ * Refuse the move if a bound address would stay while its real servers' gateway moves. A bound
+ * address cannot follow the gateway to a member of an older version.
+ */
 static enum outcome check_gateways(const struct survey *survey, struct error *err)
 {
     struct lyd_node *servers = NULL;
@@ -265,7 +292,10 @@ static enum status check_move(const struct survey *survey, const struct duty_req
     return has_duty(survey) ? duty_change(survey->sessions[0], request, true) : STATUS_WELL;
 }
 
-/* A fail-over may find no successor and be taken back, so it comes first. */
+/*
+ * Order the fail-over, and then change the duty. The fail-over comes first because it is rolled
+ * back if it finds no successor.
+ */
 static enum status give_away(const struct survey *survey, const struct duty_request *request)
 {
     const struct fail_over all = {.reason = request->reason,
@@ -282,7 +312,11 @@ static enum status give_away(const struct survey *survey, const struct duty_requ
     return status;
 }
 
-/* An unfit master need not be preempted, so it steps down. It is then held until it is ready. */
+/*
+ * After a failed hand-over, make the member that has become master of an instance step down,
+ * because preemption may not displace it. That member then keeps the lowest priority until it is
+ * ready.
+ */
 static void recall(const struct survey *survey, const char *instance)
 {
     char xml[512];
@@ -301,7 +335,7 @@ static void recall(const struct survey *survey, const char *instance)
     }
 }
 
-/* Orders from before the command stay. */
+/* Roll back a failed hand-over. Orders that existed before the command stay. */
 static enum status go_back(const struct survey *survey, bool drained)
 {
     struct session *session = survey->sessions[0];
@@ -330,7 +364,7 @@ static enum status go_back(const struct survey *survey, bool drained)
                : status;
 }
 
-/* @return Whether the move stands. */
+/* Return whether the other members have taken over, so that the move need not be rolled back. */
 static bool is_taken_over(const struct survey *survey, const struct duty_request *request)
 {
     return request->force ||
@@ -375,7 +409,7 @@ static bool will_return(const struct survey *survey, const struct lyd_node *inst
             if (data_is(other, "name", data_text(instance, "name")) &&
                 data_is(other, "state", "master"))
                 return priority > data_number(other, "effective-priority");
-    return survey->count > 1; /* it has preempted by now */
+    return survey->count > 1; /* No other member is master, so the first has already preempted. */
 }
 
 static enum status check_returns(const struct survey *survey, const char *member)
@@ -408,7 +442,10 @@ static enum status take_back(const struct survey *survey, const struct duty_requ
     return status;
 }
 
-/* A take-back and a forced maintenance do not wait for another member, which may hang. */
+/*
+ * Carry out the request. A take-back and a forced maintenance do not wait for the other members
+ * first, because those may hang.
+ */
 static enum status carry_out(struct survey *survey, const struct session *session,
                              const struct duty_request *request)
 {
@@ -483,7 +520,8 @@ static enum status run(struct session *session, int argc, char **argv, struct du
     result = STATUS_UNKNOWN;
     if (status && request.member) {
         result = move(session, &request);
-    } else if (back && data_find(status, "maintenance/since")) { /* it has left its group since */
+    } else if (back && data_find(status, "maintenance/since")) {
+        /* The node has left its group during the maintenance. */
         request.member = "This node";
         result = take_back(&(struct survey){.sessions = {session}, .status = status}, &request);
     } else if (status) {

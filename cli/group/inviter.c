@@ -1,6 +1,6 @@
 /*
- * The session with the inviter: NETCONF 1.0 over libssh. ssh(1) cannot be told a host key by its
- * fingerprint, and a node need not have it.
+ * The session with the inviting member, which is NETCONF 1.0 over libssh. ssh(1) is not used,
+ * because it cannot check a host key by a given fingerprint, and may not be installed.
  */
 #include <libssh/libssh.h>
 #include <netdb.h>
@@ -20,7 +20,7 @@
 struct inviter {
     ssh_session ssh;
     ssh_channel channel;
-    struct ly_ctx *bare; /* without modules: replies are read as elements */
+    struct ly_ctx *bare; /* A context without modules, so replies are parsed as plain elements. */
     char own_address[GROUP_ADDRESS_SIZE];
     char address[GROUP_ADDRESS_SIZE];
 };
@@ -74,7 +74,10 @@ static bool say(struct inviter *inviter, const char *text)
     return ssh_channel_write(inviter->channel, text, (uint32_t)strlen(text)) == (int)strlen(text);
 }
 
-/* The server says nothing unasked, so a message ends where the input does. */
+/*
+ * Read one message, up to its end mark. Nothing can follow the mark, because the server only sends
+ * replies.
+ */
 static bool hear(struct inviter *inviter, struct text *message)
 {
     const size_t end = strlen(END);

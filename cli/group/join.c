@@ -1,6 +1,7 @@
 /*
- * "noria group join": asks the inviter to admit this node, and gives its answer to the agent here.
- * A dry run of both comes first, so that what can go wrong does so before the token is used up.
+ * The command "noria group join". It asks the inviting member to admit this node, and passes the
+ * answer to the local agent. Both steps first run as a dry run, so that errors show before the
+ * token is used up.
  */
 #include <getopt.h>
 #include <stdio.h>
@@ -20,14 +21,14 @@ struct join {
     const char *addresses[GROUP_LINKS_MAX];
     size_t address_count;
     bool dry_run, take_group, take_node, yes;
-    bool admitted; /* the group lists this node */
+    bool admitted; /* The group has added this node to its members. */
 };
 
 static bool read_token(struct join *join, const char *word)
 {
     char line[512] = "";
     if (!strcmp(word, "-")) {
-        /* All that "invite" has written may come through a pipe. */
+        /* A pipe may carry the whole output of "invite", so look for the token's line. */
         while (fgets(line, sizeof(line), stdin) && !strstr(line, "noria1-") &&
                !isatty(STDIN_FILENO))
             continue;
@@ -73,7 +74,7 @@ static bool read_options(struct join *join, int argc, char **argv)
     return read_token(join, argv[optind]);
 }
 
-/* Learn the node's name and version from its agent. */
+/* Read the node's name and version from the local agent. */
 static enum outcome read_node(struct join *join, struct error *err)
 {
     struct lyd_node *data = NULL;
@@ -97,7 +98,10 @@ static enum outcome read_node(struct join *join, struct error *err)
     return outcome;
 }
 
-/* @return To be freed; NULL for want of memory. */
+/*
+ * Build the XML of the "join" request to the inviter. The caller frees it. Return NULL if out of
+ * memory.
+ */
 static char *join_request(const struct join *join, const char *own_address, bool dry_run)
 {
     char *xml = NULL, password[GROUP_PASSWORD_SIZE];
@@ -119,7 +123,10 @@ static char *join_request(const struct join *join, const char *own_address, bool
     return xml;
 }
 
-/* Likewise. @param answer The inviter's. */
+/*
+ * Build the XML of the "enter" request to the local agent from the inviter's answer. The caller
+ * frees it. Return NULL if out of memory.
+ */
 static char *enter_request(const struct join *join, const struct lyd_node *answer, bool dry_run)
 {
     char *xml = NULL;
@@ -139,7 +146,10 @@ static char *enter_request(const struct join *join, const struct lyd_node *answe
     return xml;
 }
 
-/* Each round has its own session with the inviter: a person may think for long between them. */
+/*
+ * Call the inviter and then the local agent. Each round opens its own session with the inviter,
+ * because the user may think for a long time between rounds.
+ */
 static enum outcome run_round(struct join *join, bool dry_run, struct lyd_node **reply,
                               struct error *err)
 {
@@ -207,7 +217,10 @@ static enum outcome refuse_new_lines(const struct lyd_node *shown, const struct 
     return outcome;
 }
 
-/* Either side may have got commits or orders while the person has read the differences. */
+/*
+ * Repeat the dry run, and refuse if it shows new differences. Either side may have received commits
+ * or orders while the user was reading.
+ */
 static enum outcome check_shown(struct join *join, const struct lyd_node *shown, struct error *err)
 {
     struct lyd_node *reply = NULL;
@@ -218,7 +231,10 @@ static enum outcome check_shown(struct join *join, const struct lyd_node *shown,
     return outcome;
 }
 
-/* Show the differences, and ask. @param[out] status If the result is false. */
+/*
+ * Show the differences, and ask whether to join.
+ * @param[out] status The exit status if the result is false.
+ */
 static bool may_join(struct join *join, enum status *status)
 {
     struct lyd_node *reply = NULL;

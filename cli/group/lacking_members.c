@@ -1,5 +1,6 @@
 /*
- * What commands that give orders do about the other members.
+ * Helpers for the commands that give orders: report the members that lack an order, and run a
+ * function on the other members.
  */
 #include "cli/group/group.h"
 #include "cli/look/display.h"

@@ -1,5 +1,6 @@
 /*
- * The option --member of set, delete and config: what one member has otherwise than the group.
+ * The option --member of set, delete and config, which handles the settings in which one member
+ * differs from the group.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,7 +32,7 @@ const char *group_take_member(int *argc, char **argv)
     return NULL;
 }
 
-/* Rows for a name that is mistyped would hold on no member, without a word. */
+/* Refuse an unknown member name. Settings for a mistyped name would silently apply to no member. */
 static enum outcome check_member(struct session *session, const char *member, struct error *err)
 {
     struct lyd_node *data = NULL;
@@ -51,12 +52,15 @@ static bool has_node(const struct lyd_node *tree, const char *path)
     return tree && !lyd_find_path(tree, path, 0, NULL);
 }
 
-/* A member value needs its list entry, which the same line makes for all members. */
+/*
+ * Warn if a line for one member creates a list entry. A member value needs that entry, so all
+ * members get it.
+ */
 static void warn_of_new_entry(struct session *session, const struct lyd_node *edit,
                               const struct lyd_node *row, const char *member)
 {
     struct lyd_node *entry = NULL, *keys = NULL, *present = NULL;
-    /* The leaf has moved into the row, so this finds the node above it. */
+    /* The leaf has moved into the member-value, so this finds its parent. */
     if (!strcmp(LYD_NAME(row), "member-value"))
         lyd_find_path(edit, data_text(row, "path"), 0, &entry);
     while (entry && entry->schema->nodetype != LYS_LIST)
@@ -124,7 +128,9 @@ void group_warn_of_rows(struct session *session, const struct lyd_node *edit, co
     lyd_free_all(data);
 }
 
-/* The path of the innermost node of a filter. @return To be freed; NULL for want of memory. */
+/*
+ * Return the path of a filter's innermost node. The caller frees it. Return NULL if out of memory.
+ */
 static char *innermost_path(const struct lyd_node *node)
 {
     while (lyd_child_no_keys(node))
@@ -160,7 +166,10 @@ static bool lists_member(const struct lyd_node *placement, const char *member)
     return false;
 }
 
-/* @return A member that stays, if the placement names the one that goes and none that stays. */
+/*
+ * If a placement names the member `gone` and no remaining member, return a remaining member to
+ * suggest. Otherwise return NULL.
+ */
 static const char *find_heir(const struct lyd_node *status, const struct lyd_node *placement,
                              const char *gone)
 {
@@ -205,7 +214,10 @@ char *group_describe_orphans(struct session *session, const char *gone)
     return text_take(&text);
 }
 
-/* What the member has at the place of a line, before and after the line has deleted from it. */
+/*
+ * Read a member's configuration at the node that `words` name into *before, and put a copy with the
+ * deletion applied into *after.
+ */
 static void try_delete(struct session *session, const char *member, char *const *words,
                        size_t count, struct lyd_node **before, struct lyd_node **after)
 {
@@ -267,7 +279,10 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
                                    struct error *err)
 {
     struct lyd_node *reply = NULL;
-    /* The client library drops a container without content from a call, so that is picked here. */
+    /*
+     * The client library drops an empty container from a request, so read everything and pick that
+     * container here.
+     */
     const struct lysc_node *top = path && !lyd_child(path) ? path->schema : NULL;
     path = top ? NULL : path;
     char *xml = NULL, *filter = path ? candidate_xml(path) : NULL;

@@ -1,5 +1,5 @@
 /*
- * "noria group invite", "leave" and "remove".
+ * The commands "noria group invite", "leave" and "remove".
  */
 #include <arpa/inet.h>
 #include <getopt.h>
@@ -18,7 +18,10 @@
 void group_print_lines(const struct lyd_node *reply)
 {
     DATA_FOR(reply, "line", line) {
-        /* A line about a node has its path, a tab, and the rest of the sentence. */
+        /*
+         * A line about a configuration node consists of the node's path, a tab, and the rest of the
+         * sentence.
+         */
         const char *text = lyd_get_value(line), *rest = strchr(text, '\t');
         char *path = rest ? strndup(text, (size_t)(rest - text)) : NULL;
         char *words = path ? wording_of_path(path) : NULL;
@@ -40,7 +43,10 @@ bool group_add_address(const char **addresses, size_t *count, const char *addres
     return true;
 }
 
-/* @return The request, to be freed; NULL: the command line is wrong, which is told. */
+/*
+ * Build the XML of the request from the command line. The caller frees it. If the command line is
+ * wrong, print an error and return NULL.
+ */
 static char *invite_request(struct session *session, int argc, char **argv)
 {
     static const struct option names[] = {{"address", required_argument, NULL, 'a'},
@@ -116,7 +122,10 @@ enum status group_invite_command(struct session *session, int argc, char **argv)
     return STATUS_WELL;
 }
 
-/* Let a member go, and name the entries that go with it. @param gone NULL: this node. */
+/*
+ * Send a request that removes a member, and print the entries that no member has afterwards.
+ * @param gone The member's name, or NULL for this node.
+ */
 static enum outcome end_membership(struct session *session, const char *xml, const char *gone,
                                    struct error *err)
 {

@@ -1,5 +1,5 @@
 /*
- * "noria group": all members.
+ * The command "noria group" without a subcommand, which shows all members.
  */
 #include <unistd.h>
 
@@ -55,7 +55,10 @@ void group_show_line(const struct lyd_node *data)
     const struct lyd_node *status = data_find(data_sibling(data, "device-group"), "status");
     const char *before = "Group: ";
     DATA_FOR(status, "member", member) {
-        /* The status of a member in any other state may be old. */
+        /*
+         * Show a member's status only if the member is in sync or present, since it may be outdated
+         * otherwise.
+         */
         const bool in_sync = data_is(member, "state", "level");
         const bool told =
             data_find(member, "verdict") && (in_sync || data_is(member, "state", "present"));

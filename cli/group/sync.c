@@ -1,6 +1,6 @@
 /*
- * "noria group sync": shows how this member differs from another one, asks, and takes that one's
- * configuration.
+ * The command "noria group sync". It shows how this member differs from another member, asks for
+ * confirmation, and then takes over the other member's configuration.
  */
 #include <getopt.h>
 #include <stdio.h>
@@ -40,7 +40,10 @@ static bool read_options(struct sync *sync, int argc, char **argv)
     return sync->from;
 }
 
-/* @param digest That of the dry run; NULL: this call is the dry run. */
+/*
+ * Call the RPC sync-from.
+ * @param digest The digest that the dry run has returned, or NULL to make this call the dry run.
+ */
 static enum outcome call(struct session *session, const char *from, const char *digest,
                          struct lyd_node **reply, struct error *err)
 {

@@ -1,5 +1,5 @@
 /*
- * noria alarms: what is wrong now.
+ * The command 'noria alarms', which shows the active alarms.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -55,7 +55,7 @@ enum status show_alarms(const struct lyd_node *alarms, size_t most)
             count++;
         }
     table_show(table, 0);
-    /* The number is there even if it is 0. */
+    /* number-of-alarms exists even if it is 0, so only access control can hide it. */
     if (!data_find(list, "number-of-alarms")) {
         terminal_print(BAD, "Alarms are hidden from you: access control has to permit reading "
                             "ietf-alarms.\n");
@@ -79,7 +79,10 @@ void look_warn_of_unstored_orders(struct session *session)
     lyd_free_all(data);
 }
 
-/* A condition may wait for its alarm, or have none. */
+/*
+ * Report that there are no alarms. The node may still be unhealthy, because a condition may be
+ * waiting for its alarm's delay, or have no alarm.
+ */
 static void show_no_alarms(struct session *session)
 {
     struct look_node_status node_status;

@@ -1,5 +1,5 @@
 /*
- * The commands that look.
+ * The commands that show state and change nothing.
  */
 #include "cli/look/display.h"
 

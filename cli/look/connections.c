@@ -1,5 +1,5 @@
 /*
- * noria connections: the kernel's table of connections.
+ * The command 'noria connections', which shows the kernel's IPVS connection table.
  */
 #include <getopt.h>
 #include <stdio.h>
@@ -48,7 +48,10 @@ static void show_table(const struct lyd_node *reply)
 
 #define OPERATION "/noria-ipvs:show-connections/"
 
-/* @return The request, to be freed; NULL: the command line is wrong, which is told. */
+/*
+ * Build the XML of the request from the command line. The caller frees it. If the command line is
+ * wrong, print an error and return NULL.
+ */
 static char *make_request(struct session *session, int argc, char **argv)
 {
     static const struct option names[] = {{"client", required_argument, NULL, 'c'},
@@ -59,7 +62,7 @@ static char *make_request(struct session *session, int argc, char **argv)
     char *request = NULL;
     size_t size;
     int option;
-    optind = 0; /* getopt_long() begins anew */
+    optind = 0; /* Reset getopt_long(). */
     while ((option = getopt_long(argc, argv, ":n:", names, NULL)) != -1) {
         if (option == 'c')
             client = optarg;

@@ -1,5 +1,5 @@
 /*
- * What the commands that look have in common.
+ * Helpers shared by the commands that show state.
  */
 #ifndef NORIA_CLIENT_DISPLAY_H
 #define NORIA_CLIENT_DISPLAY_H
@@ -9,29 +9,31 @@
 #include "cli/terminal.h"
 #include "view/table.h"
 
-/** How many alarms, findings or virtual servers a screen lists. */
+/** The maximum number of alarms, conditions or virtual servers that an overview lists. */
 #define LINES_MOST 15
 
-/** Tell if memory has run out. @return The argument. */
+/** Print an out-of-memory error if `has` is false. Return `has`. */
 bool look_has_memory(bool has);
 
 /**
- * Read what a screen shows; with --json, have types and no secrets, for look_json().
- * @param filter As of session_get().
- * @return Whether there is an answer; else the error is told.
+ * Read the data for a command. With --json, the data are typed by the schema and their secrets are
+ * removed, as look_json() needs.
+ * @param filter A filter as for session_get().
+ * @return Whether the agent has answered. If not, an error has been printed.
  */
 bool look_read(struct session *session, const char *filter, struct lyd_node **data);
 
 /**
- * Take passwords, keys and communities out of typed data, unless --show-secrets is given. All data
- * that are written whole pass here. @return Whether there were any.
+ * Remove passwords, keys and communities from typed data, unless --show-secrets is given. All data
+ * that are printed as a whole must pass through this function.
+ * @return Whether any secrets were removed.
  */
 bool look_hide_secrets(struct lyd_node **data);
 
-/** What a command says then. */
+/** The notice that a command prints when it has left secrets out. */
 #define SECRETS_LEFT_OUT "secrets are set, and not shown without --show-secrets"
 
-/** With --json, write data to standard output. @return Whether that was it. */
+/** With --json, write the data to standard output and return true. Otherwise return false. */
 bool look_json(const struct lyd_node *data);
 
 /** The worse of two statuses. */
@@ -41,28 +43,30 @@ enum status look_worse(enum status one, enum status other);
 enum colour look_colour(enum status status);
 
 /**
- * A short way to read, show and free: for commands that are a filter and a table.
- * @param show Writes the data, which may be NULL, and says how they are; with --json it is called
- * with its output thrown away, for the status alone.
+ * Read data, show them and free them. This is all that a command with one filter and one table
+ * needs.
+ * @param show Prints the data, which may be NULL, and returns their status. With --json it is
+ *     called only for the status, and its output is discarded.
  */
 enum status look_at(struct session *session, const char *filter,
                     enum status (*show)(const struct lyd_node *data, void *arg), void *arg);
 
-/** Names and values of nodes, a line each; what is below a node stands to the right of it. */
+/** Print the names and values of nodes, one per line, with children indented. */
 void show_tree(const struct lyd_node *node, int depth);
 
 /* The agent's status: node_status.c */
 
-/** A status with the trees that it borrows from. */
+/** The node's status, with the data trees that it borrows from. */
 struct look_node_status {
     struct view_status view;
     struct lyd_node *trees[2];
 };
 
 /**
- * Read the status, by requests of its own, which keep it out of --json.
- * @param section Whose conditions must all be there; may be NULL.
- * @return Whether it is to be ended with look_node_status_free(); else the error is told.
+ * Read the node's status. Separate requests are used, so that it stays out of the --json output.
+ * @param section A section whose conditions must all be read. May be NULL.
+ * @return true on success, after which the caller calls look_node_status_free(). Otherwise an error
+ *     has been printed.
  */
 bool look_node_status_read(struct session *session, const struct view_section *section,
                            struct look_node_status *node_status);
@@ -70,28 +74,36 @@ bool look_node_status_read(struct session *session, const struct view_section *s
 /** Free what look_node_status_read() has read. */
 void look_node_status_free(struct look_node_status *node_status);
 
-/** look_read() for all conditions of some sections. @param sections Ended by NULL. */
+/**
+ * Like look_read(), but read all conditions of some sections.
+ * @param sections A NULL-terminated array.
+ */
 bool look_read_conditions(struct session *session, const struct view_section *const *sections,
                           struct lyd_node **conditions);
 
-/** The exit status of a tone. */
+/** Return the exit status for a tone, which is a severity level of view/node_status.h. */
 enum status look_status_of(enum tone tone);
 
-/** The colour of a tone. */
+/** Return the colour for a tone. */
 enum colour look_colour_of(enum tone tone);
 
-/** Some conditions. If it is empty: all that are no alarms. */
+/** A selection of conditions. An empty selection means all conditions that are not alarms. */
 struct look_choice {
-    const struct view_section *section; /**< Those of its areas. */
+    const struct view_section *section; /**< Selects the conditions of this section's areas. */
     const struct lyd_node *among;       /**< With a section: not those of objects that it lacks. */
-    const char *path;                   /**< Those that count for this object (view_path()). */
+    const char *path; /**< Selects the conditions that count for this object (view_path()). */
 };
 
-/** Write a table of reasons and one of notes, each behind an empty line; nothing if there is none.
+/**
+ * Print the selected conditions as a table of reasons and a table of notes, each after an empty
+ * line. An empty table is left out.
  */
 void show_conditions(const struct view_status *node_status, const struct look_choice *choice);
 
-/** Say so if there is no status, or if access control hides the reasons for a tone. */
+/**
+ * Print a notice if the node's status is missing, or if access control hides the reasons for
+ * `tone`.
+ */
 void show_missing_reasons(const struct view_status *node_status, enum tone tone);
 
 /* Tables: sections.c */
@@ -100,32 +112,37 @@ void show_missing_reasons(const struct view_status *node_status, enum tone tone)
 void show_rows(const struct view_column *columns, const struct view_row *rows, size_t count);
 
 /**
- * Write the tables of a section.
- * @param data The first of some top-level nodes; may be NULL.
- * @param brief As a part of 'noria status': behind an empty line, without details and long lists.
- * @return Whether there was a row.
+ * Print the tables of a section.
+ * @param data The first of the top-level nodes. May be NULL.
+ * @param brief Print them as a part of 'noria status': after an empty line, and without details and
+ *     long lists.
+ * @return Whether any row was printed.
  */
 bool show_section(const struct view_section *section, const struct lyd_node *data,
                   const struct view_status *node_status, bool brief);
 
-/** The command of a section: its tables and its conditions. @return The status of its areas. */
+/**
+ * Run the command of a section, which prints its tables and conditions. Return the status of the
+ * section's areas.
+ */
 enum status look_section(struct session *session, const struct view_section *section);
 
 /**
- * Write the alarms that are not cleared, the worst first; nothing if there is none.
- * @param most How many lines; 0: all.
- * @return STATUS_UNKNOWN if access control hides them.
+ * Print the active alarms, the worst first. Nothing is printed if there are none.
+ * @param most The maximum number of lines, or 0 for no limit.
+ * @return The status of the worst alarm, or STATUS_UNKNOWN if access control hides the alarms.
  */
 enum status show_alarms(const struct lyd_node *alarms, size_t most);
 
-/** The view's path of a virtual server (view_path()). */
+/** Return the path of a virtual server in the form of view_path(). */
 struct format look_server_path(const char *name);
 
 /**
- * The virtual server that a word means: its name, its address, or its address and port.
- * @param command The command that was called, for advice.
- * @param room Holds the result, unless that is the word itself.
- * @return Its name, which need not exist if the word is no address; NULL: an error is told.
+ * Find the virtual server that a word names by its name, its address, or its address and port.
+ * @param command The name of the running command, for advice in errors.
+ * @param room The buffer for the result, unless the result is `word` itself.
+ * @return The server's name. If the word is not an address, the server need not exist. NULL if an
+ *     error has been printed.
  */
 const char *look_server_name(struct session *session, const char *command, const char *word,
                              struct format *room);

@@ -1,5 +1,6 @@
 /*
- * noria graph: the history of metrics, in the terminal or as an image in a file.
+ * The command 'noria graph', which draws the history of metrics in the terminal or into an image
+ * file.
  */
 #include <errno.h>
 #include <getopt.h>
@@ -15,13 +16,13 @@
 
 #define SECOND INT64_C(1000000000)
 #define METRICS_MAX 8
-#define ROWS 8    /* of the graph in the terminal */
-#define STEPS 8   /* that a character can show */
-#define MARGIN 11 /* columns for the scale */
+#define ROWS 8    /* The height of the graph in the terminal. */
+#define STEPS 8   /* The bar heights that one character can show. */
+#define MARGIN 11 /* The columns for the scale. */
 #define COLUMNS_MAX 400
-#define COLUMNS_USUAL 80 /* where there is no terminal */
+#define COLUMNS_USUAL 80 /* The width if there is no terminal. */
 
-/* What is asked for. */
+/* The request on the command line. */
 struct graph {
     const char *resource, *file, *span;
     const char *metrics[METRICS_MAX];
@@ -31,7 +32,10 @@ struct graph {
 
 /* The command line. */
 
-/* "90s", "30m", "2h", "7d", "4w" or "1y" in seconds; 0: it is no such time. */
+/*
+ * Convert a duration such as "90s", "30m", "2h", "7d", "4w" or "1y" to seconds. Return 0 if it is
+ * invalid.
+ */
 static int64_t read_span(const char *text)
 {
     char seconds[QUANTITY_SIZE];
@@ -46,7 +50,7 @@ static bool read_line(int argc, char **argv, struct graph *graph)
                                           {"output", required_argument, NULL, 'o'},
                                           {NULL, 0, NULL, 0}};
     int option;
-    optind = 0; /* getopt_long() begins anew */
+    optind = 0; /* Reset getopt_long(). */
     while ((option = getopt_long(argc, argv, ":m:o:", names, NULL)) != -1) {
         if (option == 'l')
             graph->span = optarg;
@@ -103,9 +107,9 @@ static enum status call(struct session *session, FILE *stream, const char *opera
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
-/* An image. */
+/* Drawing into an image file. */
 
-/* Write octets that are given in Base64 (RFC 4648); what is none of its letters is left out. */
+/* Decode Base64 (RFC 4648) into a file. Characters outside its alphabet are skipped. */
 static void write_base64(FILE *file, const char *text)
 {
     static const char letters[] =
@@ -154,9 +158,9 @@ static enum status draw_file(struct session *session, const struct graph *graph)
     return status;
 }
 
-/* The terminal. */
+/* Drawing in the terminal. */
 
-/* Values by columns; what is not known is below 0. */
+/* A chart with one value for each column. A negative value means unknown. */
 struct chart {
     int width;
     double values[COLUMNS_MAX], most;
@@ -173,7 +177,7 @@ static void fill_chart(struct chart *chart, const struct lyd_node *reply)
         double number = strtod(data_text(value, "number"), NULL);
         if (!clock_of_text(data_text(value, "time"), &when))
             continue;
-        /* A value is of all columns in its interval. */
+        /* A value applies to all columns that its interval covers. */
         int64_t end = when / SECOND - chart->start, begin = end - step;
         int64_t first = begin * chart->width / chart->seconds;
         int64_t last = (end * chart->width - 1) / chart->seconds;

@@ -1,5 +1,5 @@
 /*
- * noria log: what has happened, and what happens.
+ * The command 'noria log', which shows past events and can follow new ones.
  */
 #include <ctype.h>
 #include <getopt.h>
@@ -16,23 +16,27 @@
 
 #define SECOND INT64_C(1000000000)
 
-/* So often it is looked whether anybody still reads. */
+/* How often to check whether the output still has a reader. */
 #define LOOK_MS 500
 
-/* Columns of the time, to the right of which all of an event stands. */
+/* The width of the time column. An event's text stays to the right of it. */
 #define INDENT 21
 
-/* What is shown. */
+/* The selection of events to show. */
 struct choice {
     bool all;
-    char *const *names; /* events that have one of these; none: all */
+    /* Show only events that mention one of these names. Without names, show all. */
+    char *const *names;
     size_t name_count;
-    size_t last; /* so many of the past events; SIZE_MAX: all */
-    char **held; /* lines of past events, until it is known which are the last */
+    size_t last; /* The number of past events to show, or SIZE_MAX for all. */
+    char **held; /* The lines of past events, buffered until it is known which are the last. */
     size_t count, room;
 };
 
-/* A line goes on below the sentence's beginning if a terminal has no room for it. */
+/*
+ * Print a line. If it is too wide for the terminal, it is wrapped and indented past the time
+ * column.
+ */
 static void show_line(const char *line)
 {
     int column = 0;
@@ -55,7 +59,10 @@ static void show_line(const char *line)
     putchar('\n');
 }
 
-/* @return A line that is safe for a terminal, to be freed; NULL for want of memory. */
+/*
+ * Format an event as a line that is safe for a terminal. The caller frees it. Return NULL if out of
+ * memory.
+ */
 static char *make_line(const char *when, const struct lyd_node *event, bool whole)
 {
     char *text = NULL, *line = NULL;
@@ -74,7 +81,10 @@ static char *make_line(const char *when, const struct lyd_node *event, bool whol
     return line;
 }
 
-/* Whether a character beside a word makes it part of a longer name, address or number. */
+/*
+ * Return whether the character next to a match makes the match part of a longer name, address or
+ * number.
+ */
 static bool goes_on(const char *at, int step)
 {
     return isalnum((unsigned char)*at) || *at == '-' || *at == '_' ||
@@ -92,7 +102,10 @@ static bool has_word(const char *text, const char *word)
 static bool is_chosen(const struct choice *choice, const struct lyd_node *event)
 {
     const char *name = LYD_NAME(event);
-    /* Programs get what two events say twice; nobody wants sessions, this one's among them. */
+    /*
+     * JSON output is for programs, so it keeps events that repeat each other. Events about
+     * sessions, including this one, are noise in both formats.
+     */
     const bool noise = terminal.json
                            ? !strncmp(name, "netconf-session-", strlen("netconf-session-"))
                            : sentence_is_noise(event);
@@ -119,7 +132,7 @@ static void take_event(struct choice *choice, const char *when, const struct lyd
     free(line);
 }
 
-/* The past is over: show its last events, and all that come from now on. */
+/* End the replay: print the last of the buffered events, and stop buffering. */
 static void show_held(struct choice *choice)
 {
     for (size_t i = 0; i < choice->count; i++) {
@@ -133,7 +146,10 @@ static void show_held(struct choice *choice)
     choice->last = SIZE_MAX;
 }
 
-/* Read events until the agent says that these were all, or for ever. */
+/*
+ * Read events until the agent reports the end of the subscription, which never happens with
+ * --follow.
+ */
 static enum status read_events(struct session *session, struct choice *choice)
 {
     for (;;) {
@@ -158,7 +174,10 @@ static enum status read_events(struct session *session, struct choice *choice)
     }
 }
 
-/* "2h" ago, a time, or "all", as a time of NETCONF. @return Whether it is one of these. */
+/*
+ * Convert an age such as "2h", a timestamp, or "all" to a NETCONF start time. Return false if the
+ * text is none of these.
+ */
 static bool read_since(const char *text, char start[CLOCK_TEXT_SIZE])
 {
     char seconds[QUANTITY_SIZE];
@@ -186,7 +205,7 @@ enum status look_log(struct session *session, int argc, char **argv)
     const char *since = NULL;
     int option;
     struct error err = {0};
-    optind = 0; /* getopt_long() begins anew */
+    optind = 0; /* Reset getopt_long(). */
     while ((option = getopt_long(argc, argv, ":afn:", names, NULL)) != -1) {
         if (option == 'a')
             choice.all = true;

@@ -1,5 +1,5 @@
 /*
- * The node's status: how the commands read it, and the tables of its conditions.
+ * Read the node's status for the commands, and print the tables of its conditions.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,7 +30,7 @@ enum colour look_colour_of(enum tone tone)
     return colours[tone];
 }
 
-/* Reading. */
+/* Reading the status from the agent. */
 
 bool look_read_conditions(struct session *session, const struct view_section *const *sections,
                           struct lyd_node **conditions)
@@ -77,7 +77,7 @@ void look_node_status_free(struct look_node_status *node_status)
     lyd_free_all(node_status->trees[1]);
 }
 
-/* Drawing. */
+/* Printing the conditions. */
 
 /* Whether a view's path leaves the data at the name of a list entry. */
 static bool is_of_another(const char *path, const struct lyd_node *node)
@@ -122,7 +122,11 @@ static bool is_chosen(const struct view_condition *condition, const struct look_
     return false;
 }
 
-/* Write the chosen reasons, or the chosen notes. @param more How many the agent has cut off. */
+/*
+ * Print a table of the chosen conditions: the notes if notes is true, otherwise the faults (the
+ * "reasons" of the status).
+ * @param more How many further conditions the agent has left out of its list.
+ */
 static void show_list(const struct view_status *node_status, const struct look_choice *choice,
                       bool notes, size_t more)
 {

@@ -1,5 +1,6 @@
 /*
- * The tables of view/table.h in the terminal, and the commands that show one engine's tables.
+ * Print the tables of view/table.h on the terminal, and provide the commands that each show one
+ * engine's tables.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -88,7 +89,7 @@ static enum tone tone_of_areas(const struct view_section *section,
     return first > second ? first : second;
 }
 
-/* What the command of a section shows. */
+/* The argument of show_asked(): the section to print, and the node's status for it. */
 struct asked {
     const struct view_section *section;
     struct look_node_status node_status;

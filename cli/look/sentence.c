@@ -1,5 +1,5 @@
 /*
- * Events as sentences.
+ * Turn events into sentences for 'noria log'.
  */
 #include "cli/look/sentence.h"
 
@@ -15,13 +15,19 @@
 #include "view/table.h"
 #include "view/template.h"
 
-/* Changes of a commit that a sentence names, unless all are wanted. */
+/*
+ * The maximum number of a commit's changes that a sentence names, unless the caller asks for all of
+ * them.
+ */
 #define CHANGES_MAX 8
 
 #define REAL "{@} of virtual server {virtual-server}"
 #define TERMS "[ until {until}][: {reason}]"
 
-/* The engines that have a section of their own bring their sentences (struct view_section). */
+/*
+ * The general sentence templates. An engine that has a struct view_section supplies its own
+ * templates there.
+ */
 static const struct event_sentence sentences[] = {
     {"real-server-state-change", "cause", "flap-damping",
      "Real server " REAL " is {state}: its checks are steady again"},
@@ -87,7 +93,10 @@ static const struct event_sentence sentences[] = {
     {0},
 };
 
-/* Why VRRP changes its state; NULL: there is nothing to say. */
+/*
+ * Return a phrase for the cause of a VRRP state change, or NULL if the cause is "unknown". A cause
+ * that is not in the table is returned as it is.
+ */
 static const char *describe_cause(const char *cause)
 {
     static const char *const words[][2] = {
@@ -115,7 +124,7 @@ static const char *describe_cause(const char *cause)
     return cause;
 }
 
-/* A value that may hold paths. */
+/* Write a text, and reword any YANG paths in it for people. */
 static void write_message(FILE *out, const char *text)
 {
     char *words = wording_of_message(text);
@@ -123,7 +132,7 @@ static void write_message(FILE *out, const char *text)
     free(words);
 }
 
-/* @param leaf Its schema; may be NULL. */
+/* Write a leaf's value in a form for people. @param leaf The leaf's schema node. May be NULL. */
 static void write_value(FILE *out, const struct lysc_node *leaf, const char *value)
 {
     const struct lysc_type *type = leaf ? value_type(leaf) : NULL;
@@ -156,15 +165,23 @@ static bool write_leaf(FILE *out, const char *name, const void *arg)
     return true;
 }
 
-/* Commits. */
+/* Sentences for commits. */
 
 struct changes {
     FILE *out;
     size_t count, most;
-    const char *last; /* the path before: secrets of one place are all named by that place */
+    /*
+     * The path of the previous change, used to skip repeats. All changed secrets below one node are
+     * reported with that node's path.
+     */
+    const char *last;
 };
 
-/* @return Whether the change is to be written. */
+/*
+ * Count a change and write its verb and path, unless it repeats the previous path or exceeds the
+ * limit.
+ * @return Whether the change was written, so that the caller should add its values.
+ */
 static bool begin_change(struct changes *changes, const char *verb, const char *path)
 {
     if (changes->last && !strcmp(changes->last, path))
@@ -230,7 +247,7 @@ static void write_commit(FILE *out, const struct lyd_node *event, bool whole)
         fprintf(out, "; and %zu more", changes.count - changes.most);
 }
 
-/* Any event. */
+/* Sentences for all kinds of event. */
 
 static void write_fields(FILE *out, const struct lyd_node *node, size_t *count)
 {
@@ -244,7 +261,11 @@ static void write_fields(FILE *out, const struct lyd_node *node, size_t *count)
     }
 }
 
-/* @param row The first of a table; may be NULL. @return NULL if no row fits. */
+/*
+ * Return the sentence template of the first table row that matches the event, or NULL if no row
+ * matches.
+ * @param row The first row of the table. May be NULL.
+ */
 static const char *find_text(const struct event_sentence *row, const struct lyd_node *event)
 {
     for (; row && row->event; row++)
@@ -287,7 +308,10 @@ char *sentence_of_event(const struct lyd_node *event, bool whole)
 bool sentence_is_noise(const struct lyd_node *event)
 {
     const char *name = LYD_NAME(event), *alarm = data_identity(event, "alarm-type-id");
-    /* Each start says of each backend that it is up; one that goes down raises an alarm. */
+    /*
+     * At every start of the agent, each backend reports that it is up, so only the event of
+     * "access" is shown. A backend that goes down raises an alarm anyway.
+     */
     if (!strcmp(name, "backend-status-change"))
         return !data_is(event, "name", "access");
     return !strncmp(name, "netconf-session-", strlen("netconf-session-")) ||

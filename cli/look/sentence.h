@@ -1,5 +1,6 @@
 /*
- * Events as sentences, for 'noria log'. Pure, apart from the clock.
+ * Turn events into sentences for 'noria log'. The functions are pure, except that they read the
+ * clock.
  */
 #ifndef NORIA_CLIENT_SENTENCE_H
 #define NORIA_CLIENT_SENTENCE_H
@@ -8,14 +9,18 @@
 #include <stdbool.h>
 
 /**
- * One sentence for an event. An event without words of its own gets its name and its values.
- * @param event The notification's node, with types.
- * @param whole Name all changes of a commit, not only the first ones.
- * @return To be freed; NULL for want of memory.
+ * Describe an event in one sentence. An event that has no sentence template is described by its
+ * name and its values.
+ * @param event The notification's node, parsed with the schema so that its values have types.
+ * @param whole Whether to name all changes of a commit, not only the first few.
+ * @return The sentence, which the caller frees, or NULL if out of memory.
  */
 char *sentence_of_event(const struct lyd_node *event, bool whole);
 
-/** Whether an event tells people nothing: sessions, and what another event says, too. */
+/**
+ * Return whether an event is of no interest to people: it is about a session, or it repeats what
+ * another event reports.
+ */
 bool sentence_is_noise(const struct lyd_node *event);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * noria servers: virtual servers, and one with its real servers.
+ * noria servers: list the virtual servers, or show one virtual server with its real servers.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,7 +8,10 @@
 #include "view/data.h"
 #include "view/format.h"
 
-/* A line for each setting that has rules in nftables, with its counter. */
+/*
+ * Print a line for each setting of the virtual server that is implemented by nftables rules, with
+ * the rules' counter.
+ */
 static void show_rules(const struct lyd_node *server)
 {
     static const char *const counters[][4] = {
@@ -39,7 +42,7 @@ static void show_rules(const struct lyd_node *server)
                        "Its rules in nftables are not as configured: 'noria alarms' says why.\n");
 }
 
-/* What 'noria servers NAME' asks for. */
+/* The argument of show_one(): the NAME of 'noria servers NAME', and the node's status. */
 struct asked {
     const char *name;
     struct look_node_status node_status;
@@ -70,7 +73,8 @@ static enum status show_one(const struct lyd_node *data, void *arg)
     const struct view_status *node_status = &asked->node_status.view;
     struct view_rows rows = {0};
     view_rows_add(&rows, view_servers.tables, data_sibling(data, "virtual-servers"), node_status);
-    if (!rows.count || !*asked->name) { /* a filter without a name fits all */
+    /* An empty name in the filter would match every virtual server. */
+    if (!rows.count || !*asked->name) {
         terminal_error("there is no virtual server '%s'; 'noria servers' lists them", asked->name);
         free(rows.list);
         return STATUS_UNKNOWN;

@@ -1,5 +1,5 @@
 /*
- * noria show: any data, as a tree.
+ * noria show: print any of the agent's data as a tree.
  */
 #include <ctype.h>
 #include <stdio.h>
@@ -14,13 +14,16 @@
 #include "cli/look/display.h"
 #include "view/data.h"
 
-/* An anydata holds a tree of its own. */
+/* Return a node's first child. For an anydata node, return the separate tree that it holds. */
 static const struct lyd_node *below(const struct lyd_node *node)
 {
     return libyang_as_any(node) ? libyang_any_tree(node) : lyd_child(node);
 }
 
-/* A setting as 'noria config' has it; a figure in the unit that it is counted in. */
+/*
+ * Print a leaf's value. A configuration value is formatted as in 'noria config'. A state value is
+ * printed unconverted, followed by its unit.
+ */
 static void show_value(const struct lyd_node *leaf)
 {
     const char *value = lyd_get_value(leaf),
@@ -32,7 +35,8 @@ static void show_value(const struct lyd_node *leaf)
     }
     terminal_print(STRONG, " %s", value);
     if (units && isdigit((unsigned char)*value) &&
-        quantity_write("1", units, quantity)) /* no count */
+        quantity_write("1", units, quantity)) /* Print the unit only if it is a unit of measure, not
+                                                 the name of what is counted. */
         terminal_print(PLAIN, " %s", quantity_name(units));
 }
 
@@ -49,8 +53,9 @@ void show_tree(const struct lyd_node *node, int depth)
 }
 
 /*
- * "vrrp/instance" is short for "/noria-vrrp:vrrp/instance".
- * @return To be freed; NULL: no module has such a container, or there is no memory.
+ * Expand a short path: "vrrp/instance" becomes "/noria-vrrp:vrrp/instance".
+ * @return The full path, which the caller frees. NULL if no module has that top-level container, or
+ *     if out of memory.
  */
 static char *complete(const struct ly_ctx *ctx, const char *path)
 {
@@ -75,7 +80,10 @@ static const struct lysc_node *child_named(const struct lysc_node *parent, const
     return child;
 }
 
-/* Go on from the end of a path by names of state. @return Whether all words are such names. */
+/*
+ * Extend a path, given as a tree, with one state (config false) node for each word.
+ * @return Whether every word names a state node.
+ */
 static bool add_state(struct lyd_node *at, char **words, size_t count)
 {
     while (lyd_child_no_keys(at))
@@ -88,7 +96,10 @@ static bool add_state(struct lyd_node *at, char **words, size_t count)
     return true;
 }
 
-/* As draft_path(), which knows only configuration, for words that may end in state. */
+/*
+ * Resolve words to a path like draft_path(), but also allow the last words to name state nodes.
+ * draft_path() accepts only configuration nodes.
+ */
 static bool find_place(const struct ly_ctx *ctx, char **words, size_t count,
                        struct lyd_node **place, struct error *err)
 {
@@ -104,8 +115,9 @@ static bool find_place(const struct ly_ctx *ctx, char **words, size_t count,
 }
 
 /*
- * The filter for a path that does not begin with '/', or for the place that words lead to, which
- * are those of 'config'. @return To be freed; NULL: err says why.
+ * Build the filter for the arguments of 'noria show'. They are either a single path without the
+ * leading '/', or words as 'noria config' takes them.
+ * @return The filter, which the caller frees, or NULL with err set.
  */
 static char *make_filter(const struct ly_ctx *ctx, char **words, size_t count, struct error *err)
 {
@@ -169,7 +181,10 @@ enum status look_show(struct session *session, int argc, char **argv)
     if (argc == 2 && !strcmp(argv[1], "/"))
         argv[1] = NULL;
     const bool whole = !argv[1] || (strchr("/<", *argv[1]) && argc == 2);
-    /* The schema says what is secret, and takes longer to load than a small reply. */
+    /*
+     * The schema is needed to know which leaves are secret, but loading it takes longer than
+     * reading a small reply. Skip it where possible.
+     */
     const bool untyped = whole && !lists && terminal.secrets && !terminal.json;
     const struct ly_ctx *ctx = untyped ? NULL : session_schema(session, &err);
     char *filter = ctx && !whole ? make_filter(ctx, argv + 1, (size_t)argc - 1, &err) : NULL;

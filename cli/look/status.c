@@ -1,8 +1,8 @@
 /*
- * noria status: how the node is, on one screen.
+ * noria status: show the node's status on one screen.
  *
- * The agent says first how long its lists are. What is long is not read as a whole: of it, only the
- * virtual servers with a fault are.
+ * The agent first reports how long its lists are. If there are many virtual servers, the command
+ * does not read them all, but only those that have a fault.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,7 +15,7 @@
 #include "view/format.h"
 
 #define SERVER_LIST "/noria-virtual-server:virtual-servers/virtual-server"
-#define SERVERS_MOST 200 /* so many are read whole */
+#define SERVERS_MOST 200 /* With more virtual servers than this, only the faulty ones are read. */
 #define SECTIONS_MOST 16
 
 static const char filter_agent[] =
@@ -27,16 +27,20 @@ static const char filter_editors[] =
     "<netconf-state xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring\"><datastores>"
     "<datastore><name>candidate</name></datastore></datastores></netconf-state>";
 
-/* What has been read. */
+/* All data that 'noria status' has read from the agent. */
 struct node_state {
     struct lyd_node *data, *servers, *conditions;
     const struct lyd_node *agent, *alarms;
     struct view_status node_status;
-    struct view_status uncut; /* if the status's lists are cut: all conditions of the rows */
+    /*
+     * All conditions of the displayed rows. Used only if the agent has truncated the lists in
+     * node_status.
+     */
+    struct view_status uncut;
     uint64_t server_count;
 };
 
-/* How many entries a list has. */
+/* Return the number of entries that the agent reports for the configured list with this path. */
 static uint64_t length_of(const struct lyd_node *agent, const char *path)
 {
     DATA_FOR(agent, "configured-list", list)
@@ -45,7 +49,10 @@ static uint64_t length_of(const struct lyd_node *agent, const char *path)
     return 0;
 }
 
-/* Read the virtual servers that have the heaviest faults, as far as they are shown. */
+/*
+ * Read the virtual servers with the most severe faults, but no more than fit in the table
+ * (LINES_MOST).
+ */
 static bool read_faulty_servers(struct session *session, struct node_state *state)
 {
     char *filter = NULL, *names[LINES_MOST];
@@ -73,8 +80,11 @@ static bool has_all_servers(const struct node_state *state)
     return state->server_count && state->server_count <= SERVERS_MOST;
 }
 
-/* Read the conditions of the rows that may be cut off. Of many virtual servers, only those are
- * drawn whose heaviest condition the status lists. */
+/*
+ * If the agent has truncated the status's lists of conditions, read all conditions of the sections
+ * that will be printed. Virtual servers are skipped if there are many: then only those are printed
+ * whose most severe condition is in the truncated list.
+ */
 static bool read_uncut(struct session *session, struct node_state *state)
 {
     const struct view_section *sections[SECTIONS_MOST + 1] = {0};
@@ -93,7 +103,10 @@ static bool read_uncut(struct session *session, struct node_state *state)
                                                        state->conditions, NULL)));
 }
 
-/* Ask for all but the virtual servers. @return To be freed; NULL for want of memory. */
+/*
+ * Build the filter for everything except the virtual servers.
+ * @return The filter, which the caller frees, or NULL if out of memory.
+ */
 static char *filter_of_node(void)
 {
     char *filter = NULL;
@@ -127,7 +140,7 @@ static bool read_state(struct session *session, struct node_state *state)
                                   : read_faulty_servers(session, state);
 }
 
-/* Break a line between words where the terminal ends. In a pipe it stays one line. */
+/* Wrap a line between words at the terminal's width. Output to a pipe is not wrapped. */
 static void break_line(char *line)
 {
     while (terminal.width && strlen(line) > (size_t)terminal.width) {
@@ -155,7 +168,10 @@ static void write_headline(FILE *out, const struct node_state *state, enum tone 
                 state->server_count == 1 ? "server" : "servers");
 }
 
-/* The first line has to say all: it is what Nagios and its friends show. */
+/*
+ * Print the first line. It must sum up the whole status, because Nagios and similar tools show only
+ * this line.
+ */
 static void show_headline(const struct node_state *state, enum tone tone)
 {
     char line[1024] = "";
@@ -182,7 +198,10 @@ static void show_agent(const struct lyd_node *agent)
     terminal_print(PLAIN, "\n");
 }
 
-/* A commit that waits to be confirmed: whose it is, how long it lasts, and what keeps it. */
+/*
+ * If there is an unconfirmed commit, print who made it, when it will be rolled back, and how to
+ * confirm it.
+ */
 static void show_unconfirmed(const struct lyd_node *agent)
 {
     const struct lyd_node *commit = data_find(agent, "unconfirmed-commit");
@@ -228,7 +247,10 @@ static void show_state(const struct node_state *state, enum tone tone)
         show_missing_reasons(node_status, tone);
 }
 
-/* With --json, all that was read as one document. */
+/*
+ * With --json, print everything that was read as one JSON document. Return whether --json was
+ * given.
+ */
 static bool write_json(struct node_state *state)
 {
     if (terminal.json && state->servers) {

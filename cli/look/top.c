@@ -1,5 +1,5 @@
 /*
- * noria top: the busiest virtual servers, again and again.
+ * noria top: show the busiest virtual servers, and refresh the display periodically.
  */
 #include <errno.h>
 #include <getopt.h>
@@ -16,12 +16,13 @@
 #include "cli/look/display.h"
 #include "view/data.h"
 
-#define REST 4 /* times as long as a look took, the next one waits at least */
+/* The pause between two polls is at least this many times as long as the last poll took. */
+#define REST 4
 
 struct top {
-    const char *order; /* the leaf by which is sorted */
+    const char *order; /* the path of the leaf to sort by */
     double delay;
-    long rounds; /* 0: until somebody ends it */
+    long rounds; /* number of polls; 0 means no limit */
 };
 
 static volatile sig_atomic_t ended;
@@ -48,7 +49,10 @@ static int compare(const void *one, const void *other, void *order)
     return left < right ? 1 : -1;
 }
 
-/* @param lines How many there is room for; 0: all. */
+/*
+ * Print the virtual servers, busiest first.
+ * @param lines The maximum number of rows. 0 means no limit.
+ */
 static void show_busiest(const struct lyd_node *servers, const struct view_status *node_status,
                          const char *order, size_t lines)
 {
@@ -68,7 +72,7 @@ static void show_busiest(const struct lyd_node *servers, const struct view_statu
     free(rows.list);
 }
 
-/* One look. @return Whether the agent answered. */
+/* Poll the agent once, and print the result. @return Whether the agent replied. */
 static bool look_once(struct session *session, const struct top *top)
 {
     struct lyd_node *data;
@@ -89,8 +93,11 @@ static bool look_once(struct session *session, const struct top *top)
     return answered;
 }
 
-/* Wait for the next look, or a key. @param taken Nanoseconds of the last look: with many virtual
- * servers it costs the agent something, which shall have most of its time for others. */
+/*
+ * Wait until the next poll is due or a key is pressed.
+ * @param taken How long the last poll took, in nanoseconds. A slow poll lengthens the pause: with
+ *     many virtual servers a poll is costly, and the agent needs most of its time for other work.
+ */
 static void wait_for_key(struct top *top, int64_t taken)
 {
     double least = (double)taken * REST / 1e9, delay = top->delay > least ? top->delay : least;
@@ -104,7 +111,10 @@ static void wait_for_key(struct top *top, int64_t taken)
         top->order = order_of(key);
 }
 
-/* Until it is ended; on a terminal in a screen of its own, with keys that count at once. */
+/*
+ * Poll and print repeatedly, until the user quits or the rounds are over. On a terminal, use the
+ * alternate screen and read keys without waiting for Enter.
+ */
 static enum status look_again(struct session *session, struct top *top)
 {
     struct termios before, raw;
@@ -120,7 +130,7 @@ static enum status look_again(struct session *session, struct top *top)
     if (terminal.live)
         fputs("\033[?1049h\033[?25l", stdout);
     for (long round = 1; answered && !ended; round++) {
-        terminal_begin(); /* its size may be another one */
+        terminal_begin(); /* the window may have been resized */
         int64_t begin = clock_now();
         answered = look_once(session, top);
         if (round == top->rounds)
@@ -140,7 +150,7 @@ enum status look_top(struct session *session, int argc, char **argv)
 {
     struct top top = {order_of('n'), 2, terminal.live && !terminal.json ? 0 : 1};
     int option;
-    optind = 0; /* getopt_long() begins anew */
+    optind = 0; /* reset getopt's state */
     while ((option = getopt(argc, argv, ":d:n:s:")) != -1) {
         char *rest = "";
         if (option == 'd')

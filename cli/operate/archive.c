@@ -1,5 +1,5 @@
 /*
- * An archive of texts.
+ * Build a gzip-compressed tar archive of text files.
  */
 #include "cli/operate/archive.h"
 
@@ -29,7 +29,7 @@ struct archive {
     int fd; /* the tar file, in memory */
 };
 
-/* The header of a file, as tar(5) has it. */
+/* The header of a file in the archive, as described in tar(5). */
 struct header {
     char name[100], mode[8], owner[8], group[8], size[12], time[12], checksum[8], type;
     char link[100], magic[8], rest[247];

@@ -1,6 +1,6 @@
 /*
- * An archive of texts: a tar file (POSIX.1-1988, ustar) that gzip(1) compresses, and what programs
- * write, to be put there. One thread.
+ * Build an archive of text files: a tar file (POSIX.1-1988, ustar) compressed by gzip(1). Also run
+ * programs whose output is to go into the archive. Not thread-safe.
  */
 #ifndef NORIA_CLIENT_ARCHIVE_H
 #define NORIA_CLIENT_ARCHIVE_H
@@ -10,25 +10,34 @@
 
 struct archive;
 
-/** @param folder In which all files stand, a short name. Borrowed. @return NULL with errno. */
+/**
+ * Create an empty archive.
+ * @param folder The short name of the archive's top folder, which holds all files. The string is
+ *     not copied.
+ * @return The archive, or NULL with errno set.
+ */
 struct archive *archive_new(const char *folder);
 
-/** Add a file. @return false with errno. */
+/** Add a file to the archive. On failure, return false and set errno. */
 bool archive_add(struct archive *archive, const char *name, const char *text, size_t size);
 
 /**
- * Compress it into a new file, which its user alone can read.
- * @return false with errno; EEXIST: there is such a file. Nothing is left of it then.
+ * Compress the archive into a new file that only its owner can read.
+ * @return False on failure, with errno set; EEXIST means that the file already exists. A partly
+ *     written file is removed.
  */
 bool archive_write(struct archive *archive, const char *path);
 
-/** Free it; NULL is legal. */
+/** Free the archive, which may be NULL. */
 void archive_free(struct archive *archive);
 
 /**
- * Run a program, and wait for its end, 20 seconds at most.
- * @param output Descriptor for what it writes; input likewise, -1: nothing.
- * @return Whether it ended with status 0; else errno, or 0 where it has said why itself.
+ * Run a program and wait until it exits, for 20 seconds at most.
+ * @param input The descriptor for its standard input, or -1 for /dev/null.
+ * @param output The descriptor for its standard output, and also for its standard error if input is
+ *     -1.
+ * @return Whether it exited with status 0. If not, errno says why it could not be started, or is 0
+ *     if it ran and had to report the error itself.
  */
 bool archive_run(const char *const *arguments, int input, int output);
 

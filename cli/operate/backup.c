@@ -1,5 +1,6 @@
 /*
- * backup and restore: a node's configuration and identity in one file.
+ * noria backup and noria restore: save a node's configuration and identity in one file, and restore
+ * them from it.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -17,14 +18,17 @@
 #include "cli/terminal.h"
 #include "view/data.h"
 
-/* Bytes of a backup. */
+/* The maximum size of a backup file, in bytes. */
 #define FILE_MAX (1 << 30)
 
-/* How long the agent may take to start anew, and how often it is asked. */
+/* How long to wait for the agent to restart, and how often to poll it meanwhile. */
 #define START_SECONDS 300
 #define LOOKS_A_SECOND 5
 
-/* @param[out] request An rpc of noria-agent, to be freed. */
+/*
+ * Create an empty request for the RPC of noria-agent with this name.
+ * @param[out] request The request, which the caller frees.
+ */
 static enum outcome begin_request(struct session *session, const char *name,
                                   struct lyd_node **request, struct error *err)
 {
@@ -37,7 +41,11 @@ static enum outcome begin_request(struct session *session, const char *name,
     return fail(err, TAG_OPERATION_NOT_SUPPORTED, NULL, "This agent is too old for a %s.", name);
 }
 
-/* Replace a file by one that only its owner can read. @return false with errno. */
+/*
+ * Atomically replace the named file with one that holds the bytes and that only its owner can read.
+ * The name "-" means standard output.
+ * @return False on failure, with errno set.
+ */
 static bool save(const char *name, const struct lyd_value_binary *bytes)
 {
     struct stat status;
@@ -90,9 +98,12 @@ enum status operate_backup(struct session *session, int argc, char **argv)
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
-/* restore */
+/* noria restore. */
 
-/* What tells one node from another, and a restored node from what it was. */
+/*
+ * The SNMP engine ID and the latest revision in the history. They distinguish one node from
+ * another, and a restored node from its state before the restore.
+ */
 struct identity {
     struct format engine;
     uint64_t revision;
@@ -118,7 +129,10 @@ static enum outcome read_identity(struct session *session, struct identity *iden
     return outcome;
 }
 
-/* @param option "test-only", "force" or NULL. */
+/*
+ * Send the restore RPC with the contents of a backup file.
+ * @param option "test-only", "force" or NULL.
+ */
 static enum outcome send_restore(struct session *session, const char *data, size_t size,
                                  const char *option, struct lyd_node **reply, struct error *err)
 {
@@ -170,13 +184,17 @@ static bool is_confirmed(void)
 {
     char answer[8] = "";
     fflush(stdout);
-    fputs("Restore it? The agent starts anew. [y/N] ", stderr); /* also past a pipe */
+    /* The prompt goes to stderr so that it is visible even if stdout is piped. */
+    fputs("Restore it? The agent starts anew. [y/N] ", stderr);
     if (!fgets(answer, sizeof(answer), stdin) || !isatty(STDIN_FILENO))
         fputc('\n', stderr);
     return *answer == 'y' || *answer == 'Y';
 }
 
-/* Wait for the end of this session, and for the agent's new start; then look what the node is. */
+/*
+ * Wait until this session closes and the agent has restarted. Then check that the node has the
+ * backup's identity.
+ */
 static enum outcome await_start(struct session *session, const struct lyd_node *backup,
                                 struct error *err)
 {
@@ -208,8 +226,8 @@ static enum outcome restore(struct session *session, const char *data, size_t si
                             const struct lyd_node *backup, bool force, struct error *err)
 {
     enum outcome outcome = send_restore(session, data, size, force ? "force" : NULL, NULL, err);
-    if (outcome != DONE &&
-        session_is_open(session)) /* else the agent was quicker than its answer */
+    if (outcome != DONE && session_is_open(session)) /* A closed session is no error: the agent has
+                                                        restarted before it could reply. */
         return outcome;
     error_clear(err);
     return await_start(session, backup, err);

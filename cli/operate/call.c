@@ -1,5 +1,5 @@
 /*
- * call: any operation of the YANG modules, by the schema alone.
+ * noria call: invoke any RPC or action of the YANG modules, using only the schema.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -16,7 +16,9 @@
 
 #define SECRETS "--show-secrets"
 
-/* The operation in a reply: an action stands in the nodes above it. */
+/*
+ * Find the operation's node in a request or a reply. An action is nested inside its parent nodes.
+ */
 static struct lyd_node *find_operation(struct lyd_node *reply)
 {
     struct lyd_node *node = reply;
@@ -25,7 +27,7 @@ static struct lyd_node *find_operation(struct lyd_node *reply)
     return node;
 }
 
-/* Passwords and keys are shown only to who asks for them. */
+/* Print an operation's output. Passwords and keys are left out unless secrets is true. */
 static void show_output(struct lyd_node *operation, bool secrets)
 {
     struct lyd_node *node, *output = lyd_child(operation);
@@ -44,7 +46,10 @@ static void show_output(struct lyd_node *operation, bool secrets)
         terminal_print(GOOD, "Done.\n");
 }
 
-/* After an action: how long the order lasts that its node has now, if it has one. */
+/*
+ * After an action, print how long the operator's order on the action's parent node lasts, if that
+ * node has an order.
+ */
 static void show_order(struct session *session, struct lyd_node *action)
 {
     struct lyd_node *place = lyd_parent(action), *top = place, *data = NULL, *now = NULL;
@@ -71,8 +76,8 @@ enum status operate_call(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
     struct lyd_node *reply = NULL;
-    bool secrets =
-        command_take_option(&argc, argv, SECRETS) || terminal.secrets; /* at the prompt, too */
+    bool secrets = command_take_option(&argc, argv, SECRETS) ||
+                   terminal.secrets; /* At the interactive prompt, the option is still in argv. */
     struct draft draft = {.ctx = session_schema(session, &err), .calls = true};
     enum outcome outcome = draft.ctx ? draft_set(&draft, argv + 1, (size_t)argc - 1, &err) : FAILED;
     if (outcome == DONE)

@@ -1,5 +1,5 @@
 /*
- * The commands that operate.
+ * The table of the operational commands, such as drain, fail-over and backup.
  */
 #include "cli/operate/operate.h"
 
@@ -117,7 +117,7 @@ bool operate_read(struct session *session, const char *name, struct operate_serv
     if (outcome != DONE)
         return command_failed(&err), false;
     server->server = data_find(data_sibling(server->data, "virtual-servers"), "virtual-server");
-    if (server->server && *name) /* a filter without a name fits all */
+    if (server->server && *name) /* An empty name in the filter would match every virtual server. */
         return true;
     lyd_free_all(server->data);
     server->data = NULL;

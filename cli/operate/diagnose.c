@@ -1,8 +1,9 @@
 /*
- * noria diagnose: why a virtual server's traffic does not flow.
+ * noria diagnose: find out why a virtual server's traffic does not flow.
  *
- * Each line says what was looked at, what was found, and what to do. What the agent knows is asked
- * of it; the rest is looked at from this node, which a session with another one leaves out.
+ * Each line of the output says what was checked, what was found, and what to do. The command gets
+ * from the agent whatever the agent knows. It checks the rest directly on this node, and skips
+ * those checks if the session is with another node.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -16,12 +17,18 @@
 #include "view/data.h"
 #include "view/format.h"
 
-/* sysctl -w prints the line that sets the value again at a boot. */
+/*
+ * The suffix of an advised 'sysctl -w' command that makes the setting survive a reboot: sysctl
+ * prints the setting, and this appends it to a file in sysctl.d.
+ */
 #define KEEP " >>/etc/sysctl.d/director.conf"
 
 #define ANSWER_MS 3000
 
-/* As the agent judges it: so many connections without any reply are no chance. */
+/*
+ * This many connections without any reply indicate a fault rather than chance. The agent uses the
+ * same limit.
+ */
 #define SILENT_CONNECTIONS 3
 
 void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const char *what)
@@ -32,7 +39,7 @@ void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const
     table_cell(diagnosis->table, STRONG, "%s", what);
 }
 
-/* The agent's part. */
+/* Checks that use the agent's data. */
 
 static const char changed_advice[] = "another program may have changed the table: if the next "
                                      "comparison does not repair it, see 'noria alarms'";
@@ -79,7 +86,7 @@ static bool is_shortage(const char *kind)
            !strcmp(kind, "descriptors-low");
 }
 
-/* The findings of the agent's status for which there is no other line. */
+/* Add a line for each condition in the agent's status that no other check covers. */
 static void check_findings(struct diagnosis *diagnosis, const struct view_status *node_status)
 {
     static const struct {
@@ -109,7 +116,10 @@ static void check_findings(struct diagnosis *diagnosis, const struct view_status
     }
 }
 
-/* The diagnosis is never better than the status on the virtual server. */
+/*
+ * If the agent's status for the virtual server is worse than all lines so far, add a line for it.
+ * The diagnosis must never look better than the status.
+ */
 static void check_node_status(struct diagnosis *diagnosis, const struct view_status *node_status)
 {
     const struct view_condition *cause =
@@ -119,7 +129,10 @@ static void check_node_status(struct diagnosis *diagnosis, const struct view_sta
             cause->text);
 }
 
-/* Whether all of a host drains: then an order is not the real server's own. */
+/*
+ * Return whether the whole host with this address is being drained. If so, a real server's order
+ * comes from the host, and is not its own.
+ */
 static bool is_of_host(struct session *session, const char *address)
 {
     struct lyd_node *data = NULL;
@@ -139,7 +152,10 @@ static bool has_enabled_real(const struct lyd_node *server)
     return false;
 }
 
-/* The last cell of a line: a change of a real server, and its commit. */
+/*
+ * Add the last cell of a line: the advised command that changes a real server and commits the
+ * change.
+ */
 static void advise_change(struct diagnosis *diagnosis, const struct lyd_node *real,
                           const char *verb, const char *words)
 {
@@ -148,7 +164,7 @@ static void advise_change(struct diagnosis *diagnosis, const struct lyd_node *re
                diagnosis->name, data_text(real, "address"), data_text(real, "port"), words);
 }
 
-/* Why a real server takes no clients, as far as the agent knows. */
+/* Add a line that says why a real server takes no clients, as far as the agent knows. */
 static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
 {
     const char *state = data_text(real, "oper-status"), *error = "";
@@ -165,7 +181,10 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
         advise_change(diagnosis, real, "delete", "maintenance");
         return;
     }
-    /* The line on the virtual server says why all are disabled, or unknown. */
+    /*
+     * If all real servers are disabled or unknown, the line about the virtual server already says
+     * why.
+     */
     if (data_is(real, "enabled", "false") || !strcmp(state, "active") || !*state ||
         !strcmp(state, "disabled") || !strcmp(state, "unknown"))
         return;
@@ -203,8 +222,9 @@ bool diagnosis_forwards_by(const struct diagnosis *diagnosis, const struct lyd_n
 }
 
 /*
- * With dr and tun: does it answer for the virtual address? A check that goes there knows.
- * @return Whether there is one, or none is needed.
+ * With dr and tun forwarding, report whether a real server answers for the virtual address. The
+ * result comes from a health check with 'via virtual-address'.
+ * @return Whether the real server has such a check, or needs none because it uses nat.
  */
 static bool check_way_there(struct diagnosis *diagnosis, const struct lyd_node *real)
 {
@@ -229,7 +249,10 @@ static bool check_way_there(struct diagnosis *diagnosis, const struct lyd_node *
     return false;
 }
 
-/* The interface that leads to all real servers, or "all". */
+/*
+ * Find the interface that leads to all real servers. The result is "all" if there is no single such
+ * interface.
+ */
 static void find_inner_interface(const struct lyd_node *server, char found[NODE_INTERFACE_SIZE])
 {
     char interface[NODE_INTERFACE_SIZE];
@@ -246,8 +269,12 @@ static bool is_tcp(const struct lyd_node *server)
     return !data_find(server, "protocol") || data_is(server, "protocol", "tcp");
 }
 
-/* A new check is advised, so that the present ones go on whatever becomes of it. It needs two
- * settings where the node has the address; sysctl(8) takes slashes, as a name may have a dot. */
+/*
+ * Advise a health check via the virtual address if real servers lack one. The advice is to add a
+ * new check, so that the existing checks keep working whatever happens to it. Where the node has
+ * the virtual address itself, the check needs two sysctl settings. They are written with slashes,
+ * because an interface name may contain a dot.
+ */
 static void check_ways(struct diagnosis *diagnosis, bool local)
 {
     const char *address = data_text(diagnosis->server, "address");
@@ -280,7 +307,10 @@ static void check_ways(struct diagnosis *diagnosis, bool local)
         settings, tracking, diagnosis->name);
 }
 
-/* Whether the alarm replies-missing names a real server; the counters hold earlier replies, too. */
+/*
+ * Return whether the alarm replies-missing names this real server. The counters cannot show that
+ * replies have stopped, because they also include earlier replies.
+ */
 static bool is_named_silent(const struct diagnosis *diagnosis, const struct lyd_node *real)
 {
     char name[2 * sizeof(struct format) + sizeof(" of ")];
@@ -293,7 +323,7 @@ static bool is_named_silent(const struct diagnosis *diagnosis, const struct lyd_
     return false;
 }
 
-/* With nat: do answers come back through this director? */
+/* With nat forwarding, check that a real server's replies come back through this director. */
 static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *real)
 {
     struct format where = format_endpoint(real);
@@ -302,7 +332,8 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
         return;
     const bool replied = data_number(real, "statistics/out-packets");
     if (replied && !is_named_silent(diagnosis, real)) {
-        if (!diagnosis->gateway_elsewhere) /* else the counted replies may be old */
+        /* If another node is the gateway, the counted replies may be old. */
+        if (!diagnosis->gateway_elsewhere)
             SAY(diagnosis, STATUS_WELL, where.text, "",
                 "its replies come back through the director");
         return;
@@ -323,7 +354,7 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
     diagnosis_advise_way_back(diagnosis);
 }
 
-/* The node's part. */
+/* Checks that inspect this node directly. */
 
 /* Whether a real server has the address that this node reaches it from. Its checks also know of
  * the addresses of other virtual servers. */
@@ -389,7 +420,10 @@ static void check_answers(struct diagnosis *diagnosis)
     free(peers);
 }
 
-/* IPv4 goes by the setting of the interface on which the replies of a real server arrive. */
+/*
+ * Check that IP forwarding is on, as nat needs it. For IPv4, the setting that counts is that of the
+ * interface on which a real server's replies arrive.
+ */
 static void check_forwarding(struct diagnosis *diagnosis)
 {
     char interface[NODE_INTERFACE_SIZE], off[NODE_INTERFACE_SIZE] = "";
@@ -424,7 +458,10 @@ static void check_forwarding(struct diagnosis *diagnosis)
         SAY(diagnosis, STATUS_WELL, "forwarding", "", "is on, as nat needs it");
 }
 
-/* Clients whose way back is not the way that they came by are dropped by a strict filter. */
+/*
+ * Warn of a strict rp_filter, which drops a client's packets if the route back to the client uses
+ * another interface than they arrived on.
+ */
 static void check_settings(struct diagnosis *diagnosis)
 {
     char leaving[NODE_INTERFACE_SIZE];
@@ -444,7 +481,10 @@ static void check_settings(struct diagnosis *diagnosis)
     table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/rp_filter=2" KEEP, coming);
 }
 
-/* Read the director, and VRRP. @return What they belong to; to be freed with lyd_free_all(). */
+/*
+ * Read the virtual server's director and the VRRP instances into the diagnosis.
+ * @return The tree that holds them, which the caller frees with lyd_free_all().
+ */
 static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
 {
     static const char filter[] =
@@ -461,12 +501,16 @@ static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
     DATA_FOR(data_sibling(data, "directors"), "director", entry)
         if (data_is(entry, "name", name))
             diagnosis->director = entry;
-    if (!strcmp(name, "main")) /* VRRP works in the agent's own namespace alone */
+    if (!strcmp(name, "main")) /* VRRP runs only in the agent's own network namespace. */
         diagnosis->vrrp = data_sibling(data, "vrrp");
     return data;
 }
 
-/* The namespace of the virtual server's director. @return Whether this node can be looked at. */
+/*
+ * Enter the network namespace of the virtual server's director.
+ * @return Whether the node can be inspected directly. False if the agent is on another node, or if
+ *     the namespace cannot be entered.
+ */
 static bool enter_director(struct diagnosis *diagnosis)
 {
     const char *director = data_text(diagnosis->server, "director");
@@ -490,7 +534,10 @@ static bool enter_director(struct diagnosis *diagnosis)
     return !error;
 }
 
-/* The name of the only virtual server. @return To be freed; NULL: there is none, or several. */
+/*
+ * If exactly one virtual server is configured, return its name, which the caller frees. Otherwise
+ * return NULL.
+ */
 static char *find_only_server(struct session *session)
 {
     struct lyd_node *data = NULL;

@@ -1,5 +1,6 @@
 /*
- * noria diagnose: where the addresses of a virtual server are, and who places them.
+ * noria diagnose: check where a virtual server's addresses are, and what assigns them to an
+ * interface.
  */
 #include <arpa/inet.h>
 #include <net/if.h>
@@ -55,7 +56,9 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
         diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
         table_cell(diagnosis->table, PLAIN, "is not on this node%s%s",
                    missing ? ": there is no interface " : "", missing ? wanted : "");
-        /* An address outside the node's subnets is routed to it. */
+        /*
+         * An address outside the node's subnets must be routed to the node, so advise "lo" for it.
+         */
         table_cell(diagnosis->table, PLAIN,
                    "noria set virtual-server %s bind-address interface %s; noria commit",
                    diagnosis->name, node_subnet_interface(address, interface) ? interface : "lo");
@@ -63,8 +66,9 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
 }
 
 /*
- * Real servers on the link ask for the address by ARP or NDP. One outside the node's subnets may be
- * routed to it.
+ * Report a source NAT address that is not on this node, or that VRRP would not move in a fail-over.
+ * Real servers on the link must be able to resolve the address by ARP or NDP. An address outside
+ * the node's subnets is not checked, since it may be routed to the node.
  */
 static void check_source_address(struct diagnosis *diagnosis, const char *address)
 {
@@ -88,7 +92,10 @@ static void check_source_address(struct diagnosis *diagnosis, const char *addres
                    strchr(address, ':') ? " preferred_lft 0" : "");
 }
 
-/* The ends of a range differ only in their last octet. */
+/*
+ * Check each address in the source NAT range. The first and the last address of a range differ only
+ * in their last byte.
+ */
 static void check_source_addresses(struct diagnosis *diagnosis)
 {
     const char *first = data_text(diagnosis->server, "source-nat-address");
@@ -106,7 +113,10 @@ static void check_source_addresses(struct diagnosis *diagnosis)
     }
 }
 
-/* @param service The virtual server, or a member of its group. */
+/*
+ * Add the line that says where a service's virtual address is.
+ * @param service The virtual server, or one member of it if it is a group of services.
+ */
 static void check_service(struct diagnosis *diagnosis, const struct lyd_node *service)
 {
     const char *address = data_text(service, "address");

@@ -1,6 +1,6 @@
 /*
- * noria diagnose: what directors behind a router with ECMP need, and the lines for a real server of
- * direct routing. ecmp.md has the same recipes.
+ * noria diagnose: check what directors behind an ECMP router need, and print the set-up commands
+ * for real servers that use direct routing. ecmp.md gives the same advice.
  */
 #include <arpa/inet.h>
 #include <ifaddrs.h>
@@ -27,7 +27,7 @@ static void say(struct diagnosis *diagnosis, enum status status, const char *wha
     table_cell(diagnosis->table, PLAIN, "%s", advice);
 }
 
-/* The route and the routing daemon. */
+/* Checks of the announced route and of the routing daemon. */
 
 static void check_route(struct diagnosis *diagnosis, const struct lyd_node *announce)
 {
@@ -36,7 +36,10 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
     const bool offered = !strcmp(status, "offered"), drained = !strcmp(status, "drained");
     if (!*status)
         return;
-    /* An address may be on a VRRP master; other lines say if its absence is a fault. */
+    /*
+     * An absent address is only a warning here, since it may be on the VRRP master. Other lines
+     * report whether its absence is a fault.
+     */
     const bool benign = drained || !strcmp(status, "not-ready") || !strcmp(status, "waiting") ||
                         !strcmp(status, "address-absent");
     diagnosis_begin_line(diagnosis,
@@ -44,7 +47,10 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
                          : benign ? STATUS_WARNING
                                   : STATUS_CRITICAL,
                          "announce");
-    /* The agent knows which address of a mark is missing, and in which namespace. */
+    /*
+     * Take the advice from the agent's reason text. Only the agent knows which address of a
+     * firewall-mark service is missing, and in which namespace.
+     */
     const char *reason = data_text(announce, "reason");
     const char *advice = strcmp(status, "address-absent") ? NULL : strstr(reason, RUN);
     table_cell(diagnosis->table, PLAIN, "%s in table %s%s%.*s",
@@ -58,7 +64,7 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
                    drained ? director_of(diagnosis->server) : "");
 }
 
-/* Whether an interface has an IPv4 address with the prefix length 32. */
+/* Return whether any interface has this IPv4 address with the prefix length 32. */
 static bool is_host_address(const char *text)
 {
     struct ifaddrs *all;
@@ -121,7 +127,11 @@ static void check_sessions(struct diagnosis *diagnosis, const struct lyd_node *r
         say(diagnosis, STATUS_WELL, "export", "a neighbour gets the route", "");
 }
 
-/* @param routing What the agent has found; NULL: it looks for no daemon, or has not looked yet. */
+/*
+ * Add the lines about the routing daemon and its sessions.
+ * @param routing The agent's state data about the daemon. NULL if the agent does not check for a
+ *     daemon, or has not checked yet.
+ */
 static void check_daemon(struct diagnosis *diagnosis, const struct lyd_node *routing, bool local)
 {
     const char *daemon = data_text(routing, "daemon"), *error = data_text(routing, "error");
@@ -143,9 +153,13 @@ static void check_daemon(struct diagnosis *diagnosis, const struct lyd_node *rou
         check_frr(diagnosis);
 }
 
-/* Connections that move to another director. */
+/* Checks of whether connections survive a move to another director. */
 
-/* Persistence ties a client by its first connection, which another director has not seen. */
+/*
+ * Check that all directors choose the same real server, which needs the scheduler mh. With
+ * persistence, mh must not hash the port: a client is tied to a real server by its first
+ * connection, which another director has not seen.
+ */
 static void check_scheduler(struct diagnosis *diagnosis)
 {
     const char *flags = data_text(diagnosis->server, "scheduler-flags");
@@ -184,7 +198,10 @@ static void check_method(struct diagnosis *diagnosis)
         }
 }
 
-/* Behind a firewall mark, and without a word on the protocol, is TCP. */
+/*
+ * Return whether a virtual server, or any member of it, serves the protocol. A service with no
+ * configured protocol, such as a firewall mark, counts as TCP.
+ */
 static bool serves_protocol(const struct lyd_node *server, const char *protocol)
 {
     DATA_FOR(server, "member", member)
@@ -235,7 +252,10 @@ static void check_sorry_server(struct diagnosis *diagnosis)
                diagnosis->name);
 }
 
-/* NETCONF's port stands for all: a connection to it disturbs nobody. */
+/*
+ * Warn if the director's own ports are reachable at the virtual address. Only NETCONF's port is
+ * tried, as a sample, because a connection to it disturbs nobody.
+ */
 static void check_own_ports(struct diagnosis *diagnosis)
 {
     const struct lyd_node *member = data_find(diagnosis->server, "member");
@@ -254,7 +274,10 @@ static void check_own_ports(struct diagnosis *diagnosis)
     table_cell(diagnosis->table, PLAIN, "close the director's own ports as ecmp.md shows");
 }
 
-/* The first real server to which one director gives another weight than the other, or NULL. */
+/*
+ * Compare two directors' copies of a virtual server. Return the first real server of one that has a
+ * different effective weight in other, or NULL.
+ */
 static const struct lyd_node *find_difference(const struct lyd_node *one,
                                               const struct lyd_node *other)
 {
@@ -270,7 +293,7 @@ static const struct lyd_node *find_difference(const struct lyd_node *one,
     return NULL;
 }
 
-/* What group_each_other() hands on. */
+/* The argument that group_each_other() passes to compare_member(). */
 struct comparison {
     struct diagnosis *diagnosis;
     size_t *members;
@@ -301,7 +324,10 @@ static void compare_servers(struct diagnosis *diagnosis, const struct lyd_node *
         table_cell(diagnosis->table, PLAIN, "%s", "");
 }
 
-/* A member on which the virtual server is not placed takes no part. */
+/*
+ * Compare the virtual server with its copy on another member of the device group. A member on which
+ * the virtual server is not placed is skipped.
+ */
 static enum status compare_member(struct session *there, const void *arg)
 {
     const struct comparison *comparison = arg;
@@ -361,7 +387,7 @@ void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local)
     check_members(diagnosis);
 }
 
-/* Real servers of direct routing. */
+/* Checks and advice for real servers that use direct routing. */
 
 static bool is_virtual_address(const struct lyd_node *server, const char *address)
 {
@@ -390,7 +416,11 @@ void diagnosis_check_source(struct diagnosis *diagnosis)
     }
 }
 
-/* @param range A member that may name a range; NULL: the address is a single one. */
+/*
+ * Print the commands that give a real server one virtual address.
+ * @param range The member of the virtual server that has the address, and that may define an
+ *     address range. NULL for a single address.
+ */
 static void print_address(const char *address, const struct lyd_node *range, size_t *count,
                           bool *arp)
 {

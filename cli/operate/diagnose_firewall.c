@@ -1,8 +1,10 @@
 /*
- * noria diagnose: the chains of other programs, which the packets of a connection have to pass.
+ * noria diagnose: check whether the packets of a connection pass the firewall chains that other
+ * programs have installed.
  *
- * IPVS takes a request in the hook input, and sends it on through output. Replies of nat pass
- * forward. Without the parameter conntrack, IPVS makes conntrack forget each packet.
+ * IPVS takes a request in the input hook, and sends it on through the output hook. With nat,
+ * replies pass the forward hook. Unless the IPVS parameter conntrack is set, IPVS makes conntrack
+ * forget each packet.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -20,22 +22,24 @@
 #include "cli/operate/drain_director.h"
 #include "view/data.h"
 
-#define BEFORE_IPVS 98 /* the last priority before its functions in input and forward */
+/* The last netfilter priority before IPVS's own functions in the input and forward hooks. */
+#define BEFORE_IPVS 98
 #define CLIENT_PORT 50000
 #define VRRP_PROTOCOL 112
 #define SYNC_GROUP "224.0.0.81"
 #define SYNC_PORT 8848
-#define FOLLOWED_MOST 16 /* members, ports, real servers and interfaces, each */
+/* The maximum number that is traced of each of these: members, ports, real servers, interfaces. */
+#define FOLLOWED_MOST 16
 
-/* The packets of a connection, in their order. */
+/* The kinds of packet in a connection, in the order in which they are sent. */
 enum leg { FIRST, ONWARD, REPLY, LATER, LATER_ONWARD, CLOSING, LEGS };
 
-/* A packet that is dropped. */
+/* A traced packet that the firewall would drop. */
 struct finding {
     enum status status;
     enum leg leg;
     struct firewall_drop drop;
-    const char *address; /* of the virtual or the real server; or NULL */
+    const char *address; /* The address of the virtual or the real server. May be NULL. */
     uint16_t port;
     bool nat;
 };
@@ -43,16 +47,19 @@ struct finding {
 struct survey {
     struct diagnosis *diagnosis;
     struct firewall firewall;
-    bool tracks;       /* the parameter conntrack */
-    bool loose;        /* conntrack takes up connections of TCP in their middle */
-    const char *outer; /* the interface of the clients; NULL: unknown */
-    size_t chains;     /* that packets have entered */
+    bool tracks; /* the IPVS parameter conntrack is on */
+    bool loose;  /* Conntrack picks up TCP connections in mid-stream (nf_conntrack_tcp_loose). */
+    const char *outer; /* The interface on which clients arrive, or NULL if unknown. */
+    size_t chains;     /* how many chains the traced packets have entered */
     struct finding worst;
 };
 
-/* -- The packets of a connection -------------------------------------------------------------- */
+/* -- Tracing the packets of a connection -- */
 
-/* With dr and tun, conntrack never sees a reply (tcp_conntracks in nf_conntrack_proto_tcp.c). */
+/*
+ * Return the conntrack state that a packet of this kind has. With dr and tun, conntrack never sees
+ * a reply (see tcp_conntracks in the kernel's nf_conntrack_proto_tcp.c).
+ */
 static enum firewall_state state_of(const struct survey *survey, enum leg leg, uint8_t protocol,
                                     bool nat)
 {
@@ -63,7 +70,11 @@ static enum firewall_state state_of(const struct survey *survey, enum leg leg, u
     return leg == LATER && !survey->tracks && survey->loose ? FIREWALL_NEW : FIREWALL_INVALID;
 }
 
-/* Take a packet through two hooks, and keep the worst drop. @return The changed packet. */
+/*
+ * Trace a packet through the two netfilter hooks on its path, and record a drop if it is the worst
+ * so far.
+ * @return The packet as the rules have changed it.
+ */
 static struct firewall_packet follow(struct survey *survey, enum leg leg, bool nat,
                                      struct firewall_packet packet)
 {
@@ -84,7 +95,10 @@ static struct firewall_packet follow(struct survey *survey, enum leg leg, bool n
     return trace.packet;
 }
 
-/* The real server's own tunnel, or else that of the virtual server. */
+/*
+ * Return the outer packet that tunnels a request to a real server. The real server's own tunnel
+ * settings apply, or else those of the virtual server.
+ */
 static struct firewall_packet wrap(const struct diagnosis *diagnosis, const struct lyd_node *real,
                                    struct firewall_packet inner)
 {
@@ -103,7 +117,10 @@ static struct firewall_packet wrap(const struct diagnosis *diagnosis, const stru
         .mark_unknown = inner.mark || inner.mark_unknown};
 }
 
-/* A request as IPVS sends it on. @param inner The interface towards the real server. */
+/*
+ * Return a request packet as IPVS forwards it to a real server.
+ * @param inner The interface towards the real server.
+ */
 static struct firewall_packet send_on(const struct survey *survey, const struct lyd_node *real,
                                       const char *inner, struct firewall_packet packet)
 {
@@ -122,7 +139,10 @@ static struct firewall_packet send_on(const struct survey *survey, const struct 
                : packet;
 }
 
-/* Of a real server on this node, only the first request is followed. */
+/*
+ * Trace all packets of one connection to a real server. If the real server is on this node, trace
+ * only the first request.
+ */
 static void follow_connection(struct survey *survey, const struct lyd_node *real,
                               struct firewall_packet request)
 {
@@ -154,7 +174,10 @@ static void follow_connection(struct survey *survey, const struct lyd_node *real
     follow(survey, CLOSING, nat, request);
 }
 
-/* @param service The virtual server, or a member of its group. */
+/*
+ * Trace connections from one virtual port to the enabled real servers.
+ * @param service The virtual server, or one member of it if it is a group of services.
+ */
 static void follow_port(struct survey *survey, const struct lyd_node *service, const char *port)
 {
     const char *address = data_text(service, "address");
@@ -174,7 +197,11 @@ static void follow_port(struct survey *survey, const struct lyd_node *service, c
             follow_connection(survey, real, request);
 }
 
-/* A mark tells no protocol, but the agent notices unanswered clients only with connections. */
+/*
+ * Trace connections to a service's port and extra ports. A firewall mark does not say which
+ * protocol it carries, so it is traced, as TCP, only if the agent reports unanswered clients: the
+ * agent detects those only for protocols with connections.
+ */
 static void follow_service(struct survey *survey, const struct lyd_node *service)
 {
     size_t count = 0;
@@ -204,7 +231,7 @@ static struct finding follow_from(struct survey *survey, const char *outer)
     return survey->worst;
 }
 
-/* -- Lines ------------------------------------------------------------------------------------ */
+/* -- Output lines -- */
 
 static void say(struct diagnosis *diagnosis, enum status status, const char *found,
                 const char *advice)
@@ -280,7 +307,10 @@ static bool has_legacy_table(const char *name)
     return has;
 }
 
-/* Clients on the director itself get their mark in the hook output. */
+/*
+ * Check that some rule sets a service's firewall mark. The output hook counts too, since clients on
+ * the director itself get their mark there.
+ */
 static void check_mark(struct survey *survey, const struct lyd_node *service)
 {
     static const uint32_t hooks[] = {NF_INET_PRE_ROUTING, NF_INET_LOCAL_IN, NF_INET_LOCAL_OUT};
@@ -304,7 +334,10 @@ static void check_mark(struct survey *survey, const struct lyd_node *service)
         "add that rule to the firewall's own files, so that a reload keeps it");
 }
 
-/* The interface with the subnet of the virtual address, or else that of the default route. */
+/*
+ * Return whether clients probably arrive on the named interface: it has the subnet of the virtual
+ * address (then *sure is set), or it has the default route.
+ */
 static bool is_outer(const struct diagnosis *diagnosis, const char *name, bool *sure)
 {
     const struct lyd_node *member = data_find(diagnosis->server, "member");
@@ -315,7 +348,10 @@ static bool is_outer(const struct diagnosis *diagnosis, const char *name, bool *
     return *sure || (node_default_interface(found) && !strcmp(found, name));
 }
 
-/* A dummy interface has IFF_BROADCAST and IFF_NOARP. */
+/*
+ * Return whether clients can arrive on an interface: it is up, and neither loopback nor a dummy. A
+ * dummy interface has both IFF_BROADCAST and IFF_NOARP.
+ */
 static bool may_have_clients(const struct ifaddrs *link)
 {
     const unsigned flags = link->ifa_flags;
@@ -324,8 +360,10 @@ static bool may_have_clients(const struct ifaddrs *link)
 }
 
 /*
- * A routed address may get its clients by any interface. A drop is then a fault if it holds for
- * all interfaces, and else worth a look if it holds for that of the default route.
+ * Trace connections from each interface on which clients may arrive, and add the resulting line.
+ * Clients of a routed virtual address may arrive on any interface. A drop is then a fault if it
+ * happens on all interfaces, and otherwise a warning if it happens on the interface of the default
+ * route.
  * @return Whether the packets pass.
  */
 static bool check_interfaces(struct survey *survey, const struct ifaddrs *links)
@@ -358,9 +396,13 @@ static bool check_interfaces(struct survey *survey, const struct ifaddrs *links)
     return !best.drop.chain && !usual.drop.chain;
 }
 
-/* -- Other packets that a virtual server depends on ------------------------------------------- */
+/* -- Other packets that a virtual server depends on -- */
 
-/* Their senders are unknown, and a tight firewall names them. So only a certain drop counts. */
+/*
+ * Trace an incoming packet through the prerouting and input hooks, and return the drop only if it
+ * is certain. The packet's sender is unknown here, and a tight firewall may have a rule that
+ * accepts just that sender.
+ */
 static struct firewall_drop receive(const struct survey *survey, struct firewall_packet packet,
                                     int32_t last)
 {
@@ -372,7 +414,7 @@ static struct firewall_drop receive(const struct survey *survey, struct firewall
     return trace.drop.certain ? trace.drop : (struct firewall_drop){0};
 }
 
-/* Begin a line, and leave its last cell to the caller. */
+/* Begin a line about dropped packets. The caller adds the last cell, the advice. */
 static void say_lost(struct diagnosis *diagnosis, enum status status,
                      const struct firewall_drop *drop, const char *packets, const char *subject,
                      const char *effect)
@@ -388,7 +430,10 @@ static const char *first_address(const struct lyd_node *server)
     return data_text(server, data_find(server, "member") ? "member/address" : "address");
 }
 
-/* Conntrack relates such an error only to a connection that it knows. */
+/*
+ * Check that ICMP errors reach the virtual address. Conntrack marks an error as related only if it
+ * knows the connection; otherwise the error is invalid.
+ */
 static void check_icmp(const struct survey *survey)
 {
     struct diagnosis *diagnosis = survey->diagnosis;
@@ -416,7 +461,11 @@ static bool is_checked_by_virtual_address(const struct lyd_node *real)
     return false;
 }
 
-/* IPVS makes conntrack forget such a check, too. The reply comes from the virtual address. */
+/*
+ * Check that the firewall passes the replies to health checks via the virtual address. Such a reply
+ * comes from the virtual address, and IPVS makes conntrack forget these checks just like clients'
+ * connections.
+ */
 static void check_checks(const struct survey *survey)
 {
     struct diagnosis *diagnosis = survey->diagnosis;
@@ -451,7 +500,10 @@ static void check_checks(const struct survey *survey)
     }
 }
 
-/* @return Where the advertisements of an instance go; NULL: to this node's own address. */
+/*
+ * Return the multicast group to which a VRRP instance's advertisements are sent, or NULL if they
+ * are unicast to this node's own address.
+ */
 static const char *group_of(const struct lyd_node *vrrp, const struct lyd_node *instance)
 {
     const bool is_v6 = data_is(instance, "address-family", "ipv6");
@@ -462,7 +514,11 @@ static const char *group_of(const struct lyd_node *vrrp, const struct lyd_node *
     return *own ? own : *all ? all : is_v6 ? "ff02::12" : "224.0.0.18";
 }
 
-/* The real servers' gateway may be in any instance. With a virtual MAC, two interfaces receive. */
+/*
+ * Check that the firewall passes VRRP advertisements. The other instances count too, since any of
+ * them may hold the real servers' gateway address. With a virtual MAC, two interfaces receive the
+ * advertisements, so the interface is left unspecified.
+ */
 static void check_advertisements(const struct survey *survey)
 {
     struct diagnosis *diagnosis = survey->diagnosis;

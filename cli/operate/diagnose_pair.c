@@ -1,5 +1,6 @@
 /*
- * noria diagnose: settings that a pair of directors needs. vrrp.md has the same recipes.
+ * noria diagnose: check the settings that a VRRP pair of directors needs. vrrp.md gives the same
+ * advice.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,7 +10,11 @@
 #include "cli/operate/diagnosis.h"
 #include "view/data.h"
 
-/* Seconds: the master repeats each busy connection, and a node that returns waits for that. */
+/*
+ * The advised values, in seconds. The master synchronises each busy connection again every
+ * REFRESH_PERIOD. A node that comes back waits for HOLD_TIME before it preempts, so that it has
+ * learnt all of them.
+ */
 #define REFRESH_PERIOD 4
 #define HOLD_TIME 12
 
@@ -19,7 +24,10 @@ static const char *parameter_of(const struct lyd_node *director, const char *nam
     return *held ? held : data_text(data_find(director, "parameters"), name);
 }
 
-/* Whether this node is one of several real servers that get packets for the virtual address. */
+/*
+ * Return whether this node is itself a real server, and another real server uses dr or tun and so
+ * gets packets for the virtual address.
+ */
 static bool is_real_server_too(const struct diagnosis *diagnosis)
 {
     char interface[NODE_INTERFACE_SIZE];
@@ -35,7 +43,11 @@ static bool is_real_server_too(const struct diagnosis *diagnosis)
     return here && elsewhere;
 }
 
-/* backup_only works only while the backup daemon runs, and must not work on the master. */
+/*
+ * Warn if this node, as VRRP backup and real server, would send packets back to the master. The
+ * remedy is backup_only. It takes effect only while the backup sync daemon runs, and must not take
+ * effect on the master, so the daemons have to follow VRRP.
+ */
 static void check_loop(struct diagnosis *diagnosis, const struct lyd_node *instance,
                        const struct lyd_node *director)
 {
@@ -62,7 +74,10 @@ static void check_loop(struct diagnosis *diagnosis, const struct lyd_node *insta
                "%snoria set director main parameters backup-only true; noria commit", daemons);
 }
 
-/* Write the commands that delete members' own values of a leaf, which hide the shared one. */
+/*
+ * Write the commands that delete each member's own value of a VRRP leaf, because these values would
+ * override the value that the group shares.
+ */
 static void advise_members(FILE *out, const struct lyd_node *rows, const char *name,
                            const char *leaf, const char *words)
 {
@@ -74,7 +89,11 @@ static void advise_members(FILE *out, const struct lyd_node *rows, const char *n
                     name, words);
 }
 
-/* keepalived gives an initial master no hold time, and a commit holds for all members. */
+/*
+ * Write the commands that give a VRRP instance a hold time. They also set initial-state to backup,
+ * because keepalived gives an initial master no hold time. They cover all members of the group,
+ * because a commit applies to all of them.
+ */
 static void advise_hold(FILE *out, struct session *session, const char *name)
 {
     struct lyd_node *rows = NULL;
@@ -88,7 +107,11 @@ static void advise_hold(FILE *out, struct session *session, const char *name)
             HOLD_TIME);
 }
 
-/* The kernel repeats a connection in time only if it does not go by packets. */
+/*
+ * Warn if a director that comes back would take the address before it has learnt the open
+ * connections. The kernel synchronises connections at fixed intervals only if it does not do so by
+ * packet counts (sync-threshold and sync-period are 0).
+ */
 static void check_return(struct diagnosis *diagnosis, const struct lyd_node *instance,
                          const struct lyd_node *director)
 {
@@ -103,7 +126,8 @@ static void check_return(struct diagnosis *diagnosis, const struct lyd_node *ins
         return;
     char *hold = NULL;
     size_t size;
-    FILE *out = strict ? NULL : open_memstream(&hold, &size); /* strict allows no hold time */
+    /* Strict mode does not allow a hold time. */
+    FILE *out = strict ? NULL : open_memstream(&hold, &size);
     if (out) {
         advise_hold(out, diagnosis->session, data_text(instance, "name"));
         fclose(out);

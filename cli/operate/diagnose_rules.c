@@ -1,5 +1,6 @@
 /*
- * noria diagnose: source NAT, allowed clients, limits and marks, which are rules in nftables.
+ * noria diagnose: check source NAT, allowed clients, limits and marks, which are all implemented as
+ * nftables rules.
  */
 #include <inttypes.h>
 #include <string.h>
@@ -9,7 +10,7 @@
 
 #define RULES "packet-filter/"
 
-/* So many clients are named. */
+/* The maximum number of allowed clients that a line lists. */
 #define CLIENTS_MOST 3
 
 static const char *director_of(const struct diagnosis *diagnosis)
@@ -32,7 +33,10 @@ static void say_missing(struct diagnosis *diagnosis)
         table_cell(diagnosis->table, PLAIN, "remove the cause that 'noria alarms' names");
 }
 
-/* To drop packets is what these settings are for, so that is no fault. */
+/*
+ * Add a line with a setting's count of dropped packets. The line is never a fault, because dropping
+ * packets is the purpose of these settings.
+ */
 static void say_drops(struct diagnosis *diagnosis, const char *what, const char *rule,
                       const char *counter, const char *advice)
 {

@@ -1,5 +1,5 @@
 /*
- * What the files of 'noria diagnose' share. One thread.
+ * Declarations shared by the source files of 'noria diagnose'. Not thread-safe.
  */
 #ifndef NORIA_CLIENT_DIAGNOSIS_H
 #define NORIA_CLIENT_DIAGNOSIS_H
@@ -8,28 +8,38 @@
 #include "cli/operate/node.h"
 #include "cli/terminal.h"
 
-/** The work on one virtual server. All that it points to is borrowed. */
+/** The state of diagnosing one virtual server. It owns nothing that it points to. */
 struct diagnosis {
     struct session *session;
     const struct lyd_node *server;
     const char *name;
     struct table *table;
     enum status worst;
-    bool gateway_elsewhere; /**< Another node seems to get the replies. */
+    bool gateway_elsewhere; /**< Another node seems to get the real servers' replies. */
     bool unanswered;        /**< The virtual server has the condition no-replies. */
     const char *silence;    /**< The text of the condition replies-missing, or "". */
-    bool holds_address;     /**< This node has a virtual address of it. */
-    bool drops_checks;      /**< A firewall drops the replies to checks by the virtual address. */
-    char interface[NODE_INTERFACE_SIZE]; /**< That has the virtual address of IPv4. */
-    const struct lyd_node *vrrp;         /**< NULL in another director than main. */
-    const struct lyd_node *director;     /**< Its entry; NULL: there is none. */
-    const struct lyd_node *moving; /**< The instance of VRRP that has a virtual address, or NULL. */
+    bool holds_address;     /**< This node has one of the virtual server's addresses. */
+    /** A firewall drops the replies to health checks via the virtual address. */
+    bool drops_checks;
+    char interface[NODE_INTERFACE_SIZE]; /**< The interface that has the IPv4 virtual address. */
+    /** The VRRP data. NULL unless the virtual server is in the director "main". */
+    const struct lyd_node *vrrp;
+    /** The list entry of the virtual server's director, or NULL if there is none. */
+    const struct lyd_node *director;
+    /** The VRRP instance that owns one of the virtual addresses, or NULL. */
+    const struct lyd_node *moving;
 };
 
-/** Begin a line: how it is, and what was looked at. Two cells follow: found, and what to do. */
+/**
+ * Begin a line of output with its status and the name of what was checked. The caller must add two
+ * more cells: what was found, and what to do.
+ */
 void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const char *what);
 
-/** A whole line whose last part needs no values. */
+/**
+ * Add a whole line of output. DO is the advice, as a plain string. The variable arguments are the
+ * printf() format and values of what was found.
+ */
 #define SAY(DIAGNOSIS, STATUS, WHAT, DO, ...)                                                      \
     do {                                                                                           \
         diagnosis_begin_line(DIAGNOSIS, STATUS, WHAT);                                             \
@@ -37,38 +47,63 @@ void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const
         table_cell((DIAGNOSIS)->table, PLAIN, "%s", DO);                                           \
     } while (0)
 
-/** Whether a real server has a forwarding method, by its own setting or the virtual server's. */
+/**
+ * Return whether a real server uses this forwarding method, by its own setting or else by the
+ * virtual server's.
+ */
 bool diagnosis_forwards_by(const struct diagnosis *diagnosis, const struct lyd_node *real,
                            const char *method);
 
-/** Add the lines about addresses, and set what follows from them. diagnose_addresses.c */
+/**
+ * Add the lines about the virtual server's addresses, and set the fields of the diagnosis that
+ * depend on them. Defined in diagnose_addresses.c.
+ */
 void diagnosis_check_addresses(struct diagnosis *diagnosis);
 
-/** Add the lines about a pair of directors, if VRRP moves the address. diagnose_pair.c */
+/**
+ * Add the lines about a pair of directors, if VRRP moves the virtual address. Defined in
+ * diagnose_pair.c.
+ */
 void diagnosis_check_pair(struct diagnosis *diagnosis);
 
 /**
- * Add the lines about directors behind a router, if the virtual server announces. diagnose_ecmp.c
- * @param local This process is in the director's network namespace.
+ * Add the lines about directors behind an ECMP router, if the virtual server announces a route.
+ * Defined in diagnose_ecmp.c.
+ * @param local Whether this process is in the director's network namespace.
  */
 void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local);
 
-/** Add a line if the node reaches a real server from the virtual address. diagnose_ecmp.c */
+/**
+ * Add a warning if this node uses the virtual address as its source address towards a real server.
+ * Defined in diagnose_ecmp.c.
+ */
 void diagnosis_check_source(struct diagnosis *diagnosis);
 
-/** Add the lines about the rules in nftables, if the virtual server has any. diagnose_rules.c */
+/**
+ * Add the lines about the virtual server's nftables rules, if it has any. Defined in
+ * diagnose_rules.c.
+ */
 void diagnosis_check_rules(struct diagnosis *diagnosis);
 
-/** Add the lines about the firewall of this network namespace. diagnose_firewall.c */
+/** Add the lines about the firewall of this network namespace. Defined in diagnose_firewall.c. */
 void diagnosis_check_firewall(struct diagnosis *diagnosis);
 
-/** Whether source NAT is in place, and no client has come since. diagnose_rules.c */
+/**
+ * Return whether source NAT is in place but has not translated any connection yet. Defined in
+ * diagnose_rules.c.
+ */
 bool diagnosis_source_nat_is_untried(const struct diagnosis *diagnosis);
 
-/** Add the last cell of a line about replies that do not come back. diagnose_rules.c */
+/**
+ * Add the advice, the last cell, to a line about replies that do not come back. Defined in
+ * diagnose_rules.c.
+ */
 void diagnosis_advise_way_back(struct diagnosis *diagnosis);
 
-/** Print the commands for a real server of direct routing, if there is one. diagnose_ecmp.c */
+/**
+ * Print the commands that set up a real server for direct routing, if any real server uses it.
+ * Defined in diagnose_ecmp.c.
+ */
 void diagnosis_print_direct_routing(const struct diagnosis *diagnosis);
 
 #endif

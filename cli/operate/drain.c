@@ -1,5 +1,6 @@
 /*
- * drain and resume: orders on real servers, on all of a virtual server, and on a host.
+ * noria drain and noria resume: give or cancel an order for one real server, for all real servers
+ * of a virtual server, or for a host.
  */
 #include <getopt.h>
 #include <inttypes.h>
@@ -28,19 +29,21 @@
     "xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server><name/></virtual-server></"     \
     "virtual-servers>"
 
-/* What an order is for. */
+/* The target of a drain or resume command, and the command's options. */
 struct target {
-    const char *server;      /* its name, or NULL */
-    const char *host;        /* or the address of a host */
-    char *address, *port;    /* of the real server; NULL: all. Owned. */
-    const char *reason;      /* or NULL */
-    struct format timeout;   /* in seconds, or "" */
-    struct format host_text; /* holds host */
+    const char *server; /* The virtual server's name, or NULL if the target is a host. */
+    const char *host;   /* The host's address, or NULL if the target is a virtual server. */
+    /* The real server's address and port, owned by this struct. NULL means all real servers. */
+    char *address, *port;
+    const char *reason;      /* may be NULL */
+    struct format timeout;   /* in seconds; empty if not given */
+    struct format host_text; /* the buffer that host points to */
     struct format server_text;
     char replaced[512]; /* the order of another user that a drain replaces, or "" */
     bool wait;
-    size_t orders; /* real servers of the virtual server that had an order before */
-    bool lacking;  /* a member of the group has not got the order */
+    /* How many real servers of the virtual server had an order before the command. */
+    size_t orders;
+    bool lacking; /* Some member of the device group has not received the order. */
 };
 
 static void target_clear(struct target *target)
@@ -136,13 +139,13 @@ static enum status read_target(struct session *session, int argc, char **argv,
         {"timeout", required_argument, NULL, 't'},
         {"wait", no_argument, NULL, 'w'},
         {"for", required_argument, NULL, 'f'},
-        {"host", required_argument, NULL, 'h'}, /* the only one of resume */
+        {"host", required_argument, NULL, 'h'}, /* resume accepts only this option */
         {NULL, 0, NULL, 0},
     };
     const char *values[128] = {NULL};
     bool drains = !strcmp(argv[0], "drain");
     int option;
-    optind = 0; /* getopt_long() begins anew */
+    optind = 0; /* reset getopt's state */
     while ((option = getopt_long(argc, argv, ":", drains ? names : names + 4, NULL)) != -1) {
         if (option == '?' || option == ':')
             return command_option(option, argv);
@@ -186,7 +189,10 @@ static enum status read_target(struct session *session, int argc, char **argv,
     return status;
 }
 
-/* @return To be freed; NULL for want of memory. */
+/*
+ * Build the XML of the action or RPC with this name for the target.
+ * @return The XML, which the caller frees, or NULL if out of memory.
+ */
 static char *make_request(const struct target *target, const char *name)
 {
     char *xml = NULL;
@@ -219,7 +225,10 @@ static char *make_request(const struct target *target, const char *name)
     return NULL;
 }
 
-/* How far a drain has come. */
+/*
+ * The progress of a drain: its real servers, how many of them have drained, and the connections
+ * left.
+ */
 struct progress {
     uint64_t all, drained, connections;
 };
@@ -257,7 +266,7 @@ static enum outcome read_server(struct session *session, const struct target *ta
     return DONE;
 }
 
-/* Look once a second until all has drained, or the order is gone. */
+/* Poll once a second until all real servers have drained, or until the order has been cancelled. */
 static enum status wait_for_end(struct session *session, const struct target *target)
 {
     struct progress last = {.connections = UINT64_MAX};
@@ -288,7 +297,10 @@ static enum status wait_for_end(struct session *session, const struct target *ta
     return STATUS_WELL;
 }
 
-/* A member on which the real server is not placed has nothing to drain. */
+/*
+ * Wait for the drain to finish on another member of the device group. A member on which the real
+ * server is not placed has nothing to drain.
+ */
 static enum status wait_for_member(struct session *session, const void *arg)
 {
     const struct target *target = arg;
@@ -366,7 +378,10 @@ enum status operate_drain(struct session *session, int argc, char **argv)
     return status;
 }
 
-/* The action on a whole virtual server succeeds also where it finds nothing to take back. */
+/*
+ * Print what a resume has done. The action on a whole virtual server succeeds even if there was no
+ * order to cancel, so count the orders again to find out.
+ */
 static void print_resumed(struct session *session, const struct target *target)
 {
     struct operate_server server = {0};

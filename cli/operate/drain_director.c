@@ -61,8 +61,8 @@ static enum status call(struct session *session, const char *rpc,
 
 /*
  * Read the order that drains a director.
- * @param[out] directors To be freed with lyd_free_all().
- * @return Part of that; NULL: there is none, or it cannot be read.
+ * @param[out] directors The tree that was read, which the caller frees with lyd_free_all().
+ * @return The order's node in that tree, or NULL if there is no order or it cannot be read.
  */
 static const struct lyd_node *read_order(struct session *session, const char *name,
                                          struct lyd_node **directors)
@@ -75,7 +75,10 @@ static const struct lyd_node *read_order(struct session *session, const char *na
     return NULL;
 }
 
-/* A line on an order, if there is one: "BEFORE root (new disk) AFTER". */
+/*
+ * Print a line with an order's owner and reason, such as "BEFORE root (new disk) AFTER". Print
+ * nothing if order is NULL.
+ */
 static void print_order(const char *before, const struct lyd_node *order, const char *after)
 {
     const char *reason = data_text(order, "reason");
@@ -84,7 +87,10 @@ static void print_order(const char *before, const struct lyd_node *order, const 
                        *reason ? " (" : "", reason, *reason ? ")" : "", after);
 }
 
-/* Give the order, and tell of one that held before, and of the end. */
+/*
+ * Send the drain order, and report an earlier order if there was one.
+ * @param[out] until When the drain ends, or empty if it has no end.
+ */
 static enum status give_order(struct session *session, const struct director_drain *drain,
                               struct format *until)
 {
@@ -104,7 +110,10 @@ static enum status give_order(struct session *session, const struct director_dra
     return status;
 }
 
-/* The order holds even if it has withdrawn nothing, or not all: say so. */
+/*
+ * Warn if a drain has withdrawn no routes, or not all of them. The order stays in force in either
+ * case.
+ */
 static enum status check_routes(struct session *session, const char *name)
 {
     struct lyd_node *servers = NULL;
@@ -148,11 +157,11 @@ enum status director_drain(struct session *session, const struct director_drain 
     return check_routes(session, drain->name);
 }
 
-/* How far a drain has come. */
+/* The progress of a director's drain. */
 struct progress {
     bool drains, silent;
     uint64_t packets;
-    bool blind; /* the kernel does not count */
+    bool blind; /* The kernel counts no packets, because run-estimation is off. */
 };
 
 static enum outcome read_progress(struct session *session, const char *name,
@@ -283,16 +292,20 @@ bool director_is_named(int argc, char **argv)
 enum status director_drain_command(struct session *session, int argc, char **argv)
 {
     static const struct option names[] = {
-        {"reason", required_argument, NULL, 'r'},   {"for", required_argument, NULL, 'f'},
-        {"timeout", required_argument, NULL, 't'},  {"wait", no_argument, NULL, 'w'},
-        {"director", optional_argument, NULL, 'd'}, /* resume has this one and the next */
-        {"force", no_argument, NULL, 'F'},          {NULL, 0, NULL, 0},
+        {"reason", required_argument, NULL, 'r'},
+        {"for", required_argument, NULL, 'f'},
+        {"timeout", required_argument, NULL, 't'},
+        {"wait", no_argument, NULL, 'w'},
+        /* Resume accepts only --director and --force. */
+        {"director", optional_argument, NULL, 'd'},
+        {"force", no_argument, NULL, 'F'},
+        {NULL, 0, NULL, 0},
     };
     const char *values[128] = {NULL};
     const bool drains = !strcmp(argv[0], "drain");
     struct format duration = {""};
     double timeout = WAIT_SECONDS;
-    optind = 0; /* getopt_long() begins anew */
+    optind = 0; /* reset getopt's state */
     for (int option, last = 0;
          (option = getopt_long(argc, argv, "-:", names + (drains ? 0 : 4), NULL)) != -1;
          last = option) {
@@ -338,8 +351,8 @@ static const struct lyd_node *find_member(const struct lyd_node *group, const ch
 }
 
 /*
- * A host's drain is for its real servers. Were it to withdraw routes, work on the web server of the
- * only director would take the whole service away.
+ * Draining a host affects only its real servers, on purpose. If it also withdrew routes,
+ * maintenance of a web server that runs on the only director would take the whole service down.
  */
 void director_mention(struct session *session, const char *host)
 {

@@ -1,58 +1,75 @@
 /*
- * drain --director and resume --director: a director withdraws its routes, and offers them again.
+ * noria drain --director and noria resume --director: make a director withdraw its routes, and
+ * offer them again.
  */
 #ifndef NORIA_CLIENT_DRAIN_DIRECTOR_H
 #define NORIA_CLIENT_DRAIN_DIRECTOR_H
 
 #include "cli/command.h"
 
-/** The namespace of the module. */
+/** The XML namespace of the YANG module noria-announce. */
 #define ANNOUNCE_NAMESPACE "urn:noria:yang:noria-announce"
 
-/** What is ordered. All is borrowed. */
+/** The parameters of an order to drain a director. The struct owns none of its strings. */
 struct director_drain {
     const char *name;
-    const char *reason;   /**< Or NULL. */
-    const char *duration; /**< In seconds; NULL: until it is taken back. */
-    const char *ending;   /**< The command that takes it back; NULL: 'noria resume --director'. */
-    bool force;           /**< Do not ask whether the members are ready. */
+    const char *reason;   /**< May be NULL. */
+    const char *duration; /**< In seconds. NULL means until the order is cancelled. */
+    /**
+     * The command that the user is told will end the drain. NULL means 'noria resume --director'.
+     */
+    const char *ending;
+    bool force; /**< Skip the check that the members of the group are ready. */
 };
 
-/** Whether the words of drain or resume have the option --director. */
+/** Return whether the arguments of drain or resume include the option --director. */
 bool director_is_named(int argc, char **argv);
 
-/** The commands drain and resume with that option. */
+/** Run 'noria drain --director' or 'noria resume --director', according to argv[0]. */
 enum status director_drain_command(struct session *session, int argc, char **argv);
 
-/** Drain a director, and say so. */
+/** Drain a director, and print the result. */
 enum status director_drain(struct session *session, const struct director_drain *drain);
 
-/** Wait until a director that drains is silent, and say so. @param seconds 0: without a limit. */
+/**
+ * Wait until a draining director receives no more packets from clients, and print the result.
+ * @param seconds The timeout. 0 means no limit.
+ */
 enum status director_wait_for_silence(struct session *session, const char *name, double seconds);
 
 /**
  * End the drains of all directors.
- * @param[out] found Set if there was one, or an error was told; else left as it is.
+ * @param[out] found Set to true if a director was drained or an error was printed. Otherwise left
+ *     unchanged.
  */
 enum status director_resume_all(struct session *session, bool force, bool *found);
 
-/** Name the directors that stay drained, and how to resume them. */
+/** Print which directors remain drained, and how to resume them. */
 void director_mention_drains(struct session *session);
 
-/** A word of drain or resume is no virtual server: if it means a director, advise --director. */
+/**
+ * Suggest the option --director if an argument of drain or resume that names no virtual server
+ * seems to mean a director.
+ */
 void director_mention_option(struct session *session, const char *command, const char *word);
 
 /**
- * Read name, director, addresses and announce of all virtual servers.
- * @param[out] servers The container, or NULL; to be freed with lyd_free_all().
+ * Read the name, director, addresses and announce container of every virtual server.
+ * @param[out] servers The virtual-servers container, or NULL. The caller frees it with
+ *     lyd_free_all().
  */
 enum outcome director_read_offers(struct session *session, struct lyd_node **servers,
                                   struct error *err);
 
-/** The director of a virtual server. Belongs to its tree, or is static. */
+/**
+ * Return the name of a virtual server's director. The string points into the server's tree, or is
+ * static.
+ */
 const char *director_of(const struct lyd_node *server);
 
-/** If a host is a director that offers addresses, say that its drain leaves them, and what to do.
+/**
+ * If a drained host is also a director that offers routes, warn that the host's drain does not
+ * withdraw them, and name the command that does.
  */
 void director_mention(struct session *session, const char *host);
 

@@ -1,8 +1,9 @@
 /*
- * fail-over: hand the addresses of VRRP instances to another node, until 'noria resume'.
+ * noria fail-over: hand the addresses of VRRP instances to another node, until 'noria resume'.
  *
- * A backup is silent, so only an attempt shows whether there is one. The first order therefore ends
- * by itself, and is made to last when another node has been heard as master.
+ * A VRRP backup sends nothing, so only an attempt shows whether one exists. The first order
+ * therefore expires by itself. A second order makes it permanent once another node has been heard
+ * as master.
  */
 #include "cli/operate/fail_over.h"
 
@@ -21,13 +22,18 @@
 
 #define LOOK_MS 100
 
-/* How long a peer may take beyond one advertise-interval, and the agent to hear it. */
+/*
+ * The time, on top of one advertise-interval, for a peer to take over and for the agent to hear it.
+ */
 #define PATIENCE_MS 3000
 
-/* How long a move waits for a taker that gets ready by itself. */
+/* How long a move waits for the node that is to take over, if that node is still getting ready. */
 #define READY_MS 15000
 
-/* The container of all instances, to be freed. @param[out] read false: an error was told. */
+/*
+ * Read all VRRP instances, and return their container, which the caller frees.
+ * @param[out] read False if reading has failed. An error has then been printed.
+ */
 static struct lyd_node *read_instances(struct session *session, bool *read)
 {
     struct error err = {0};
@@ -56,7 +62,10 @@ enum outcome fail_over_call_patiently(struct session *session, const char *xml, 
     }
 }
 
-/* @return To be freed; NULL for want of memory. */
+/*
+ * Build the XML of an action on a VRRP instance.
+ * @return The XML, which the caller frees, or NULL if out of memory.
+ */
 static char *write_action(const char *action, const char *input, const struct fail_over *request)
 {
     char *xml = NULL;
@@ -77,8 +86,9 @@ static char *write_action(const char *action, const char *input, const struct fa
 }
 
 /*
- * An earlier agent does not know the leaf force, so only an agent that refuses gets it.
- * @param input XML of more parameters of the action.
+ * Call an action on a VRRP instance. An older agent does not know the leaf "force", so that leaf is
+ * sent only in a second attempt, after the agent has refused the first as not ready.
+ * @param input Further input parameters of the action, as XML.
  */
 static enum status call(struct session *session, const char *action, const char *input,
                         struct fail_over request)
@@ -100,7 +110,10 @@ static enum status call(struct session *session, const char *action, const char 
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
-/* Wait until another node is heard as the master of an instance. @return Its address, or "". */
+/*
+ * Wait until another node is heard as the master of a VRRP instance.
+ * @return That node's address, or an empty text on timeout or error.
+ */
 static struct format wait_for_successor(struct session *session, const char *name, unsigned wait_ms)
 {
     struct format successor = {""};
@@ -117,14 +130,21 @@ static struct format wait_for_successor(struct session *session, const char *nam
     return successor;
 }
 
-/* A backup may be about to take over from a dead master; an order with an end gives way again. */
+/*
+ * Return whether this node may have to hold an instance's addresses. Besides a master, that
+ * includes a backup, which may be about to take over from a dead master, and an instance whose
+ * fail-over order will expire.
+ */
 static bool may_be_needed(const struct lyd_node *instance)
 {
     return data_is(instance, "state", "master") || data_is(instance, "state", "backup") ||
            (data_is(instance, "order/kind", "fail-over") && data_find(instance, "order/until"));
 }
 
-/* The addresses are of no use without the volumes that follow them. */
+/*
+ * Wait until this node has released the volumes that follow a VRRP instance. If it cannot, cancel
+ * the fail-over, since the addresses are useless to the new master without the volumes.
+ */
 static enum status await_volumes(struct session *session, const char *name)
 {
     enum giver_state state;
@@ -161,7 +181,10 @@ static enum status hand_over(struct session *session, const struct lyd_node *ins
         status = call(session, "resume", "", (struct fail_over){.name = name, .force = true});
         return look_worse(status, STATUS_WARNING);
     }
-    /* After the attempt, the guards have been passed. */
+    /*
+     * Make the order permanent. A first attempt has already passed the agent's safety checks, so
+     * confirm "peer-is-behind" in that case.
+     */
     status =
         call(session, "fail-over",
              tries ? "<until-resume/><confirm>peer-is-behind</confirm>" : "<until-resume/>", one);
@@ -186,7 +209,7 @@ static enum status read_request(int argc, char **argv, struct fail_over *request
                                           {"force", no_argument, NULL, 'f'},
                                           {NULL, 0, NULL, 0}};
     int option;
-    optind = 0; /* getopt_long() begins anew */
+    optind = 0; /* reset getopt's state */
     while ((option = getopt_long(argc, argv, ":", names, NULL)) != -1) {
         if (option == 'r')
             request->reason = optarg;
@@ -209,7 +232,11 @@ static enum status report_missing(const char *name)
     return STATUS_UNKNOWN;
 }
 
-/* All move, or none. Other errors, as of an earlier agent, are left to the orders themselves. */
+/*
+ * Check with a dry run that another node is ready for every instance, so that either all instances
+ * move or none. Other errors, such as those of an older agent, are ignored here and left to the
+ * real orders.
+ */
 static enum status check_takers(struct session *session, const struct lyd_node *instances)
 {
     DATA_FOR(instances, "instance", instance) {
@@ -255,7 +282,7 @@ enum status operate_fail_over(struct session *session, int argc, char **argv)
     if (request.name && !(request.name = look_entry_name(session, NC_DATASTORE_RUNNING, "instance",
                                                          request.name, &name)))
         return STATUS_UNKNOWN;
-    /* A volume that is stuck already does not count against this move. */
+    /* A volume that could not be released even before this move is no reason to cancel the move. */
     request.awaits_volumes = !request.force && giver_read(session, NULL) != GIVER_STUCK;
     return fail_over_begin(session, &request);
 }

@@ -1,30 +1,36 @@
 /*
- * Planned moves of VRRP addresses, for the commands of a node and of a device group.
+ * Planned moves of VRRP addresses to another node. Both the commands for one node and those for a
+ * device group use them.
  */
 #ifndef NORIA_CLIENT_FAIL_OVER_H
 #define NORIA_CLIENT_FAIL_OVER_H
 
 #include "cli/command.h"
 
-/** What is asked for. All is borrowed. */
+/** A request to move VRRP addresses. The struct owns none of its strings. */
 struct fail_over {
-    const char *name; /**< Of an instance; NULL: all instances. */
+    const char *name; /**< The name of a VRRP instance. NULL means all instances. */
     const char *reason;
-    bool force;          /**< The node that gets the addresses need not be ready. */
-    bool unchecked;      /**< No other node needs to be heard as master. */
-    bool awaits_volumes; /**< Go back if a volume cannot be released. */
+    bool force;          /**< Move even if the node that gets the addresses is not ready. */
+    bool unchecked;      /**< Do not wait to hear another node advertise as master. */
+    bool awaits_volumes; /**< Cancel the move if this node cannot release a volume. */
 };
 
-/** Hand the addresses over until they are resumed, and say so. */
+/** Hand the VRRP addresses over to another node until 'noria resume', and print the result. */
 enum status fail_over_begin(struct session *session, const struct fail_over *request);
 
 /**
- * End the order on an instance; without a name, the fail-over of each instance that has one.
- * @param[out] found false: there was nothing to do; with a name, that is told.
+ * Cancel the order on the VRRP instance that the request names. Without a name, cancel every
+ * instance's fail-over order.
+ * @param[out] found False if there was nothing to do. If the request names an instance, an error
+ *     has then been printed.
  */
 enum status fail_over_end(struct session *session, const struct fail_over *request, bool *found);
 
-/** session_call() for a move. It waits some seconds for a taker that is not ready yet. */
+/**
+ * Send a request to move addresses, like session_call(). Retry for some seconds while the node that
+ * is to take over is not ready yet.
+ */
 enum outcome fail_over_call_patiently(struct session *session, const char *xml, struct error *err);
 
 /** If a word that was given to 'drain' or 'resume' names an instance, show the right line. */

@@ -1,23 +1,31 @@
 /*
- * With nat, replies go to the real servers' gateway. If VRRP moves that gateway, a bound address
- * works only on the master. The real servers' routes are unknown, so an address of VRRP on their
- * link counts as their gateway. The links are those of the node that runs the client. One thread.
+ * Find the VRRP instance that holds the real servers' gateway address.
+ *
+ * With nat, replies go to the real servers' gateway. If VRRP moves that gateway, a virtual address
+ * from bind-address works only on the VRRP master. The real servers' routes are unknown, so any
+ * VRRP address on their link is assumed to be their gateway. Links are looked up on the node that
+ * runs this command. Not thread-safe.
  */
 #ifndef NORIA_CLIENT_GATEWAY_H
 #define NORIA_CLIENT_GATEWAY_H
 
 struct lyd_node;
 
-/** What makes the address and the gateway move together. */
+/** The advice on how to make the virtual address and the real servers' gateway move together. */
 #define GATEWAY_ADVICE                                                                             \
     "put the address into that instance in place of bind-address, or set source-nat"
 
-/** The instance that places an address, as a virtual or an excluded one. Part of vrrp, or NULL. */
+/**
+ * Return the VRRP instance that has this address as a virtual-address or an excluded-address, or
+ * NULL. The result points into vrrp.
+ */
 const struct lyd_node *gateway_find_owner(const struct lyd_node *vrrp, const char *address);
 
 /**
- * Find the instance that has the gateway of a virtual server whose bound address is placed.
- * @return Part of vrrp; a master if several fit. NULL: there is none.
+ * Find the VRRP instance that holds the real servers' gateway, for a virtual server whose address
+ * is in place through bind-address.
+ * @return The instance, which points into vrrp, or NULL if there is none. If several match, a
+ *     master is preferred.
  */
 const struct lyd_node *gateway_find_instance(const struct lyd_node *vrrp,
                                              const struct lyd_node *server);

@@ -11,7 +11,10 @@ enum giver_state giver_read(struct session *session, const char *name)
     DATA_FOR(conditions, "condition", condition) {
         const bool failed = data_is(condition, "kind", "volume-not-released");
         const bool pending = data_is(condition, "nature", "pending");
-        /* The role is wrong for a moment before the release begins. */
+        /*
+         * A pending volume-wrong-role counts as releasing, since it appears briefly before the
+         * release begins.
+         */
         releasing = releasing || failed || data_is(condition, "kind", "volume-releasing") ||
                     (pending && data_is(condition, "kind", "volume-wrong-role"));
         if (!failed || pending)

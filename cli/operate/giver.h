@@ -1,21 +1,23 @@
 /*
- * How far a member has got with releasing its volumes in a planned move.
+ * Find out how far a member has got with releasing its volumes during a planned move.
  */
 #ifndef NORIA_CLIENT_GIVER_H
 #define NORIA_CLIENT_GIVER_H
 
 #include "cli/command.h"
 
-/** The state of the member that gives its volumes away. */
+/** The state of the member that hands its volumes over to another member. */
 enum giver_state {
-    GIVER_IDLE,      /**< It releases nothing, or does not say. */
-    GIVER_RELEASING, /**< It stops services or unmounts, within their time limits. */
-    GIVER_STUCK,     /**< It cannot release a volume. */
+    GIVER_IDLE, /**< The member is not releasing anything, or its state is unknown. */
+    /** The member is stopping services or unmounting, and is still within the time limits. */
+    GIVER_RELEASING,
+    GIVER_STUCK, /**< The member cannot release a volume. */
 };
 
 /**
- * Read the state from the member's conditions.
- * @param name If not NULL, the member's name for an error message that says why it is stuck.
+ * Derive a member's state from the conditions that its agent reports.
+ * @param name If not NULL, print why the member is stuck, and call the member by this name in the
+ *     message.
  */
 enum giver_state giver_read(struct session *session, const char *name);
 

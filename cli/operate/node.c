@@ -1,5 +1,5 @@
 /*
- * What this node itself says.
+ * Inspect the local node's addresses, routes and kernel settings directly, without the agent.
  */
 #include "cli/operate/node.h"
 
@@ -23,7 +23,7 @@
 
 #include "base/address_link.h"
 
-/* Connections that are tried at once. */
+/* The maximum number of connections that are tried in parallel. */
 #define AT_ONCE 256
 
 int node_enter(const char *namespace)
@@ -38,7 +38,10 @@ int node_enter(const char *namespace)
     return error;
 }
 
-/* An address and a port as the kernel has them; numbers only, so no server of names is asked. */
+/*
+ * Convert an address and a port to a socket address. Only numeric forms are accepted, so DNS is
+ * never queried.
+ */
 static struct addrinfo *resolve(const char *address, const char *port)
 {
     const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV,
@@ -65,7 +68,10 @@ static const uint8_t *octets_of(const struct sockaddr *address)
                : (const uint8_t *)&((const struct sockaddr_in6 *)address)->sin6_addr;
 }
 
-/* bind(2) cannot tell: with ip_nonlocal_bind, which directors often have, it takes any address. */
+/*
+ * Return whether the kernel has a local route for an address. bind(2) is no test for that: with
+ * ip_nonlocal_bind, which directors often set, it accepts any address.
+ */
 static bool has_local_route(const struct sockaddr *address)
 {
     const size_t size = address->sa_family == AF_INET ? 4 : 16;
@@ -81,7 +87,7 @@ static bool has_local_route(const struct sockaddr *address)
                  .destination = {.rta_len = RTA_LENGTH(size), .rta_type = RTA_DST}};
     memcpy(message.octets, octets_of(address), size);
     const int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
-    /* The kernel answers at once. Only the head of its answer is read. */
+    /* The kernel replies at once, so recv() need not block. Only the start of the reply is read. */
     const bool answered = fd >= 0 && send(fd, &message, message.head.nlmsg_len, 0) > 0 &&
                           recv(fd, &message, sizeof(message), MSG_DONTWAIT) > 0;
     if (fd >= 0)
@@ -139,7 +145,10 @@ bool node_subnet_interface(const char *address, char interface[NODE_INTERFACE_SI
     return *interface;
 }
 
-/* Connecting a socket for datagrams chooses a route, and sends nothing. */
+/*
+ * Connecting a UDP socket makes the kernel choose a route and a source address, but sends no
+ * packet.
+ */
 bool node_route_source(const char *address, char source[NODE_ADDRESS_SIZE])
 {
     struct addrinfo *wanted = resolve(address, "9");
@@ -213,7 +222,10 @@ static void begin(struct node_peer *peer)
     freeaddrinfo(to);
 }
 
-/* Take outcomes until the time is over. */
+/*
+ * Collect the results of the connection attempts until all are done or limit_ms has passed, and
+ * then close the sockets.
+ */
 static void finish(struct node_peer *peers, size_t count, unsigned limit_ms)
 {
     struct pollfd ready[AT_ONCE];

@@ -1,7 +1,9 @@
 /*
- * What this node itself says: its addresses, settings of its kernel, and whether others answer it.
+ * Inspect the local node directly, without the agent: its addresses, its kernel settings, and
+ * whether other hosts answer it.
  *
- * One thread. Where nothing can be found out, that is an answer, too.
+ * Not thread-safe. If something cannot be found out, the functions return an ordinary negative
+ * result rather than an error.
  */
 #ifndef NORIA_CLIENT_NODE_H
 #define NORIA_CLIENT_NODE_H
@@ -9,48 +11,61 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** Room for the name of an interface. */
+/** The buffer size for an interface name. */
 #define NODE_INTERFACE_SIZE 64
 
 /**
- * Go to a network namespace for good: a name that 'ip netns' knows, or a path.
- * @return 0 or an errno.
+ * Enter a network namespace permanently. It is given by a name that 'ip netns' knows, or by a path.
+ * @return 0 or an errno value.
  */
 int node_enter(const char *namespace);
 
 /**
- * Whether an address is the node's own.
- * @param[out] interface That has it; "" if only a route makes it the node's.
+ * Return whether an address belongs to this node.
+ * @param[out] interface The interface that has the address. Empty if the address is local only
+ *     through a route.
  */
 bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE]);
 
-/** The interface whose subnet has an address. @return Whether there is one. */
+/** Find the interface whose subnet contains an address. Return whether there is one. */
 bool node_subnet_interface(const char *address, char interface[NODE_INTERFACE_SIZE]);
 
-/** Room for an address as text. */
+/** The buffer size for an IP address as text. */
 #define NODE_ADDRESS_SIZE 64
 
-/** The address that this node has towards another. @return Whether there is a route. */
+/**
+ * Find the source address that this node uses to reach an address. Return whether there is a route.
+ */
 bool node_route_source(const char *address, char source[NODE_ADDRESS_SIZE]);
 
-/** The interface with the address that this node has towards another. @return Whether one is. */
+/**
+ * Find the interface that has the source address that this node uses to reach an address. Return
+ * whether there is one.
+ */
 bool node_route_interface(const char *address, char interface[NODE_INTERFACE_SIZE]);
 
-/** The interface of the default route for IPv4. @return Whether there is one. */
+/** Find the interface of the IPv4 default route. Return whether there is one. */
 bool node_default_interface(char interface[NODE_INTERFACE_SIZE]);
 
-/** A number below /proc/sys/net: "ipv4/ip_forward"; -1: it cannot be read. */
+/**
+ * Read a numeric sysctl by its path below /proc/sys/net, such as "ipv4/ip_forward". Return -1 if it
+ * cannot be read.
+ */
 int node_setting(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/** An endpoint that is to be connected to. */
+/** An endpoint that node_connect() tries to connect to, and the result. */
 struct node_peer {
-    const char *address, *port; /**< Borrowed. */
-    int error;                  /**< Outcome: 0 it answers; else an errno, ETIMEDOUT for silence. */
-    unsigned took_ms;           /**< How long that took. */
-    int fd;                     /**< While it is asked. */
+    const char *address, *port; /**< The struct does not own these strings. */
+    /** The result: 0 if connected, otherwise an errno value. ETIMEDOUT means no reply. */
+    int error;
+    unsigned took_ms; /**< How long the attempt took. */
+    int fd;           /**< The socket, valid only during the attempt. */
 };
 
-/** Connect to all by TCP, at most so many at once, and close the connections again. */
+/**
+ * Try a TCP connection to each peer, store the results, and close the connections. The peers are
+ * tried in parallel batches, and each batch may take limit_ms.
+ */
 void node_connect(struct node_peer *peers, size_t count, unsigned limit_ms);
 
 #endif

@@ -1,20 +1,25 @@
 /*
- * What the commands that operate have in common: drain, resume, call, diagnose, support.
+ * Declarations shared by the operational commands, such as drain, resume, call, diagnose and
+ * support.
  */
 #ifndef NORIA_CLIENT_OPERATE_H
 #define NORIA_CLIENT_OPERATE_H
 
 #include "cli/command.h"
 
-/** A virtual server with its real servers and what is known of them, as session_get() gives it. */
+/**
+ * The configuration and state of one virtual server and its real servers, as session_get() returns
+ * them.
+ */
 struct operate_server {
-    struct lyd_node *data;         /**< Owned. */
-    const struct lyd_node *server; /**< The entry in it. */
+    struct lyd_node *data;         /**< The whole reply, owned by this struct. */
+    const struct lyd_node *server; /**< The virtual server's list entry within data. */
 };
 
 /**
- * Read a virtual server.
- * @return Whether it is there; else an error was told. End it with lyd_free_all(data).
+ * Read a virtual server's configuration and state. On success, the caller frees server->data with
+ * lyd_free_all().
+ * @return Whether the virtual server was found. If not, an error has been printed.
  */
 bool operate_read(struct session *session, const char *name, struct operate_server *server);
 

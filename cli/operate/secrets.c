@@ -1,5 +1,5 @@
 /*
- * Secrets that a text must not have.
+ * Collect secret values, and mask them in any text.
  */
 #include "cli/operate/secrets.h"
 
@@ -24,7 +24,10 @@ static bool add(struct secrets *secrets, const char *value)
     return copy;
 }
 
-/* Of a list that is secret, its keys are; numbers and the like tell nothing. */
+/*
+ * Return whether a leaf's value must be masked: the leaf is secret, or is a key of a secret list.
+ * Numbers and similar types are not masked, as they reveal nothing.
+ */
 static bool is_secret(const struct lysc_node *node)
 {
     if (!(node->nodetype & LYD_NODE_TERM))
@@ -59,7 +62,10 @@ bool secrets_collect(struct secrets *secrets, const struct lyd_node *siblings)
     return complete;
 }
 
-/* Of secrets that are equal before a position, the first with at least some byte there. */
+/*
+ * Binary search: return the index of the first secret in [low, high) whose byte at position is not
+ * less than byte. All secrets in the range are equal before that position.
+ */
 static size_t first_with(const struct secrets *secrets, size_t low, size_t high, size_t position,
                          int byte)
 {
@@ -73,7 +79,7 @@ static size_t first_with(const struct secrets *secrets, size_t low, size_t high,
     return low;
 }
 
-/* The length of the longest secret that a text begins with, or 0. */
+/* Return the length of the longest secret that the text begins with, or 0 if there is none. */
 static size_t secret_at(const struct secrets *secrets, const char *text, bool begins_word)
 {
     size_t low = 0, high = secrets->count, longest = 0;
@@ -89,10 +95,13 @@ static size_t secret_at(const struct secrets *secrets, const char *text, bool be
     return longest;
 }
 
-/* One pass for all secrets: both their number and the text grow with the configuration. */
+/*
+ * Search for all secrets in a single pass, because both the number of secrets and the size of the
+ * text grow with the configuration.
+ */
 void secrets_blot(const struct secrets *secrets, char *text)
 {
-    const char *end = text; /* of the secrets found so far, which may overlap */
+    const char *end = text; /* The end of the secrets found so far. Secrets may overlap. */
     for (char *at = text; secrets->count && *at; at++) {
         const size_t length = secret_at(secrets, at, at == text || !isalnum((unsigned char)at[-1]));
         if (at + length > end)

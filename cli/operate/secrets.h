@@ -1,5 +1,5 @@
 /*
- * Secrets that a text must not have: collected from data, and blotted out. One thread.
+ * Collect the secret values from the agent's data, and mask them in any text. Not thread-safe.
  */
 #ifndef NORIA_CLIENT_SECRETS_H
 #define NORIA_CLIENT_SECRETS_H
@@ -7,18 +7,18 @@
 #include <libyang/libyang.h>
 #include <stdbool.h>
 
-/** Values that are secret. Zero-initialise it; end it with secrets_clear(). */
+/** A set of secret values. Zero-initialise it, and free it with secrets_clear(). */
 struct secrets {
-    char **values; /**< Sorted. Owned. */
+    char **values; /**< Sorted, and owned by this struct. */
     size_t count, room;
 };
 
-/** Take the values of all nodes that are secret. @return false for want of memory. */
+/** Add the values of all secret nodes in the trees to the set. Return false if out of memory. */
 bool secrets_collect(struct secrets *secrets, const struct lyd_node *siblings);
 
 /**
- * Put stars in the place of every secret in a text. One of fewer than four letters counts only as
- * a word of its own, or nothing could be read any more.
+ * Overwrite every secret in a text with asterisks. A secret shorter than four characters is masked
+ * only where it is a whole word, since the text would otherwise become unreadable.
  */
 void secrets_blot(const struct secrets *secrets, char *text);
 

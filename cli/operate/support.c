@@ -1,8 +1,8 @@
 /*
- * noria support: all that somebody needs who is to help, in one archive without secrets.
+ * noria support: write everything that a support engineer needs into one archive, without secrets.
  *
- * Most of its files are what the other commands write. Passwords, keys and community names are left
- * out of the data, and blotted out wherever else they might stand.
+ * Most files in the archive are the output of other noria commands. Passwords, keys and SNMP
+ * community names are left out of the agent's data, and are masked wherever else they appear.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -19,7 +19,10 @@
 #include "cli/terminal.h"
 #include "distribution.h"
 
-/* What the other commands say; the log comes last, since the session then has its events. */
+/*
+ * The noria commands whose output goes into the archive. 'log' comes last, because it subscribes
+ * the session to events.
+ */
 static const struct {
     const char *file;
     const char *words[4];
@@ -31,7 +34,7 @@ static const struct {
     {"changes", {"compare"}}, {"events", {"log", "--since", "7d"}},
 };
 
-/* What this node says. */
+/* The local programs whose output goes into the archive. */
 static const struct {
     const char *file;
     const char *words[12];
@@ -46,7 +49,7 @@ static const struct {
       NORIA_PACKAGE_KEEPALIVED, NORIA_PACKAGE_DRBD, NORIA_PACKAGE_PACEMAKER}},
     {"addresses", {"ip", "-d", "address"}},
     {"routes", {"ip", "route", "show", "table", "all"}},
-    /* Not ipvsadm, which loads the module. */
+    /* Read /proc rather than run ipvsadm, which would load the kernel module. */
     {"ipvs", {"cat", "/proc/net/ip_vs", "/proc/net/ip_vs_stats"}},
     {"settings", {"sysctl", "net.ipv4.ip_forward", "net.ipv6.conf.all.forwarding", "net.ipv4.vs"}},
 };
@@ -57,7 +60,7 @@ struct support {
     struct secrets secrets;
 };
 
-/* Put what stands in a file in memory into the archive, without secrets. */
+/* Add the contents of an in-memory file to the archive, with all secrets masked. */
 static bool add_file(struct support *support, const char *name, int fd)
 {
     off_t size = lseek(fd, 0, SEEK_END);
@@ -70,7 +73,8 @@ static bool add_file(struct support *support, const char *name, int fd)
     }
     if (text) {
         text[done] = '\0';
-        for (size_t i = 0; i < done; i++) /* a zero byte would hide what follows from the search */
+        /* Replace NUL bytes, which would stop the search for secrets early. */
+        for (size_t i = 0; i < done; i++)
             text[i] = text[i] ? text[i] : '?';
         secrets_blot(&support->secrets, text);
     }
@@ -79,7 +83,7 @@ static bool add_file(struct support *support, const char *name, int fd)
     return added;
 }
 
-/* Run a command of noria's with its output in a file. */
+/* Run a noria command in this process, with its output redirected to fd. */
 static void run_command(struct support *support, const char *const *words, int fd)
 {
     char *argv[5] = {NULL};
@@ -91,7 +95,7 @@ static void run_command(struct support *support, const char *const *words, int f
         fflush(stdout);
         dup2(fd, STDOUT_FILENO);
         dup2(fd, STDERR_FILENO);
-        terminal_begin(); /* no terminal any more: no colours, and nothing is cut */
+        terminal_begin(); /* Output goes to a file, so turn off colours and truncation. */
         command->run(support->session, argc, argv);
         fflush(stdout);
         dup2(out, STDOUT_FILENO);
@@ -119,7 +123,10 @@ static bool add_output(struct support *support, const char *name, const char *co
     return added;
 }
 
-/* All data of the agent. What is secret there is remembered, and left out. */
+/*
+ * Add all of the agent's data as state.json, without the secrets. Also collect those secrets, to
+ * mask them in the other files.
+ */
 static bool add_state(struct support *support, struct error *err)
 {
     struct lyd_node *data = NULL;
@@ -153,7 +160,7 @@ static bool gather(struct support *support, struct error *err)
 
 enum status operate_support(struct session *session, int argc, char **argv)
 {
-    terminal.secrets = false; /* the archive is for others */
+    terminal.secrets = false; /* ignore --show-secrets: other people read the archive */
     char folder[64], path[80];
     struct tm tm;
     time_t now = time(NULL);

@@ -9,7 +9,10 @@
 
 #include "cli/reference/pages.h"
 
-/* Of the standard modules, these have configuration that the agent serves. */
+/*
+ * Load the given module files and ietf-netconf-acm, which is the only standard module with
+ * configuration that the agent serves.
+ */
 static bool load_modules(struct ly_ctx *ctx, char **files)
 {
     static const char *all[] = {"*", NULL};

@@ -1,12 +1,15 @@
 /*
- * The CIB of pacemaker, as 'cibadmin --query' prints it. The agent's own reader says what of it is
- * configuration.
+ * Import pacemaker's CIB, as 'cibadmin --query' prints it. The agent's own reader, cib_read(),
+ * decides which parts of the CIB are configuration.
  */
 #include "backends/cluster/pacemaker/cib_read.h"
 #include "importer/cluster.h"
 #include "importer/xml.h"
 
-/* An operation for a role, whose name and interval are those of one that was taken. */
+/*
+ * Add an operation that has its role as a third key, because an operation with the same name and
+ * interval has already been imported.
+ */
 static struct lyd_node *add_with_role(const struct xml_file *file, struct place place,
                                       struct lyd_node *parent, const char *name,
                                       const char *const keys[CIB_KEYS])

@@ -1,15 +1,21 @@
 /*
- * cluster.conf(5) of CMAN and rgmanager, as a cluster of corosync and pacemaker.
+ * Import the cluster.conf(5) of CMAN and rgmanager as a corosync and pacemaker cluster.
  */
 #include "importer/cman/cman.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* CMAN's own, in milliseconds; corosync has another one. */
+/*
+ * CMAN's default token timeout, in milliseconds. It is set explicitly because corosync's default
+ * differs.
+ */
 #define TOKEN "10000"
 
-/* Why some elements and attributes are not carried over. */
+/*
+ * Return the reason why an element or one of its attributes is not imported, or NULL if there is no
+ * specific reason.
+ */
 static const char *explain(const xmlNode *element, const char *attribute)
 {
     static const char *const reasons[][3] = {
@@ -59,7 +65,7 @@ static void take_text(char **text, const xmlNode *element, const char *name)
         cluster_set(text, value);
 }
 
-/* @return The sum of their votes. */
+/* Import the cluster's nodes, and return the sum of their votes. */
 static long take_nodes(const struct cman *cman)
 {
     struct cluster_nodes nodes = {0};
@@ -88,7 +94,8 @@ static void take_membership(const struct cman *cman)
     import_leaf(import, xml_place(&cman->file, cman->root), cman->top, "name", name);
     if (name)
         xml_accept(cman->root, "alias", name);
-    xml_take(cman->root, "config_version"); /* it counts the changes of the file */
+    /* Ignore config_version, which only counts the edits of the file. */
+    xml_take(cman->root, "config_version");
     import_leaf(import, xml_place(&cman->file, totem ? totem : cman->root), cman->top,
                 "totem/token", xml_take_or(totem, "token", TOKEN));
     bool pair = cman_is_on(cluster, "two_node", "0");

@@ -1,5 +1,6 @@
 /*
- * What the files that map a cluster.conf share. They mark what they carry over (xml.h).
+ * Declarations shared by the source files that import CMAN's cluster.conf. They mark each element
+ * and attribute that they import, so that the rest can be reported (see xml.h).
  */
 #ifndef NORIA_IMPORT_CMAN_H
 #define NORIA_IMPORT_CMAN_H
@@ -7,23 +8,35 @@
 #include "importer/cluster.h"
 #include "importer/xml.h"
 
-/** A cluster.conf that is being mapped. */
+/** The state of importing one cluster.conf. */
 struct cman {
     struct xml_file file;
     const xmlNode *root;
-    struct lyd_node *top; /**< The container of the cluster. */
+    struct lyd_node *top; /**< The container /noria-cluster:cluster in the imported tree. */
 };
 
-/** Read and mark a switch as CMAN and rgmanager do: only a number other than 0 is on. */
+/**
+ * Read a boolean attribute, and mark it as imported. As in CMAN and rgmanager, only a non-zero
+ * number means on.
+ */
 bool cman_is_on(const xmlNode *element, const char *name, const char *otherwise);
 
-/** The element of a kind with an attribute "name" in a parent, which may be NULL; or NULL. */
+/**
+ * Return the child element of parent that has the tag kind and the given "name" attribute, or NULL.
+ * parent may be NULL.
+ */
 const xmlNode *cman_find(const xmlNode *parent, const char *kind, const char *name);
 
-/** Make a resource for each device of a node, and a level for each of several methods. */
+/**
+ * Import the fencing: a stonith resource for each fence device of each node, and a fencing level
+ * for each method if a node has several devices.
+ */
 void cman_fencing(const struct cman *cman);
 
-/** Make a group of each service. @param rm The section of rgmanager. */
+/**
+ * Import each rgmanager service as a resource group.
+ * @param rm The <rm> element, which is rgmanager's section.
+ */
 void cman_services(const struct cman *cman, const xmlNode *rm);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * Fencing in a cluster.conf. The methods of a node are tried in turn, as pacemaker's levels are;
- * each names devices, and what is the node's own there.
+ * Import the fencing configuration of a cluster.conf. A node's fence methods are tried in turn,
+ * like pacemaker's fencing levels. Each method names fence devices, together with their parameters
+ * for that node.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -8,10 +9,13 @@
 
 #include "importer/cman/cman.h"
 
-/* Levels that a node can have. */
+/* The maximum number of fencing levels of a node. */
 #define LEVELS 9
 
-/* What a device does is not among its parameters: pacemaker says it at each call. */
+/*
+ * Return whether an attribute gives a fence device's action. The action is not imported as a
+ * parameter, because pacemaker passes it in each call.
+ */
 static bool is_action(const char *attribute)
 {
     return !strcmp(attribute, "action") || !strcmp(attribute, "option");
@@ -23,7 +27,10 @@ static const xmlNode *shared_of(const struct cman *cman, const xmlNode *device)
                      xml_value_or(device, "name", ""));
 }
 
-/* What a device says takes the place of what its fencedevice says. */
+/*
+ * Return whether a <device> performs this action. The device's own attribute overrides that of its
+ * <fencedevice>, and the default is "reboot".
+ */
 static bool does(const struct cman *cman, const xmlNode *device, const char *action)
 {
     const xmlNode *const elements[] = {shared_of(cman, device), device};
@@ -43,7 +50,10 @@ static bool has_parameters_of(const xmlNode *device, const xmlNode *other)
     return true;
 }
 
-/* The first device from one on that switches the same outlet on again, or NULL. */
+/*
+ * Return the first <device>, starting at from, that switches the same outlet as device back on.
+ * Return NULL if there is none.
+ */
 static const xmlNode *find_on(const struct cman *cman, const xmlNode *device, const xmlNode *from)
 {
     while (from && !(xml_is(from, "device") && does(cman, from, "on") &&
@@ -64,8 +74,10 @@ static void take_parameters(const struct cman *cman, const xmlNode *element,
 }
 
 /*
- * To restart a node by several devices, pacemaker switches all off and then all on, which is what
- * pairs of "off" and "on" are for. A device in the section unfence admits the node at its start.
+ * Import a fence device's action. A pair of "off" and "on" devices needs no extra setting: to
+ * restart a node through several devices, pacemaker itself switches all off and then all on. A
+ * matching device in <unfence> readmits the node when it starts, so the resource gets
+ * provides=unfencing.
  */
 static void take_action(const struct cman *cman, const xmlNode *device, const xmlNode *node,
                         struct lyd_node *resource)
@@ -84,7 +96,11 @@ static void take_action(const struct cman *cman, const xmlNode *device, const xm
     }
 }
 
-/* @return The name of its resource, which belongs to the tree; NULL: it is left out. */
+/*
+ * Import a node's fence device as a stonith resource.
+ * @return The resource's name, which points into the imported tree, or NULL if the device is left
+ *     out.
+ */
 static const char *take_device(const struct cman *cman, const xmlNode *device, const xmlNode *node)
 {
     struct import *import = cman->file.import;
@@ -110,7 +126,10 @@ static bool cuts_off(const struct cman *cman, const xmlNode *device)
     return xml_is(device, "device") && (does(cman, device, "reboot") || does(cman, device, "off"));
 }
 
-/* The devices of a method that cut the node off; 0 if one of its devices is unknown. */
+/*
+ * Count the devices of a fence method that cut the node off. Return 0 if any device of the method
+ * is unknown.
+ */
 static size_t count_devices(const struct cman *cman, const xmlNode *method)
 {
     size_t count = 0;
@@ -123,7 +142,11 @@ static size_t count_devices(const struct cman *cman, const xmlNode *method)
     return xml_is(method, "method") ? count : 0;
 }
 
-/* @param number Of its level; 0: the node has one device, and needs no level. */
+/*
+ * Import the devices of one fence method.
+ * @param number The method's fencing level. 0 if the node has only one device, and so needs no
+ *     level.
+ */
 static void take_method(const struct cman *cman, const xmlNode *method, const xmlNode *node,
                         unsigned number)
 {

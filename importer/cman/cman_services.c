@@ -1,5 +1,6 @@
 /*
- * Services of rgmanager in a cluster.conf: trees of resources, some of which refer to shared ones.
+ * Import the rgmanager services of a cluster.conf. Each service is a tree of resources, some of
+ * which are references to shared resources.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,13 +9,16 @@
 
 #include "importer/cman/cman.h"
 
-/* Resources in resources. */
+/* The maximum nesting depth of resources. */
 #define DEPTH 16
 
-/* Keeps a group where it is, but not from a node that it prefers. */
+/*
+ * A resource-stickiness that keeps a group where it is, but is too small to stop it from moving to
+ * a node that it prefers.
+ */
 #define STAY "1"
 
-/* A service that is being mapped. */
+/* The state of importing one service. */
 struct service {
     const struct cman *cman;
     const xmlNode *rm;
@@ -22,15 +26,15 @@ struct service {
     bool incomplete;
 };
 
-/* A resource that is being mapped. */
+/* The state of importing one resource. */
 struct resource {
     struct import *import;
     struct place place;
-    const xmlNode *element; /* The resource itself, not what refers to it. */
+    const xmlNode *element; /* The resource's definition, not a reference to it. */
     struct lyd_node *member;
 };
 
-/* @return Whether there is a value. */
+/* Set a parameter of the resource, unless the value is NULL or empty. Return whether it was set. */
 static bool set(const struct resource *resource, const char *name, const char *value)
 {
     if (value && *value)
@@ -43,7 +47,10 @@ static bool copy(const struct resource *resource, const char *attribute, const c
     return set(resource, parameter, xml_take(resource->element, attribute));
 }
 
-/* The agents of rgmanager have more words for yes than rgmanager itself. */
+/*
+ * Return whether a boolean attribute is on. rgmanager's resource agents accept more words for yes
+ * than rgmanager itself does.
+ */
 static bool says_yes(const xmlNode *element, const char *name)
 {
     const char *value = xml_take_or(element, name, "");
@@ -51,7 +58,10 @@ static bool says_yes(const xmlNode *element, const char *name)
            !strcasecmp(value, "true");
 }
 
-/* Mark an attribute that turns something off which pacemaker does not do either. */
+/*
+ * Mark an attribute as imported if its value means off. Pacemaker does not do what the attribute
+ * turns off, so no setting is needed.
+ */
 static void accept_off(const xmlNode *element, const char *name)
 {
     static const char *const words[] = {"", "0", "no", "off", "false"};
@@ -59,16 +69,23 @@ static void accept_off(const xmlNode *element, const char *name)
         xml_accept(element, name, words[i]);
 }
 
-/* Each of the following returns whether the resource has all that it needs to start. */
+/*
+ * Each of the following take_*() functions imports one kind of resource, and returns whether the
+ * resource has everything that it needs to start.
+ */
 
 static bool take_lvm(const struct resource *resource)
 {
-    xml_take(resource->element, "self_fence"); /* pacemaker fences a node on which a stop fails */
+    /* Ignore self_fence: pacemaker fences a node anyway if a stop fails there. */
+    xml_take(resource->element, "self_fence");
     set(resource, "exclusive", "true");
     return copy(resource, "vg_name", "volgrpname");
 }
 
-/* Pacemaker's agent ends the users of a file system unless it is told not to; rgmanager's not. */
+/*
+ * Import the settings that all mounts have. Always set force_unmount: by default, pacemaker's agent
+ * kills the processes that use a file system, and rgmanager's agent does not.
+ */
 static bool take_mount(const struct resource *resource)
 {
     set(resource, "force_unmount", says_yes(resource->element, "force_unmount") ? "true" : "false");
@@ -80,7 +97,8 @@ static bool take_mount(const struct resource *resource)
 
 static bool take_fs(const struct resource *resource)
 {
-    xml_take(resource->element, "fsid"); /* only for exports by NFS, which are listed */
+    /* Ignore fsid: it matters only for NFS exports, which are reported as left out. */
+    xml_take(resource->element, "fsid");
     if (says_yes(resource->element, "force_fsck"))
         set(resource, "run_fsck", "force");
     copy(resource, "options", "options");
@@ -91,7 +109,7 @@ static bool take_fs(const struct resource *resource)
     return copy(resource, "device", "device") && take_mount(resource);
 }
 
-/* The defaults are those of netfs.sh. */
+/* Import a network file system, with the defaults of rgmanager's netfs.sh. */
 static bool take_netfs(const struct resource *resource)
 {
     const char *type = xml_take_or(resource->element, "fstype", "");
@@ -138,9 +156,10 @@ static bool take_script(const struct resource *resource)
 /* Kinds of resources, in the order in which rgmanager starts the children of a service. */
 static const struct kind {
     const char *name;
-    const char *type; /* Of the provider heartbeat; NULL: take() names the agent. */
+    /* The agent's name within the provider "heartbeat". NULL if take() sets the agent. */
+    const char *type;
     bool (*take)(const struct resource *resource);
-    const char *interval; /* Seconds between two looks at it. */
+    const char *interval; /* The monitor interval, in seconds. */
 } kinds[] = {
     {"lvm", "LVM", take_lvm, "30"},
     {"fs", "Filesystem", take_fs, "60"},
@@ -152,7 +171,7 @@ static const struct kind {
 
 #define KINDS (sizeof(kinds) / sizeof(*kinds))
 
-/* @return KINDS: it is unknown. */
+/* Return the index of an element's kind in kinds[], or KINDS if the kind is unknown. */
 static size_t kind_of(const xmlNode *element)
 {
     size_t kind = 0;
@@ -210,7 +229,11 @@ static const xmlNode *resolve(const struct service *service, const xmlNode *elem
     return NULL;
 }
 
-/* When a child starts. In a resource, only file systems in file systems go before the others. */
+/*
+ * Return a resource's position in the start order of its siblings. In a service, the order is that
+ * of kinds[]. Inside another resource, file systems nested in a file system start first, and the
+ * rest in file order.
+ */
 static size_t rank_of(const xmlNode *child)
 {
     const xmlNode *parent = child->parent;
@@ -221,7 +244,10 @@ static size_t rank_of(const xmlNode *child)
     return mounts ? 0 : KINDS;
 }
 
-/* What is in a resource is started after it. An element "action" is no resource. */
+/*
+ * Import the resources below an element in start order. Nested resources start after their parent.
+ * An <action> element is not a resource.
+ */
 static void take_tree(struct service *service, const xmlNode *parent, unsigned depth)
 {
     for (size_t rank = 0; rank <= KINDS; rank++)
@@ -244,7 +270,10 @@ static void take_tree(struct service *service, const xmlNode *parent, unsigned d
         }
 }
 
-/* A failover domain: nodes that a service prefers, in order, or that alone may run it. */
+/*
+ * Import a failover domain as location constraints. A domain lists the nodes that a service
+ * prefers, possibly in order, or the only nodes that may run it.
+ */
 static void take_domain(const struct service *service, const xmlNode *domain, const char *group)
 {
     const struct cman *cman = service->cman;
@@ -259,7 +288,7 @@ static void take_domain(const struct service *service, const xmlNode *domain, co
         long priority = strtol(xml_take_or(member, "priority", "0"), NULL, 10);
         char score[32];
         if (priority < 1 || priority > 100)
-            priority = 0; /* as rgmanager has it */
+            priority = 0; /* like rgmanager, treat an invalid priority as 0 */
         snprintf(score, sizeof(score), "%ld", ordered ? (101 - priority) * 1000 : 100000);
         if (xml_take(member, "name"))
             cluster_prefer(import, xml_place(&cman->file, member), group, name, score);

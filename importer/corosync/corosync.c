@@ -1,5 +1,6 @@
 /*
- * corosync.conf(5), votequorum(5) and corosync-qdevice(8), with the defaults of corosync 3.
+ * Import corosync.conf(5), including the settings of votequorum(5) and corosync-qdevice(8). The
+ * defaults are those of corosync 3.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,12 +16,15 @@
 struct reader {
     struct import *import;
     struct corosync_file file;
-    struct place start;   /* Of the section totem, or of the file. */
-    struct lyd_node *top; /* The container of the cluster. */
-    long votes;           /* Of the nodes and the device. */
+    struct place start;   /* The position of the totem section, or else the start of the file. */
+    struct lyd_node *top; /* The container /noria-cluster:cluster in the imported tree. */
+    long votes;           /* The total votes of the nodes and the quorum device. */
 };
 
-/* Values that hold by the file that Noria writes, too; NULL: the setting has no effect there. */
+/*
+ * Settings that need no import if they have this value, because the value also applies with the
+ * corosync.conf that Noria writes. NULL means any value, since the setting has no effect there.
+ */
 static const char *const implied[][2] = {
     {"totem/version", "2"},
     {"totem/link_mode", "passive"},
@@ -71,7 +75,7 @@ static const char *value_of(struct reader *reader, const char *path, const char 
     return setting ? setting->value : otherwise;
 }
 
-/* @return Whether the file has the setting. */
+/* Copy a corosync setting to a leaf of the cluster. Return whether the file has the setting. */
 static bool copy(struct reader *reader, const char *path, const char *leaf)
 {
     const struct corosync_setting *setting = corosync_take(&reader->file, path, 0);
@@ -87,7 +91,10 @@ static void accept_number(struct reader *reader, const char *path, long number)
     corosync_accept(&reader->file, path, text);
 }
 
-/* secauth is a default for cipher and hash; without it, both are none. */
+/*
+ * Import the cipher and the hash. secauth provides the default for both; without secauth, both
+ * default to none.
+ */
 static void take_crypto(struct reader *reader)
 {
     bool secure = !strcmp(value_of(reader, "totem/secauth", "off"), "on");
@@ -170,7 +177,10 @@ static void take_nodes(struct reader *reader)
                     "each node, and import again");
 }
 
-/* A switch of votequorum is a number. @return 1, 0, or -1 if the file does not set it. */
+/*
+ * Import a boolean setting of votequorum, which is written as a number.
+ * @return 1 for on, 0 for off, or -1 if the setting is absent or invalid.
+ */
 static int take_switch(struct reader *reader, const char *path, const char *leaf)
 {
     const struct corosync_setting *setting = corosync_take(&reader->file, path, 0);
@@ -187,7 +197,7 @@ static int take_switch(struct reader *reader, const char *path, const char *leaf
     return number != 0;
 }
 
-/* corosync-qdevice has several words for on and off. */
+/* Normalise the value of "tls", for which corosync-qdevice accepts several words for on and off. */
 static const char *tls_of(const char *value)
 {
     static const char *const words[][2] = {

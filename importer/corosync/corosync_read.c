@@ -1,5 +1,5 @@
 /*
- * corosync.conf(5): sections in braces, and lines "key: value".
+ * Parse corosync.conf(5), which consists of sections in braces and of "key: value" lines.
  */
 #include "importer/corosync/corosync_read.h"
 
@@ -10,17 +10,21 @@
 
 #define BLANKS " \t\r"
 
-/* Sections in sections. corosync has three; deeper ones share the path of the last. */
+/*
+ * The maximum nesting depth of sections. corosync itself uses three levels. Anything deeper than
+ * the limit gets the path of the last section within it.
+ */
 #define DEPTH 8
 
 struct parser {
     struct corosync_file *file;
     struct place place;
-    size_t sections[DEPTH]; /* Those around the line, as indexes of settings. */
-    size_t depth;           /* May be larger than DEPTH. */
+    /* The sections that enclose the current line, as indexes into file->settings. */
+    size_t sections[DEPTH];
+    size_t depth; /* May be larger than DEPTH. */
 };
 
-/* Cut blanks off the beginning, and some characters off the end. */
+/* Strip blanks from the start of a text, and the characters in trailing from its end. */
 static char *trim(char *text, const char *trailing)
 {
     text += strspn(text, BLANKS);
@@ -49,7 +53,10 @@ static void add(struct parser *parser, const char *key, const char *value)
         parser->place, path, path + strlen(path) - strlen(key), value, node};
 }
 
-/* A line may hold a key, so that only its first word is shown. */
+/*
+ * Report a line that corosync refuses. Show only its first word, because the line may contain a
+ * secret key.
+ */
 static void refuse_line(const struct parser *parser, const char *text, const char *why)
 {
     import_left(parser->file->import, parser->place, "%.*s: %s", (int)strcspn(text, BLANKS ":="),

@@ -1,19 +1,19 @@
 /*
- * drbd.conf(5): replicated volumes.
+ * Import drbd.conf(5) as replicated volumes.
  */
 #include "importer/drbd/drbd.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* Sections of a resource, and those that it has from "common". */
+/* The kinds of statement in a resource, or in the "common" section that resources inherit from. */
 enum kind {
-    OPTIONS,  /* of the modules */
-    TOPOLOGY, /* nodes and volumes: drbd_resource.c */
-    SINGLE,   /* an option by itself */
-    PROGRAMS, /* handlers */
-    PARTS,    /* connections: drbd_connection.c */
-    WITHOUT   /* Noria has nothing like it */
+    OPTIONS,  /* a section of options that map to YANG leaves */
+    TOPOLOGY, /* nodes and volumes; see drbd_resource.c */
+    SINGLE,   /* a single option outside any section */
+    PROGRAMS, /* the section "handlers" */
+    PARTS,    /* connections; see drbd_connection.c */
+    WITHOUT   /* Noria has no equivalent */
 };
 
 static const struct section {
@@ -40,17 +40,20 @@ static const struct section {
     {"template-file", WITHOUT, "write its options into the resource"},
 };
 
-/* What a file asks of the kernel's module: no configuration. */
+/*
+ * The prefix of statements that only require a version of the kernel module. They are not
+ * configuration, and are ignored.
+ */
 #define MODULE_VERSION "require-drbd-module-version-"
 
-/* Options of "global" that change nothing for a resource. */
+/* Options in the "global" section that have no effect on resources, and so are ignored silently. */
 static const char *const harmless[] = {"usage-count", "dialog-refresh", "minor-count",
                                        "udev-always-use-vnr"};
 
 #define NO_FENCING "Noria fences a peer only with cluster-manager pacemaker"
 #define NO_PROGRAM "Noria runs no program for DRBD; its notifications tell the same"
 
-/* What has the place of a handler. */
+/* For each DRBD handler, the message that says what replaces it in Noria. */
 static const char *const handlers[][2] = {
     {"split-brain", "the alarm volume-split-brain tells of it"},
     {"initial-split-brain", "the alarm volume-split-brain tells of it"},
@@ -102,7 +105,7 @@ static void report_global(struct import *import, const struct drbd_statement *fi
     }
 }
 
-/* Note what is in a resource, or in "common", and cannot be carried over. */
+/* Report the statements in a resource, or in "common", that cannot be imported. */
 static void report_unsupported(struct import *import, const struct drbd_statement *around)
 {
     const bool common = drbd_is(around, "common");
@@ -125,7 +128,7 @@ static void report_unsupported(struct import *import, const struct drbd_statemen
     }
 }
 
-/* Whether a statement may stand more than once in its block. */
+/* Return whether a statement may occur more than once in its block. */
 static bool may_repeat(const struct drbd_statement *statement)
 {
     static const char *const keywords[] = {
@@ -136,7 +139,10 @@ static bool may_repeat(const struct drbd_statement *statement)
     return false;
 }
 
-/* Note what a block says twice in different ways: only one of the two counts. */
+/*
+ * Report statements that occur twice in a block with different contents, since only one of the two
+ * takes effect.
+ */
 static void report_repeated(struct import *import, const struct drbd_statement *around)
 {
     if (drbd_is(around, "handlers") || drbd_is(around, "proxy"))
@@ -183,7 +189,10 @@ static void make_nodes(struct drbd_resource *resource, struct lyd_node *node)
     }
 }
 
-/* The entry of a resource with its nodes and volumes; NULL: the resource is left out. */
+/*
+ * Create a resource's list entry with its nodes and volumes. Return NULL if the resource is left
+ * out.
+ */
 static struct lyd_node *make_resource(struct drbd_resource *resource)
 {
     struct import *import = resource->import;

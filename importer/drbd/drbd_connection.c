@@ -1,8 +1,9 @@
 /*
- * The connections of a resource of drbd.conf(5).
+ * Read the connections of a resource in drbd.conf(5).
  *
- * Noria connects each node to all others, at one address and port of each node. A resource whose
- * connections say anything else is listed, or left out if its nodes might not reach each other.
+ * Noria connects each node to all others, and uses one address and one port for each node.
+ * Connections that differ from this are reported. The resource is left out if its nodes might then
+ * not reach each other.
  */
 #include <stdint.h>
 #include <stdio.h>
@@ -10,14 +11,19 @@
 
 #include "importer/drbd/drbd.h"
 
-/* What the connections of a resource say. Nodes are known by their places in the resource. */
+/*
+ * The information from a resource's connections. Nodes are identified by their index in
+ * resource->nodes.
+ */
 struct links {
     struct drbd_resource *resource;
-    uint32_t peers[DRBD_NODES_MAX];            /* of each node, as bits */
-    struct drbd_endpoint used[DRBD_NODES_MAX]; /* in the node's first connection, or empty */
+    /* for each node, a bit mask of the nodes that it is connected to */
+    uint32_t peers[DRBD_NODES_MAX];
+    /* For each node, the endpoint in its first connection. Empty if it has none yet. */
+    struct drbd_endpoint used[DRBD_NODES_MAX];
 };
 
-/* The node with a name; NULL if there is none, and the resource is left out. */
+/* Return the node with this name. If there is none, leave the resource out and return NULL. */
 static const struct drbd_node *find_host(struct drbd_resource *resource,
                                          const struct drbd_statement *statement, const char *name)
 {
@@ -28,7 +34,11 @@ static const struct drbd_node *find_host(struct drbd_resource *resource,
     return node;
 }
 
-/* A node takes part in a connection at an address and a port. @return The node's bit. */
+/*
+ * Record that a node uses this endpoint in a connection, and report a conflict with its earlier
+ * connections.
+ * @return The node's bit in a mask of nodes.
+ */
 static uint32_t use(struct links *links, const struct drbd_node *node,
                     const struct drbd_endpoint *endpoint, struct place place)
 {
@@ -58,7 +68,10 @@ static bool has_proxy(const struct drbd_statement *statement)
     return false;
 }
 
-/* "host NAME;", "host NAME port 7788;", "host NAME address 10.0.0.1:7788;" @return Its bit, or 0.
+/*
+ * Read a statement of the form "host NAME;", "host NAME port 7788;" or "host NAME address
+ * 10.0.0.1:7788;".
+ * @return The node's bit in a mask of nodes, or 0 if there is no such node.
  */
 static uint32_t take_host(struct links *links, const struct drbd_statement *statement)
 {
@@ -77,7 +90,10 @@ static uint32_t take_host(struct links *links, const struct drbd_statement *stat
     return use(links, node, &endpoint, statement->place);
 }
 
-/* "address 10.0.0.1:7788;" names the node that has this address. @return Its bit, or 0. */
+/*
+ * Read a statement such as "address 10.0.0.1:7788;", which identifies a node by its address.
+ * @return The node's bit in a mask of nodes, or 0 if there is no such node.
+ */
 static uint32_t take_address(struct links *links, const struct drbd_statement *statement)
 {
     struct drbd_endpoint endpoint = {0};
@@ -89,7 +105,7 @@ static uint32_t take_address(struct links *links, const struct drbd_statement *s
     return node ? use(links, node, &endpoint, statement->place) : 0;
 }
 
-/* Connect each of some nodes to all others of them. */
+/* Record that all nodes in the bit mask are connected to each other. */
 static void link_all(struct links *links, uint32_t nodes)
 {
     for (size_t i = 0; i < links->resource->node_count; i++)
@@ -104,7 +120,10 @@ static void report_stray(const struct links *links, const struct drbd_statement 
                 drbd_keyword(statement), section);
 }
 
-/* Whether a statement is a section of options of a connection; drbd_parts.c converts those. */
+/*
+ * Return whether a statement is one of a connection's sections of options. drbd_parts.c imports
+ * those.
+ */
 static bool is_options(const struct links *links, const struct drbd_statement *statement)
 {
     if (!statement->block || !drbd_is(statement, "volume"))
@@ -115,7 +134,10 @@ static bool is_options(const struct links *links, const struct drbd_statement *s
     return true;
 }
 
-/* The statements of a connection, or of its first path. @return The bits of their nodes. */
+/*
+ * Read the endpoints of a connection, or of its first path.
+ * @return A bit mask of the nodes that they name.
+ */
 static uint32_t take_ends(struct links *links, const struct drbd_statement *section)
 {
     const bool is_path = drbd_is(section, "path");
@@ -185,7 +207,8 @@ void drbd_read_connections(struct drbd_resource *resource)
             continue;
         first = first ? first : one;
     }
-    if (!first && resource->node_count == 2) /* two nodes need no section */
+    /* Two nodes are connected even without a 'connection' section. */
+    if (!first && resource->node_count == 2)
         return;
     check_mesh(&links, (first ? first : resource->statement)->place);
     for (size_t i = 0; i < resource->node_count && !resource->left; i++)

@@ -1,5 +1,6 @@
 /*
- * Options of drbd.conf(5): most leaves have their names, their values and their units.
+ * Import the options of drbd.conf(5). Most YANG leaves have the same name, values and unit as
+ * DRBD's option.
  */
 #include <ctype.h>
 #include <stdio.h>
@@ -8,13 +9,13 @@
 
 #include "importer/drbd/drbd.h"
 
-/* The kernel's limit. */
+/* The kernel's limit on the length of shared-secret. */
 enum { SECRET_MAX_LENGTH = 63 };
 
-/* Names that DRBD had before. */
+/* Option names of older DRBD versions, each with its current name. */
 static const char *const aliases[][2] = {{"rate", "resync-rate"}, {"after", "resync-after"}};
 
-/* Options that the modules have no leaf for, and why. */
+/* The options that have no leaf in Noria's YANG modules, each with the reason. */
 static const struct {
     const char *name, *why;
 } without[] = {
@@ -24,22 +25,22 @@ static const struct {
     {"become-primary-on", "the role is no configuration: see the action 'primary'"},
 };
 
-/* In which containers the options of a section are. */
+/* For each section of drbd.conf, the YANG containers that hold its options. */
 static const struct {
     const char *section, *containers[5];
 } sections[] = {
     {"net", {"net-options"}},
-    /* DRBD 8.4 has 'fencing' there. */
+    /* net-options is included because DRBD 8.4 has 'fencing' in the section 'disk'. */
     {"disk", {"disk-options", "resync-options", "net-options"}},
     {"syncer", {"net-options", "disk-options", "resync-options", "resource-options"}},
     {"options", {"resource-options"}},
 };
 
-/* An option on its way to its leaf. */
+/* An option that is being imported, and the YANG leaf that it maps to. */
 struct option {
     struct import *import;
     const struct drbd_statement *statement;
-    const char *name; /* without "no-" */
+    const char *name; /* without the prefix "no-" */
     bool no;
     struct lyd_node *resource;
     const char *container;
@@ -62,7 +63,10 @@ static bool find_leaf(struct option *option, const char *section)
     return false;
 }
 
-/* The unit of a number, in octets: what DRBD means where it says none. */
+/*
+ * Return the unit that DRBD assumes for an option's number without a suffix, as a power of two of
+ * bytes: 10 for KiB, 9 for sectors, 0 otherwise.
+ */
 static unsigned shift_of(const char *name)
 {
     static const char *const kibibytes[] = {"resync-rate", "c-max-rate", "c-min-rate"};
@@ -76,9 +80,9 @@ static unsigned shift_of(const char *name)
 }
 
 /*
- * A number with K, M, G or s (sectors) behind it, as drbdadm reads it: parts of a unit count as
- * one.
- * @return false if it is none.
+ * Parse a number with an optional suffix K, M, G or s (sectors), and convert it to the given unit.
+ * As in drbdadm, a fraction of the unit is rounded up.
+ * @return False if the text is not such a number.
  */
 static bool read_number(const char *text, unsigned unit, char number[24])
 {
@@ -104,7 +108,7 @@ static bool read_number(const char *text, unsigned unit, char number[24])
     return true;
 }
 
-/* Set the leaf to a value that is written as DRBD has it. */
+/* Convert a value from DRBD's notation, and set the option's leaf to it. */
 static void set(const struct option *option, const char *value)
 {
     const struct place place = option->statement->place;

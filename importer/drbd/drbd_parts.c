@@ -1,8 +1,9 @@
 /*
- * Options of the parts of a resource of drbd.conf(5): its nodes, volumes and connections.
+ * Import the options that drbd.conf(5) sets on the parts of a resource: on its nodes, volumes and
+ * connections.
  *
- * Noria has options for the whole resource. An option is converted if all parts of a kind have it
- * with the same value, and listed otherwise.
+ * Noria has options only for a resource as a whole. An option is therefore imported if all parts of
+ * one kind have it with the same value. Otherwise it is reported as left out.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -10,14 +11,14 @@
 #include "base/array.h"
 #include "importer/drbd/drbd.h"
 
-/* A part's sections of options; either may be NULL. */
+/* The option sections that apply to one node, volume or connection. Either may be NULL. */
 struct part {
     const struct drbd_statement *own, *inherited;
 };
 
-/* All parts of one kind. */
+/* All nodes, all volumes or all connections of a resource. */
 struct parts {
-    const char *kind, *section; /* "volumes", "disk" */
+    const char *kind, *section; /* for example "volumes" and "disk" */
     struct part *list;
     size_t count, room;
 };
@@ -37,14 +38,20 @@ static const struct drbd_statement *find_in(const struct drbd_statement *section
     return section ? drbd_find(section->child, keyword) : NULL;
 }
 
-/* The option with a name that holds for a part, or NULL. */
+/*
+ * Return the option with this name that applies to a part, its own or else an inherited one, or
+ * NULL.
+ */
 static const struct drbd_statement *option_of(const struct part *part, const char *name)
 {
     const struct drbd_statement *own = find_in(part->own, name);
     return own ? own : find_in(part->inherited, name);
 }
 
-/* Convert or list an option, where the first part that has it says it. */
+/*
+ * Import an option if all parts agree on it, and report it otherwise. To do this only once, act
+ * only when called for the first part that has the option.
+ */
 static void take_option(struct import *import, const struct parts *parts,
                         const struct drbd_statement *section, const struct drbd_statement *option,
                         struct lyd_node *node)
@@ -82,7 +89,10 @@ static void take_and_free(struct import *import, struct parts *parts, struct lyd
     free(parts->list);
 }
 
-/* A connection has options of disks for all of its volumes, and for single ones. */
+/*
+ * Add a connection's 'disk' sections to the parts. A connection can have one such section for all
+ * of its volumes, and one for each single volume.
+ */
 static void add_peer_disks(struct parts *parts, const struct drbd_statement *connection,
                            size_t volumes)
 {

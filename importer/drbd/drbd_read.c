@@ -1,5 +1,5 @@
 /*
- * From tokens of a drbd.conf(5) to statements.
+ * Parse the tokens of a drbd.conf(5) into statements.
  */
 #include "importer/drbd/drbd_read.h"
 
@@ -12,16 +12,17 @@
 #include "importer/input.h"
 
 enum {
-    DEPTH = 16,      /* of blocks in blocks; drbdadm's own grammar has 6 */
-    FILE_DEPTH = 64, /* of files in files */
+    DEPTH = 16,      /* maximum nesting of blocks; drbdadm's own grammar needs 6 */
+    FILE_DEPTH = 64, /* maximum nesting of included files */
     NOWHERE = DEPTH
 };
 
 /* Keywords that begin a statement wherever they are the first word of a line. */
 static const struct keyword {
     const char *name;
-    unsigned level; /* how many blocks there can be around it; NOWHERE: it varies */
-    unsigned words; /* how many words are in front of its block; 0: it may have none */
+    unsigned level; /* The maximum number of enclosing blocks, or NOWHERE if it varies. */
+    /* The number of words before the keyword's block, or 0 if it need not have a block. */
+    unsigned words;
 } keywords[] = {
     {"resource", 0, 2},        {"common", 0, 1},
     {"global", 0, 1},          {"on", 1, 2},
@@ -37,17 +38,18 @@ static const struct keyword {
     {"skip", NOWHERE, 0},
 };
 
-/* Blocks whose statements are an option and its value. */
+/* The blocks in which each statement is an option with its value. */
 static const char *const options[] = {"net",      "disk",    "syncer", "startup",
                                       "handlers", "options", "global"};
 
 struct reader {
     struct import *import;
-    struct drbd_scanner *scanner; /* of the file at work */
-    struct drbd_token held;       /* it is taken again, if 'holds' */
+    struct drbd_scanner *scanner; /* the scanner of the current file */
+    struct drbd_token held;       /* A token that was pushed back. Valid only if holds is true. */
     bool holds;
-    unsigned skipping; /* how many blocks are around that are skipped */
-    char **files;      /* names of those that were read; each is read once. Owned. */
+    unsigned skipping; /* the number of enclosing "skip" blocks */
+    /* The names of the files read so far, so that each is read only once. Owned by this struct. */
+    char **files;
     size_t file_count, file_room;
     unsigned file_depth;
 };
@@ -98,8 +100,8 @@ static void add_word(struct drbd_statement *statement, struct drbd_token token)
 }
 
 /*
- * Whether a word at the beginning of a line begins a statement, though the one in front of it has
- * no end.
+ * Return whether a word at the start of a line begins a new statement, although the previous
+ * statement lacks its ';' or '{'.
  */
 static bool begins_anew(const struct drbd_statement *statement, struct drbd_token token,
                         const char *around)
@@ -118,7 +120,7 @@ static bool begins_anew(const struct drbd_statement *statement, struct drbd_toke
 
 static struct drbd_statement *read_block(struct reader *reader, const char *around, unsigned level);
 
-/* The block of a statement, whose '{' was taken. */
+/* Parse a statement's block. The '{' has already been consumed. */
 static void take_block(struct reader *reader, struct drbd_statement *statement, unsigned level)
 {
     bool skipped = !strcmp(statement->words[0], "skip");
@@ -130,12 +132,14 @@ static void take_block(struct reader *reader, struct drbd_statement *statement, 
     if (end.kind == DRBD_CLOSE)
         return;
     hold(reader, end);
-    /* drbdadm closes what is outermost by itself at the end of a file. */
+    /*
+     * At the end of a file, drbdadm closes an open top-level block by itself, so that is no error.
+     */
     if (end.kind != DRBD_END || level)
         missing(reader, statement->place, drbd_keyword(statement), "}");
 }
 
-/* The rest of a statement, from its second word on. */
+/* Parse the rest of a statement, from its second word on. */
 static void take_rest(struct reader *reader, struct drbd_statement *statement, const char *around,
                       unsigned level)
 {
@@ -162,14 +166,17 @@ static void take_rest(struct reader *reader, struct drbd_statement *statement, c
     }
 }
 
-/* Whether a word shows that blocks around it lack their end. */
+/*
+ * Return whether a word is a keyword of an outer level, which shows that an enclosing block lacks
+ * its '}'.
+ */
 static bool is_outside(const struct reader *reader, struct drbd_token token, unsigned level)
 {
     const struct keyword *keyword = token.first ? find_keyword(token.text) : NULL;
     return keyword && keyword->level < level && !reader->skipping;
 }
 
-/* Pass over blocks that are too deep, without a call for each. */
+/* Skip to the end of the current block without recursion, so that any depth of nesting is safe. */
 static void pass_over(struct reader *reader)
 {
     size_t open = 0;
@@ -184,7 +191,7 @@ static void pass_over(struct reader *reader)
     }
 }
 
-/* A '{' where a keyword is expected. */
+/* Report and skip a block whose '{' comes where a keyword is expected. */
 static void pass_over_nameless(struct reader *reader, struct drbd_token open)
 {
     if (!reader->skipping)
@@ -208,7 +215,10 @@ static struct drbd_statement *new_statement(struct drbd_token first)
     return statement;
 }
 
-/* Statements up to what ends them: a '}' that is held, the end of the file, or what is outside. */
+/*
+ * Parse statements up to a '}', the end of the file, or a keyword of an outer level. That last
+ * token is pushed back.
+ */
 static struct drbd_statement *read_block(struct reader *reader, const char *around, unsigned level)
 {
     struct drbd_statement *first = NULL, **end = &first;
@@ -231,7 +241,7 @@ static struct drbd_statement *read_block(struct reader *reader, const char *arou
         if (token.kind != DRBD_WORD)
             continue;
         struct drbd_statement *statement = new_statement(token);
-        if (!strcmp(around, "handlers")) /* a command may have a password */
+        if (!strcmp(around, "handlers")) /* A handler's command may contain a password. */
             reader->scanner->hiding = true;
         take_rest(reader, statement, around, level);
         bool includes = !level && !strcmp(statement->words[0], "include");
@@ -246,9 +256,9 @@ static struct drbd_statement *read_block(struct reader *reader, const char *arou
     }
 }
 
-/* Files. */
+/* Included files. */
 
-/* Whether a file is read for the first time. */
+/* Record that a file is being read, and return whether this is the first time. */
 static bool is_new(struct reader *reader, const char *file)
 {
     char *name = realpath(file, NULL);
@@ -265,7 +275,7 @@ static bool is_new(struct reader *reader, const char *file)
     return true;
 }
 
-/* Read the statements of a text behind others. @return Where the next one goes. */
+/* Parse a text, and append its statements to a list at *end. @return The new end of the list. */
 static struct drbd_statement **read_text(struct reader *reader, const char *text, const char *file,
                                          struct drbd_statement **end)
 {
@@ -283,8 +293,10 @@ static struct drbd_statement **read_text(struct reader *reader, const char *text
     return end;
 }
 
-/* As drbdadm does: from the folder of the file that names them, each once; a pattern may be in
- * vain. */
+/*
+ * Read the files of an include statement as drbdadm does. A relative path starts from the folder of
+ * the including file, each file is read only once, and a wildcard pattern may match nothing.
+ */
 static struct drbd_statement **
 include(struct reader *reader, const struct drbd_statement *statement, struct drbd_statement **end)
 {

@@ -1,36 +1,44 @@
 /*
- * The text of a drbd.conf(5) as statements: words up to a ';', or words and the block behind them.
+ * Parse the text of a drbd.conf(5) into statements. A statement is a list of words, followed by a
+ * ';' or by a block.
  *
- * Comments, quotes and included files are dealt with here, and so is punctuation that is missing:
- * it is noted once, and the reading goes on where the next statement begins.
+ * The parser handles comments, quotes and included files. Missing punctuation is reported once, and
+ * parsing continues at the next statement.
  */
 #ifndef NORIA_IMPORT_DRBD_READ_H
 #define NORIA_IMPORT_DRBD_READ_H
 
 #include "importer/import.h"
 
-/** A statement. */
+/** One statement of a drbd.conf, with the statements of its block. */
 struct drbd_statement {
     struct place place;
-    char **words; /**< At least one. A '[', ']', ':' or '%' outside of quotes is a word. Owned. */
+    /**
+     * At least one word, owned by this struct. An unquoted '[', ']', ':' or '%' is a word of its
+     * own.
+     */
+    char **words;
     size_t count, room;
-    bool block;                   /**< Whether it has a block. */
-    bool odd;                     /**< A word is longer than drbdadm takes, which is noted. */
-    bool hidden;                  /**< The first word may be a part of a secret. */
-    struct drbd_statement *child; /**< The block's first statement. Owned. */
-    struct drbd_statement *next;  /**< Owned. */
+    bool block;  /**< Whether the statement has a block. */
+    bool odd;    /**< A word is longer than drbdadm accepts. That has already been reported. */
+    bool hidden; /**< The first word may be part of a secret, and must not appear in messages. */
+    struct drbd_statement *child; /**< The first statement in the block, owned by this struct. */
+    struct drbd_statement *next;  /**< The next statement, owned by this struct. */
 };
 
 /**
- * Read a text and the files that it includes, each once.
- * @return The first statement, to be freed with drbd_free(); NULL: there is none.
+ * Parse a text and the files that it includes. Each file is read only once.
+ * @return The first statement, which the caller frees with drbd_free(), or NULL if there is none.
  */
 struct drbd_statement *drbd_read(struct import *import, const char *text, const char *file);
 
-/** A statement's first word for a message, or a text in its place if it may be of a secret. */
+/**
+ * Return a statement's first word for use in a message, or a placeholder if the word may be part of
+ * a secret.
+ */
 const char *drbd_keyword(const struct drbd_statement *statement);
 
-/** Free statements; NULL is legal. */
+/** Free a list of statements, which may be NULL. */
 void drbd_free(struct drbd_statement *first);
 
 #endif

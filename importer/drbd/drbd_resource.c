@@ -1,5 +1,5 @@
 /*
- * The nodes of a resource of drbd.conf(5), and what they have of its volumes.
+ * Read the nodes of a resource in drbd.conf(5), and each node's settings for the volumes.
  */
 #include <stdarg.h>
 #include <stdio.h>
@@ -58,7 +58,10 @@ void drbd_leave(struct drbd_resource *resource, struct place place, const char *
     resource->left = true;
 }
 
-/* Words from one on without blanks between them: "10.0.0.1", ":", "7788". */
+/*
+ * Concatenate a statement's words from the index from on, without blanks. For example, "10.0.0.1",
+ * ":" and "7788" become "10.0.0.1:7788".
+ */
 static char *join(const struct drbd_statement *statement, size_t from)
 {
     char *all = import_text("%s", "");
@@ -70,7 +73,7 @@ static char *join(const struct drbd_statement *statement, size_t from)
     return all;
 }
 
-/* "ipv4 10.0.0.1:7788", "ipv6 [fd00::1]:7788", "10.0.0.1:7788" */
+/* The accepted forms are "ipv4 10.0.0.1:7788", "ipv6 [fd00::1]:7788" and "10.0.0.1:7788". */
 void drbd_take_address(struct drbd_resource *resource, struct drbd_endpoint *endpoint,
                        const struct drbd_statement *statement, size_t from)
 {
@@ -101,8 +104,9 @@ static bool read_volume_number(struct drbd_resource *resource,
 }
 
 /*
- * A statement about volumes, of the resource or of a node: of a volume with a number, or of the one
- * without. @return false if it is another statement.
+ * Read a statement about volumes in a resource or in a node. It is either a numbered 'volume'
+ * block, or a setting of the implicit volume 0.
+ * @return False if the statement is not about volumes.
  */
 static bool take_volume(struct drbd_resource *resource, struct drbd_volumes *volumes,
                         const struct drbd_statement *statement)
@@ -119,7 +123,10 @@ static bool take_volume(struct drbd_resource *resource, struct drbd_volumes *vol
                             drbd_keyword(one));
         return true;
     }
-    /* The section 'disk' of a node is that of its one volume; the resource's is for all. */
+    /*
+     * A 'disk' section in a node belongs to the node's only volume. In the resource, it applies to
+     * all volumes, and is not handled here.
+     */
     if ((drbd_is(statement, "disk") && statement->block && volumes == &resource->volumes) ||
         !drbd_take_volume(resource, &only, statement))
         return false;
@@ -141,13 +148,13 @@ static void take_node_statement(struct drbd_resource *resource, struct drbd_node
         node->id = drbd_value(resource->import, statement);
     else if (drbd_is(statement, "proxy"))
         drbd_leave(resource, statement->place, "proxy: Noria does not manage DRBD Proxy");
-    else if (!(drbd_is(statement, "options") && statement->block) && /* drbd_parts.c */
+    else if (!(drbd_is(statement, "options") && statement->block) && /* see drbd_parts.c */
              !take_volume(resource, &node->volumes, statement))
         import_left(resource->import, statement->place, "%s: it is not of a node",
                     drbd_keyword(statement));
 }
 
-/* "on NAME { ... }", "floating ADDRESS { ... }" */
+/* Read a node's statement: "on NAME { ... }" or "floating ADDRESS { ... }". */
 static void take_node(struct drbd_resource *resource, const struct drbd_statement *statement)
 {
     bool floating = drbd_is(statement, "floating");
@@ -178,7 +185,10 @@ static void take_node(struct drbd_resource *resource, const struct drbd_statemen
         take_node_statement(resource, node, one);
 }
 
-/* As in drbdadm, case does not count, and a domain counts only if both names have one. */
+/*
+ * Compare two host names as drbdadm does: ignore case, and compare the domains only if both names
+ * have one.
+ */
 static bool is_same_host(const char *one, const char *other)
 {
     size_t length = strcspn(one, "."), other_length = strcspn(other, ".");
@@ -227,7 +237,10 @@ static void check_node(struct drbd_resource *resource, const struct drbd_node *n
         drbd_leave(resource, node->place, "%s lacks its node-id", node->name);
 }
 
-/* The agent finds its own node by the exact name. */
+/*
+ * Warn if the file's name for this node differs from 'uname -n'. Unlike drbdadm, the agent finds
+ * its own node only by the exact name.
+ */
 static void check_own_name(struct drbd_resource *resource)
 {
     struct utsname own;

@@ -1,5 +1,5 @@
 /*
- * From characters to tokens of a drbd.conf(5).
+ * The scanner that splits the text of a drbd.conf(5) into tokens.
  */
 #include "importer/drbd/drbd_token.h"
 
@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The longest words that drbdadm takes. */
+/* The maximum lengths that drbdadm accepts for an unquoted word and for a quoted text. */
 enum { WORD_MAX_LENGTH = 128, TEXT_MAX_LENGTH = 255 };
 
 static bool is_of_word(char c)
@@ -15,7 +15,10 @@ static bool is_of_word(char c)
     return c && (isalnum((unsigned char)c) || strchr("/._-", c));
 }
 
-/* What a web page has in place of a blank; invisible, and not to be guessed from other errors. */
+/*
+ * U+00A0, which text copied from a web page often has instead of a blank. It gets its own message,
+ * because it is invisible and other errors would not reveal it.
+ */
 #define NO_BREAK_SPACE "\xC2\xA0"
 
 static bool pass_no_break_space(struct drbd_scanner *scanner)
@@ -32,7 +35,7 @@ static bool pass_no_break_space(struct drbd_scanner *scanner)
     return true;
 }
 
-/* Go to the next token, over blanks, ends of lines and comments. */
+/* Skip blanks, line breaks and comments up to the next token. */
 static void pass_blanks(struct drbd_scanner *scanner)
 {
     for (;; scanner->at++) {
@@ -46,8 +49,8 @@ static void pass_blanks(struct drbd_scanner *scanner)
 }
 
 /*
- * A text in quotes; a backslash stands for the character behind it. One that is not closed ends in
- * front of the next ';', or with the line.
+ * Read a quoted text, in which a backslash escapes the next character. If the closing quote is
+ * missing, the text ends before the next ';' or at the end of the line.
  */
 static char *take_quoted(struct drbd_scanner *scanner, size_t *length)
 {
@@ -74,13 +77,13 @@ static char *take_quoted(struct drbd_scanner *scanner, size_t *length)
     return text;
 }
 
-/* A word without quotes, or a character that is in none. */
+/* Read an unquoted word, or else a single character that cannot be part of a word. */
 static char *take_plain(struct drbd_scanner *scanner, size_t *length)
 {
     const char *from = scanner->at;
     while (is_of_word(*scanner->at))
         scanner->at++;
-    if (scanner->at == from) /* with the rest of a character that has several octets */
+    if (scanner->at == from) /* take all bytes of a multi-byte UTF-8 character */
         do
             scanner->at++;
         while (((unsigned char)*scanner->at & 0xC0) == 0x80);
@@ -88,11 +91,14 @@ static char *take_plain(struct drbd_scanner *scanner, size_t *length)
     return import_need(strndup(from, *length));
 }
 
-/* Mark a word that may be a part of a secret. */
+/* Mark a token as hidden if it may be part of a secret. */
 static void guard_secret(struct drbd_scanner *scanner, struct drbd_token *token, bool quoted)
 {
     static const char keyword[] = "shared-secret";
-    /* A quotation mark that is missing can put the whole statement into another text. */
+    /*
+     * A missing quotation mark can pull a whole shared-secret statement into another quoted text.
+     * Cut that text off after the keyword.
+     */
     char *swallowed = quoted && (!scanner->hiding || scanner->has_value)
                           ? strcasestr(token->text, keyword)
                           : NULL;

@@ -1,5 +1,5 @@
 /*
- * The tokens of a drbd.conf(5), as the scanner of drbdadm 9.22 cuts them.
+ * Split a drbd.conf(5) into tokens, as the scanner of drbdadm 9.22 does.
  */
 #ifndef NORIA_IMPORT_DRBD_TOKEN_H
 #define NORIA_IMPORT_DRBD_TOKEN_H
@@ -8,38 +8,42 @@
 
 enum drbd_token_kind { DRBD_END, DRBD_WORD, DRBD_OPEN, DRBD_CLOSE, DRBD_SEMICOLON };
 
-/** A token. */
+/** One token of a drbd.conf. */
 struct drbd_token {
     enum drbd_token_kind kind;
     struct place place;
-    char *text;  /**< Of a word, without its quotes. To be freed by whoever takes the token. */
-    bool first;  /**< Whether it is the first of its line. */
-    bool odd;    /**< Whether the word is longer than drbdadm takes. */
-    bool hidden; /**< Whether the word may be a part of a secret, and must not be printed. */
+    char *text;  /**< A word's text without its quotes. The receiver of the token frees it. */
+    bool first;  /**< Whether the token is the first in its line. */
+    bool odd;    /**< Whether the word is longer than drbdadm accepts. */
+    bool hidden; /**< Whether the word may be part of a secret, and so must not be printed. */
 };
 
-/** What is being cut; begin with the text, and the place of its first line. */
+/**
+ * The scanner's state. Initialise it with the import, the text, and the place of the text's first
+ * line.
+ */
 struct drbd_scanner {
     struct import *import;
     const char *at;
     struct place place;
-    unsigned last; /**< The line of the last token, or 0. */
-    bool quiet;    /**< Whether nothing is noted, because the text is skipped. */
-    bool pasted;   /**< Whether a no-break space was noted, once for all of the text. */
+    unsigned last; /**< The line of the previous token, or 0 at the start. */
+    bool quiet;    /**< Report no errors, because the text is in a "skip" block. */
+    bool pasted;   /**< A no-break space has been reported. That happens only once for each text. */
     /**
-     * Whether words may be parts of a secret, which a mistake in its punctuation has cut up. The
-     * scanner sets it at the keyword of a secret; a reader may set it, too. It ends with the first
-     * line that ends a statement outside of quotes.
+     * Whether the current words may be parts of a secret that wrong punctuation has split up. The
+     * scanner sets this when it sees the keyword of a secret, and the parser may set it too. It is
+     * cleared after the first line that ends a statement outside quotes.
      */
     bool hiding;
-    bool has_value; /**< Whether a word has followed the keyword of the secret. */
-    bool ended;     /**< Whether the last token has ended a statement with such a word. */
-    bool in_quotes; /**< Whether an odd number of quotation marks was not closed. */
+    bool has_value; /**< Whether a word has followed the keyword of a secret. */
+    /** Whether the previous token ended a statement in which a secret had its value. */
+    bool ended;
+    bool in_quotes; /**< Whether there has been an odd number of unclosed quotation marks so far. */
 };
 
 /**
- * The next token. A quotation mark that is not closed, words that are too long, and no-break spaces
- * are noted.
+ * Return the next token. Unclosed quotation marks, words that are too long, and no-break spaces are
+ * reported.
  */
 struct drbd_token drbd_next(struct drbd_scanner *scanner);
 

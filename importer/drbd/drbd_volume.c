@@ -1,5 +1,6 @@
 /*
- * Volumes of drbd.conf(5). A node has what the resource has, unless it says something else.
+ * Import the volumes of drbd.conf(5). A node inherits a volume's settings from the resource, unless
+ * it overrides them.
  */
 #include <ctype.h>
 #include <stdio.h>
@@ -9,10 +10,13 @@
 #include "base/array.h"
 #include "importer/drbd/drbd.h"
 
-/* The kernel's limit. */
+/* The kernel's limit on the length of a disk's path. */
 enum { DISK_MAX_LENGTH = 127 };
 
-/* Where a volume is, or belongs. */
+/*
+ * Return the index of the volume with this number in the sorted list, or the index at which to
+ * insert it.
+ */
 static size_t place_of(const struct drbd_volumes *volumes, unsigned long number)
 {
     size_t low = 0, high = volumes->count;
@@ -46,7 +50,10 @@ struct drbd_volume *drbd_volume(struct drbd_volumes *volumes, struct place place
     return &volumes->list[at];
 }
 
-/* "device /dev/drbd7;", "device minor 7;", "device /dev/drbd_data minor 7;" */
+/*
+ * Read a statement of the form "device /dev/drbd7;", "device minor 7;" or "device /dev/drbd_data
+ * minor 7;".
+ */
 static void take_device(struct drbd_resource *resource, struct drbd_volume *volume,
                         const struct drbd_statement *statement)
 {
@@ -71,7 +78,10 @@ static void take_device(struct drbd_resource *resource, struct drbd_volume *volu
                     volume->minor);
 }
 
-/* "meta-disk internal;", "meta-disk /dev/sdb1;", "meta-disk /dev/sdb1 [0];" */
+/*
+ * Read a statement of the form "meta-disk internal;", "meta-disk /dev/sdb1;" or "meta-disk
+ * /dev/sdb1 [0];".
+ */
 static void take_meta_disk(struct drbd_resource *resource, struct drbd_volume *volume,
                            const struct drbd_statement *statement)
 {
@@ -115,7 +125,10 @@ bool drbd_take_volume(struct drbd_resource *resource, struct drbd_volume *volume
     return true;
 }
 
-/* What a node has of a volume. */
+/*
+ * Return a volume's effective settings on a node: the node's own settings, with the resource's as
+ * defaults.
+ */
 static struct drbd_volume effective(const struct drbd_resource *resource,
                                     const struct drbd_node *node, unsigned long number)
 {
@@ -146,7 +159,10 @@ static bool same_text(const char *a, const char *b)
     return a && b ? !strcmp(a, b) : a == b;
 }
 
-/* Without this leaf the volume would use other disks, or none: the resource cannot lack it. */
+/*
+ * Set an essential leaf of a volume. If that fails, leave the whole resource out, since the volume
+ * would otherwise use the wrong disks, or none.
+ */
 static void set_needed(struct drbd_resource *resource, const struct drbd_volume *volume,
                        struct lyd_node *node, const char *leaf, const char *value)
 {
@@ -167,7 +183,7 @@ static void set_disk(struct drbd_resource *resource, const struct drbd_volume *v
         set_needed(resource, volume, node, "meta-disk-index", volume->index);
 }
 
-/* The disks of all nodes: told once where they are the same. */
+/* Set a volume's disks: once if they are the same on all nodes, and otherwise for each node. */
 static void set_disks(struct drbd_resource *resource, unsigned long number, struct lyd_node *entry)
 {
     struct drbd_volume first = effective(resource, &resource->nodes[0], number);
@@ -190,7 +206,10 @@ static void set_disks(struct drbd_resource *resource, unsigned long number, stru
     }
 }
 
-/* Whether all nodes have what a volume cannot do without, and the same minor. */
+/*
+ * Check that every node has the volume, with a device and the same minor number. If not, leave the
+ * resource out and return false.
+ */
 static bool is_whole(struct drbd_resource *resource, unsigned long number)
 {
     struct drbd_volume first = effective(resource, &resource->nodes[0], number);
@@ -211,7 +230,7 @@ static bool is_whole(struct drbd_resource *resource, unsigned long number)
     return !resource->left;
 }
 
-/* The numbers of all volumes that a node or the resource names. */
+/* Return a list with the numbers of all volumes that the resource or any of its nodes defines. */
 static struct drbd_volumes all_of(const struct drbd_resource *resource)
 {
     struct drbd_volumes all = {0};

@@ -1,6 +1,7 @@
 /*
- * Reading haresources as Heartbeat's ResourceManager does: a line is a node and the resources that
- * run together, an address or a script with its arguments, as "Filesystem::/dev/sda1::/srv::ext4".
+ * Parse haresources as Heartbeat's ResourceManager does. Each line names a node and the resources
+ * that run together. A resource is an IP address, or a script with its arguments, such as
+ * "Filesystem::/dev/sda1::/srv::ext4".
  */
 #include "importer/heartbeat/haresources.h"
 
@@ -12,15 +13,18 @@
 
 #define BLANKS " \t\r"
 
-/* Arguments of the scripts in resource.d, each of which runs the OCF agent of its name. */
+/*
+ * The maximum number of arguments of a script in the table below. The table maps the scripts in
+ * resource.d, and their positional arguments, to the OCF agents that the scripts run.
+ */
 #define ARGUMENTS 4
 
 static const struct script {
     const char *name;
-    size_t needed; /* So many arguments at least. */
+    size_t needed; /* the minimum number of arguments */
     const char *parameters[ARGUMENTS];
-    const char *provider; /* NULL: heartbeat */
-    const char *type;     /* NULL: the same name */
+    const char *provider; /* the OCF provider; NULL means "heartbeat" */
+    const char *type;     /* the OCF agent; NULL means the script's name */
 } scripts[] = {
     {"Filesystem", 2, {"device", "directory", "fstype", "options"}},
     {"LVM", 1, {"volgrpname"}},
@@ -40,7 +44,7 @@ static const struct script {
     {"noria::volume", 1, {"resource"}, "noria", "volume"},
 };
 
-/* A line, of which others may be the continuation. */
+/* The state of importing one logical line of haresources, including its continuation lines. */
 struct line {
     struct import *import;
     struct place place;
@@ -54,7 +58,11 @@ static void leave(struct line *line, const char *name, const char *why)
     line->incomplete = true;
 }
 
-/* @param provider NULL: it is a service. @return NULL: it is left out. */
+/*
+ * Add a resource to the line's group.
+ * @param provider The OCF provider, or NULL for a resource of the class "service".
+ * @return The new member, or NULL if it is left out.
+ */
 static struct lyd_node *add_member(struct line *line, const char *name, const char *argument,
                                    const char *provider, const char *type)
 {
@@ -81,7 +89,10 @@ static bool is_address(const char *word)
     return is;
 }
 
-/* "192.0.2.1/24/eth0/192.0.2.255"; the interface may be absent. */
+/*
+ * Import an IP address resource of the form "192.0.2.1/24/eth0/192.0.2.255". The interface may be
+ * absent.
+ */
 static void take_address(struct line *line, const char *script, char *text)
 {
     if (!is_address(text)) {
@@ -96,7 +107,7 @@ static void take_address(struct line *line, const char *script, char *text)
         {"cidr_netmask", mask},
         {"nic", is_interface ? third : NULL},
         {"broadcast", is_interface ? strsep(&text, "/") : third},
-        /* Heartbeat's script IPaddr2 sets it. */
+        /* Heartbeat's IPaddr2 script sets lvs_support, so set it here too. */
         {"lvs_support", !strcmp(script, "IPaddr2") && !strchr(address, ':') ? "true" : NULL}};
     struct lyd_node *member = add_member(line, "address", address, "heartbeat", "IPaddr2");
     for (size_t i = 0; member && i < sizeof(parameters) / sizeof(*parameters); i++)
@@ -107,7 +118,10 @@ static void take_address(struct line *line, const char *script, char *text)
         import_left(line->import, line->place, "%s: Heartbeat does not read /%s", address, text);
 }
 
-/* The next argument; NULL: there is none. ResourceManager drops those that are empty. */
+/*
+ * Return the next "::"-separated argument, or NULL if there is none. Empty arguments are skipped,
+ * as in ResourceManager.
+ */
 static char *next_argument(char **rest)
 {
     while (*rest && !strncmp(*rest, "::", 2))
@@ -119,7 +133,10 @@ static char *next_argument(char **rest)
     return argument && *argument ? argument : NULL;
 }
 
-/* What follows the name of a script at the beginning of a word; NULL: it is another script. */
+/*
+ * If a word begins with this script's name, return the text of its arguments. Return NULL if the
+ * word names another script.
+ */
 static char *arguments_of(char *word, const char *script)
 {
     size_t length = strlen(script);
@@ -130,7 +147,10 @@ static char *arguments_of(char *word, const char *script)
                                              : word + length + 2;
 }
 
-/* A bare name is one in the folders where ldirectord looks; its OCF agent wants a whole path. */
+/*
+ * Set ldirectord's configfile parameter. Its OCF agent needs an absolute path, so resolve a bare
+ * file name in the folders that ldirectord searches.
+ */
 static void take_ldirectord(struct line *line, struct lyd_node *member, const char *file)
 {
     static const char *const folders[] = {"/etc/ha.d", "/etc/ha.d/conf"};
@@ -167,7 +187,10 @@ static void take_script(struct line *line, const struct script *script, char *re
                               arguments[i]);
 }
 
-/* ResourceManager looks into resource.d, beside haresources, before /etc/init.d. */
+/*
+ * Return whether a script exists in the folder resource.d next to haresources. ResourceManager
+ * searches there before /etc/init.d.
+ */
 static bool is_in_resource_d(const struct line *line, const char *name)
 {
     const char *file = line->place.file, *slash = strrchr(file, '/');
@@ -208,7 +231,11 @@ static void take_resource(struct line *line, char *word)
         add_member(line, name, "", NULL, name);
 }
 
-/* A group that lacks a resource does not start by half: Heartbeat cannot keep one stopped. */
+/*
+ * Finish a group with its preferred node and its options. A group that lacks a resource must not
+ * start partly: for pacemaker it is imported as stopped, and for Heartbeat, which cannot keep a
+ * group stopped, it is left out.
+ */
 static void finish_group(struct line *line, const char *name, const char *node,
                          const char *stickiness)
 {
@@ -232,7 +259,10 @@ static void finish_group(struct line *line, const char *name, const char *node,
                 name);
 }
 
-/* The name of a node as ha.cf has it, or NULL; Heartbeat does not look at capitals. */
+/*
+ * Return a node's name as ha.cf spells it, since Heartbeat ignores case. Return NULL if ha.cf lists
+ * nodes, but not this one.
+ */
 static const char *spelling_of(const struct cluster_nodes *nodes, const char *node)
 {
     for (size_t i = 0; nodes && i < nodes->count; i++)

@@ -1,5 +1,5 @@
 /*
- * haresources: the resource groups of Heartbeat.
+ * Import haresources, the file with Heartbeat's resource groups.
  */
 #ifndef NORIA_IMPORT_HARESOURCES_H
 #define NORIA_IMPORT_HARESOURCES_H
@@ -7,10 +7,11 @@
 #include "importer/cluster.h"
 
 /**
- * Make a group of each line.
- * @param stickiness What keeps a group of pacemaker where it is: "0" or "INFINITY"; a group of
- * Heartbeat has no options.
- * @param nodes Those of ha.cf, which may spell a name with other capitals; NULL: they are unknown.
+ * Import each line of a haresources file as a resource group.
+ * @param stickiness The resource-stickiness of the groups, "0" or "INFINITY". It is used only for
+ *     pacemaker, since Heartbeat's groups have no options.
+ * @param nodes The nodes from ha.cf, whose names may differ in case from those in haresources. NULL
+ *     if they are unknown.
  */
 void haresources_take(struct import *import, const char *text, const char *file,
                       const char *stickiness, const struct cluster_nodes *nodes);

@@ -1,5 +1,6 @@
 /*
- * ha.cf(5), and the file haresources beside it: the same cluster, or one of corosync and pacemaker.
+ * Import ha.cf(5) and the haresources file next to it. The result is either the same Heartbeat
+ * cluster, or a corosync and pacemaker cluster.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,11 +14,14 @@
 
 #define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
 
-/* A directive with one of its values: Heartbeat takes each value as a line of its own. */
+/*
+ * A directive of ha.cf with one of its values. Heartbeat treats each value of a directive as if it
+ * had a line of its own.
+ */
 struct setting {
     struct place place;
     const char *name, *value;
-    bool read; /* Those that nobody has read are listed at the end. */
+    bool read; /* Settings that are still unread at the end are reported. */
 };
 
 struct reader {
@@ -26,8 +30,8 @@ struct reader {
     struct setting *settings;
     size_t count, room;
     struct cluster_nodes nodes;
-    bool stays;     /* auto_failback off */
-    bool pacemaker; /* which has the resources */
+    bool stays;     /* auto_failback is off */
+    bool pacemaker; /* pacemaker, not haresources, defines the resources */
 };
 
 #define LINKS "the links of the nodes have the addresses of their names"
@@ -38,7 +42,10 @@ struct reader {
 #define TIMES "corosync derives its times from totem/token"
 #define SYSLOG "the cluster logs to syslog"
 
-/* Why a directive is not carried over: for pacemaker, and for Heartbeat if that is another one. */
+/*
+ * The reasons why directives are not imported: the directive, the reason, and a different reason if
+ * the result is a Heartbeat cluster rather than a pacemaker cluster.
+ */
 static const char *const reasons[][3] = {
     {"keepalive", TIMES},
     {"warntime", TIMES},
@@ -63,7 +70,9 @@ static const char *const reasons[][3] = {
     {"apiauth", "there is no such interface", "Heartbeat's defaults hold"},
 };
 
-/* Values that hold without being configured. */
+/*
+ * Values that apply in Noria anyway, so that these directives need neither an import nor a report.
+ */
 static const char *const implied[][2] = {
     {"autojoin", "none"}, {"hopfudge", "1"}, {"uuidfrom", "file"},      {"hbgenmethod", "file"},
     {"debug", "0"},       {"baud", "19200"}, {"logfacility", "daemon"},
@@ -88,7 +97,10 @@ static void read_line(struct reader *reader, struct place place, char *line)
         add(reader, (struct setting){place, name, value});
 }
 
-/* Mark the values of a directive, which may have a second name. @return The last one, or NULL. */
+/*
+ * Mark all values of a directive as read. The alias is the directive's other name, or NULL.
+ * @return The last value, or NULL if there is none.
+ */
 static const struct setting *take(struct reader *reader, const char *name, const char *alias)
 {
     const struct setting *last = NULL;
@@ -118,7 +130,10 @@ static bool is_implied(const struct setting *setting)
     return !strcmp(setting->name, "use_logd") && !heartbeat_boolean(setting->value);
 }
 
-/* Values are not shown: those of stonith_host hold passwords. */
+/*
+ * Report the directives that were not imported. Their values are not shown, because those of
+ * stonith_host contain passwords.
+ */
 static void list_unread(const struct reader *reader)
 {
     for (size_t i = 0; i < reader->count; i++) {
@@ -146,7 +161,11 @@ static void take_nodes(struct reader *reader)
     }
 }
 
-/* The default of Heartbeat is ten times that of Noria. @return Milliseconds. */
+/*
+ * Import deadtime as totem/token. The leaf is always set, because Heartbeat's default is ten times
+ * that of Noria.
+ * @return The time in milliseconds.
+ */
 static long take_deadtime(struct reader *reader, struct lyd_node *top)
 {
     const struct setting *setting = take(reader, "deadtime", NULL);
@@ -160,7 +179,10 @@ static long take_deadtime(struct reader *reader, struct lyd_node *top)
     return 30000;
 }
 
-/* nice_failback is the earlier name: on means that resources stay, off the legacy protocol. */
+/*
+ * Import auto_failback, or its predecessor nice_failback. "nice_failback on" means that resources
+ * stay where they are, and "off" selects the legacy protocol.
+ */
 static void take_failback(struct reader *reader, struct lyd_node *top)
 {
     const struct setting *setting = take(reader, "auto_failback", "nice_failback");
@@ -197,18 +219,22 @@ static void take_options(struct reader *reader, struct lyd_node *top)
     }
 }
 
-/* Heartbeat's own times, where the file has none and those of Noria would be others. */
+/*
+ * Set initdead and keepalive to Heartbeat's defaults if the file does not set them, because Noria's
+ * defaults differ.
+ */
 static void take_default_times(struct reader *reader, struct lyd_node *top, long dead)
 {
     char *initial = import_text("%ldms", dead > 10000 ? dead : dead < 6000 ? 12000 : 2 * dead);
     if (!has(reader, "initdead"))
         cluster_option(reader->import, reader->start, top, "initdead", initial);
-    if (!has(reader, "keepalive") && dead > 2000) /* with less, Heartbeat does not start */
+    /* With a shorter deadtime, Heartbeat would refuse to start with this keepalive. */
+    if (!has(reader, "keepalive") && dead > 2000)
         cluster_option(reader->import, reader->start, top, "keepalive", "1");
     free(initial);
 }
 
-/* The file beside ha.cf. */
+/* Import the haresources file in the same folder as ha.cf. */
 static void take_resources(struct reader *reader, const char *file)
 {
     const char *slash = strrchr(file, '/');
@@ -221,7 +247,7 @@ static void take_resources(struct reader *reader, const char *file)
     free(path);
 }
 
-/* The nodes go on with Heartbeat. */
+/* Add the settings for a cluster that keeps running Heartbeat. */
 static void finish_heartbeat(struct reader *reader, struct lyd_node *top)
 {
     struct import *import = reader->import;
@@ -237,7 +263,7 @@ static void finish_heartbeat(struct reader *reader, struct lyd_node *top)
                     reader->nodes.count);
 }
 
-/* What Heartbeat does without being told, and pacemaker does not. */
+/* Add the settings that pacemaker needs in order to behave as Heartbeat does by default. */
 static void finish_pacemaker(struct reader *reader, struct lyd_node *top)
 {
     struct import *import = reader->import;

@@ -1,5 +1,6 @@
 /*
- * What keepalived's statements mean: the parts of the import, and what they share.
+ * Map the parsed statements of a keepalived.conf to Noria's configuration. This header declares the
+ * parts of that import, and the helpers that they share.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_H
 #define NORIA_IMPORT_KEEPALIVED_H
@@ -7,99 +8,138 @@
 #include "importer/keepalived/keepalived_account.h"
 #include "importer/keepalived/keepalived_read.h"
 
-/** What statements of one block are read with. */
+/** The context for importing the statements of one block. */
 struct reading {
     struct import *import;
     const struct statement *all; /**< All statements of the file. */
-    struct lyd_node *node;       /**< What the block is about. */
+    struct lyd_node *node;       /**< The node of the imported tree that the block configures. */
     const struct statement *block;
-    const void *more; /**< What else the block's own functions need. */
+    const void *more; /**< Extra data for the block's take() functions. */
 };
 
-/** A keyword of a block. The first of these that is set says what becomes of it. */
+/**
+ * How to import one keyword of a block. Each row uses take, or why, or leaf with an optional value.
+ */
 struct keyword {
     const char *name;
-    const char *leaf;  /**< Takes the argument. */
-    const char *value; /**< Instead of an argument; "bool": true without one, or what it says. */
+    const char *leaf; /**< The leaf that is set to the statement's argument. */
+    /**
+     * A fixed value for the leaf, in place of the argument. "bool" means that the statement is a
+     * switch, which is true without an argument.
+     */
+    const char *value;
     void (*take)(const struct reading *reading, const struct statement *statement);
-    const char *why; /**< Why it is left out; "": nothing is lost, it is dealt with elsewhere. */
+    /**
+     * The reason why the keyword is left out. "" means that it is handled elsewhere, and so is not
+     * reported.
+     */
+    const char *why;
 };
 
-/** Go through a block's statements; an unknown one is noted. The table ends with a name of NULL. */
+/**
+ * Import a block's statements according to a table of keywords, and report unknown statements. The
+ * table ends with a row whose name is NULL.
+ */
 void keywords_take(const struct reading *reading, const struct keyword *keywords);
 
-/** The last statement with a keyword among these, or NULL. @param other Its synonym, or NULL. */
+/**
+ * Return the last statement with this keyword in a list, or NULL.
+ * @param other A synonym of the keyword, or NULL.
+ */
 const struct statement *statement_find(const struct statement *first, const char *keyword,
                                        const char *other);
 
-/** The last setting of all with a keyword, in global_defs, which stands first; or NULL. */
+/**
+ * Return the last statement with this keyword in global_defs, or NULL. global_defs must be the
+ * first statement of all.
+ */
 const struct statement *keepalived_global(const struct statement *all, const char *keyword);
 
-/** The word after the keyword, or NULL. */
+/** Return a statement's first argument, or NULL if it has none. */
 const char *statement_argument(const struct statement *statement);
 
-/** What a switch says: absent is fallback, without an argument it is on. */
+/**
+ * Return the value of an on/off statement. A statement without an argument is on. If statement is
+ * NULL, return fallback.
+ */
 bool statement_on(const struct statement *statement, bool fallback);
 
-/** All words from one on, with blanks between them. @return To be freed. */
+/**
+ * Join a statement's words with blanks, starting at the index from. The caller frees the result.
+ */
 char *statement_rest(const struct statement *statement, size_t from);
 
-/* The blocks. */
+/* The functions that import each kind of block. */
 void keepalived_settings(struct import *import, const struct statement *all,
                          const struct statement *statement);
 void keepalived_virtual_server(struct import *import, const struct statement *all,
                                const struct statement *statement);
 void keepalived_vrrp(struct import *import, const struct statement *all);
 
-/** A setting outside of all blocks that is left out. */
+/** Report a top-level setting that is not imported. */
 void keepalived_left(struct import *import, const struct statement *statement);
 
-/** Whether e-mail is sent to anybody. */
+/** Return whether the file makes keepalived send e-mail to anybody. */
 bool keepalived_mails(const struct statement *all);
 
-/** E-mail, when all virtual servers are there. */
+/** Import the e-mail settings. Call it after all virtual servers have been imported. */
 void keepalived_mail(struct import *import, const struct statement *all);
 
-/** The real server that a statement has become, or NULL. @param server Its virtual server. */
+/**
+ * Return the real-server entry that was created from a statement, or NULL.
+ * @param server The entry of its virtual server.
+ */
 struct lyd_node *keepalived_real(const struct lyd_node *server, const struct statement *statement);
 
-/** The scripts of a virtual server, and those that all its real servers have. @param node Its
- * entry. */
+/**
+ * Import a virtual server's own scripts, and the scripts that all of its real servers have in
+ * common.
+ * @param node The virtual server's entry.
+ */
 void keepalived_scripts(struct import *import, const struct statement *all,
                         const struct statement *server, struct lyd_node *node);
 
-/** The scripts that its real servers do not have alike. */
+/** Import the scripts that differ between a virtual server's real servers. */
 void keepalived_own_scripts(struct import *import, const struct statement *all,
                             const struct statement *server, struct lyd_node *node);
 
-/** What is about all of VRRP, and what is static. @param vrrp The container. */
+/**
+ * Import the global VRRP settings and the static_* blocks.
+ * @param vrrp The container /noria-vrrp:vrrp.
+ */
 void keepalived_vrrp_globals(struct import *import, const struct statement *all,
                              const struct statement *globals, struct lyd_node *vrrp);
 
-/** Whether a keyword of global_defs is a default, which the correction copies to the instances. */
+/**
+ * Return whether a keyword of global_defs is a default for VRRP instances. keepalived_correct()
+ * copies such defaults into each instance.
+ */
 bool keepalived_is_inherited(const char *keyword);
 
-/** Whether that function, or an instance, deals with a setting of all. */
+/**
+ * Return whether a keyword of global_defs is handled by the VRRP import, either in
+ * keepalived_vrrp_globals() or as a default for the instances.
+ */
 bool keepalived_vrrp_is_global(const char *keyword);
 
 /**
- * Both synchronisation daemons of the director main.
- * @param instance The instance that they follow, as it is named here; NULL: none.
- * @param id Their number; NULL: 0.
+ * Configure both IPVS synchronisation daemons, master and backup, of the director "main".
+ * @param instance The imported name of the VRRP instance that the daemons follow, or NULL for none.
+ * @param id The daemons' sync ID. NULL means 0.
  */
 void keepalived_sync_daemon(struct import *import, struct place place, const char *interface,
                             const char *instance, const char *id);
 
 /**
- * The checks of a real server.
- * @param server The statement of its virtual server, whose times hold where it has none.
- * @param node The entry of the real server.
+ * Import the health checks of a real server.
+ * @param server The statement of its virtual server, whose timing settings are the defaults.
+ * @param node The real server's entry.
  */
 void keepalived_checks(struct import *import, const struct statement *all,
                        const struct statement *server, const struct statement *real,
                        struct lyd_node *node);
 
-/** Whether a keyword begins a check. */
+/** Return whether a keyword opens the block of a health check. */
 bool keepalived_is_check(const char *keyword);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * From the words of a keepalived.conf(5) to statements: blocks, and what stands where it cannot.
+ * Build the statements and blocks of a keepalived.conf(5) from its words, and report misplaced
+ * keywords and braces.
  */
 #include "importer/keepalived/keepalived_builder.h"
 
@@ -23,7 +24,10 @@ void statements_free(struct statement *first)
 
 /* Statements. */
 
-/* Whether what is wrong is a consequence of what is noted already. */
+/*
+ * Return whether any error found now is only a consequence of an error that has already been
+ * reported.
+ */
 static bool follows_from_earlier(const struct builder *builder)
 {
     return builder->surplus || builder->lost;
@@ -44,7 +48,7 @@ static void begin_block(struct builder *builder)
         (struct level){opener, &opener->child, opener->rule ? opener->rule->block : NULL};
 }
 
-/* Begin the block of a keyword that no brace follows. */
+/* Open the block of a keyword whose '{' is missing, and report that. */
 static void begin_without_brace(struct builder *builder)
 {
     import_left(builder->import, builder->opener->place, "%s: its '{' is missing, and is assumed",
@@ -52,7 +56,7 @@ static void begin_without_brace(struct builder *builder)
     begin_block(builder);
 }
 
-/* Whether a keyword belongs to a block around this one, whose end is missing then. */
+/* Return whether a keyword belongs to an enclosing block, which means that a '}' is missing. */
 static bool is_of_outer(const struct builder *builder, const char *keyword)
 {
     for (size_t i = builder->depth; i-- > 0;)
@@ -93,7 +97,10 @@ static void add_statement(struct builder *builder, struct statement *statement)
         builder->free_form || (statement->rule && rule_opens(statement->rule)) ? statement : NULL;
 }
 
-/* A brace that opens no block, so that the next closing one ends the block around it. */
+/*
+ * Handle a '{' that opens no known block. keepalived skips it, so the matching '}' closes the
+ * enclosing block instead.
+ */
 static void pass_over_brace(struct builder *builder, struct place place, const char *keyword)
 {
     const struct statement *block = builder->levels[builder->depth].opener;
@@ -135,7 +142,10 @@ static void close_block(struct builder *builder, struct place place)
 
 /* Words. */
 
-/* The next brace of a block; "${NAME}" that is not defined stays as it is. */
+/*
+ * Find the next brace that opens or closes a block. The braces of an undefined "${NAME}" do not
+ * count.
+ */
 static const char *next_brace(const char *text)
 {
     const char *brace = words_brace(text);
@@ -146,7 +156,10 @@ static const char *next_brace(const char *text)
     return brace;
 }
 
-/* A keyword that is not known, and the brace behind it, are one cause. */
+/*
+ * Handle an unknown keyword and the '{' after it as a single error. Return false if the keyword is
+ * not such a case.
+ */
 static bool take_unknown_block(struct builder *builder, struct statement *statement)
 {
     const struct level *level = &builder->levels[builder->depth];

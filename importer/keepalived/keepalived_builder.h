@@ -1,40 +1,57 @@
 /*
- * Statements of a keepalived.conf(5) from its lines, once definitions are put in.
+ * Build the statements of a keepalived.conf(5) from its lines, after $NAME definitions have been
+ * expanded.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_BUILDER_H
 #define NORIA_IMPORT_KEEPALIVED_BUILDER_H
 
 #include "importer/keepalived/keepalived_read.h"
 
-enum { BUILDER_DEPTH = 32 /**< Blocks in blocks at most. */ };
+enum { BUILDER_DEPTH = 32 /**< The maximum nesting depth of blocks. */ };
 
-/** A block that is open, or all of it. */
+/** An open block, or the top level of the file. */
 struct level {
     struct statement *opener;
-    struct statement **end;   /**< Where its next statement goes. */
-    const struct rule *rules; /**< NULL: it has values, or there is no grammar. */
+    struct statement **end; /**< Where to append the block's next statement. */
+    /**
+     * The keywords allowed in the block. NULL if the block holds plain values, or if there is no
+     * grammar.
+     */
+    const struct rule *rules;
 };
 
-/** What is being built; begin it with builder_begin(). It owns nothing. */
+/** The state of building the statements. Initialise it with builder_begin(). It owns nothing. */
 struct builder {
     struct import *import;
     struct level levels[BUILDER_DEPTH];
     size_t depth;
-    struct statement *opener; /**< What a brace is to follow. */
-    bool free_form;           /**< There is no grammar: every word may open a block. */
-    size_t surplus;           /**< Closing braces to come whose opening ones were passed over. */
-    struct place continued;   /**< A line, up to which what is wrong is noted already. */
-    size_t lost;              /**< Depth of a block that holds what is another one's; 0: none. */
+    struct statement *opener; /**< The last statement, if a '{' is expected after it. */
+    bool free_form;           /**< There is no grammar, so any word may open a block. */
+    size_t surplus;           /**< The number of expected '}' whose '{' was skipped. */
+    /**
+     * Unknown keywords up to this line are not reported, because they follow from an error that has
+     * been reported.
+     */
+    struct place continued;
+    /**
+     * The depth of a block that lacks its '}' and so swallows an outer block's statements, or 0 if
+     * there is none.
+     */
+    size_t lost;
 };
 
-/** Begin. @param rules As of keepalived_read(). @param[out] first Where the first one will be. */
+/**
+ * Initialise a builder.
+ * @param rules The grammar, as for keepalived_read().
+ * @param[out] first Receives the first statement once there is one.
+ */
 void builder_begin(struct builder *builder, struct import *import, const struct rule *rules,
                    struct statement **first);
 
-/** Take a line without its comment. */
+/** Parse one line, from which the comment has been removed. */
 void builder_take(struct builder *builder, struct place place, const char *text);
 
-/** Note a block that has no end. */
+/** Call at the end of the file. Report a block that is still open. */
 void builder_end(struct builder *builder);
 
 #endif

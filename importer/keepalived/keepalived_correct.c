@@ -1,5 +1,5 @@
 /*
- * Values that keepalived ignores, replaces or reads in its own way.
+ * Correct the values that keepalived ignores, replaces or interprets in its own way.
  */
 #include "importer/keepalived/keepalived_correct.h"
 
@@ -19,7 +19,11 @@
 
 #define SECOND 1000000
 
-/* A value that is not taken. @param wanted What it should be. @return Whether another one is. */
+/*
+ * Report an invalid value, and replace it as keepalived does.
+ * @param wanted A description of the valid values.
+ * @return Whether the statement is kept.
+ */
 static bool replace(struct import *import, struct statement *statement, const char *wanted)
 {
     const char *otherwise = statement->rule->otherwise;
@@ -49,7 +53,10 @@ static void set_number(struct statement *statement, int64_t value)
     statement_set(statement, 1, text);
 }
 
-/* keepalived reads a number up to what is none, unless it is strict about it. */
+/*
+ * Correct a number. keepalived ignores whatever follows the digits, unless the keyword's rule is
+ * strict.
+ */
 static bool correct_number(struct import *import, struct statement *statement)
 {
     const struct rule *rule = statement->rule;
@@ -75,7 +82,10 @@ static bool correct_number(struct import *import, struct statement *statement)
     return true;
 }
 
-/* Seconds with up to six decimals. @return Microseconds; -1: it is no such number. */
+/*
+ * Parse seconds with up to six decimals. Return microseconds, or -1 if the text is not such a
+ * number.
+ */
 static int64_t read_time(const char *text)
 {
     size_t whole = strspn(text, "0123456789");
@@ -120,7 +130,10 @@ static bool correct_time(struct import *import, struct statement *statement)
 
 /* Words. */
 
-/* One of several words, as it is spelled there. @return To be freed; NULL: it is none of them. */
+/*
+ * Find a word in a space-separated list.
+ * @return The word as the list spells it, which the caller frees, or NULL if it is not in the list.
+ */
 static char *find_word(const char *words, const char *word, bool any_case)
 {
     size_t length = strlen(word);
@@ -160,7 +173,7 @@ static bool correct_switch(struct import *import, struct statement *statement)
     return taken;
 }
 
-/* What stands behind a keyword that has no value does not count, not even 'off'. */
+/* Correct a keyword that takes no value. keepalived ignores whatever follows it, even 'off'. */
 static void correct_flag(struct import *import, struct statement *statement)
 {
     char *off =
@@ -173,7 +186,7 @@ static void correct_flag(struct import *import, struct statement *statement)
     free(off);
 }
 
-/* Whether an address is no multicast group, though its keyword needs one. */
+/* Return whether a keyword needs a multicast address, and this address is not a suitable one. */
 static bool lacks_multicast(const char *keyword, const char *address)
 {
     struct in_addr narrow;
@@ -186,7 +199,7 @@ static bool lacks_multicast(const char *keyword, const char *address)
     return inet_pton(AF_INET, address, &narrow) != 1 || !IN_MULTICAST(ntohl(narrow.s_addr));
 }
 
-/* keepalived cuts off a mask or the end of a range. */
+/* Correct an IP address. keepalived drops a mask or the end of a range. */
 static bool correct_address(struct import *import, struct statement *statement)
 {
     char *address =
@@ -204,7 +217,10 @@ static bool correct_address(struct import *import, struct statement *statement)
 
 /* Commands. */
 
-/* A user and a group may follow a script that is told of events, and nothing any other one. */
+/*
+ * Correct the words after a command. A notify script may be followed by a user and a group;
+ * 'script' and 'misc_path' take nothing more. Return whether keepalived runs the command.
+ */
 static bool correct_user(struct import *import, struct statement *statement)
 {
     const char *keyword = statement->words[0];
@@ -245,7 +261,7 @@ static bool correct_quoted(struct import *import, struct statement *statement)
     return true;
 }
 
-/* Of an expression a backslash that stands alone is lost. */
+/* Correct a regular expression, and warn that keepalived drops a backslash that is not doubled. */
 static bool correct_expression(struct import *import, struct statement *statement)
 {
     const char *at = statement->line;
@@ -314,7 +330,7 @@ static bool complete_redirection(struct import *import, struct statement *statem
     return true;
 }
 
-/* @return Whether there is such a program. */
+/* Replace a command's program with its full path. Return whether the program was found. */
 static bool complete_program(struct import *import, struct statement *statement)
 {
     char *complete = program_complete(statement->words[1]);
@@ -341,7 +357,10 @@ static bool complete_command(struct import *import, struct statement *statement)
     return runs;
 }
 
-/* What a script or a check cannot do without stays, without a value, so that nobody misses it. */
+/*
+ * Correct a command. If it is invalid but its script or check needs it, keep the statement without
+ * a value, so that it is not reported again as missing.
+ */
 static bool correct_command(struct import *import, struct statement *statement)
 {
     bool taken = correct_quoted(import, statement) && correct_user(import, statement) &&
@@ -351,9 +370,9 @@ static bool correct_command(struct import *import, struct statement *statement)
     return taken || statement->rule->consequence;
 }
 
-/* All of it. */
+/* Applying all corrections. */
 
-/* @return Whether keepalived acts on a statement. */
+/* Correct one statement's value by its rule. Return whether keepalived acts on the statement. */
 static bool correct_value(struct import *import, struct statement *statement)
 {
     enum rule_kind kind = statement->rule->kind;
@@ -386,7 +405,7 @@ static bool correct_value(struct import *import, struct statement *statement)
     }
 }
 
-/* Blocks that keepalived wants a name of. */
+/* Return whether a block lacks a name that keepalived requires. */
 static bool is_nameless(const struct statement *statement)
 {
     static const char *const named[] = {"vrrp_instance", "vrrp_sync_group", "track_group",
@@ -397,7 +416,7 @@ static bool is_nameless(const struct statement *statement)
     return false;
 }
 
-/* Whether one with the same keyword stands in front of a statement. */
+/* Return whether an earlier statement in the list has the same keyword. */
 static bool is_second(const struct statement *first, const struct statement *statement)
 {
     while (first != statement && strcmp(first->words[0], statement->words[0]) != 0)
@@ -426,7 +445,10 @@ void correct_values(struct import *import, struct statement **first)
     }
 }
 
-/* Several blocks global_defs become one, which stands first. @return It, or NULL. */
+/*
+ * Merge all global_defs blocks into one, and move it to the front. Return it, or NULL if there is
+ * none.
+ */
 static struct statement *merge_settings(struct statement **all)
 {
     struct statement *settings = NULL, **end = NULL;
@@ -454,7 +476,9 @@ static struct statement *merge_settings(struct statement **all)
     return *all = settings;
 }
 
-/* What is left out of announcements follows the others. */
+/*
+ * The gratuitous ARP settings vrrp_garp_lower_prio_* default to the values of vrrp_garp_master_*.
+ */
 static void correct_settings(struct statement *settings)
 {
     static const char *const announcements[][2] = {

@@ -1,87 +1,110 @@
 /*
- * What keepalived makes of a file that is not as it should be: wrong values that it ignores or
- * replaces, settings that exclude each other, and defaults. Statements are changed to what
- * keepalived acts on, and each change is noted, so that the other parts of the import need not know
- * of it.
+ * Correct a faulty keepalived.conf in the way that keepalived itself would interpret it. This
+ * covers wrong values that keepalived ignores or replaces, settings that exclude each other, and
+ * defaults. The statements are changed to what keepalived acts on, and each change is reported. The
+ * other parts of the import therefore need no such checks.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_CORRECT_H
 #define NORIA_IMPORT_KEEPALIVED_CORRECT_H
 
 #include "importer/keepalived/keepalived.h"
 
-/** Correct all statements of a file. @param all The first one; it may become another one. */
+/**
+ * Correct all statements of a file.
+ * @param all Points to the first statement, and is updated if that changes.
+ */
 void keepalived_correct(struct import *import, struct statement **all);
 
-/* The parts. */
+/* The steps of keepalived_correct(). */
 
-/** What is wrong in single statements. */
+/** Correct the errors that concern only a single statement. */
 void correct_values(struct import *import, struct statement **first);
 
-/** Programs, users and files that this node lacks. global_defs stands first. */
+/**
+ * Correct references to programs, users and files that do not exist on this node. global_defs must
+ * be the first statement.
+ */
 void correct_for_node(struct import *import, struct statement **all);
 
 /** Files of the block SSL that are missing, or hidden from the agent. */
 void correct_ssl(struct import *import, struct statement *all);
 
-/** Relations within each virtual server. */
+/** Correct the settings of each virtual server that depend on each other. */
 void correct_servers(struct import *import, struct statement **all);
 
-/** The members of a virtual_server_group. */
+/** Correct the members of a virtual_server_group. */
 void correct_members(struct import *import, struct statement *group);
 
-/** The port that all members have, or "0". */
+/** Return the port that all members of a virtual_server_group share, or "0". */
 const char *correct_port_of_members(const struct statement *group);
 
-/** The checks of a virtual server. */
+/** Correct the health checks of a virtual server. */
 void correct_checks(struct import *import, struct statement *server);
 
-/** Scripts, files and the like that are tracked but not there, and how they count. */
+/**
+ * Correct what VRRP tracks (scripts, files and so on): objects that do not exist, and their
+ * weights.
+ */
 void correct_tracked(struct import *import, struct statement **all);
 
-/** Addresses, and rules without a preference. */
+/** Correct the addresses that keepalived places, and routing rules that have no preference. */
 void correct_placed(struct import *import, struct statement **all);
 
-/** Relations within each instance of VRRP. */
+/** Correct the settings of each VRRP instance that depend on each other. */
 void correct_instances(struct import *import, struct statement **all);
 
-/** Which addresses have a virtual MAC, or stay off an ipvlan. @param ipv6 The instance's family. */
+/**
+ * Mark the addresses of a VRRP instance that get a virtual MAC, and those that must stay off its
+ * ipvlan interface.
+ * @param ipv6 Whether the instance uses IPv6.
+ */
 void correct_own_macs(struct import *import, struct statement *instance, bool ipv6);
 
 /** Leave out each address that an earlier line places, and an instance that has no other. */
 void correct_owners(struct import *import, struct statement *all);
 
-/** Members of groups, and weights that do not count in a group or for an owner of addresses. */
+/**
+ * Correct the members of VRRP sync groups, and the tracking weights that keepalived ignores in a
+ * group or for an address owner (priority 255).
+ */
 void correct_groups(struct import *import, struct statement **all);
 
-/* Changing statements. */
+/* Helpers that change statements. */
 
-/** Take a statement out of its list. @param at What refers to it; refers to the next one then. */
+/**
+ * Remove a statement from its list.
+ * @param at The pointer to the statement. It points to the next statement afterwards.
+ */
 void statement_drop(struct statement **at);
 
-/** Take all statements with a keyword out. */
+/** Remove all statements with this keyword from a list. */
 void statement_drop_all(struct statement **first, const char *keyword);
 
-/** Put a statement of a keyword and a value (NULL: none) at the end of a list. @return It. */
+/**
+ * Append a statement with a keyword and a value to a list, and return it. The value may be NULL.
+ */
 struct statement *statement_add(struct statement **first, struct place place, const char *keyword,
                                 const char *value);
 
-/** Replace a word, or add one behind the last. */
+/** Replace the word at an index. If the index equals the number of words, append the word. */
 void statement_set(struct statement *statement, size_t at, const char *word);
 
-/** The place of a word in a line; the number of words if the line lacks it. */
+/** Return the index of a word in a statement, or the number of words if it does not occur. */
 size_t statement_index(const struct statement *line, const char *word);
 
-/** The word behind a word, or NULL. */
+/** Return the word that follows the given word in a statement, or NULL. */
 const char *statement_value(const struct statement *line, const char *word);
 
-/** Remove a word and so many values behind it, unless nothing would stay. @return Whether it did.
+/**
+ * Remove a word and the given number of values after it, unless that would leave the statement
+ * empty. Return whether they were removed.
  */
 bool statement_remove(struct statement *line, const char *word, size_t values);
 
-/** Remove so many words from a place on. They must exist. */
+/** Remove count words, starting at the index at. The words must exist. */
 void statement_remove_at(struct statement *line, size_t at, size_t count);
 
-/** Cut off all words from one on. */
+/** Remove all words from the index from to the end. */
 void statement_cut(struct statement *statement, size_t from);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * Addresses of keepalived's instances in relation to others: virtual MACs, and a second owner.
+ * Correct the addresses of keepalived's VRRP instances: their virtual MACs, and addresses that are
+ * configured twice.
  */
 #include <arpa/inet.h>
 #include <search.h>
@@ -34,7 +35,10 @@ static void name_device(struct statement *line, const char *device)
     statement_set(line, line->count, device);
 }
 
-/* Noria has use_vmac_addr only with use_vmac. Without that, each address gets the option. */
+/*
+ * Correct the use_vmac option of one address. Noria supports use_vmac_addr only together with the
+ * instance's use_vmac. Without that, each affected address gets its own use_vmac option.
+ */
 static void correct_own_mac(struct import *import, const struct statement *instance,
                             struct statement *line, bool ipv6)
 {
@@ -52,7 +56,10 @@ static void correct_own_mac(struct import *import, const struct statement *insta
         name_device(line, own);
         statement_set(line, line->count, "use_vmac");
     }
-    /* keepalived leaves such an address on the parent, and Noria would put it on the ipvlan. */
+    /*
+     * With use_ipvlan, keepalived puts an address without 'dev' on the parent interface, but Noria
+     * would put it on the ipvlan. So name the device.
+     */
     if (!vmac && statement_find(instance->child, "use_ipvlan", NULL))
         name_device(line, own);
 }
@@ -66,7 +73,10 @@ void correct_own_macs(struct import *import, struct statement *instance, bool ip
         statement_drop_all(&instance->child, "use_vmac_addr");
 }
 
-/* What the agent allows only once. @return To be freed. */
+/*
+ * Return the key under which the agent allows an address only once: the address, plus the interface
+ * if it is link-local. The caller frees it.
+ */
 static char *key_of(const struct statement *line, const char *interface)
 {
     char *address = import_text("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);

@@ -1,5 +1,5 @@
 /*
- * Checks of keepalived that lack what they need.
+ * Correct keepalived's health checks that lack required settings.
  */
 #include <ctype.h>
 #include <stdlib.h>
@@ -7,7 +7,7 @@
 
 #include "importer/keepalived/keepalived_correct.h"
 
-/* Digits of an MD5 digest. */
+/* The number of hexadecimal digits in an MD5 digest. */
 enum { DIGITS = 32 };
 
 static bool is_digest(const char *text)
@@ -45,14 +45,14 @@ static void correct_url(struct import *import, struct statement *url)
     statement_drop_all(&url->child, "digest");
 }
 
-/* @return Whether there is anything to be asked for. */
+/* Correct an HTTP_GET or SSL_GET check. Return whether it has any URL to request. */
 static bool correct_web(struct import *import, struct statement *check)
 {
     bool any = false, told = false;
     for (struct statement **at = &check->child; *at;) {
         struct statement *now = *at;
         if (!strcmp(now->words[0], "nb_get_retry"))
-            statement_set(now, 0, "retry"); /* its old name */
+            statement_set(now, 0, "retry"); /* nb_get_retry is the old name of retry */
         if (strcmp(now->words[0], "url") != 0) {
             at = &now->next;
         } else if (statement_argument(statement_find(now->child, "path", NULL))) {
@@ -73,7 +73,7 @@ static bool correct_web(struct import *import, struct statement *check)
     return any;
 }
 
-/* @return Whether keepalived runs it. */
+/* Correct one health check. Return whether keepalived runs it. */
 static bool correct_check(struct import *import, struct statement *check)
 {
     const char *keyword = check->words[0];
@@ -83,12 +83,12 @@ static bool correct_check(struct import *import, struct statement *check)
         return true;
     const struct statement *path = statement_find(check->child, "misc_path", NULL);
     const char *timeout = statement_argument(statement_find(check->child, "misc_timeout", NULL));
-    if (timeout && !strcmp(timeout, "0")) /* that is its default */
+    if (timeout && !strcmp(timeout, "0")) /* 0 selects the default timeout */
         statement_drop_all(&check->child, "misc_timeout");
     if (!path)
         import_left(import, check->place,
                     "MISC_CHECK: it lacks misc_path, so that keepalived ignores it");
-    return statement_argument(path); /* without a value, it is noted already */
+    return statement_argument(path); /* A misc_path without a value has already been reported. */
 }
 
 void correct_checks(struct import *import, struct statement *server)

@@ -1,5 +1,5 @@
 /*
- * Groups of VRRP instances of keepalived, and what of tracking does not count in them.
+ * Correct keepalived's VRRP sync groups, and the tracking weights that have no effect in them.
  */
 #include <search.h>
 #include <stdlib.h>
@@ -7,12 +7,12 @@
 
 #include "importer/keepalived/keepalived_correct.h"
 
-/* An instance, by its name. */
+/* A VRRP instance, as an entry in a search tree by name. */
 struct member {
-    const char *name; /* belongs to its statement */
-    bool left;        /* whether it is left out */
+    const char *name; /* points into the instance's statement */
+    bool left;        /* the instance is left out of the import */
     struct statement *group;
-    bool weighs; /* whether the group lets its members weigh */
+    bool weighs; /* The instance's group allows tracking with weights. */
 };
 
 static int compare(const void *a, const void *b)
@@ -41,9 +41,9 @@ static void *collect(const struct statement *all)
     return instances;
 }
 
-/* Members: all words of a block. */
+/* The members of a group. Every word in its 'group' block names one. */
 
-/* @return Whether the instance is a member. */
+/* Assign the named instance to a group. Return whether it has become a member. */
 static bool take_member(struct import *import, struct place place, void *const *instances,
                         struct statement *group, const char *name)
 {
@@ -60,7 +60,10 @@ static bool take_member(struct import *import, struct place place, void *const *
     return true;
 }
 
-/* Every member gets a line of its own. @return Whether there is any. */
+/*
+ * Rewrite a group's 'group' block so that each valid member has its own statement. Return whether
+ * there are any members.
+ */
 static bool collect_members(struct import *import, void *const *instances, struct statement *group)
 {
     struct statement *block = (struct statement *)statement_find(group->child, "group", NULL);
@@ -77,8 +80,9 @@ static bool collect_members(struct import *import, void *const *instances, struc
 }
 
 /*
- * Words that are no keywords: names that are not in the block 'group', or errors.
- * @return Whether there are such names, which is noted.
+ * Report and remove the statements of a vrrp_sync_group that begin with no keyword. They are either
+ * instance names outside the 'group' block, or other errors.
+ * @return Whether there were such instance names.
  */
 static bool pass_over(struct import *import, struct statement *group)
 {
@@ -109,7 +113,10 @@ static bool pass_over(struct import *import, struct statement *group)
 
 enum weightless { IN_GROUP, OWNER, GROUP_OF_OWNER };
 
-/* @return Whether it is still tracked. */
+/*
+ * Correct a tracked item whose weight keepalived does not accept, for the given reason. Return
+ * whether the item is still tracked.
+ */
 static bool correct_line(struct import *import, struct statement *line, const char *kind,
                          enum weightless reason)
 {

@@ -1,5 +1,6 @@
 /*
- * Relations within an instance of keepalived's VRRP: its vrrp_complete_instance().
+ * Correct the settings of a VRRP instance that depend on each other, as keepalived's
+ * vrrp_complete_instance() does.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,7 +9,7 @@
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
-/* The priority of who owns the addresses. */
+/* The VRRP priority of the address owner. */
 #define OWNER "255"
 
 /* An instance that is being corrected. */
@@ -29,7 +30,7 @@ static bool is(const struct instance *instance, const char *keyword, const char 
     return argument && !strcmp(argument, value);
 }
 
-/* Take a setting out, if it is there. */
+/* If the instance has this setting, remove it and report that keepalived ignores it. */
 static void drop(const struct instance *instance, const char *keyword, const char *why)
 {
     const struct statement *found = get(instance, keyword);
@@ -39,7 +40,7 @@ static void drop(const struct instance *instance, const char *keyword, const cha
     statement_drop_all(&instance->statement->child, keyword);
 }
 
-/* Give a setting another value. */
+/* Replace a setting's value with the one that keepalived uses, and report that. */
 static void take(const struct instance *instance, const char *keyword, const char *value,
                  const char *why)
 {
@@ -50,14 +51,14 @@ static void take(const struct instance *instance, const char *keyword, const cha
     statement_add(&instance->statement->child, place, keyword, value);
 }
 
-/* Address families: the first address says which one it is. */
+/* The instance's address family, which its first address determines. */
 
 struct family {
     const struct instance *instance;
     bool known, ipv6;
 };
 
-/* @return Whether an address may stay. */
+/* Return whether an address is valid and of the instance's family. If not, report it. */
 static bool fits(struct family *family, const struct statement *line, const char *text)
 {
     char *address = import_text("%.*s", (int)strcspn(text, "/"), text);
@@ -106,7 +107,7 @@ static void correct_families(struct instance *instance)
     instance->ipv6 = family.ipv6;
 }
 
-/* Whether a block with this keyword holds anything. */
+/* Return whether the instance has a non-empty block with this keyword. */
 static bool has_lines(const struct instance *instance, const char *keyword)
 {
     for (const struct statement *one = instance->statement->child; one; one = one->next)
@@ -115,7 +116,7 @@ static bool has_lines(const struct instance *instance, const char *keyword)
     return false;
 }
 
-/* Election. */
+/* Master election. */
 
 static void correct_state(const struct instance *instance)
 {
@@ -135,7 +136,7 @@ static void correct_state(const struct instance *instance)
              "in strict mode only priority 255 is MASTER");
 }
 
-/* Whether the last word about it is that there is no preemption. */
+/* Return whether the instance has 'nopreempt' with no later 'preempt'. */
 static bool is_without_preemption(const struct instance *instance)
 {
     const struct statement *last =
@@ -160,7 +161,10 @@ static void correct_preemption(const struct instance *instance)
         drop(instance, "preempt_delay", "there is no preemption");
 }
 
-/* Version 2 advertises in whole seconds, version 3 in hundredths. */
+/*
+ * Round advert_int as keepalived does. VRRP version 2 advertises in whole seconds, version 3 in
+ * hundredths.
+ */
 static void correct_interval(const struct instance *instance)
 {
     const char *text = statement_argument(get(instance, "advert_int"));
@@ -203,7 +207,11 @@ static bool is_password(const struct import *import, const char *text)
     return *text && at[-1] != '\\' && !strstr(text, "$_") && !strstr(text, "${_");
 }
 
-/* @return Whether the instance can go on; without its password its peers would not hear it. */
+/*
+ * Correct the instance's authentication.
+ * @return False if the password cannot be imported. The instance must then be left out, since its
+ *     peers would ignore it without the password.
+ */
 static bool correct_authentication(const struct instance *instance)
 {
     static const char keyword[] = "authentication";
@@ -213,7 +221,7 @@ static bool correct_authentication(const struct instance *instance)
     const struct statement *kind = statement_find(block->child, "auth_type", NULL);
     const char *type = statement_argument(kind);
     const struct statement *pass = statement_find(block->child, "auth_pass", NULL);
-    if (kind && !type) { /* which is noted */
+    if (kind && !type) { /* the invalid auth_type has already been reported */
         statement_drop_all(&instance->statement->child, keyword);
         return true;
     }
@@ -293,7 +301,10 @@ static void correct_strict(const struct instance *instance)
         statement_add(&instance->statement->child, instance->statement->place, "no_accept", NULL);
 }
 
-/* 'use_vmac [NAME] [ADDRESS]'. The router's ID completes an address of five octets. */
+/*
+ * Correct the MAC address in 'use_vmac [NAME] [ADDRESS]'. An address of five bytes gets the virtual
+ * router ID as its sixth.
+ */
 static void correct_mac(const struct instance *instance)
 {
     struct statement *line = (struct statement *)get(instance, "use_vmac");
@@ -315,7 +326,10 @@ static void correct_mac(const struct instance *instance)
     }
 }
 
-/* Keywords that have a default in global_defs, with "vrrp_" in front. */
+/*
+ * The keywords of an instance that have a default in global_defs, where they have the prefix
+ * "vrrp_".
+ */
 static const struct inherited {
     const char *keyword;
     bool in_strict_mode;
@@ -344,7 +358,10 @@ bool keepalived_is_inherited(const char *keyword)
     return false;
 }
 
-/* Noria has these settings only in instances. */
+/*
+ * Copy the defaults from global_defs into an instance, because Noria has these settings only in
+ * instances.
+ */
 static void inherit(const struct instance *instance, const struct statement *all)
 {
     struct statement **own = &instance->statement->child;
@@ -386,7 +403,10 @@ static bool names_ipv4_address(const struct statement *line)
     return false;
 }
 
-/* What an instance cannot do without, or NULL. */
+/*
+ * Return a message that names an essential setting that the instance lacks, or NULL if it lacks
+ * none.
+ */
 static const char *lack_of(const struct instance *instance)
 {
     if (!get(instance, "virtual_router_id"))
@@ -415,12 +435,12 @@ static void set_version(struct instance *instance, const struct statement *all)
         statement_on(get(instance, "strict_mode"), keepalived_global(all, "vrrp_strict") != NULL);
 }
 
-/* @return Whether it is left. */
+/* Correct one VRRP instance. Return whether it can be imported. */
 static bool correct_instance(struct instance *instance, const struct statement *all)
 {
     const struct statement *id = get(instance, "virtual_router_id");
     if (id && !statement_argument(id))
-        return false; /* which is noted */
+        return false; /* the invalid ID has already been reported */
     correct_families(instance);
     set_version(instance, all);
     const char *lack = lack_of(instance);

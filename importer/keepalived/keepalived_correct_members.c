@@ -1,5 +1,5 @@
 /*
- * Members of a virtual_server_group of keepalived.
+ * Correct the members of a keepalived virtual_server_group.
  */
 #include <arpa/inet.h>
 #include <stdlib.h>
@@ -8,7 +8,10 @@
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
-/* What is wrong with "192.0.2.1-5", "192.0.2.1-192.0.2.5" or "192.0.2.0/24", or NULL. */
+/*
+ * Check an address range such as "192.0.2.1-5", "192.0.2.1-192.0.2.5" or "192.0.2.0/24". Return
+ * what is wrong with it, or NULL.
+ */
 static const char *fault_of_range(const char *text, const char *first)
 {
     const char *more = text + strlen(first);

@@ -1,6 +1,6 @@
 /*
- * Programs, users and files that this node lacks. keepalived logs that and runs without the
- * setting, while Noria would refuse the commit.
+ * Remove settings that name programs, users or files that do not exist on this node. keepalived
+ * logs such a setting and runs without it, whereas Noria would refuse the commit.
  */
 #include <grp.h>
 #include <pwd.h>
@@ -11,11 +11,11 @@
 #include "importer/keepalived/keepalived_tokens.h"
 #include "importer/program.h"
 
-/* What is being corrected. */
+/* The global settings that the checks of this file need. */
 struct correction {
     struct import *import;
     const struct statement *all;
-    bool secure; /* enable_script_security */
+    bool secure; /* the file has enable_script_security */
 };
 
 static bool is(const struct statement *statement, const char *keyword)
@@ -23,7 +23,10 @@ static bool is(const struct statement *statement, const char *keyword)
     return !strcmp(statement->words[0], keyword);
 }
 
-/* @param block The first statement beside it. */
+/*
+ * Return the account that a statement's command runs as.
+ * @param block The first statement of the block that contains the statement.
+ */
 static struct account account_of(const struct correction *correction, const struct statement *block,
                                  const struct statement *statement)
 {
@@ -33,7 +36,10 @@ static struct account account_of(const struct correction *correction, const stru
     return account_of_hook(correction->all, statement);
 }
 
-/* @return To be freed; NULL: user and group exist. */
+/*
+ * Return a message if the account's user or group does not exist, and NULL otherwise. The caller
+ * frees the message.
+ */
 static char *find_account_fault(struct account account)
 {
     if (!getpwnam(account.user))
@@ -100,7 +106,10 @@ static bool correct_program(const struct correction *correction, const struct st
     return stays;
 }
 
-/* @return As find_account_fault(). */
+/*
+ * Return a message if a file's folder does not exist, and NULL otherwise. The caller frees the
+ * message.
+ */
 static char *find_folder_fault(const char *path)
 {
     const char *slash = strrchr(path, '/');
@@ -111,7 +120,7 @@ static char *find_folder_fault(const char *path)
     return fault;
 }
 
-/* All of it. */
+/* Applying the checks to all statements. */
 
 /* @return Whether a statement that has a value stays. */
 static bool correct_statement(const struct correction *correction, const struct statement *block,

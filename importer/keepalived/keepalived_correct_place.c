@@ -1,5 +1,5 @@
 /*
- * Addresses, routes and rules of keepalived that are not as they should be.
+ * Correct faulty addresses, routes and routing rules in a keepalived.conf.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,10 +8,16 @@
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
-/* Where keepalived begins to count down with rules that have no preference. */
+/*
+ * The preference that keepalived gives the first rule that has none. It counts down from there for
+ * further rules.
+ */
 #define FIRST_PREFERENCE 16384
 
-/* Words behind an address: whether a value follows, and what they are for. */
+/*
+ * The options that may follow an address: whether each takes a value, and whether it is only for
+ * IPv4.
+ */
 static const struct option_word {
     const char *name;
     bool value, of_ipv4;
@@ -39,7 +45,7 @@ static const struct option_word *find_word(const char *name)
     return NULL;
 }
 
-/* A length that is none comes to that of a whole address. */
+/* Remove an invalid prefix length, for which keepalived uses /32 or /128. */
 static void correct_length(struct import *import, struct statement *line, bool ipv6)
 {
     char *slash = strchr(line->words[0], '/'), *end;
@@ -53,7 +59,7 @@ static void correct_length(struct import *import, struct statement *line, bool i
     *slash = '\0';
 }
 
-/* Options of an address that exclude each other. */
+/* Correct the options of an address that exclude each other. */
 static void correct_options(struct import *import, struct statement *line)
 {
     const char *keyword = statement_value(line, "brd") ? "brd" : "broadcast";
@@ -74,7 +80,7 @@ static void correct_options(struct import *import, struct statement *line)
     }
 }
 
-/* @return Whether keepalived takes the address. */
+/* Correct one line with an address. Return whether keepalived accepts the address. */
 static bool correct_address(struct import *import, struct statement *line)
 {
     char *address = import_text("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
@@ -156,7 +162,8 @@ static void correct_routing(struct import *import, struct statement *block)
             statement_remove(line, "protocol", 1))
             import_left(import, line->place, "%s: keepalived ignores protocol without no_track",
                         block->words[0]);
-        for (size_t i = 0; i + 2 < line->count; i++) /* the gateway shows its family */
+        /* Drop "inet" or "inet6" after "via": the gateway's address shows the family. */
+        for (size_t i = 0; i + 2 < line->count; i++)
             if (!strcmp(line->words[i], "via") && !strncmp(line->words[i + 1], "inet", 4))
                 statement_remove_at(line, i + 1, 1);
         at = &line->next;
@@ -173,7 +180,9 @@ static bool has_preference(const struct statement *line)
     return false;
 }
 
-/* The word that is the network behind 'from' or 'to', if it is none. */
+/*
+ * Return the word after 'from' or 'to' in a rule if it is not a valid network, and NULL otherwise.
+ */
 static const char *wrong_network(const struct statement *line)
 {
     for (size_t i = 0; i + 1 < line->count; i++) {
@@ -243,14 +252,16 @@ static void correct_block(struct import *import, struct statement *block, unsign
         correct_routing(import, block);
     if (rules)
         correct_rules(import, block, next);
-    if (!strncmp(keyword, "static_", strlen("static_"))) /* only a track_group tracks these */
+    /* Drop no_track from static entries, which are tracked only through a track_group. */
+    if (!strncmp(keyword, "static_", strlen("static_")))
         for (struct statement *line = block->child; line; line = line->next)
             statement_remove(line, "no_track", 0);
 }
 
 void correct_placed(struct import *import, struct statement **all)
 {
-    unsigned next[2] = {FIRST_PREFERENCE, FIRST_PREFERENCE}; /* of IPv4, of IPv6 */
+    /* the next preference for IPv4, and for IPv6 */
+    unsigned next[2] = {FIRST_PREFERENCE, FIRST_PREFERENCE};
     for (struct statement *one = *all; one; one = one->next) {
         correct_block(import, one, next);
         for (struct statement *inner = one->child; inner && !strcmp(one->words[0], "vrrp_instance");

@@ -1,5 +1,6 @@
 /*
- * Relations within a virtual server of keepalived: its validate_check_config().
+ * Correct the settings of a virtual server that depend on each other, as keepalived's
+ * validate_check_config() does.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,8 +15,8 @@ struct server {
     const struct statement *all;
     struct statement *statement;
     const struct statement *group; /* its virtual_server_group, or NULL */
-    bool mark;                     /* whether it is for a firewall mark alone */
-    const char *port;              /* of an address; "0": all */
+    bool mark;                     /* the virtual server is defined by a single firewall mark */
+    const char *port;              /* the virtual port; "0" means all ports */
 };
 
 static const char *method_of(const struct statement *block, const char *otherwise)
@@ -31,7 +32,10 @@ static bool is_method(const char *word)
     return !strcmp(word, "NAT") || !strcmp(word, "DR") || !strcmp(word, "TUN");
 }
 
-/* What is wrong with 'type TYPE', 'port PORT' and a checksum behind TUN, or NULL. */
+/*
+ * Check the options after TUN: 'type TYPE', 'port PORT' and the checksum. Return what is wrong with
+ * them, or NULL.
+ */
 static const char *fault_of_tunnel(const struct statement *method)
 {
     const char *type = "ipip", *port = NULL, *sum = "nocsum";
@@ -56,7 +60,10 @@ static const char *fault_of_tunnel(const struct statement *method)
     return NULL;
 }
 
-/* The methods of a block. @param otherwise What holds in place of a wrong one. */
+/*
+ * Correct the forwarding methods in a block.
+ * @param otherwise The method that applies in place of an invalid one.
+ */
 static void correct_methods(struct import *import, struct statement *block, const char *otherwise)
 {
     bool real = !strcmp(block->words[0], "real_server");
@@ -71,7 +78,8 @@ static void correct_methods(struct import *import, struct statement *block, cons
                 import, now->place,
                 "%s %s: it must be NAT, DR or TUN, in capitals; keepalived takes %s instead",
                 now->words[0], method ? method : "", otherwise);
-            if (real || now->words[0][0] == 's') { /* that of the virtual server holds */
+            /* A real server or sorry server falls back to the virtual server's method. */
+            if (real || now->words[0][0] == 's') {
                 statement_drop(at);
                 continue;
             }
@@ -90,7 +98,10 @@ static void correct_methods(struct import *import, struct statement *block, cons
 
 /* Addresses. */
 
-/* "ADDRESS [PORT]" behind a keyword, as keepalived reads them. @return false: it ignores them. */
+/*
+ * Normalise the "ADDRESS [PORT]" after a keyword, as keepalived reads it. Return false if
+ * keepalived ignores the statement.
+ */
 static bool correct_target(struct import *import, struct statement *statement)
 {
     struct service service;
@@ -114,7 +125,10 @@ static bool correct_target(struct import *import, struct statement *statement)
     return taken;
 }
 
-/* The family of the virtual server: "inet", "inet6", or NULL if its real servers say it. */
+/*
+ * Return the virtual server's address family, "inet" or "inet6". Return NULL if its real servers
+ * determine the family.
+ */
 static const char *family_of(const struct server *server)
 {
     const char *address = server->statement->words[1];
@@ -131,7 +145,7 @@ static bool is_of_family(const struct statement *target, const char *method, con
            !strcmp(family, "inet6") == (strchr(target->words[1], ':') != NULL);
 }
 
-/* Take out what keepalived takes out. */
+/* Remove the real servers and sorry servers that keepalived ignores. */
 static void correct_targets(struct server *server)
 {
     struct statement *block = server->statement;
@@ -165,7 +179,10 @@ static void correct_targets(struct server *server)
 
 /* Ports. */
 
-/* A check connects to the port that its real server had in the file. */
+/*
+ * Set connect_port in a real server's checks, so that they keep the port from the file when the
+ * real server's port is corrected.
+ */
 static void keep_port_of_checks(struct statement *real, const char *port)
 {
     static const char *const kinds[] = {"TCP_CHECK",  "HTTP_GET",  "SSL_GET",
@@ -177,7 +194,10 @@ static void keep_port_of_checks(struct statement *real, const char *port)
                 statement_add(&check->child, check->place, "connect_port", port);
 }
 
-/* Only NAT changes ports. */
+/*
+ * Give a real server or sorry server the virtual server's port where necessary, since only NAT can
+ * change the port.
+ */
 static void correct_port(const struct server *server, struct statement *target, const char *method)
 {
     bool real = !strcmp(target->words[0], "real_server"), none = !strcmp(target->words[2], "0");
@@ -209,7 +229,7 @@ static void correct_ports(const struct server *server)
 
 /* Settings. */
 
-/* Whether a real server or the sorry server has no forwarding method of its own. */
+/* Return whether any real server or the sorry server has no forwarding method of its own. */
 static bool needs_method(const struct statement *statement)
 {
     bool needs = statement_find(statement->child, "sorry_server", NULL) &&
@@ -219,7 +239,10 @@ static bool needs_method(const struct statement *statement)
     return needs;
 }
 
-/* @param[in,out] told The defaults that are taken, as a text. */
+/*
+ * Add a setting with keepalived's default value, unless the virtual server has it.
+ * @param[in,out] told The text that lists the defaults added so far, for the report.
+ */
 static void add_default(const struct server *server, const char *keyword, const char *synonym,
                         const char *value, char **told)
 {
@@ -255,7 +278,10 @@ static void drop(const struct server *server, const char *keyword, const char *w
     statement_drop_all(&server->statement->child, keyword);
 }
 
-/* Flags of a scheduler count behind its name alone. */
+/*
+ * Remove misplaced scheduler flags. keepalived accepts an sh-* or mh-* flag only after the line
+ * that selects that scheduler.
+ */
 static void correct_flags(const struct server *server)
 {
     const char *scheduler = "";
@@ -372,7 +398,7 @@ static const struct statement *group_of(const struct statement *all, const char 
     return NULL;
 }
 
-/* @return Whether keepalived serves it. */
+/* Correct one virtual server. Return whether keepalived would serve it. */
 static bool correct_server(struct server *server)
 {
     struct statement *statement = server->statement;

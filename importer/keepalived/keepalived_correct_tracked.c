@@ -1,5 +1,7 @@
 /*
- * What can be tracked, and who tracks it: keepalived knows only what is defined in front of it.
+ * Correct the definitions of what can be tracked (scripts, files, processes, BFD sessions) and the
+ * references to them. keepalived accepts only a reference to a definition that comes earlier in the
+ * file.
  */
 #include <search.h>
 #include <stdlib.h>
@@ -8,18 +10,18 @@
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
-/* Something defined. */
+/* The definition of something that can be tracked. */
 struct defined {
-    const char *kind;               /* keyword of the list that tracks it */
-    char *name;                     /* owned */
-    bool usable;                    /* if not, that is noted */
-    const struct statement *weight; /* NULL: the usual one */
+    const char *kind;               /* the keyword that tracks it, such as "track_script" */
+    char *name;                     /* owned by this struct */
+    bool usable;                    /* If false, the reason has already been reported. */
+    const struct statement *weight; /* NULL means the default weight */
 };
 
-/* What is being corrected. */
+/* The definitions found so far. */
 struct tracking {
     struct import *import;
-    void *names; /* a tree of struct defined */
+    void *names; /* a tsearch() tree of struct defined */
 };
 
 static int compare(const void *a, const void *b)
@@ -47,7 +49,7 @@ static void add(struct tracking *tracking, const char *kind, const char *name, b
                 const struct statement *weight)
 {
     if (find(tracking, kind, name))
-        return; /* keepalived finds the first one */
+        return; /* keepalived uses the first definition of a name */
     struct defined *defined = import_need(malloc(sizeof(*defined)));
     *defined = (struct defined){kind, import_need(strdup(name)), usable, weight};
     import_need(tsearch(defined, &tracking->names, compare));
@@ -55,7 +57,10 @@ static void add(struct tracking *tracking, const char *kind, const char *name, b
 
 /* Definitions. */
 
-/* A block that defines something, and what it cannot do without. */
+/*
+ * The blocks that define something to track: the block's keyword, the keyword that tracks it, and
+ * the setting that it requires, with that setting's synonym.
+ */
 static const struct definition {
     const char *keyword, *kind, *needs, *synonym;
 } definitions[] = {
@@ -75,7 +80,7 @@ static const struct definition *definition_of(const struct statement *statement)
     return NULL;
 }
 
-/* A script may take as long as the time between two runs. */
+/* Give a vrrp_script without a timeout keepalived's default, which is its interval. */
 static void add_timeout(struct statement *script)
 {
     const char *interval = statement_argument(statement_find(script->child, "interval", NULL));
@@ -83,7 +88,7 @@ static void add_timeout(struct statement *script)
         statement_add(&script->child, script->place, "timeout", interval ? interval : "1");
 }
 
-/* @return Whether it can be used. */
+/* Record the definition of something that can be tracked. Return whether it is usable. */
 static bool take_definition(struct tracking *tracking, const struct definition *definition,
                             struct statement *statement)
 {
@@ -106,9 +111,12 @@ static bool take_definition(struct tracking *tracking, const struct definition *
     return usable;
 }
 
-/* Who tracks. */
+/* The track_* blocks of instances and groups. */
 
-/* A weight of 254 once meant the most there is. */
+/*
+ * Correct a tracking weight. keepalived takes 254, its former maximum, as 253, except for files and
+ * processes.
+ */
 static void correct_weight(struct import *import, struct statement *line, const char *kind)
 {
     char *end;
@@ -126,14 +134,20 @@ static void correct_weight(struct import *import, struct statement *line, const 
     }
 }
 
-/* The weight of the definition, and its direction, hold where a line has none. */
+/*
+ * Copy the weight, and its 'reverse' or 'noreverse', from the definition to a tracking line that
+ * does not give them.
+ */
 static void take_weight(struct statement *line, const struct statement *weight)
 {
     for (size_t i = line->count - 1; weight && i < weight->count; i++)
         statement_set(line, 1 + i, weight->words[i]);
 }
 
-/* 'NAME [weight NUMBER [reverse | noreverse]]'. @return Whether keepalived tracks it. */
+/*
+ * Correct a tracking line of the form 'NAME [weight NUMBER [reverse | noreverse]]'. Return whether
+ * keepalived tracks the item.
+ */
 static bool correct_line(struct tracking *tracking, struct statement *line, const char *kind)
 {
     struct import *import = tracking->import;
@@ -186,9 +200,9 @@ static void correct_trackers(struct tracking *tracking, struct statement *of)
                 correct_lines(tracking, one);
 }
 
-/* Checks that follow a file or a session. */
+/* Health checks that follow a tracked file or a BFD session. */
 
-/* @return Whether there is what it follows. */
+/* Return whether the file or BFD session that a check refers to is defined and usable. */
 static bool correct_check(struct tracking *tracking, const struct statement *check)
 {
     bool file = !strcmp(check->words[0], "FILE_CHECK");

@@ -1,5 +1,5 @@
 /*
- * Changing statements.
+ * Helpers that change the parsed statements of a keepalived.conf.
  */
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <string.h>
 
-/* Checks. */
+/* Health checks. */
 
 #define COMMON                                                                                     \
     {"retry", RULE_NUMBER, 0, UINT32_MAX}, {"delay_before_retry", RULE_TIME, 0, 0},                \
@@ -301,7 +301,7 @@ static const struct rule garp_group[] = {{"garp_interval", RULE_TIME, 0, INT32_M
                                          {"interfaces", RULE_VALUES},
                                          {NULL}};
 
-/* All of it. */
+/* The block global_defs, and the top level. */
 
 static const struct rule settings[] = {
     {"process_names", RULE_ANY},

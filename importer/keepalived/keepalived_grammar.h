@@ -1,6 +1,6 @@
 /*
- * The keywords of keepalived.conf(5) by the blocks in which they stand, and which values keepalived
- * takes for them: what its parser does with each one.
+ * The grammar of keepalived.conf(5): the keywords of each block, the values that keepalived accepts
+ * for them, and what its parser does with invalid values.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_GRAMMAR_H
 #define NORIA_IMPORT_KEEPALIVED_GRAMMAR_H
@@ -8,46 +8,52 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** What follows a keyword. */
+/** The kind of value that follows a keyword. */
 enum rule_kind {
-    RULE_ANY,     /**< Whatever it is, it is taken as it stands. */
-    RULE_FLAG,    /**< Nothing; what follows has no meaning. */
-    RULE_SWITCH,  /**< Nothing, or one of true, on, yes, false, off, no. */
+    RULE_ANY,     /**< Any words, which are taken unchanged. */
+    RULE_FLAG,    /**< No value. Any words that follow are ignored. */
+    RULE_SWITCH,  /**< No value, or one of true, on, yes, false, off, no. */
     RULE_NUMBER,  /**< A whole number. */
-    RULE_TIME,    /**< Seconds; the bounds are microseconds. */
-    RULE_WORD,    /**< One of some words. */
+    RULE_TIME,    /**< A time in seconds. The rule's min and max are in microseconds. */
+    RULE_WORD,    /**< One of the words in the rule's list. */
     RULE_ADDRESS, /**< An IP address. */
-    RULE_QUOTED,  /**< A text in which quotes and backslashes mean what they mean to a shell. */
-    RULE_COMMAND, /**< The same: a program with its arguments; then a user and a group. */
-    RULE_BLOCK,   /**< A block of statements. */
-    RULE_VALUES,  /**< A block of values. */
+    RULE_QUOTED,  /**< A text with quotes and backslashes as in a shell. */
+    /** A program with its arguments, quoted like RULE_QUOTED, and then a user and a group. */
+    RULE_COMMAND,
+    RULE_BLOCK,  /**< A block of statements. */
+    RULE_VALUES, /**< A block whose lines are plain values, not keywords. */
 };
 
-/** A keyword. */
+/** The grammar rule for one keyword. */
 struct rule {
-    const char *keyword; /**< "": any other one. */
+    const char *keyword; /**< "" matches any other keyword. */
     enum rule_kind kind;
-    int64_t min, max;         /**< Of a number or a time; a max of 0: any. */
-    const char *words;        /**< Of RULE_WORD, with blanks between them. */
-    const char *otherwise;    /**< What a wrong value comes to; NULL: it is ignored. */
-    const char *consequence;  /**< Of a wrong value, if not that alone is ignored. The statement
-                               * stays without a value then, so that what needs it knows. */
-    const struct rule *block; /**< The keywords of its block, ended by one of NULL. */
-    bool bare;                /**< It may stand alone. */
-    bool strict;              /**< A number with something behind it is wrong. */
-    bool any_case;            /**< The words may have capitals or not. */
-    bool first;               /**< Of several in a block the first one holds. */
-    bool at_least_one;        /**< 0 comes to 1. */
-    bool clamped;             /**< What is too much comes to the nearest bound. */
+    /** The range of a number or a time. For a time, a max of 0 means no limit. */
+    int64_t min, max;
+    const char *words; /**< The allowed words of RULE_WORD, separated by blanks. */
+    /** The value that replaces an invalid one. NULL means that the statement is ignored. */
+    const char *otherwise;
+    /**
+     * The effect of an invalid value, as a message, if more than this statement is lost. The
+     * statement is then kept without a value, so that the code that needs it knows of the error.
+     */
+    const char *consequence;
+    const struct rule *block; /**< The rules for the keyword's block, ending with a NULL keyword. */
+    bool bare;                /**< The keyword may appear without a value. */
+    bool strict;              /**< A number with trailing characters is invalid. */
+    bool any_case;            /**< The words are compared without regard to case. */
+    bool first;               /**< If the keyword is repeated in a block, the first one counts. */
+    bool at_least_one;        /**< A value of 0 becomes 1. */
+    bool clamped;             /**< A number out of range becomes the nearest bound. */
 };
 
-/** The keywords outside of all blocks. */
+/** The rules for the top level of the file. */
 extern const struct rule *const keepalived_rules;
 
-/** A keyword among those of a block, or NULL. */
+/** Return the rule for a keyword among the rules of a block, or NULL. */
 const struct rule *rule_find(const struct rule *rules, const char *keyword);
 
-/** Whether a keyword opens a block. */
+/** Return whether a rule's keyword opens a block. */
 bool rule_opens(const struct rule *rule);
 
 #endif

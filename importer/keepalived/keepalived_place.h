@@ -1,6 +1,6 @@
 /*
- * What an instance of VRRP places where the master is, and what is static: addresses, routes,
- * rules.
+ * Import the addresses, routes and rules of keepalived: those that a VRRP instance sets up on its
+ * master, and the static ones.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_PLACE_H
 #define NORIA_IMPORT_KEEPALIVED_PLACE_H
@@ -8,11 +8,12 @@
 #include "importer/keepalived/keepalived_read.h"
 
 /**
- * Read a block of them.
- * @param parent The entry of the instance, or, for what is static, the container vrrp.
- * @param interface Where addresses go that name none; NULL: where the model has them go.
- * @param statement virtual_ipaddress, virtual_ipaddress_excluded, virtual_routes, virtual_rules,
- *        static_ipaddress, static_routes or static_rules.
+ * Import one block of addresses, routes or rules.
+ * @param parent The VRRP instance's entry, or the container vrrp for a static block.
+ * @param interface The interface for addresses that name none. NULL leaves it to the YANG model's
+ *     default.
+ * @param statement The block: virtual_ipaddress, virtual_ipaddress_excluded, virtual_routes,
+ *     virtual_rules, static_ipaddress, static_routes or static_rules.
  */
 void keepalived_place(struct import *import, struct lyd_node *parent, const char *interface,
                       const struct statement *statement);

@@ -1,9 +1,10 @@
 /*
- * The text of a keepalived.conf(5) as statements: a line's words, and the block that it opens.
+ * Parse the text of a keepalived.conf(5) into statements. A statement is the words of a line, and
+ * the block that the line opens.
  *
- * Comments, quotes, lines that go on, definitions ($NAME=...), conditional lines (@ID), and
- * repeated ones (~SEQ, ~LST) and included files are dealt with here. What is not (random numbers)
- * is noted.
+ * The parser handles comments, quotes, continuation lines, definitions ($NAME=...), conditional
+ * lines (@ID), repeated lines (~SEQ, ~LST) and included files. It does not support random numbers,
+ * and reports them.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_READ_H
 #define NORIA_IMPORT_KEEPALIVED_READ_H
@@ -11,29 +12,32 @@
 #include "importer/import.h"
 #include "importer/keepalived/keepalived_grammar.h"
 
-/** A line, and its block. */
+/** One statement of a keepalived.conf: a line, and the block that it opens. */
 struct statement {
     struct place place;
-    const struct rule *rule; /**< Of its keyword; NULL: a value. */
-    char *line;              /**< The words as they are written. Owned. */
-    char **words;            /**< At least one, ended by NULL. Owned. */
+    /** The grammar rule of the keyword, or NULL if the line is a plain value. */
+    const struct rule *rule;
+    char *line;   /**< The words as the file writes them. Owned by this struct. */
+    char **words; /**< At least one word, and then NULL. Owned by this struct. */
     size_t count;
-    bool block;              /**< Whether it opens a block. */
-    bool left;               /**< It is left out, which is noted; only its name counts. */
-    struct statement *child; /**< The block's first statement. Owned. */
-    struct statement *next;  /**< Owned. */
+    bool block; /**< Whether the statement opens a block. */
+    /** The statement has been reported as left out. It remains only so that its name is known. */
+    bool left;
+    struct statement *child; /**< The first statement in the block, owned by this struct. */
+    struct statement *next;  /**< The next statement, owned by this struct. */
 };
 
 /**
- * Read a text and the files that it includes, and go on where keepalived goes on: a keyword that it
- * does not know where it stands, a brace too many or too few are noted and passed over.
- * @param rules The keywords outside of all blocks; NULL: every word may open a block.
- * @return The first statement, to be freed with statements_free(); NULL: there is none.
+ * Parse a text and the files that it includes. Errors that keepalived tolerates are reported and
+ * skipped: a keyword that is unknown in its block, and a surplus or missing brace.
+ * @param rules The grammar of the top level. NULL means that any word may open a block.
+ * @return The first statement, which the caller frees with statements_free(), or NULL if there is
+ *     none.
  */
 struct statement *keepalived_read(struct import *import, const char *text, const char *file,
                                   const struct rule *rules);
 
-/** Free statements; NULL is legal. */
+/** Free a list of statements, which may be NULL. */
 void statements_free(struct statement *first);
 
 #endif

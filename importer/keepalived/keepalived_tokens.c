@@ -1,5 +1,5 @@
 /*
- * The words of a line of keepalived.conf(5).
+ * Split a line of keepalived.conf(5) into words.
  */
 #include "importer/keepalived/keepalived_tokens.h"
 
@@ -37,7 +37,10 @@ bool words_decomment(char *line)
         }
         bool escaped = *from == '\\';
         char next = from[escaped];
-        /* keepalived reads its own copy again, so that a backslash saves no '#'. */
+        /*
+         * A backslash does not escape '#', because keepalived scans its unescaped copy of the line
+         * again.
+         */
         if (!quoted && (next == '#' || next == '!')) {
             goes_on = from[strlen(from) - 1] == '\\';
             break;
@@ -86,7 +89,11 @@ bool words_plain(const char *line, size_t length, struct words *words)
     }
 }
 
-/* Up to some digits of a number. @param[in,out] text The first one. */
+/*
+ * Parse the digits of a numeric escape, and return the character. most limits the number of digits;
+ * -1 means no limit.
+ * @param[in,out] text Points to the first digit, and is advanced past the last.
+ */
 static char take_digits(const char **text, int base, int most)
 {
     unsigned value = 0;
@@ -98,7 +105,10 @@ static char take_digits(const char **text, int base, int most)
     return (char)value;
 }
 
-/* What a backslash makes of what follows it. @param[in,out] text What follows. */
+/*
+ * Decode a backslash escape, and return the character.
+ * @param[in,out] text Points just after the backslash, and is advanced past the escape.
+ */
 static char take_escaped(const char **text)
 {
     static const char letters[] = "abEfnrtv", meant[] = "\a\b\033\f\n\r\t\v";
@@ -114,7 +124,10 @@ static char take_escaped(const char **text)
     return escaped;
 }
 
-/* One word. @return false: it has no end. */
+/*
+ * Copy one word, and resolve its quotes and escapes. Return false if a quote or an escape is
+ * unfinished.
+ */
 static bool take_word(const char **text, char *to)
 {
     char quote = '\0';
@@ -124,7 +137,7 @@ static bool take_word(const char **text, char *to)
             if (**text)
                 *to++ = take_escaped(text);
             else
-                quote = now; /* nothing ends it */
+                quote = now; /* treat a final backslash like an unclosed quote */
         } else if (quote ? now == quote : now == '"' || now == '\'') {
             quote = quote ? '\0' : now;
         } else {

@@ -1,5 +1,6 @@
 /*
- * The words of a line of keepalived.conf(5), cut as keepalived cuts them. Functions of values.
+ * Split a line of keepalived.conf(5) into words, exactly as keepalived does. These functions keep
+ * no state.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_WORDS_H
 #define NORIA_IMPORT_KEEPALIVED_WORDS_H
@@ -7,39 +8,39 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** Words, ended by NULL. */
+/** A NULL-terminated list of words. */
 struct words {
-    char **list; /**< Owned. */
+    char **list; /**< Owned by this struct. */
     size_t count;
 };
 
-/** Free what they own. */
+/** Free all words, and leave the list empty. */
 void words_clear(struct words *words);
 
-/** Add a word. Takes it. */
+/** Append a word. The list takes ownership of it. */
 void words_add(struct words *words, char *word);
 
 /**
- * Cut a comment and the blanks at the end off a line. A comment begins outside of double quotes,
- * and a backslash in front of it does not keep it.
- * @return Whether the line ends with a backslash, which is cut off, too.
+ * Remove a line's comment and trailing blanks. A comment begins only outside double quotes, and a
+ * backslash does not escape the comment character.
+ * @return Whether the line ends with a continuation backslash, which is removed too.
  */
 bool words_decomment(char *line);
 
-/** Where the first brace outside of double quotes stands, or the text's end. */
+/** Return a pointer to the first brace outside double quotes, or to the end of the text. */
 const char *words_brace(const char *text);
 
 /**
- * The words of a line: blanks are between them, and in double quotes they are not. Nothing else
- * has a meaning.
- * @return false: a quote is not closed; what follows it is left out.
+ * Split a line into words at blanks outside double quotes. No other character is special.
+ * @return False if a quote is not closed. The text after that quote is left out.
  */
 bool words_plain(const char *line, size_t length, struct words *words);
 
 /**
- * The words of a line that names a command: quotes of both kinds and backslashes have a meaning, as
- * a shell has it.
- * @return false: a quote is not closed, or nothing follows a backslash; there are no words.
+ * Split a line that names a command into words. Single quotes, double quotes and backslashes work
+ * as in a shell.
+ * @return False if a quote is not closed or the line ends with a backslash. The list of words is
+ *     then empty.
  */
 bool words_quoted(const char *line, struct words *words);
 

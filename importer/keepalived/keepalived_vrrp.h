@@ -1,12 +1,15 @@
 /*
- * What the parts of the import of VRRP share.
+ * Declarations shared by the source files that import keepalived's VRRP settings.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_VRRP_H
 #define NORIA_IMPORT_KEEPALIVED_VRRP_H
 
 #include "importer/keepalived/keepalived.h"
 
-/** The entry of a list that a statement names in this file, by the name that Noria takes. */
+/**
+ * Create the entry in a list of the vrrp container for a named block. The block's name is converted
+ * into one that Noria accepts.
+ */
 struct lyd_node *keepalived_vrrp_entry(struct import *import, const struct statement *statement,
                                        struct lyd_node *vrrp, const char *list);
 
@@ -17,17 +20,23 @@ struct account keepalived_vrrp_runner(const struct lyd_node *node);
 void keepalived_vrrp_command(const struct reading *reading, const struct statement *statement,
                              const char *leaf);
 
-/** Take a decimal that the module has as a whole number. @param scale How many make one. */
+/**
+ * Import a decimal number into a leaf that holds a whole number of smaller units.
+ * @param scale The factor from keepalived's unit to the leaf's unit.
+ */
 void keepalived_vrrp_scaled(const struct reading *reading, const struct statement *statement,
                             const char *leaf, double scale);
 
-/** Take a time that may be a decimal in keepalived's file alone. */
+/** Import a time that keepalived allows as a decimal, but Noria only as a whole number. */
 void keepalived_vrrp_whole(const struct reading *reading, const struct statement *statement);
 
-/** Take a list of what an instance or a group tracks. */
+/** Import a track_* block of a VRRP instance or sync group. */
 void keepalived_vrrp_track(const struct reading *reading, const struct statement *statement);
 
-/** Take the definition of what can be tracked, if a statement is one. @param vrrp The container. */
+/**
+ * If a statement defines something that can be tracked, such as a vrrp_script, import it.
+ * @param vrrp The container /noria-vrrp:vrrp.
+ */
 void keepalived_vrrp_tracked(struct import *import, const struct statement *all,
                              const struct statement *statement, struct lyd_node *vrrp);
 

@@ -1,5 +1,6 @@
 /*
- * The file of ldirectord(8): its sections, and how checks are made from them.
+ * Declarations for importing the configuration file of ldirectord(8): its sections, and the health
+ * checks that are made from them.
  */
 #ifndef NORIA_IMPORT_LDIRECTORD_H
 #define NORIA_IMPORT_LDIRECTORD_H
@@ -7,61 +8,68 @@
 #include "importer/import.h"
 #include "importer/service.h"
 
-/** A line "KEY = VALUE". */
+/** One "KEY = VALUE" line of the file. */
 struct setting {
     struct place place;
-    char *key, *value; /**< The value is without the quotes around it. Owned. */
+    char *key, *value; /**< Owned by this struct. The value has its quotes removed. */
 };
 
-/** The settings of all, or a virtual server and its settings. */
+/** Either the global settings, or one virtual server with its settings. */
 struct section {
     struct setting *settings;
     size_t count, room;
-    const struct section *all; /**< What holds where this one says nothing; NULL of that itself. */
+    /** The global section, which provides the defaults. NULL in the global section itself. */
+    const struct section *all;
     struct service service;
 };
 
 /**
- * Read values as ldirectord does: "5s" is 5. What it refuses is noted, and left out, but for an
- * unknown service.
+ * Interpret a section's values as ldirectord does; for example, "5s" becomes 5. A value that
+ * ldirectord refuses is reported and removed. An unknown 'service' is reported but kept.
  */
 void ldirectord_correct(struct import *import, struct section *section);
 
-/** Put addresses in place of the names of hosts that this node knows by /etc/hosts. */
+/** Replace the host names in a section with their addresses, if this node's /etc/hosts has them. */
 void ldirectord_look_up(const struct import *import, struct section *section);
 
-/** The last setting of a key in the section, or else of all. NULL if there is none. */
+/**
+ * Return the last setting with this key in the section, or else in the global section, or NULL if
+ * there is none.
+ */
 const struct setting *ldirectord_setting(const struct section *section, const char *key);
 
-/** Its value, or a fallback. */
+/**
+ * Return the value of the setting that ldirectord_setting() finds, or fallback if there is none.
+ */
 const char *ldirectord_value(const struct section *section, const char *key, const char *fallback);
 
 /**
- * Make the health checks of a virtual server.
- * @return false if it is to have none, because it is not checked.
+ * Create the health checks of a virtual server.
+ * @return False if ldirectord does not check this virtual server, so that it gets no checks.
  */
 bool ldirectord_health(struct import *import, struct place place, const struct section *section,
                        struct lyd_node *server);
 
-/** E-mail and the fallbackcommand of a virtual server. */
+/** Import a virtual server's e-mail alerts and its fallbackcommand. */
 void ldirectord_tell(struct import *import, const struct section *section, struct lyd_node *server);
 
 /**
- * Set the port that checks of a real server connect to, where it is not the one that it serves on:
- * the port in the file, or else that of the service.
- * @param port The port in the file; "0": there is none.
+ * Set the port that a real server's checks connect to, if it differs from the port that the real
+ * server serves on. The checks use the real server's port from the file, or else the standard port
+ * of the checked protocol.
+ * @param port The real server's port in the file, or "0" if it has none.
  */
 void ldirectord_port(struct import *import, struct place place, const struct section *section,
                      const char *port, struct lyd_node *real);
 
 /**
- * Files of the maintenancedir that take a real server out of service.
- * @param port As of ldirectord_port().
+ * Import the files in ldirectord's maintenancedir that take a real server out of service.
+ * @param port The real server's port in the file, or "0" if it has none.
  */
 void ldirectord_maintenance(struct import *import, const struct section *section, const char *port,
                             struct lyd_node *real);
 
-/** Make a real server's own check, which has a request and an answer of its own. */
+/** Create a separate health check for a real server that has its own request and expected reply. */
 void ldirectord_own_check(struct import *import, struct place place, const struct section *section,
                           const char *request, const char *receive, struct lyd_node *real);
 

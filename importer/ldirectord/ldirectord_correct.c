@@ -1,5 +1,5 @@
 /*
- * Values in ldirectord's file that it reads in its own way, or refuses.
+ * Correct the values in ldirectord's file that ldirectord interprets in its own way, or refuses.
  */
 #include <ctype.h>
 #include <stdlib.h>
@@ -8,20 +8,24 @@
 
 #include "importer/ldirectord/ldirectord.h"
 
-/* What a key has. */
+/* The kind of value that a key takes. */
 enum kind {
-    NUMBER,   /* the first one in the value, above 0 */
-    NUMBER_0, /* the same, or 0 */
+    NUMBER,   /* the first number in the value, which must be above 0 */
+    NUMBER_0, /* like NUMBER, but 0 is allowed */
     YES_NO,   /* yes or no */
-    WORD,     /* one of some */
-    CAPITALS, /* the same, of which ldirectord makes capitals */
+    WORD,     /* one of the rule's words */
+    CAPITALS, /* like WORD, but converted to upper case */
 };
 
 static const struct rule {
     const char *key;
     enum kind kind;
-    const char *words; /* with blanks between them */
-    const char *then;  /* what a wrong one comes to; NULL: the setting is left out */
+    const char *words; /* the allowed words, separated by blanks */
+    /*
+     * A message that says what applies in place of an invalid value, or NULL if the setting is
+     * simply left out.
+     */
+    const char *then;
 } rules[] = {
     {"checktimeout", NUMBER},
     {"negotiatetimeout", NUMBER},
@@ -65,7 +69,10 @@ static bool is_among(const char *words, const char *word, bool any_case)
     return false;
 }
 
-/* The first number in a value takes its place. @return Whether there is one that is allowed. */
+/*
+ * Replace a value with the first number in it. Return whether there is such a number and it is
+ * allowed.
+ */
 static bool take_number(struct setting *setting, enum kind kind)
 {
     char *digits = setting->value + strcspn(setting->value, "0123456789");
@@ -75,7 +82,7 @@ static bool take_number(struct setting *setting, enum kind kind)
     return strtoul(setting->value, NULL, 10) || (kind == NUMBER_0 && length);
 }
 
-/* @return Whether ldirectord takes the value; else what is wrong is noted. */
+/* Correct one setting. Return whether ldirectord accepts its value, and report it if not. */
 static bool correct(struct import *import, struct setting *setting, const struct rule *rule)
 {
     const char *value = setting->value;

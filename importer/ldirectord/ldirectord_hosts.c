@@ -1,5 +1,6 @@
 /*
- * Names of hosts in ldirectord's file: "web1:80 gate", "web1->web9:80 gate".
+ * Resolve the host names in ldirectord's file, as in "web1:80 gate" or the range "web1->web9:80
+ * gate".
  */
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -11,14 +12,20 @@
 
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
-/* Length of a host; the arrow of a range is no part of it. */
+/*
+ * Return the length of the host name at the start of a text. The "->" of a range is not part of the
+ * name.
+ */
 static size_t host_length(const char *text)
 {
     size_t length = strspn(text, LETTERS "0123456789._-");
     return length && text[length] == '>' ? length - 1 : length;
 }
 
-/* Put a host, or its address. @return What follows it. */
+/*
+ * Write the host at the start of a text, as its address if /etc/hosts has one. Return the text
+ * after the host.
+ */
 static const char *put_host(const struct import *import, const char *text, int family, FILE *out)
 {
     size_t length = host_length(text);

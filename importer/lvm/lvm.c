@@ -1,6 +1,7 @@
 /*
- * Volume groups: LVM's copies of their metadata in /etc/lvm/backup, which lvm.conf(5) activates and
- * fstab(5) mounts. One file names the others by its folder.
+ * Import LVM volume groups from LVM's metadata backups in /etc/lvm/backup. lvm.conf(5) says which
+ * volumes are activated, and fstab(5) where they are mounted. The user names one of these files,
+ * and the others are found relative to its folder.
  */
 #include <dirent.h>
 #include <mntent.h>
@@ -20,19 +21,19 @@
 /* A line of fstab(5). */
 struct mount {
     struct place place;
-    char *device, *folder, *type, *options; /* owned */
+    char *device, *folder, *type, *options; /* owned by this struct */
     bool taken;
 };
 
-/* All files of a node. */
+/* The contents of a node's lvm.conf and fstab. */
 struct node {
     struct import *import;
-    struct lvm_node *conf; /* of lvm.conf, or NULL */
+    struct lvm_node *conf; /* the parsed lvm.conf, or NULL */
     struct mount *mounts;
     size_t count, room;
 };
 
-/* fstab(5). */
+/* Mounts from fstab(5). */
 
 static void read_mounts(struct node *node, const char *text, const char *file)
 {
@@ -61,7 +62,7 @@ static void read_mounts(struct node *node, const char *text, const char *file)
     }
 }
 
-/* Add a name as device-mapper has it, with hyphens doubled. */
+/* Append a name in device-mapper's form, with hyphens doubled. Return the new end of the string. */
 static char *map_name(char *to, const char *name)
 {
     for (; *name; name++) {
@@ -73,7 +74,7 @@ static char *map_name(char *to, const char *name)
     return to;
 }
 
-/* Add an identifier as device-mapper has it, without hyphens. */
+/* Append an LVM UUID in device-mapper's form, without hyphens. Return the new end of the string. */
 static char *add_id(char *to, const char *id)
 {
     for (; id && *id; id++)
@@ -83,7 +84,9 @@ static char *add_id(char *to, const char *id)
     return to;
 }
 
-/* The line that mounts a volume, or NULL. LVM and udev make paths of its name and its identifier.
+/*
+ * Return the fstab line that mounts a logical volume, or NULL. The line may use any of the device
+ * paths that LVM and udev derive from the volume's name or UUID.
  */
 static struct mount *find_mount(const struct node *node, const struct lvm_node *group,
                                 const struct lvm_node *volume)
@@ -156,7 +159,7 @@ static void take_mount(struct import *import, struct mount *mount, struct lyd_no
         import_leaf(import, mount->place, volume, "file-system/options", mount->options);
 }
 
-/* Lines that may be about volumes, and were not taken. */
+/* Report the fstab lines that were not imported but may refer to logical volumes. */
 static void report_skipped_mounts(const struct node *node)
 {
     for (size_t i = 0; i < node->count; i++) {
@@ -176,7 +179,7 @@ static void report_skipped_mounts(const struct node *node)
     }
 }
 
-/* Volumes. */
+/* Logical volumes. */
 
 static uint64_t number_at(const struct lvm_node *first, const char *path)
 {
@@ -199,7 +202,10 @@ static bool is_snapshot(const struct lvm_node *volume)
     return type && !strcmp(type, "snapshot");
 }
 
-/* Whether users see it. Of a snapshot they see what holds its changes. */
+/*
+ * Return whether LVM shows a volume to users. For a snapshot, the visible volume is its COW store,
+ * which holds the changes.
+ */
 static bool is_visible(const struct lvm_node *volumes, const struct lvm_node *volume)
 {
     if (is_snapshot(volume))
@@ -210,7 +216,10 @@ static bool is_visible(const struct lvm_node *volumes, const struct lvm_node *vo
     return lvm_has(volume->child, "status", "VISIBLE");
 }
 
-/* Whether lvm.conf(5) lets a volume be activated; a list with tags is taken as if it did. */
+/*
+ * Return whether an activation list in lvm.conf(5) allows a volume. Tags are not evaluated: a list
+ * with a tag counts as allowing every volume.
+ */
 static bool is_listed(const struct node *node, const char *list, const char *group,
                       const char *volume)
 {
@@ -248,7 +257,7 @@ static void take_volume(const struct node *node, const struct lvm_node *group,
         import_leaf(import, volume->place, entry, "activation", "shared");
 }
 
-/* Groups. */
+/* Volume groups. */
 
 static bool has_system(const struct node *node, const struct lvm_node *group)
 {
@@ -307,7 +316,7 @@ static void take_group(const struct node *node, const struct lvm_node *group)
             take_volume(node, group, one, entry);
 }
 
-/* @return Whether there was a group. */
+/* Import all volume groups in a parsed metadata file. Return whether there were any. */
 static bool take_groups(const struct node *node, const struct lvm_node *first)
 {
     bool found = false;
@@ -326,7 +335,7 @@ static int compare_names(const struct dirent **a, const struct dirent **b)
     return strcmp((*a)->d_name, (*b)->d_name);
 }
 
-/* All groups whose metadata LVM has saved in a folder. */
+/* Import all volume groups whose metadata LVM has saved in a folder. */
 static void take_folder(const struct node *node, const char *folder)
 {
     struct dirent **names = NULL;
@@ -350,7 +359,7 @@ static void take_folder(const struct node *node, const char *folder)
                     "'noriad --adopt' asks LVM itself");
 }
 
-/* @param conf Taken. */
+/* Store the parsed lvm.conf in node, which takes ownership of it, and warn if it uses clvmd. */
 static void take_conf(struct node *node, struct lvm_node *conf)
 {
     node->conf = conf;
@@ -360,7 +369,10 @@ static void take_conf(struct node *node, struct lvm_node *conf)
                     "locking_type 3: clvmd is no more; set use_lvmlockd = 1 instead");
 }
 
-/* A file beside that which is imported, if there is one. @return To be freed. */
+/*
+ * Read an optional file that accompanies the imported file. Return its text, which the caller
+ * frees, or NULL if there is none.
+ */
 static char *read_beside(const struct node *node, const char *path)
 {
     const struct place place = {import_file(node->import, path), 1};
@@ -380,7 +392,7 @@ static void end(struct node *node)
     lvm_free(node->conf);
 }
 
-/* The folder that a file is in, with its slash. */
+/* Return the folder of a file, with a trailing slash. The caller frees it. */
 static char *folder_of(const char *file)
 {
     const char *slash = strrchr(file, '/');
@@ -403,7 +415,8 @@ void import_lvm(struct import *import, const char *text, const char *file)
     if (is_copy) {
         take_groups(&node, first);
         for (size_t i = 0; i < node.count; i++)
-            node.mounts[i].taken = true; /* those of other groups are not asked for */
+            /* Do not report other groups' mounts: only this group was requested. */
+            node.mounts[i].taken = true;
     } else {
         take_conf(&node, first);
         first = NULL;

@@ -6,7 +6,7 @@
 
 #include "base/array.h"
 
-/* Sections in sections. */
+/* The maximum nesting depth of sections. */
 #define DEPTH 16
 
 struct reader {
@@ -32,7 +32,9 @@ static bool is_end(char c)
     return !c || isspace((unsigned char)c) || strchr("=[]{},#\"", c);
 }
 
-/* A word, or a text in quotes, in which a backslash protects a quote. @return To be freed. */
+/*
+ * Read a word, or a quoted text in which a backslash escapes a quote. The caller frees the result.
+ */
 static char *take_word(struct reader *reader)
 {
     const char *begin = reader->at;
@@ -60,7 +62,7 @@ static void add_value(struct reader *reader, struct lvm_node *node)
 {
     const char *before = reader->at;
     char *value = take_word(reader);
-    if (reader->at == before) { /* a mark that has no place here, or the end */
+    if (reader->at == before) { /* misplaced punctuation, or the end of the text */
         free(value);
         reader->at += *reader->at != '\0';
         return;
@@ -82,7 +84,7 @@ static void take_values(struct reader *reader, struct lvm_node *node)
         if (*reader->at == ',')
             reader->at++;
         else if (strchr("={}", *reader->at))
-            break; /* the bracket was forgotten */
+            break; /* the closing bracket is missing */
         else
             add_value(reader, node);
     }
@@ -92,7 +94,10 @@ static void take_values(struct reader *reader, struct lvm_node *node)
         import_left(reader->import, node->place, "%s: the ] at the end is missing", node->name);
 }
 
-/* Settings up to the end of a section. Sections are a few levels deep. */
+/*
+ * Parse settings up to the end of the current section. Recursion into nested sections is limited to
+ * DEPTH.
+ */
 static struct lvm_node *take_section(struct reader *reader, unsigned depth)
 {
     struct lvm_node *first = NULL, **last = &first;

@@ -1,8 +1,9 @@
 /*
- * Simulation: heat in a rod, whose parts are computed by different processes (MPI).
+ * An MPI job that simulates heat conduction in a rod.
  *
- * One end is kept at 100 degrees, the other one at 0; in the end the temperature falls evenly, so
- * that the middle has 50. Each process has a part of the rod, and tells its neighbours its ends.
+ * One end is kept at 100 degrees and the other at 0. In the steady state the temperature falls
+ * linearly, so the middle has 50. Each process computes one part of the rod, and exchanges its
+ * boundary values with its neighbours.
  */
 #include <mpi.h>
 #include <stdio.h>
@@ -18,7 +19,8 @@ int main(int argc, char **argv)
     MPI_Comm_size(MPI_COMM_WORLD, &count);
     int left = rank ? rank - 1 : MPI_PROC_NULL, right = rank + 1 < count ? rank + 1 : MPI_PROC_NULL;
     now[0] = rank ? 0 : 100;
-    int steps = 2 * count * PART * count * PART; /* heat needs the square of the length */
+    /* Diffusion takes a time proportional to the square of the length. */
+    int steps = 2 * count * PART * count * PART;
     for (int step = 0; step < steps; step++) {
         MPI_Sendrecv(&now[1], 1, MPI_DOUBLE, left, 0, &now[PART + 1], 1, MPI_DOUBLE, right, 0,
                      MPI_COMM_WORLD, MPI_STATUS_IGNORE);

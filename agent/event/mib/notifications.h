@@ -1,12 +1,12 @@
 /*
- * The notifications of alarms, as data.
+ * The SNMP notifications for alarms, as data.
  */
 #ifndef NORIA_ALARM_NOTIFICATIONS_H
 #define NORIA_ALARM_NOTIFICATIONS_H
 
 #include "agent/mib/notification.h"
 
-/** Ended by one without a module. */
+/** The SNMP notifications for alarms, ended by an element without a module. */
 extern const struct snmp_notification alarm_notifications[];
 
 #endif

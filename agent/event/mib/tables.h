@@ -1,5 +1,5 @@
 /*
- * The MIB tables of alarms: one file each, all data.
+ * The MIB tables for alarms. Each is plain data in a file of its own.
  */
 #ifndef NORIA_ALARM_MIB_TABLES_H
 #define NORIA_ALARM_MIB_TABLES_H

@@ -6,7 +6,7 @@
 
 struct snmp_table;
 
-/** Its tables, ended by NULL: noriaGroupMemberTable. */
+/** The group's MIB tables, ended by NULL. The only one is noriaGroupMemberTable. */
 extern const struct snmp_table *const group_tables[];
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * noria-group: the node's end of the ring. It runs a private corosync, and carries messages between
- * that and the agent (agent/group/frames.h). One thread.
+ * The program noria-group is this node's end of the ring. It runs a private corosync, and relays
+ * messages between corosync and the agent (agent/group/frames.h). It has a single thread.
  *
- * Whatever goes wrong ends the process; the agent starts it again.
+ * Any failure ends the process, and the agent restarts it.
  */
 #ifndef NORIA_GROUP_CHILD_H
 #define NORIA_GROUP_CHILD_H
@@ -14,65 +14,79 @@
 
 /* main.c */
 
-/** Tell the agent why the process ends, end corosync, and exit. @param format A sentence. */
+/**
+ * Report a fatal error to the agent, stop corosync, and exit. @param format The reason, as a
+ * sentence.
+ */
 _Noreturn void child_fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/** Send a frame to the agent, and wait until the socket has taken it. */
+/** Send a frame to the agent, blocking until the socket has accepted it. */
 void child_send(struct ring_frame frame, const void *body);
 
 /* confine.c */
 
 /**
- * Enter a file system that holds the node's programs and nothing else, then give up root. There,
- * libqb's sockets are files, so that they do not collide with those of pacemaker's corosync.
+ * Switch to a private root file system that holds only the node's programs, then drop root
+ * privileges. In this root, libqb's sockets are files, so they do not collide with those of
+ * pacemaker's corosync.
  */
 void child_confine(void);
 
 /* corosync.c */
 
-/** Fail unless corosync is installed. */
+/** Exit through child_fail() unless corosync is installed. */
 void corosync_find(void);
 
-/** Fail unless the node has an address and its UDP port is free. */
+/** Exit through child_fail() unless the node has the given address and the UDP port is free. */
 void corosync_check_port(const char *address, unsigned port);
 
-/** Write the key. */
+/** Write corosync's key file. */
 void corosync_set_key(const void *key, size_t size);
 
-/** Write the configuration, and start corosync or have it reload. */
+/** Write corosync.conf, then start corosync or make it reload the file. */
 void corosync_configure(const void *text, size_t size);
 
-/** Begin a reload that is due. @return In how many milliseconds to call it again, or -1. */
+/**
+ * Start a reload of corosync if one is due. @return The milliseconds until the next call is needed,
+ * or -1.
+ */
 int corosync_poll(void);
 
-/** Take the status of children that have ended. Fails if corosync is among them. */
+/**
+ * Reap the child processes that have exited. If corosync is among them, exit through child_fail().
+ */
 void corosync_reap(void);
 
-/** End corosync, which then tells the other members. */
+/** Stop corosync, which notifies the other members as it leaves. */
 void corosync_end(void);
 
 /* client.c */
 
-/** Open corosync's libraries, or fail. */
+/** Load corosync's client libraries, or exit through child_fail(). */
 void client_open_libraries(void);
 
 /**
- * Do what is due: connect, send what waits, look at the links.
- * @param[out] fd What to wait for, or -1.
- * @return In how many milliseconds to call it again; -1: only after input.
+ * Do the work that is due: connect to corosync, send queued packets, and poll the links.
+ * @param[out] fd The descriptor to wait on, or -1.
+ * @return The milliseconds until the next call is needed; -1 means only after input has arrived.
  */
 int client_poll(int *fd);
 
-/** Stay out of the process group, or join it now. Only before the node has joined. */
+/**
+ * Stay out of corosync's process group (held), or join it now. Call this only before the node has
+ * joined.
+ */
 void client_hold(bool held);
 
-/** Take what corosync has delivered. */
+/** Process the messages and events that corosync has delivered. */
 void client_dispatch(void);
 
-/** Add a message to be sent. @param data From malloc(); taken. */
+/**
+ * Queue a message for sending. @param data Allocated with malloc(); the function takes ownership.
+ */
 void client_queue(uint32_t channel, void *data, size_t size);
 
-/** Name the nodes whose links are watched. */
+/** Set the nodes whose links are monitored. */
 void client_watch(const uint32_t *ids, size_t count, unsigned links);
 
 #endif

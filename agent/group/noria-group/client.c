@@ -13,9 +13,9 @@
 #include "base/library.h"
 #include "base/milliseconds.h"
 
-#define CONNECT_MS 20 /* between attempts to connect */
-#define BUSY_MS 1     /* until corosync is asked again to take a packet */
-#define LINKS_MS 1000 /* between looks at the links */
+#define CONNECT_MS 20 /* the interval between attempts to connect */
+#define BUSY_MS 1     /* the delay before retrying a packet that corosync has not accepted */
+#define LINKS_MS 1000 /* the interval between polls of the links */
 
 #define CPG_FUNCTIONS(X)                                                                           \
     X(cpg, cpg_model_initialize)                                                                   \
@@ -36,11 +36,11 @@ static struct {
     cmap_handle_t statistics;
     bool connected, held;
     int fd;
-    struct pieces *pieces; /* NULL: not in the process group yet */
+    struct pieces *pieces; /* NULL until the node has joined the process group */
     uint32_t watched[GROUP_MEMBERS_MAX];
     size_t watched_count;
     unsigned link_count;
-    uint32_t links[2 * GROUP_MEMBERS_MAX]; /* as last told */
+    uint32_t links[2 * GROUP_MEMBERS_MAX]; /* as last reported to the agent */
     size_t ring_size;
     int64_t links_due;
 } client;
@@ -96,7 +96,10 @@ static void look_at_links(void)
     memcpy(client.links, links, sizeof(links));
 }
 
-/* A single link to a node in the ring works, or the ring would break. */
+/*
+ * Whether the links need polling. They do not if there is only one link and all nodes are in the
+ * ring, because a failure of that link would break the ring anyway.
+ */
 static bool links_may_change(void)
 {
     return client.watched_count &&
@@ -110,7 +113,7 @@ void client_watch(const uint32_t *ids, size_t count, unsigned links)
     client.link_count = links;
 }
 
-/* What corosync delivers. */
+/* Callbacks for what corosync delivers. */
 
 static void on_whole(void *arg, uint32_t sender, enum ring_channel channel, const void *data,
                      size_t size)
@@ -132,7 +135,7 @@ static bool is_among(uint32_t node, const struct cpg_address *list, size_t count
     return count;
 }
 
-/* Tell of the members, without some. */
+/* Report the present members to the agent, leaving out those listed in 'without'. */
 static void send_present(const struct cpg_address *members, size_t count,
                          const struct cpg_address *without, size_t without_count)
 {
@@ -151,7 +154,7 @@ static void on_members(cpg_handle_t handle, const struct cpg_name *name,
 {
     for (size_t i = 0; i < left_count; i++)
         pieces_forget(client.pieces, left[i].nodeid);
-    /* A node that has restarted can be in both lists: it is seen to leave first. */
+    /* A node that has restarted can be in both 'left' and 'joined'. Report it as gone first. */
     if (left_count && joined_count)
         send_present(members, count, joined, joined_count);
     if (joined_count)
@@ -186,7 +189,9 @@ void client_queue(uint32_t channel, void *data, size_t size)
         child_fail("noria-group has run out of memory.");
 }
 
-/* @return Whether all has been sent that may be. */
+/*
+ * Send the queued packets that may be sent now. Return false if corosync is busy and some remain.
+ */
 static bool send_packets(void)
 {
     struct iovec part;
@@ -201,7 +206,7 @@ static bool send_packets(void)
     return true;
 }
 
-/* @return Whether the node is in the process group now. */
+/* Connect to corosync and join the process group. Return true on success. */
 static bool join(void)
 {
     static const struct cpg_name name = {5, "noria"};

@@ -1,8 +1,9 @@
 /*
- * The file system and the user of noria-group and its corosync.
+ * Confines noria-group and its corosync to their own file system and user.
  *
- * The root is a new one, not the node's with some folders covered: a copy of the node's mounts
- * could keep a replicated volume busy after the node has unmounted it.
+ * The root file system is built from scratch, instead of copying the node's and hiding some
+ * folders. A copy of the node's mounts could keep a replicated volume busy after the node has
+ * unmounted it.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -21,7 +22,7 @@
 
 #include "agent/group/noria-group/child.h"
 
-/* Where the new root is put together. */
+/* The folder in which the new root is assembled. */
 #define STAGE "/tmp"
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
@@ -39,7 +40,10 @@ static void make_file(const char *path)
     need(fd < 0 || close(fd), "make its files");
 }
 
-/* Show a folder, link or device of the node at the same place in the new root. */
+/*
+ * Make one of the node's folders, symbolic links or devices appear at the same path in the new
+ * root.
+ */
 static void share(const char *path)
 {
     struct stat status;
@@ -56,7 +60,10 @@ static void share(const char *path)
         need(mkdir(place, 0755), "make its files");
     else
         make_file(place);
-    /* In a container, the mounts below a folder cannot be left out. */
+    /*
+     * Fall back to a recursive bind mount: in a container, the mounts below a folder cannot be left
+     * out.
+     */
     need(mount(path, place, NULL, MS_BIND, NULL) &&
              mount(path, place, NULL, MS_BIND | MS_REC, NULL),
          "mount the node's programs");
@@ -100,9 +107,9 @@ void child_confine(void)
     const gid_t gid = user ? user->pw_gid : 65534;
     enter_new_root();
     limit(RLIMIT_CORE, 0);    /* a core file would hold the key */
-    limit(RLIMIT_MEMLOCK, 0); /* corosync would lock all of its buffers */
+    limit(RLIMIT_MEMLOCK, 0); /* otherwise corosync locks all its buffers in memory */
     limit(RLIMIT_NOFILE, 1024);
-    /* EINVAL: a user namespace that has no other users. */
+    /* EINVAL means a user namespace that has no other users; keep the current user there. */
     if (!setresgid(gid, gid, gid) || errno != EINVAL)
         need(getegid() != gid || setgroups(0, NULL) || setresuid(uid, uid, uid), "change its user");
     need(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), "give up its rights");

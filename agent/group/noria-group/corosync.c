@@ -18,17 +18,21 @@
 #include "base/milliseconds.h"
 #include "distribution.h"
 
-/* How long an earlier corosync may take to end, and to let go of its port. */
+/* How long a previous corosync may take to exit and release its port. */
 #define END_MS 1500
 #define PAUSE_US 10000
 
-/* corosync refuses a reload while it starts, and while it forms a ring. */
+/*
+ * A reload is retried at this interval, because corosync refuses it while starting and while
+ * forming a ring.
+ */
 #define RELOAD_MS 250
 #define RELOADS_MAX 60
 
 static char program[PATH_MAX];
 static pid_t corosync, reloader;
-static int64_t reload_due; /* 0: corosync has its configuration, or is reading it */
+/* when to reload; 0 if corosync has its configuration or is reading it */
+static int64_t reload_due;
 static unsigned failed_reloads;
 
 void corosync_find(void)
@@ -44,7 +48,10 @@ void corosync_find(void)
                ", as by '" NORIA_INSTALL_COMMAND " " NORIA_PACKAGE_COROSYNC "'.");
 }
 
-/* knet sets SO_REUSEADDR, and would share its port with another corosync without a word. */
+/*
+ * This check is needed because knet sets SO_REUSEADDR, and would silently share its port with
+ * another corosync.
+ */
 void corosync_check_port(const char *address, unsigned port)
 {
     const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV,
@@ -95,7 +102,10 @@ static pid_t start(char *const *arguments)
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
-    /* The agent's socket must close when noria-group ends. */
+    /*
+     * The child must not outlive noria-group or inherit its stdin, the agent's socket. That socket
+     * must close when noria-group exits.
+     */
     if (!prctl(PR_SET_PDEATHSIG, SIGKILL) && getppid() == parent &&
         dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO) == STDIN_FILENO)
         execvp(arguments[0], arguments);
@@ -103,7 +113,7 @@ static pid_t start(char *const *arguments)
     _exit(127);
 }
 
-/* A reload has all members read their own files again, which does no harm. */
+/* corosync-cfgtool -R makes all members reread their own files, which is harmless. */
 int corosync_poll(void)
 {
     const int64_t rest = reload_due - milliseconds_now();

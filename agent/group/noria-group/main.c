@@ -1,5 +1,5 @@
 /*
- * noria-group: the command line, and the loop that listens to the agent.
+ * The main program of noria-group: the command line, and the loop that handles the agent's frames.
  */
 #include <errno.h>
 #include <poll.h>
@@ -20,16 +20,19 @@
 
 #define AGENT STDIN_FILENO
 
-/* The frame that is coming from the agent. */
+/* The frame that is being received from the agent. */
 static struct {
     struct ring_frame head;
-    char *body;  /* NULL: the head is not whole yet */
-    size_t have; /* of the head, or of the body */
+    char *body;  /* NULL until the header is complete */
+    size_t have; /* bytes received so far of the header, or of the body */
 } incoming;
 
 static unsigned link_count;
 
-/* Not by exit(3): a sanitizer's last look needs /proc. */
+/*
+ * Stop corosync and exit. Avoid exit(3), because a sanitizer's check at exit needs /proc, which the
+ * private root lacks.
+ */
 static _Noreturn void end(int status)
 {
     corosync_end();
@@ -59,7 +62,7 @@ void child_send(struct ring_frame frame, const void *body)
         end(0);
 }
 
-/* @param body Taken. */
+/* Handle a frame from the agent, and take ownership of 'body'. */
 static void handle_request(const struct ring_frame *head, void *body)
 {
     if (head->kind == RING_FRAME_MESSAGE) {
@@ -77,7 +80,10 @@ static void handle_request(const struct ring_frame *head, void *body)
     free(body);
 }
 
-/* @return Whether the buffer is full now. */
+/*
+ * Read more of a header or body from the agent, without blocking. Return true once the buffer is
+ * full.
+ */
 static bool fill(char *buffer, size_t size)
 {
     if (incoming.have < size) {
@@ -132,7 +138,8 @@ static _Noreturn void run(void)
         child_fail("noria-group cannot wait for signals: %s.", strerror(errno));
     for (;;) {
         const unsigned client_ms = (unsigned)client_poll(&ready[2].fd);
-        const unsigned corosync_ms = (unsigned)corosync_poll(); /* -1 becomes the longest wait */
+        /* as unsigned, -1 is the longest wait */
+        const unsigned corosync_ms = (unsigned)corosync_poll();
         const unsigned due_ms = client_ms < corosync_ms ? client_ms : corosync_ms;
         if (poll(ready, 3, due_ms < TASK_WAKE_MS ? (int)due_ms : TASK_WAKE_MS) <= 0)
             continue;

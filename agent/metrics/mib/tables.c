@@ -1,8 +1,8 @@
 /*
  * NORIA-MIB: noriaMetricTable, noriaMetricValueTable and noriaThresholdTable.
  *
- * Metrics and their resources have names and no numbers: a hash of the name is the index, so that
- * it is the same after a restart, on other nodes, and when others come or go.
+ * Metrics and their resources have names but no numbers, so a hash of the name is the index. The
+ * index thus stays the same after a restart, on other nodes, and when other rows come or go.
  */
 #include "agent/metrics/mib/tables.h"
 
@@ -12,9 +12,9 @@
 #include "base/hash_table.h"
 
 #define METRIC "/noria-metrics:metrics/metric"
-#define INDEX_BITS 31 /* NoriaIndex has no more, and is not 0 */
+#define INDEX_BITS 31 /* NoriaIndex has only this many bits, and is never 0 */
 #define MILLI 1000
-#define LARGEST 9e15 /* what is whole in a double */
+#define LARGEST 9e15 /* about the largest integer that a double holds exactly */
 
 static uint32_t index_of_name(const char *name)
 {
@@ -35,7 +35,7 @@ static size_t value_index(const struct lyd_node *row, const uint32_t *numbers, u
     return 2;
 }
 
-/* The value in thousandths, for managers that draw whole numbers alone. */
+/* Get the value in thousandths, for managers that can graph only integers. */
 static bool thousandths(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *text = leaf_value(row, "number");

@@ -1,5 +1,5 @@
 /*
- * The MIB tables of metrics and thresholds: all data.
+ * The MIB tables for metrics and thresholds, as plain data.
  */
 #ifndef NORIA_METRICS_MIB_TABLES_H
 #define NORIA_METRICS_MIB_TABLES_H

@@ -1,5 +1,6 @@
 /*
- * The file "checksums" has a line for each file of RRDtool's: CRC-32, the last update, the name.
+ * The file "checksums" has one line for each RRD file, with its CRC-32, the time of its last
+ * update, and its name.
  */
 #include "agent/metrics/noria-history/checksums.h"
 
@@ -49,7 +50,8 @@ static void list_files(const char *folder, struct text *list)
     const int64_t deadline = milliseconds_now() + STORE_MS;
     for (size_t i = 0; i < files.gl_pathc && milliseconds_now() < deadline; i++) {
         const char *path = files.gl_pathv[i];
-        const long long last = last_update(path); /* first, as rrdcached may still write */
+        /* read this before the checksum, as rrdcached may still write */
+        const long long last = last_update(path);
         if (strncmp(path, folder, strlen(folder)) != 0 || !sum_file(path, &sum))
             continue;
         snprintf(line, sizeof(line), "%08lx %lld %s\n", sum, last, path + strlen(folder));
@@ -74,7 +76,10 @@ void checksums_store(const char *folder)
     close(fd);
 }
 
-/* A file with later values was written by rrdcached, or by an earlier release. */
+/*
+ * Verify the file that one line describes. A file with newer values is not damaged: rrdcached or an
+ * earlier release has written it.
+ */
 static void verify_line(const char *folder, char *line, void (*damaged)(const char *path))
 {
     char path[PATH_MAX];

@@ -9,13 +9,13 @@
 #define PATH_SIZE 4096
 #define ARGUMENTS_MAX (40 + LINES_MAX * 10)
 
-/* What rrd_graph_v() is called with. */
+/* The argument vector for rrd_graph_v(). */
 struct arguments {
     char *words[ARGUMENTS_MAX + 1];
     int count;
 };
 
-/* Colours that people who cannot tell red from green can tell apart (Okabe and Ito). */
+/* A palette that suits people with red-green colour blindness (Okabe and Ito). */
 static const char *const colours[LINES_MAX] = {"0072B2", "D55E00", "009E73", "CC79A7",
                                                "E69F00", "56B4E9", "000000", "A09000"};
 
@@ -32,7 +32,7 @@ static void add(struct arguments *arguments, const char *format, ...)
     va_end(args);
 }
 
-/* Colons end a part of an argument, unless a backslash is before them. */
+/* Escape colons and backslashes. An unescaped colon would end a field of an RRDtool argument. */
 static char *escape(const char *text, char *to, size_t size)
 {
     char *at = to;

@@ -7,10 +7,10 @@
 #include "agent/metrics/noria-history/store.h"
 #include "base/text.h"
 
-/** Lines in a graph at most. */
+/** The maximum number of lines in a graph. */
 #define LINES_MAX 8
 
-/** A line. Strings are borrowed. */
+/** One plotted line of a graph. The strings are borrowed. */
 struct line {
     const char *kind, *resource, *metric, *legend;
 };
@@ -21,12 +21,16 @@ struct drawing {
     unsigned width, height;
     time_t start, end;
     const char *title, *unit;
-    bool octets; /**< Units are multiples of 1024. */
+    bool octets; /**< The values are bytes, so they are scaled by 1024. */
     size_t count;
     struct line lines[LINES_MAX];
 };
 
-/** Draw. @param[out] image The file's content. @return NULL, or what is wrong. */
+/**
+ * Draw a graph.
+ * @param[out] image Gets the contents of the image file.
+ * @return NULL on success, or else an error message.
+ */
 const char *draw(struct store *store, const struct drawing *drawing, struct text *image);
 
 #endif

@@ -10,9 +10,9 @@
 
 #define PATH_SIZE 4096
 #define DEFINITION_SIZE 64
-#define HEARTBEAT_LEAST 120 /* seconds that may pass between two samples */
+#define HEARTBEAT_LEAST 120 /* the minimum heartbeat: the seconds allowed between two samples */
 
-/* Archives from the third one on have the highest values, too. */
+/* Whether an archive stores maxima as well as averages. The third and later archives do. */
 static bool has_highest(size_t archive)
 {
     return archive >= 2;
@@ -26,7 +26,7 @@ static void add_archive(struct text *layout, const char *function, unsigned long
     text_add_string(layout, text);
 }
 
-/* How a file has to look, as a text. */
+/* Describe the layout that a file should have, as a text for comparison. */
 static void wanted_layout(struct text *layout, const struct store_options *options,
                           char (*metrics)[METRIC_NAME_SIZE], size_t count)
 {
@@ -46,7 +46,10 @@ static void wanted_layout(struct text *layout, const struct store_options *optio
     }
 }
 
-/* How a file looks. Its facts come in the order in which they stand in it. */
+/*
+ * Describe a file's actual layout in the form of wanted_layout(). This relies on RRDtool listing
+ * the items in the order of the file.
+ */
 static void found_layout(struct text *layout, const rrd_info_t *info, time_t *last)
 {
     const char *function = "";

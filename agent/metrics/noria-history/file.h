@@ -1,5 +1,6 @@
 /*
- * One file of RRDtool's: how it has to look, and its making from nothing or from another one.
+ * Checks the layout of one RRD file, and creates such a file, either empty or from the values of
+ * another.
  *
  * One thread.
  */
@@ -8,23 +9,26 @@
 
 #include "agent/metrics/noria-history/store.h"
 
-/** What a file is found to be. */
+/** The result of checking an RRD file. */
 enum file_state {
     FILE_FITS,
     FILE_MISSING,
-    FILE_DIFFERS, /**< Other metrics or archives: it can be made anew from itself. */
-    FILE_DAMAGED, /**< It cannot be read. */
+    /** The file has other metrics or archives, and can be rebuilt from its own values. */
+    FILE_DIFFERS,
+    FILE_DAMAGED, /**< The file cannot be read. */
 };
 
-/** Look at a file. @param[out] last When it was last written to. */
+/**
+ * Check whether an RRD file has the wanted layout. @param[out] last The time of its last update.
+ */
 enum file_state file_look(const char *path, const struct store_options *options,
                           char (*metrics)[METRIC_NAME_SIZE], size_t count, time_t *last);
 
 /**
- * Make a file, whole or not at all.
- * @param last From when on it takes values.
- * @param source File whose values it begins with; NULL: it is empty.
- * @return NULL, or what is wrong.
+ * Create an RRD file atomically.
+ * @param last The file accepts values after this time.
+ * @param source A file from which to copy the initial values, or NULL to start empty.
+ * @return NULL on success, or else an error message.
  */
 const char *file_make(const char *path, const struct store_options *options,
                       char (*metrics)[METRIC_NAME_SIZE], size_t count, time_t last,

@@ -38,8 +38,9 @@ static void take_lines(struct text *lines, void (*take)(char *line))
 }
 
 /*
- * A checksum follows the lines of each write. Lines of an earlier release have none: an empty line
- * or the end of the file follows them. @return Whether all checksums are right.
+ * Pass the lines of one journal file to take(), and return whether all checksums are right. A
+ * checksum line follows the lines of each write. An earlier release wrote no checksums; its lines
+ * end at an empty line or at the end of the file.
  */
 static bool read_file(FILE *file, void (*take)(char *line))
 {
@@ -90,7 +91,7 @@ void journal_add(struct journal *journal, const char *line)
     }
 }
 
-/* Add a text or, on a full disk, nothing of it. */
+/* Append a text and its checksum. If the disk is full, append nothing. */
 static bool append(const struct journal *journal, const struct text *text)
 {
     if (journal->fd < 0 || text->failed)
@@ -107,7 +108,10 @@ static bool append(const struct journal *journal, const struct text *text)
 
 void journal_write(struct journal *journal)
 {
-    /* On a full disk the journal lacks a sample, and no more: it is in memory. */
+    /*
+     * Ignore a failure. On a full disk only the journal lacks this sample, which is still in
+     * memory.
+     */
     journal->begun = journal->begun || append(journal, &journal->groups);
     if (journal->begun)
         append(journal, &journal->sample);

@@ -1,9 +1,10 @@
 /*
- * The journal: samples that are in no file yet, so that they outlive the program.
+ * The journal holds the samples that are not in an RRD file yet, so that they survive an exit of
+ * the program.
  *
- * Files are written every few minutes, which is cheap; each sample is appended to the journal at
- * once, which is cheap, too. A new journal is begun with each writing of the files, and the one
- * before is removed when all have been written. One thread.
+ * The RRD files are written only every few minutes, and each sample is appended to the journal at
+ * once; both are cheap. Each round of writing the files starts a new journal. The previous journal
+ * is removed when the round has finished. One thread.
  */
 #ifndef NORIA_HISTORY_JOURNAL_H
 #define NORIA_HISTORY_JOURNAL_H
@@ -13,34 +14,38 @@
 /** The journal. */
 struct journal {
     const char *folder; /**< Borrowed. */
-    int fd;             /**< -1: it cannot be written. */
-    struct text groups; /**< What a journal begins with. */
-    struct text sample; /**< Gathered until it is whole. */
-    bool begun;         /**< It has the groups. */
+    int fd;             /**< -1 if the journal cannot be written. */
+    struct text groups; /**< The "group" lines with which every journal file begins. */
+    struct text sample; /**< The lines of the current sample, buffered until it is complete. */
+    bool begun;         /**< The "group" lines have been written to the current file. */
 };
 
-/** Open it, after journal_read(). What is there stays. */
+/** Open the journal for appending, keeping its contents. Call it after journal_read(). */
 void journal_open(struct journal *journal, const char *folder);
 
 /**
- * Hand all lines of the journals to a function, the oldest first. The last sample may be cut.
- * @param damaged Called for a file of which samples are left out for a wrong checksum.
+ * Pass each line of the journal files to a function, oldest first. The last sample may be
+ * incomplete.
+ * @param damaged Called for each file in which samples are skipped because of a wrong checksum.
  */
 void journal_read(const char *folder, void (*take)(char *line), void (*damaged)(const char *path));
 
-/** Add a line. */
+/** Add a line to the buffered sample. */
 void journal_add(struct journal *journal, const char *line);
 
-/** Write what has been added: a whole sample. */
+/** Write the buffered lines, which must form a complete sample. */
 void journal_write(struct journal *journal);
 
-/** Begin a new journal; the one before stays until journal_drop(). */
+/** Start a new journal file. The previous file stays until journal_drop(). */
 void journal_turn(struct journal *journal);
 
-/** Remove the journal before: all of it is in the files. */
+/** Remove the previous journal file, after its samples have been written to the RRD files. */
 void journal_drop(const struct journal *journal);
 
-/** End it. @param whole All of it is in the files: it is removed. */
+/**
+ * Close the journal. @param whole True if all its samples are in the RRD files; the journal is then
+ * removed.
+ */
 void journal_close(struct journal *journal, bool whole);
 
 #endif

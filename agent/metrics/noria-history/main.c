@@ -41,7 +41,7 @@
 #define LINE_MAX_SIZE 65536
 #define WORDS_MAX (9 + LINES_MAX * 4)
 #define BLOCK 65536
-#define ANSWER_SECONDS 10 /* for a client to take an answer */
+#define ANSWER_SECONDS 10 /* the timeout for sending a reply to a client */
 
 /* A connection. */
 struct client {
@@ -52,19 +52,23 @@ struct client {
 
 static struct store *store;
 static struct journal journal;
-static bool replaying; /* Samples come from the journal. */
-static bool writing;   /* Files are being written, some between requests. */
+static bool replaying; /* Samples are being replayed from the journal. */
+/* A round of writing the files is under way, a few at a time between requests. */
+static bool writing;
 static struct client clients[CLIENTS_MAX];
 static size_t client_count;
 static volatile sig_atomic_t ending, hangs;
-static char told[512] = "?"; /* The last trouble; at first, nothing was told. */
+static char told[512] = "?"; /* The trouble that was last reported; "?" before the first report. */
 
 static void on_signal(int number)
 {
     ending = 1;
 }
 
-/* A call of RRDtool's library does not return: the loop cannot tell it. */
+/*
+ * The handler of SIGALRM: a call into RRDtool's library has hung. Report that from here, because
+ * the main loop is blocked.
+ */
 static void on_hang(int number)
 {
     static const char text[] = "trouble The disk, or rrdcached, does not answer\n";
@@ -167,7 +171,7 @@ static void report_trouble(void)
     fflush(stdout);
 }
 
-/* @return false: the line is none of those that there are. */
+/* Carry out one request. Return false if it is not understood. */
 static bool run_request(struct client *client, char **words, size_t count)
 {
     if (!strcmp(words[0], "put") && count == 4) {
@@ -207,7 +211,7 @@ static bool is_for_journal(const char *line)
            strncmp(line, "rename\t", 7) != 0;
 }
 
-/* @param client NULL: the line is the journal's. */
+/* Handle one request line. @param client NULL if the line is replayed from the journal. */
 static bool take_line(struct client *client, char *line)
 {
     char *words[WORDS_MAX] = {NULL};
@@ -232,7 +236,9 @@ static void end_client(struct client *client)
     *client = clients[--client_count];
 }
 
-/* @return false: the connection has ended. */
+/*
+ * Read from a client and handle its complete lines. Return false if the connection must be closed.
+ */
 static bool take_input(struct client *client)
 {
     char block[BLOCK];

@@ -16,13 +16,13 @@
 
 #define PATH_SIZE 4096
 #define GROUPS_MAX 64
-#define HELD_MAX 360 /* samples of a resource that wait in memory while they cannot be written */
-#define RETRY_SECONDS 60 /* after a file could not be written */
-#define LEAP_SECONDS 60  /* a clock that differs by more has jumped */
+#define HELD_MAX 360     /* the most samples buffered for one resource while it cannot be written */
+#define RETRY_SECONDS 60 /* the delay before retrying a file that could not be written */
+#define LEAP_SECONDS 60  /* a clock that is off by more than this has jumped */
 #define TROUBLE_SIZE 512
-#define TURN_MS 20         /* for writing files between requests */
-#define FREE_PART 16       /* of all room is made free at once */
-#define GONE_SECONDS 86400 /* after which the file of a resource may make room for another one */
+#define TURN_MS 20         /* the time slice for writing files between requests */
+#define FREE_PART 16       /* a clean-up frees 1/FREE_PART of the size limit */
+#define GONE_SECONDS 86400 /* an unused file this old may be removed to make room */
 
 /* A kind of resource. */
 struct kind {
@@ -32,47 +32,48 @@ struct kind {
     char metrics[METRICS_MAX][METRIC_NAME_SIZE];
 };
 
-/* Values that come together, and where they stand in the files of their kind. */
+/* A set of values that arrive together, and their columns in the files of their kind. */
 struct group {
-    struct kind *kind; /* NULL: it is not defined. */
+    struct kind *kind; /* NULL if the group is not defined. */
     size_t count, columns[METRICS_MAX];
 };
 
-/* A resource. */
+/* The file and the buffered samples of one resource. */
 struct series {
     struct hash_link link;
-    char *path; /* Of its file. Owned. */
+    char *path; /* The path of the RRD file. Owned. */
     struct kind *kind;
-    bool checked;   /* The file fits. */
+    bool checked;   /* The file has the right layout. */
     time_t last;    /* When the file was last written to. */
-    time_t retry;   /* Not before then. */
-    unsigned round; /* Of the writing of all files, when this one was written last. */
-    enum { NO_TROUBLE, NO_ROOM, NOT_WRITTEN } trouble; /* With the file, the last time. */
-    size_t width;                                      /* Metrics of each sample. */
-    size_t count, room;                                /* Samples in memory. */
-    time_t *times;                                     /* Owned, as the next. */
+    time_t retry;   /* Do not try to write before this time. */
+    unsigned round; /* The last round of writing that has handled this file. */
+    enum { NO_TROUBLE, NO_ROOM, NOT_WRITTEN } trouble; /* The result of the last write. */
+    size_t width;                                      /* The number of metrics in each sample. */
+    size_t count, room; /* The number of buffered samples, and the capacity. */
+    time_t *times;      /* Owned, as is 'values'. */
     double *values;
 };
 
 struct store {
     struct store_options options;
-    int lock; /* Held while the folder is ours. */
+    int lock; /* The descriptor that locks the folder. */
     struct hash_table kinds, series;
     struct group groups[GROUPS_MAX];
-    uint64_t size; /* Octets of all files. */
+    uint64_t size; /* The total size of all files, in bytes. */
     size_t files;
-    time_t search;  /* For files that can make room: not before then. */
-    time_t now;     /* Of the samples that come. */
-    time_t opened;  /* By the time since the boot. */
-    time_t offset;  /* What the clock that is believed is before the time since the boot. */
-    time_t jumped;  /* When another clock was first seen, by the time since the boot; 0: never. */
-    unsigned round; /* Of the writing of all files. */
-    time_t written; /* When that began, by the samples' time. */
-    char wrong[TROUBLE_SIZE]; /* What was last wrong with a file. */
+    time_t search; /* Do not search for removable files before this time. */
+    time_t now;    /* The time of the current samples. */
+    time_t opened; /* When the store was opened, from steady(). */
+    time_t offset; /* The accepted wall-clock time minus steady(). */
+    /* When a jump of the clock was first seen, from steady(); 0 if none is pending. */
+    time_t jumped;
+    unsigned round;           /* Counts the rounds of writing all files. */
+    time_t written;           /* When the last round began, in the samples' time. */
+    char wrong[TROUBLE_SIZE]; /* The last error of any file. */
     char trouble[TROUBLE_SIZE];
 };
 
-/* Time since the boot, which does not jump. */
+/* Return the seconds since boot. This clock does not jump. */
 static time_t steady(void)
 {
     struct timespec now;
@@ -80,9 +81,9 @@ static time_t steady(void)
     return now.tv_sec;
 }
 
-/* The start. */
+/* Opening the store. */
 
-static struct store *counting; /* nftw(3) hands nothing on */
+static struct store *counting; /* global, because nftw(3) passes no argument to its callback */
 
 static int count_file(const char *path, const struct stat *status, int type, struct FTW *place)
 {
@@ -122,7 +123,7 @@ static uint64_t size_of(const char *path)
     return stat(path, &status) ? 0 : (uint64_t)status.st_size;
 }
 
-/* Of files of resources that are gone: when the oldest was last written to; 0: there is none. */
+/* The modification time of the oldest file whose resource is gone, or 0 if there is none. */
 static time_t oldest;
 
 static bool is_gone(const char *path, const struct stat *status, int type, int level)
@@ -138,7 +139,10 @@ static int find_oldest(const char *path, const struct stat *status, int type, st
     return 0;
 }
 
-/* Remove those that are about as old, until a part of all room is free. */
+/*
+ * An nftw(3) callback that removes the unused files that are about as old as 'oldest', until
+ * 1/FREE_PART of the size limit is free.
+ */
 static int remove_old(const char *path, const struct stat *status, int type, struct FTW *place)
 {
     uint64_t size = (uint64_t)status->st_size;
@@ -150,7 +154,10 @@ static int remove_old(const char *path, const struct stat *status, int type, str
     return counting->size < counting->options.size_max / FREE_PART * (FREE_PART - 1);
 }
 
-/* Whether there is room for one file more, by what the others take. */
+/*
+ * Whether one more file of average size fits within the size limit. If not, first try to remove
+ * files of resources that are gone.
+ */
 static bool has_room(struct store *store)
 {
     uint64_t usual = store->files ? store->size / store->files : 0;
@@ -166,7 +173,10 @@ static bool has_room(struct store *store)
     return store->size + usual <= store->options.size_max;
 }
 
-/* Have the file of a resource as it has to be. @return NULL, or what is wrong. */
+/*
+ * Create or rebuild a resource's file if it does not have the right layout. Return NULL on success,
+ * "" if there is no room, or else an error message.
+ */
 static const char *prepare_file(struct store *store, struct series *series)
 {
     struct kind *kind = series->kind;
@@ -181,7 +191,10 @@ static const char *prepare_file(struct store *store, struct series *series)
         return NULL;
     if (state == FILE_MISSING && !has_room(store))
         return "";
-    /* A clock that is wrong at the start of the node is soon put right. */
+    /*
+     * If the file has values from the future, wait: a clock that is wrong when the node boots is
+     * soon corrected.
+     */
     if (later && steady() - store->opened < 2 * (time_t)store->options.patience)
         return "The clock is before the last values that have been kept";
     if (state == FILE_DAMAGED || later) {
@@ -204,7 +217,10 @@ static const char *prepare_file(struct store *store, struct series *series)
     return NULL;
 }
 
-/* Samples as RRDtool reads them, "TIME:VALUE:VALUE". @return How many. */
+/*
+ * Format the buffered samples for RRDtool, as "TIME:VALUE:VALUE", and return how many were
+ * formatted.
+ */
 static int print_samples(const struct series *series, char **texts)
 {
     int made = 0;
@@ -238,12 +254,12 @@ static const char *update_file(const struct store *store, const struct series *s
     return failed ? rrd_get_error() : NULL;
 }
 
-/* Write what is in memory of a resource; what cannot be written stays there. */
+/* Write a resource's buffered samples to its file. On failure they stay in the buffer. */
 static bool write_series(struct store *store, struct series *series)
 {
     if (!series->count || series->retry > steady())
         return !series->count;
-    alarm(HANG_SECONDS); /* of each file anew: there may be very many */
+    alarm(HANG_SECONDS); /* restart the timeout for each file, since there may be very many */
     const char *wrong = series->checked ? NULL : prepare_file(store, series);
     series->checked = !wrong;
     if (!wrong)
@@ -261,7 +277,7 @@ static bool write_series(struct store *store, struct series *series)
     return true;
 }
 
-/* What comes. */
+/* Incoming definitions and samples. */
 
 static struct kind *find_kind(struct store *store, const char *name)
 {
@@ -276,7 +292,10 @@ static struct kind *find_kind(struct store *store, const char *name)
     return kind;
 }
 
-/* Other metrics: what is in memory goes to the files as they are, which are made anew then. */
+/*
+ * Prepare for a change of a kind's metrics. Write the buffered samples to the files in their old
+ * layout, and mark the files to be rebuilt.
+ */
 static void forget_layout(struct store *store, const struct kind *kind)
 {
     for (struct series *series = NULL; (series = hash_table_next(&store->series, series));) {
@@ -313,9 +332,9 @@ bool store_define(struct store *store, unsigned number, const char *name, char *
 }
 
 /*
- * A clock that jumps is not followed until it has stayed where it is for a while: until then, time
- * goes on from where it was. So neither a wrong clock at the start of the node nor its correction
- * pushes values out of the archives.
+ * A jump of the clock is accepted only after the clock has stayed there for a while. Until then,
+ * the samples' time runs on as before. So neither a wrong clock at boot nor its correction pushes
+ * values out of the archives.
  */
 void store_begin(struct store *store, time_t now, bool again)
 {
@@ -368,7 +387,7 @@ static struct series *find_series(struct store *store, struct kind *kind, const 
     return series;
 }
 
-/* Room for one sample more: the oldest one goes if there are too many. */
+/* Make room in the buffer for one more sample. If it is at its limit, drop the oldest sample. */
 static bool make_room(struct series *series)
 {
     size_t width = series->kind->count;
@@ -413,7 +432,7 @@ bool store_put(struct store *store, unsigned number, const char *resource, char 
     for (size_t i = 0; i < group->count; i++) {
         char *end;
         double value = strtod(values, &end);
-        if (end == values) /* "U" */
+        if (end == values) /* not a number: "U" means unknown */
             end += strcspn(end, " ");
         else
             row[group->columns[i]] = value;
@@ -492,7 +511,10 @@ const char *store_file(struct store *store, const char *kind_name, const char *r
     return path;
 }
 
-/* While there is no file, values come from memory: as they were taken, an interval each. */
+/*
+ * Read values from the buffer, for a resource that has no file yet. Each sample fills one interval,
+ * without averaging.
+ */
 static const char *read_memory(struct store *store, const char *path, const char *metric,
                                time_t start, time_t end, struct values *values)
 {
@@ -503,7 +525,7 @@ static const char *read_memory(struct store *store, const char *path, const char
         column++;
     if (!series || !series->count || column >= series->width)
         return "Nothing is kept of this resource";
-    /* A sample is of the interval that ends with it. */
+    /* A sample belongs to the interval that ends at its time. */
     time_t first = (series->times[0] - 1) / step * step;
     start = start > first ? start / step * step : first;
     end = end < store->now ? end : store->now;
@@ -593,6 +615,6 @@ bool store_close(struct store *store)
     }
     hash_table_clear(&store->series);
     hash_table_clear(&store->kinds);
-    free(store); /* the lock stays until the process ends, which has yet to remove its journal */
+    free(store); /* keep the lock until exit, because the journal has yet to be removed */
     return whole;
 }

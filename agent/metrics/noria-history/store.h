@@ -1,8 +1,8 @@
 /*
- * The files of the history: one of RRDtool's for each resource, with a source for each metric.
+ * The files of the history. Each resource has one RRD file, with a data source for each metric.
  *
- * Samples are gathered in memory and written some at a time. What cannot be written stays in memory
- * for as long as there is room, and is written later. One thread.
+ * Samples are buffered in memory, and written in batches. Samples that cannot be written stay in
+ * memory as long as there is room, and are written later. One thread.
  */
 #ifndef NORIA_HISTORY_STORE_H
 #define NORIA_HISTORY_STORE_H
@@ -13,80 +13,97 @@
 #include <stdint.h>
 #include <time.h>
 
-/** Archives, and metrics of a resource, at most. */
+/** The maximum numbers of archives, and of metrics for one resource. */
 #define ARCHIVES_MAX 16
 #define METRICS_MAX 32
 
-/** How long a file may take to be written: then the process gets SIGALRM. */
+/** If writing one file takes longer than this, the process gets SIGALRM. */
 #define HANG_SECONDS 30
 
-/** Room for a metric's name with its ending zero, as RRDtool limits it. */
+/** The buffer size for a metric's name, including the NUL. This is RRDtool's limit. */
 #define METRIC_NAME_SIZE 20
 
-/** For how long values of some resolution are kept. */
+/** An archive says how long the values of one resolution are kept. */
 struct archive {
-    unsigned resolution, rows; /**< Seconds of each, and how many. */
+    unsigned resolution, rows; /**< The seconds for each value, and the number of values. */
 };
 
 /** How the history is kept. Strings are borrowed. */
 struct store_options {
     const char *folder;
-    const char *rrdcached; /**< Address of that daemon; NULL: files are written without it. */
-    uint64_t size_max;     /**< Octets of all files together. */
-    unsigned gather;       /**< Seconds after which all files are written. */
-    unsigned patience;     /**< Seconds after which a clock that has jumped is believed. */
+    const char *rrdcached; /**< The address of rrdcached, or NULL to write the files directly. */
+    uint64_t size_max;     /**< The limit for the total size of all files, in bytes. */
+    unsigned gather;       /**< The seconds between two rounds of writing all files. */
+    unsigned patience;     /**< The seconds after which a clock that has jumped is accepted. */
     size_t archive_count;
-    struct archive archives[ARCHIVES_MAX]; /**< The finest first; its resolution is the step. */
+    /** The finest comes first; its resolution is the RRD step. */
+    struct archive archives[ARCHIVES_MAX];
 };
 
 /** The store. */
 struct store;
 
-/** Open it. @return NULL, with a message on standard error. */
+/** Open the store. @return NULL on failure, after printing a message to standard error. */
 struct store *store_open(const struct store_options *options);
 
-/** Say which metrics a group of values has. @param names Separated by blanks. */
+/**
+ * Define the metrics to which a group's values in store_put() belong. @param names The metrics'
+ * names, separated by spaces.
+ */
 bool store_define(struct store *store, unsigned group, const char *kind, char *names);
 
 /**
- * Begin the samples of a moment, which all have its time.
- * @param again They come from the journal: their time is right.
+ * Begin the samples of one moment, which all get the same time.
+ * @param again True if the samples are replayed from the journal, so that their time is used
+ *     unchecked.
  */
 void store_begin(struct store *store, time_t now, bool again);
 
-/** Keep the values of a resource. @param values Numbers, or "U", separated by blanks. */
+/**
+ * Buffer the values of one resource. @param values Numbers, or "U" for unknown, separated by
+ * spaces.
+ */
 bool store_put(struct store *store, unsigned group, const char *resource, char *values);
 
-/** End the samples of a moment: resources that are new get their files. */
+/** End the samples of one moment, and create the files of new resources. */
 void store_end(struct store *store);
 
-/** Whether all files are to be written, which store_write() does from then on. */
+/**
+ * Whether it is time to write all files. If so, a new round begins, which store_write() carries
+ * out.
+ */
 bool store_is_due(struct store *store);
 
-/** Write files for a moment. @return false: all have been written. */
+/**
+ * Write some of the files, for a short time only. @return false when the round has tried every
+ * file.
+ */
 bool store_write(struct store *store);
 
-/** What is wrong; "" if nothing is. */
+/** Return a description of the current problem, or "" if there is none. */
 const char *store_trouble(const struct store *store);
 
-/** Values of a metric. */
+/** A time series of one metric. */
 struct values {
-    time_t start;       /**< Of the first one's interval. */
-    unsigned long step; /**< Seconds of each. */
+    time_t start;       /**< The start of the first value's interval. */
+    unsigned long step; /**< The seconds for each value. */
     size_t count;
-    rrd_value_t *values; /**< Not a number: unknown. To be freed with free(). */
+    rrd_value_t *values; /**< NaN means unknown. To be freed with free(). */
 };
 
 /**
- * Read values.
+ * Read the stored values of one metric of a resource.
  * @param function "AVERAGE" or "MAX".
- * @return NULL, or what is wrong.
+ * @return NULL on success, or else an error message.
  */
 const char *store_read(struct store *store, const char *kind, const char *resource,
                        const char *metric, const char *function, time_t start, time_t end,
                        unsigned long resolution, struct values *values);
 
-/** Write what is in memory of a resource, so that its file can be read. @return Its file. */
+/**
+ * Flush a resource's buffered samples, so that its file can be read. @return The file's path, or
+ * NULL if the kind or resource is not a valid name.
+ */
 const char *store_file(struct store *store, const char *kind, const char *resource, char *path,
                        size_t size);
 

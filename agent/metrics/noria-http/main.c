@@ -1,9 +1,9 @@
 /*
- * noria-http: speaks HTTP and TLS for noriad, as a user without rights.
+ * The program noria-http speaks HTTP and TLS for noriad, as an unprivileged user.
  *
- * The agent starts it, with a socket for messages as standard input, and gives it the sockets that
- * it serves (agent/metrics/http_messages.h). When the agent ends, the socket does, and so does this
- * process.
+ * The agent starts it with a message socket as standard input, and passes it the sockets to serve
+ * (agent/metrics/http_messages.h). When the agent exits, the message socket closes, and this
+ * process exits too.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -21,7 +21,7 @@ int main(void)
 {
     signal(SIGPIPE, SIG_IGN);
     descriptor_limit_raise();
-    background_enter(BACKGROUND_WORK); /* commits go first */
+    background_enter(BACKGROUND_WORK); /* lower the priority, so that commits go first */
     fcntl(STDIN_FILENO, F_SETFL, O_NONBLOCK);
     if (!sandbox_enter(SANDBOX_CLIENTS)) {
         fprintf(stderr, "cannot give up its rights: %s\n", strerror(errno));

@@ -1,5 +1,5 @@
 /*
- * Requests: each is put to the agent, and answered by what it says.
+ * Forwards each HTTP request to the agent, and sends the agent's reply to the client.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -16,22 +16,26 @@
 
 #define STREAMS_MOST 256
 #define STREAM_BLOCK 256
-#define ANSWER_MS 60000 /* for the agent; passwords of others may be checked before */
-#define TEXT_MAX 4096   /* octets of a path or a header that the agent is told */
+#define ANSWER_MS 60000 /* the time to wait for the agent, which may check other passwords first   \
+                         */
+#define TEXT_MAX 4096   /* the most bytes of a path or header that are passed to the agent */
 
 struct request {
     struct requests *all;
     struct request *next;
     struct MHD_Connection *connection;
     int64_t number, since;
-    bool held;                     /* The connection waits: for the answer, or for a change. */
-    unsigned status;               /* 0: there is no answer yet. */
+    bool held;       /* The connection is suspended until the reply or a change arrives. */
+    unsigned status; /* 0 until the agent has replied. */
     struct MHD_Response *response; /* Owned. */
     bool stream;
-    int64_t told, changed; /* Of a stream: the last number that was sent, and the newest one. */
+    int64_t told, changed; /* For a stream: the last change number sent, and the newest. */
 };
 
-/* Requests have numbers that no process before this one has given. */
+/*
+ * Return a new request number. It includes the process id, so that it differs from the numbers of
+ * earlier noria-http processes.
+ */
 static int64_t next_number(void)
 {
     static int64_t last;
@@ -47,7 +51,11 @@ static struct MHD_Response *new_note(const char *text, enum MHD_ResponseMemoryMo
     return MHD_create_response_from_buffer(strlen(text), (void *)(uintptr_t)text, mode);
 }
 
-/* @param header A header with its value, or NULL. @param text Static. */
+/*
+ * Send a short text reply.
+ * @param header,value An extra header and its value, or NULL.
+ * @param text A static string.
+ */
 static enum MHD_Result answer_note(struct MHD_Connection *connection, unsigned status,
                                    const char *header, const char *value, const char *text)
 {
@@ -69,7 +77,7 @@ static enum MHD_Result answer_busy(struct MHD_Connection *connection, const char
     return answer_note(connection, MHD_HTTP_SERVICE_UNAVAILABLE, "Retry-After", "5", text);
 }
 
-/* Holding. */
+/* Suspending and resuming connections. */
 
 static void hold(struct request *request)
 {
@@ -110,7 +118,7 @@ void requests_change(struct requests *requests, int64_t number)
     }
 }
 
-/* Asking. */
+/* Forwarding a request to the agent. */
 
 static const char *value_of(struct MHD_Connection *connection, const char *header)
 {
@@ -163,7 +171,10 @@ static bool has_body(struct MHD_Connection *connection)
            MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Transfer-Encoding");
 }
 
-/* Called when the headers are there: an answer at that time saves a body from being sent. */
+/*
+ * Handle a request as soon as its headers have arrived. A refusal at this point saves the client
+ * from sending a body.
+ */
 static enum MHD_Result begin(struct requests *all, struct MHD_Connection *connection,
                              const char *url, const char *method, struct request **state)
 {
@@ -200,7 +211,7 @@ static struct MHD_Response *new_stream(struct request *request)
                                              NULL);
 }
 
-/* A file in memory, which nobody can change or shorten any more (page_seal()). */
+/* A mapping of a memory file that is sealed against changes and truncation (page_seal()). */
 struct view {
     void *data;
     size_t length;
@@ -265,7 +276,7 @@ bool requests_answer(struct requests *requests, struct ipc_message *message)
     return true;
 }
 
-/* The connection goes on. */
+/* Send the reply once a suspended connection has been resumed. */
 static enum MHD_Result answer(struct request *request)
 {
     struct MHD_Response *response = request->response;

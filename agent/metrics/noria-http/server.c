@@ -14,24 +14,24 @@
 
 #define CLIENTS_MAX 2048
 #define CLIENTS_OF_ADDRESS_MAX 1024
-#define REQUEST_MAX 8192   /* octets of a request's line and headers */
-#define SILENCE_SECONDS 10 /* after which a client is cut */
-#define REQUEST_MS 30000   /* for a request, and for taking its answer */
-#define CUT_MS 5000        /* between looks at them */
-#define NEVER INT64_MAX    /* of streams, which have no end */
-#define SERVERS_MAX 8      /* one, and those that were retired */
+#define REQUEST_MAX 8192   /* the most bytes in a request's line and headers */
+#define SILENCE_SECONDS 10 /* an idle client is disconnected after this time */
+#define REQUEST_MS 30000   /* the time limit for sending a request, and for reading its reply */
+#define CUT_MS 5000        /* the interval between checks for slow clients */
+#define NEVER INT64_MAX    /* the value of 'since' for endless streams */
+#define SERVERS_MAX 8      /* the current server and the retired ones */
 #define IDENTITY_MAX ((size_t)2 << 20)
-#define MESSAGES_MAX 64 /* that are taken before clients have their turn */
+#define MESSAGES_MAX 64 /* the most messages from the agent before clients are served again */
 
 /* A connection. */
 struct client {
     bool used;
     int socket;
-    int64_t since; /* Its last request, or its start; NEVER: it has no limit. */
+    int64_t since; /* The time of the last request, or of connecting; NEVER means no time limit. */
 };
 
 struct server {
-    int64_t number; /* 0: the place is free. */
+    int64_t number; /* 0 if the slot is free. */
     struct MHD_Daemon *daemon;
     int socket;
     struct requests requests;
@@ -42,7 +42,10 @@ static struct server servers[SERVERS_MAX];
 
 /* Clients. */
 
-/* The library cuts who is silent, but not who sends an octet now and then. */
+/*
+ * Track connections, so that cut_slow() can enforce a deadline. libmicrohttpd disconnects silent
+ * clients, but not those that send a byte now and then.
+ */
 static void on_connection(void *arg, struct MHD_Connection *connection, void **context,
                           enum MHD_ConnectionNotificationCode code)
 {
@@ -94,7 +97,7 @@ static void on_end(void *arg, struct MHD_Connection *connection, void **state,
     *state = NULL;
 }
 
-/* What clients do wrong is nobody's concern. */
+/* Discard libmicrohttpd's log messages: the mistakes of clients are of no interest. */
 static void on_message(void *arg, const char *format, va_list values)
 {
 }
@@ -109,7 +112,7 @@ static struct server *find_server(int64_t number)
     return NULL;
 }
 
-/* The certificate and its key, each ended by a zero. @return To be freed. */
+/* Read the certificate and its key, as two NUL-terminated texts. The caller frees the result. */
 static char *read_identity(int file, size_t *size)
 {
     char *text = malloc(IDENTITY_MAX + 2);
@@ -145,7 +148,7 @@ static void begin_server(int agent, struct ipc_message *message)
     struct server *server = find_server(0);
     size_t size = 0;
     if (!server || find_server(message->number) || message->files[0] < 0)
-        return; /* what a process before this one has not read comes twice */
+        return; /* a server is announced twice if a previous process left the message unread */
     char *identity = message->files[1] >= 0 ? read_identity(message->files[1], &size) : NULL;
     *server = (struct server){.number = message->number,
                               .socket = message->files[0],
@@ -172,7 +175,7 @@ static void end_server(struct server *server)
     server->number = 0;
 }
 
-/* The agent. */
+/* Messages from the agent. */
 
 static void take_message(int agent, struct ipc_message *message)
 {
@@ -193,7 +196,7 @@ static void take_message(int agent, struct ipc_message *message)
     ipc_close(message);
 }
 
-/* @return false: the agent has ended. */
+/* Handle the agent's pending messages. Return false if the agent has exited. */
 static bool hear(int agent)
 {
     static struct ipc_message message;
@@ -206,7 +209,7 @@ static bool hear(int agent)
     return true;
 }
 
-/* Wait for the agent, for clients, or until one of them has taken too long. */
+/* Wait for the agent, for a client, or for the next timeout. */
 static void wait_for_any(int agent)
 {
     struct pollfd waits[1 + SERVERS_MAX] = {{.fd = agent, .events = POLLIN}};

@@ -1,8 +1,8 @@
 /*
- * Servers of HTTP, on one thread that waits for no client.
+ * The HTTP servers of noria-http. They share one thread, which never blocks on a client.
  *
- * How many clients there are, what they may send, and how long they may take is bounded here. For
- * each page the agent is asked; the connection is held meanwhile.
+ * This code limits the number of clients, what they may send, and how long they may take. It asks
+ * the agent for each page, and suspends the connection meanwhile.
  */
 #ifndef NORIA_HTTP_SERVER_H
 #define NORIA_HTTP_SERVER_H
@@ -11,7 +11,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** Serve what the agent says, until its socket ends. @return The exit status. */
+/**
+ * Run the servers that the agent orders, until the agent's socket closes. @return The exit status.
+ */
 int serve(int agent);
 
 /** A request. */
@@ -19,38 +21,42 @@ struct request;
 
 /** What the requests of a server have in common. Zero-initialise it. */
 struct requests {
-    int agent;      /**< The socket. */
-    int64_t server; /**< Its number. */
-    bool ending;    /**< Nothing is held any more. */
+    int agent;      /**< The socket to the agent. */
+    int64_t server; /**< The server's number. */
+    bool ending;    /**< The server is stopping, so connections are not suspended any more. */
     struct request *first;
-    unsigned streams; /**< Clients that follow changes. */
+    unsigned streams; /**< The number of clients that follow /events. */
 };
 
 /**
- * Answer a request; the library calls it, again when the connection goes on. request.c
- * @param[in,out] state Of the request.
+ * Handle a request (request.c). libmicrohttpd calls this when the headers have arrived, and again
+ * when the suspended connection is resumed.
+ * @param[in,out] state The request's state; NULL on the first call.
  */
 enum MHD_Result request_on_call(struct requests *requests, struct MHD_Connection *connection,
                                 const char *url, const char *method, struct request **state);
 
-/** Whether its answer is a stream, which has no end. NULL is legal. */
+/** Whether a request's reply is an endless event stream. The argument may be NULL. */
 bool request_is_stream(const struct request *request);
 
-/** The request has been answered, or its client has gone. NULL is legal. */
+/** Free a request after it has been answered, or its client has gone. The argument may be NULL. */
 void request_end(struct request *request);
 
 struct ipc_message;
 
-/** Take an answer of the agent. @return false: it is for none of these requests. */
+/**
+ * Pass a reply from the agent to its request. @return false if the reply is for none of this
+ * server's requests.
+ */
 bool requests_answer(struct requests *requests, struct ipc_message *message);
 
 /** Tell browsers that follow /events that the node's state has changed. */
 void requests_change(struct requests *requests, int64_t number);
 
-/** Give up requests that the agent does not answer. */
+/** Time out the requests that the agent has not answered. */
 void requests_cut(struct requests *requests);
 
-/** Let go of all connections that are held, and hold none again. */
+/** Resume all suspended connections, and suspend none from now on. */
 void requests_release(struct requests *requests);
 
 #endif

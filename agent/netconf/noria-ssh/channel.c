@@ -1,6 +1,7 @@
 /*
- * Channels: what passes between a client and its NETCONF sessions, which the agent has at the other
- * end of a stream socket each. What one side does not take stays with the other.
+ * Relays data between a client's SSH channels and its NETCONF sessions. The agent serves each
+ * session at the other end of a stream socket. Data that the receiver does not accept yet stays
+ * with the sender.
  */
 #include <errno.h>
 #include <libssh/callbacks.h>
@@ -15,10 +16,13 @@
 #include "base/log.h"
 #include "base/milliseconds.h"
 
-/* Sessions that a client may have over one connection. */
+/* The most sessions that a client may have over one connection. */
 #define CHANNELS_MAX 8
 
-/* What is given to libssh at once; it takes as much as the client has a window for, up to 4 GB. */
+/*
+ * The most bytes passed to libssh at once. libssh itself would buffer the client's whole window, up
+ * to 4 GB.
+ */
 #define PIECE_MAX ((size_t)256 << 10)
 
 /* How long a client may take to close a channel that has ended, in ms. */
@@ -27,23 +31,23 @@
 struct channel {
     struct client *client;
     ssh_channel channel;
-    int session;      /* The stream; -1 until the subsystem has been asked for. */
-    short watched;    /* Events that are waited for on it. */
-    bool held;        /* libssh may hold input, or its end, that the session did not take yet. */
-    bool eof;         /* The client sends no more. */
-    bool hung_up;     /* The session has ended; what it said last may be left to be sent. */
+    int session;      /* The socket to the agent, or -1 until the client requests the subsystem. */
+    short watched;    /* The poll events that are watched on that socket. */
+    bool held;        /* libssh may hold input, or an EOF, that the session has not accepted yet. */
+    bool eof;         /* The client has sent EOF. */
+    bool hung_up;     /* The session has ended. Its last output may still have to be sent. */
     bool ended;       /* We have closed the channel. */
-    bool closed;      /* The client has. */
-    int64_t deadline; /* For what the client is to do next, in ms; 0: there is none. */
+    bool closed;      /* The client has closed the channel. */
+    int64_t deadline; /* The deadline for the client's next step, in ms, or 0 for none. */
     struct ssh_channel_callbacks_struct callbacks;
     struct channel *next;
-    char rest[32768]; /* Input that was taken from libssh, and not by the session. */
-    size_t from, to;  /* Of the rest. */
+    char rest[32768]; /* Input that was read from libssh but not yet accepted by the session. */
+    size_t from, to;  /* The range of pending bytes in rest[]. */
 };
 
-/* The session. */
+/* The socket to the agent's session. */
 
-/* Input and room are looked for by channels_serve(). */
+/* Only record a hang-up. channels_serve() does the reading and writing. */
 static int on_ready(socket_t socket, int events, void *arg)
 {
     struct channel *channel = arg;
@@ -62,7 +66,9 @@ static void watch(struct channel *channel, short events)
     channel->watched = events;
 }
 
-/* @return How much the session took: 0 if it has enough to do; what is sent to a dead one is lost.
+/*
+ * Write to the session and return how many bytes it accepted: 0 if its socket is full. Data for a
+ * dead session is dropped and counts as accepted.
  */
 static size_t give_session(const struct channel *channel, const char *data, size_t length)
 {
@@ -72,7 +78,7 @@ static size_t give_session(const struct channel *channel, const char *data, size
     return errno == EAGAIN || errno == EINTR ? 0 : length;
 }
 
-/* Pass on what libssh kept, as far as the session takes it. */
+/* Pass the input that libssh has buffered to the session, as much as the session accepts. */
 static void pass_held(struct channel *channel)
 {
     while (channel->held) {
@@ -104,7 +110,10 @@ static void end_channel(struct channel *channel)
     ssh_channel_close(channel->channel);
 }
 
-/* What libssh has not got rid of is enough: a window says nothing of the connection. */
+/*
+ * Return how many bytes may be written to the channel. It is 0 while libssh has unsent data,
+ * because an open SSH window does not mean that the connection can take more.
+ */
 static size_t room_of(const struct channel *channel)
 {
     size_t window = ssh_channel_window_size(channel->channel);
@@ -113,7 +122,7 @@ static size_t room_of(const struct channel *channel)
     return window < PIECE_MAX ? window : PIECE_MAX;
 }
 
-/* Write as much as the client has a window for. */
+/* Send the session's output to the client, as far as the client's window allows. */
 static void send_output(struct channel *channel)
 {
     static char piece[PIECE_MAX];
@@ -139,12 +148,12 @@ static void serve_channel(struct channel *channel)
     pass_held(channel);
     if (channel->hung_up && !channel->deadline)
         channel->deadline = milliseconds_now() + LINGER_MS;
-    /* An end that was seen would be reported again and again. */
+    /* Stop watching for POLLHUP once it was seen, or it would be reported again and again. */
     watch(channel, (short)((room_of(channel) ? POLLIN : 0) | (channel->held ? POLLOUT : 0) |
                            (channel->hung_up ? 0 : POLLHUP)));
 }
 
-/* What the client does. */
+/* Callbacks for the client's actions on a channel. */
 
 static int on_data(ssh_session ssh, ssh_channel ssh_channel, void *data, uint32_t length,
                    int is_stderr, void *arg)
@@ -152,7 +161,7 @@ static int on_data(ssh_session ssh, ssh_channel ssh_channel, void *data, uint32_
     struct channel *channel = arg;
     if (channel->session < 0 || channel->ended || is_stderr)
         return (int)length;
-    /* What is not taken stays with libssh, and so the client's window closes. */
+    /* Bytes that are not consumed stay in libssh's buffer, which closes the client's window. */
     size_t took = channel->held ? 0 : give_session(channel, data, length);
     channel->held = took < length;
     return (int)took;
@@ -232,7 +241,7 @@ ssh_channel channel_open(ssh_session ssh, void *arg)
     return channel->channel;
 }
 
-/* All channels. */
+/* Managing the list of channels. */
 
 static void free_channel(struct channel *channel)
 {
@@ -246,7 +255,7 @@ static void free_channel(struct channel *channel)
     free(channel);
 }
 
-/* The client has closed it, or has not done in time what it was to do. */
+/* Whether the client has closed the channel or missed its deadline. A missed deadline is logged. */
 static bool is_over(const struct channel *channel)
 {
     if (channel->closed || !channel->deadline || milliseconds_now() < channel->deadline)

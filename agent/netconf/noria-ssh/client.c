@@ -17,7 +17,7 @@ int64_t client_deadline(const struct client *client)
     return milliseconds_now() + client->login_time * 1000;
 }
 
-/* Questions to the agent. The client waits for each answer, so one message serves for all. */
+/* The buffer for queries to the agent. One is enough, since each query waits for its reply. */
 
 static struct ipc_message question;
 
@@ -47,7 +47,7 @@ int64_t client_ask(struct client *client, uint32_t kind, const char *const *text
     for (; *texts && whole; texts++)
         whole = ipc_add(&question, *texts);
     bool sent = whole && ipc_send(client->agent, &question);
-    explicit_bzero(question.texts, question.length); /* a password */
+    explicit_bzero(question.texts, question.length); /* may hold a password */
     if (!whole)
         return SSH_NO;
     if (!sent || ipc_receive(client->agent, &question) <= 0 || question.kind != SSH_ANSWER) {
@@ -67,7 +67,7 @@ int64_t client_ask(struct client *client, uint32_t kind, const char *const *text
 
 static int on_none(ssh_session ssh, const char *user, void *arg)
 {
-    return SSH_AUTH_DENIED; /* it asks what methods there are */
+    return SSH_AUTH_DENIED; /* the client only wants the list of methods */
 }
 
 static int on_password(ssh_session ssh, const char *user, const char *password, void *arg)
@@ -80,7 +80,10 @@ static int on_password(ssh_session ssh, const char *user, const char *password, 
     return client->logged_in ? SSH_AUTH_SUCCESS : SSH_AUTH_DENIED;
 }
 
-/* Without a signature the client only asks whether it is worth while to make one. */
+/*
+ * Handle public key authentication. A request without a signature only asks whether the key would
+ * be accepted.
+ */
 static int on_key(ssh_session ssh, const char *user, struct ssh_key_struct *key, char state,
                   void *arg)
 {
@@ -100,7 +103,7 @@ static int on_key(ssh_session ssh, const char *user, struct ssh_key_struct *key,
 
 /* The connection. */
 
-/* What no callback has taken is refused: shells, commands, forwarding. */
+/* Refuse every request that no other callback has handled: shells, commands, forwarding. */
 static int on_message(ssh_session ssh, ssh_message message, void *arg)
 {
     return 1;
@@ -111,10 +114,10 @@ static void on_library_line(int priority, const char *function, const char *line
     client_log(arg, LOG_LEVEL_DEBUG, "%s", line);
 }
 
-/* The host keys are the texts from the second one on. */
+/* Create an ssh_bind with the host keys, which are the message's strings from the second one on. */
 static ssh_bind make_bind(const struct ipc_message *message)
 {
-    bool own_settings = false; /* not those of /etc/ssh */
+    bool own_settings = false; /* do not read the settings in /etc/ssh */
     const char *text;
     ssh_bind bind = ssh_bind_new();
     if (!bind)
@@ -123,7 +126,8 @@ static ssh_bind make_bind(const struct ipc_message *message)
     for (size_t i = 1; (text = ipc_text(message, i)); i++) {
         ssh_key key = NULL;
         if (ssh_pki_import_privkey_base64(text, NULL, NULL, NULL, &key) == SSH_OK)
-            ssh_bind_options_set(bind, SSH_BIND_OPTIONS_IMPORT_KEY, key); /* takes it */
+            /* the bind takes over the key */
+            ssh_bind_options_set(bind, SSH_BIND_OPTIONS_IMPORT_KEY, key);
     }
     return bind;
 }
@@ -152,7 +156,10 @@ static bool exchange_keys(struct client *client, struct ipc_message *message)
     return false;
 }
 
-/* The agent says nothing unasked: it is gone, and with it all that the client wants. */
+/*
+ * The agent never sends unasked, so an event on its socket means that it has exited. End the
+ * connection.
+ */
 static int on_agent(socket_t socket, int events, void *arg)
 {
     ((struct client *)arg)->over = true;
@@ -161,7 +168,10 @@ static int on_agent(socket_t socket, int events, void *arg)
 
 static void serve(struct client *client)
 {
-    /* libssh reports a lost connection as an error only where it watches nothing else. */
+    /*
+     * Check the connection here: libssh reports its loss as an error only if it polls no other
+     * descriptor.
+     */
     while (!client->over && ssh_is_connected(client->ssh)) {
         bool waits = !client->channels || !client->logged_in;
         int64_t deadline = waits ? client->deadline : channels_deadline(client);

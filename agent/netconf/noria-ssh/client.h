@@ -1,7 +1,7 @@
 /*
- * A client of SSH: key exchange, login, and channels with the subsystem "netconf" (RFC 6242).
+ * Serves one SSH client: key exchange, login, and channels with the subsystem "netconf" (RFC 6242).
  *
- * The process serves this client alone, by one thread.
+ * Each client has a single-threaded process of its own.
  */
 #ifndef NORIA_SSH_CLIENT_H
 #define NORIA_SSH_CLIENT_H
@@ -17,26 +17,27 @@ struct channel;
 
 /** The client. */
 struct client {
-    int agent; /**< The socket for questions. */
+    int agent; /**< The socket for queries to the agent. */
     const char *host;
     long login_time; /**< In seconds. */
     ssh_session ssh;
     ssh_event event;
     bool logged_in;
     bool over;
-    int64_t deadline; /**< For the login, or while there is no channel; in ms. */
+    /** The deadline, in ms, for logging in, or for opening a channel while there is none. */
+    int64_t deadline;
     struct channel *channels;
     unsigned channel_count;
 };
 
 /**
- * Serve a client until it has gone.
- * @param message SSH_CLIENT (ssh_questions.h). Its texts are overwritten.
+ * Serve a client until it disconnects.
+ * @param message The agent's SSH_CLIENT message (ssh_questions.h). Its strings are overwritten.
  * @return The exit status of the process.
  */
 int client_serve(struct ipc_message *message);
 
-/** Until when something has to happen that begins now. */
+/** Return the deadline, in ms, for a step that the client begins now. */
 int64_t client_deadline(const struct client *client);
 
 /** Write a line into the agent's log. @param level As in log.h. */
@@ -47,23 +48,27 @@ void client_log(const struct client *client, int level, const char *format, ...)
 void client_too_slow(const struct client *client, const char *what);
 
 /**
- * Ask the agent.
- * @param file The file that comes with its answer, or -1; NULL: none is expected.
- * @param texts Ended by NULL.
+ * Send a query to the agent and wait for the reply.
+ * @param texts The query's strings, terminated by NULL.
+ * @param[out] file Receives the descriptor that comes with the reply, or -1. Pass NULL if none is
+ *     expected.
  * @return An enum ssh_answer; SSH_OVER if the agent is gone.
  */
 int64_t client_ask(struct client *client, uint32_t question, const char *const *texts, int *file);
 
 /* channel.c */
 
-/** The client opens a channel (ssh_channel_open_request_session_callback). @param arg The client.
+/**
+ * Handle the client's request to open a channel (libssh's
+ * ssh_channel_open_request_session_callback).
+ * @param arg The client.
  */
 ssh_channel channel_open(ssh_session ssh, void *arg);
 
-/** Carry what there is between all channels and their sessions; end those that are over. */
+/** Relay pending data between all channels and their sessions, and free the finished channels. */
 void channels_serve(struct client *client);
 
-/** Until when a channel has to do something, in ms; INT64_MAX: none has to. */
+/** Return the earliest deadline of any channel, in ms, or INT64_MAX if there is none. */
 int64_t channels_deadline(const struct client *client);
 
 /** Free all channels. */

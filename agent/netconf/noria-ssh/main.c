@@ -1,10 +1,10 @@
 /*
- * noria-ssh: speaks SSH for noriad, as a user without rights.
+ * noria-ssh handles the SSH protocol for noriad, as an unprivileged user.
  *
- * The agent starts it, with a socket for messages as standard input. For each connection a message
- * comes (ssh_questions.h), and a copy of this process serves that client alone: who breaks into it
- * has that client's bytes and the host keys, and no way to other clients or into the node. When the
- * agent ends, the socket does, and so does this process.
+ * The agent starts it with a message socket as standard input, and sends one message per connection
+ * (ssh_questions.h). For each, this process forks a child that serves only that client. An attacker
+ * who takes over the child gets that client's data and the host keys, but cannot reach other
+ * clients or the node. When the agent exits, the socket closes and this process exits too.
  */
 #include <libssh/libssh.h>
 #include <poll.h>
@@ -17,7 +17,10 @@
 #include "agent/netconf/wire/ssh_questions.h"
 #include "base/sandbox.h"
 
-/* The agent cuts clients that have to make room for others, also while they wait here. */
+/*
+ * Whether the agent has shut the connection down. It does so to make room for other clients, even
+ * while the connection is still queued for this process.
+ */
 static bool is_cut(int client)
 {
     struct pollfd poll_client = {.fd = client};
@@ -29,7 +32,7 @@ int main(void)
     static struct ipc_message message;
     int got;
     signal(SIGPIPE, SIG_IGN);
-    signal(SIGCHLD, SIG_IGN); /* the kernel takes the copies away when they end */
+    signal(SIGCHLD, SIG_IGN); /* the kernel reaps the children */
     if (ssh_init() != SSH_OK || !sandbox_enter(SANDBOX_COPIES)) {
         perror("noria-ssh: cannot give up its rights");
         return 1;
@@ -41,7 +44,7 @@ int main(void)
             _exit(sandbox_alone() ? client_serve(&message) : 1);
         }
         ipc_close(&message);
-        explicit_bzero(message.texts, message.length); /* host keys */
+        explicit_bzero(message.texts, message.length); /* wipe the host keys */
     }
     if (got < 0)
         perror("noria-ssh: cannot hear the agent");

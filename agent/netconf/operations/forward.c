@@ -1,7 +1,8 @@
 /*
- * The rpc forward-session: the rest of a session is served by another member of the device group.
+ * The rpc forward-session, which makes another member of the device group serve the rest of a
+ * session.
  *
- * The session's thread is a client of that member then, in base:1.0, and passes whole messages on.
+ * The session's thread then acts as a base:1.0 client of that member, and relays whole messages.
  */
 #include <errno.h>
 #include <poll.h>
@@ -23,10 +24,10 @@
     "<hello xmlns=\"" NETCONF_BASE "\"><capabilities><capability>"                                 \
     "urn:ietf:params:netconf:base:1.0</capability>" MORE "</capabilities></hello>" END
 
-/* Why a member opens no session. */
+/* The reasons why a member does not open a session. */
 enum obstacle { SILENT, UNKNOWN_USER, NO_PRIVATE_CANDIDATE };
 
-/* @return false: the tunnel has ended. */
+/* Read from the tunnel into the frame reader. Return false if the tunnel has closed or failed. */
 static bool take_input(int tunnel, struct frame_reader *reader)
 {
     char bytes[16384];
@@ -36,7 +37,10 @@ static bool take_input(int tunnel, struct frame_reader *reader)
     return size > 0 && !reader->received.failed;
 }
 
-/* The member says nothing behind its hello before it is asked. @return Its session's id, or 0. */
+/*
+ * Exchange hellos with the member, and return the id of its session, or 0 on failure. The reader
+ * can be discarded, since the member sends nothing after its hello until it gets a request.
+ */
 static unsigned long greet(const struct session *session, int tunnel, enum obstacle *obstacle)
 {
     const char *hello =
@@ -114,7 +118,7 @@ enum outcome rpc_forward_session(struct rpc *rpc)
                 "The member %s opens no session: its agent hangs, or has too many sessions.", name);
 }
 
-/* @return false: the session is over. */
+/* Forward the client's request to the member. Return false if the session must end. */
 static bool pass_request(struct session *session)
 {
     bool without_id;
@@ -124,14 +128,17 @@ static bool pass_request(struct session *session)
                file_write(session->tunnel, request->data, request->length) &&
                file_write(session->tunnel, END, strlen(END));
     struct text reply = {0};
-    const bool answered = rpc_serve(session, &reply); /* refuses it */
+    const bool answered = rpc_serve(session, &reply); /* replies with an error */
     if (answered)
         link_reply(session->link, &reply);
     text_free(&reply);
     return answered;
 }
 
-/* @param[in,out] asked Whether a request waits for its reply. @return As pass_request(). */
+/*
+ * Relay the member's replies and notifications to the client. Return false if the session must end.
+ * @param[in,out] asked Whether a request is waiting for its reply.
+ */
 static bool pass_answers(struct session *session, struct frame_reader *reader, bool *asked)
 {
     static const char notification[] = "<notification";

@@ -1,7 +1,8 @@
 /*
- * Requests: from their text to the operation of each, and back to the text of a reply.
+ * Handles NETCONF requests: parses each one, runs its operation, and writes the reply.
  *
- * Runs on the threads of sessions. A file per family of operations; reply.c makes the replies.
+ * The code runs on the sessions' threads. Each family of operations has a file; reply.c writes the
+ * replies.
  */
 #ifndef NORIA_NETCONF_RPC_H
 #define NORIA_NETCONF_RPC_H
@@ -12,9 +13,9 @@
 #define NETCONF_BASE "urn:ietf:params:xml:ns:netconf:base:1.0"
 
 /**
- * Serve the message that a session's link holds. The session's thread.
- * @param[out] reply The reply as a whole message, or failed; to be ended with text_free().
- * @return false if there is none, so that the session has to end.
+ * Serve the request that is waiting in the session's link. Runs on the session's thread.
+ * @param[out] reply The complete reply, or a text marked as failed. Free it with text_free().
+ * @return false if there is no reply, in which case the session must end.
  */
 bool rpc_serve(struct session *session, struct text *reply);
 
@@ -25,7 +26,7 @@ bool rpc_serve(struct session *session, struct text *reply);
 
 /** forward-session (noria-device-group). */
 enum outcome rpc_forward_session(struct rpc *rpc);
-/** Pass requests and replies of a session that has called it, until the session ends. */
+/** Relay the requests and replies of a session that has called forward-session, until it ends. */
 void rpc_run_forwarded(struct session *session);
 /** get (RFC 6241, 7.7). */
 enum outcome rpc_get(struct rpc *rpc);
@@ -67,19 +68,23 @@ enum outcome rpc_create_subscription(struct rpc *rpc);
 enum outcome rpc_backup(struct rpc *rpc);
 enum outcome rpc_restore(struct rpc *rpc);
 
-/** netconf-state (RFC 6022), as extra_state.read, for a reader on any wire. monitoring.c */
+/**
+ * Read netconf-state (RFC 6022). This is the callback extra_state.read, for readers over any
+ * protocol. Defined in monitoring.c.
+ */
 enum outcome monitoring_read(struct rpc *rpc, struct lyd_node **tree);
 
 /* rpc_place.c */
 
 /**
- * The datastore that a parameter names by a child (<source>, <target>).
- * @param[out] inline_config The node <config> if that is what it has; NULL: it is not allowed.
+ * Get the datastore that the child of a parameter such as <source> or <target> names.
+ * @param[out] inline_config Receives the child if it is an inline <config>. Pass NULL to forbid an
+ *     inline <config>.
  */
 enum outcome rpc_datastore(struct rpc *rpc, const char *parameter, enum datastore *datastore,
                            const struct lyd_node **inline_config);
 
-/** Where a configuration is: exactly one of the three. */
+/** Where a configuration is: in exactly one of a datastore, an inline <config> or a URL. */
 struct rpc_place {
     bool is_datastore;
     enum datastore datastore;
@@ -87,47 +92,53 @@ struct rpc_place {
     const char *url;               /**< Borrowed. */
 };
 
-/** The place that a parameter (<source>, <target>) names by its child. */
+/**
+ * Get the datastore, inline <config> or URL that a parameter such as <source> or <target> names.
+ */
 enum outcome rpc_place(struct rpc *rpc, const char *parameter, struct rpc_place *place);
 
-/** The parameter default-operation of an edit; merge, if there is none. */
+/** Return an edit's parameter default-operation, or merge if it is absent. */
 enum default_operation rpc_default_operation(const struct rpc *rpc);
 
 /**
- * The configuration in an inline <config>.
- * @param[out] data First top-level node; NULL with DONE is an empty one.
+ * Get the configuration in an inline <config>.
+ * @param[out] data The first top-level node. NULL with DONE means an empty configuration.
  */
 enum outcome rpc_inline(struct rpc *rpc, const struct lyd_node *config, struct lyd_node **data);
 
 /**
- * The configuration of a place that is no datastore.
- * @param[out] owner What holds it if it is a file's; to be freed with lyd_free_all().
+ * Get the configuration of an inline <config> or a URL.
+ * @param[out] owner The tree that holds the data if it was read from a file. Free it with
+ *     lyd_free_all().
  */
 enum outcome rpc_place_config(struct rpc *rpc, const struct rpc_place *place,
                               struct lyd_node **owner, struct lyd_node **data);
 
 /**
- * The datastore that a leaf of the type datastore-ref names (RFC 8342, ietf-datastores), if it is
- * one that has configuration. Else rpc_refuse_datastore().
+ * Get the configuration datastore that a leaf of type datastore-ref names (RFC 8342,
+ * ietf-datastores). Any other datastore is refused with rpc_refuse_datastore().
  */
 enum outcome rpc_datastore_named(struct rpc *rpc, const struct lyd_node *leaf, const char *good,
                                  enum datastore *datastore);
 
-/** Refuse the datastore that a leaf names, with invalid-value. @param good Those there are. */
+/**
+ * Refuse the datastore that a leaf names, with invalid-value.
+ * @param good The valid datastores, as text for the error message.
+ */
 enum outcome rpc_refuse_datastore(struct rpc *rpc, const struct lyd_node *leaf, const char *good);
 
 /* reply.c */
 
 /**
- * Write the reply to a request that has been carried out or not.
- * @param envelope The element <rpc>: its prefix and its attributes are the reply's.
+ * Write the reply to a request, whether it succeeded or failed.
+ * @param envelope The request's <rpc> element. The reply copies its prefix and attributes.
  */
 void reply_write(struct rpc *rpc, enum outcome outcome, const struct lyd_node *envelope,
                  struct text *reply);
 
 /**
- * Write a reply that is an error.
- * @param envelope As in reply_write(); NULL if the request had none that could be read.
+ * Write an error reply.
+ * @param envelope As in reply_write(), or NULL if the request had no readable <rpc> element.
  * @param protocol The error is in the request, not in the data.
  */
 void reply_write_error(const struct ly_ctx *ctx, const struct lyd_node *envelope,

@@ -1,5 +1,5 @@
 /*
- * backup and restore (noria-agent).
+ * The rpcs backup and restore of the module noria-agent.
  */
 #include <inttypes.h>
 #include <libyang/plugins_types.h>
@@ -14,7 +14,10 @@
 #include "base/clock.h"
 #include "base/log.h"
 
-/* No access rule can stand for private keys, nor for the exchange of all rules. */
+/*
+ * Allow only root. Access rules cannot cover reading the private keys, or replacing all access
+ * rules.
+ */
 static enum outcome check_asker(struct rpc *rpc)
 {
     if (rpc->origin.recovery)
@@ -44,7 +47,7 @@ enum outcome rpc_backup(struct rpc *rpc)
     return outcome;
 }
 
-/* The backup's configuration, as XML in rpc->data. */
+/* Print the backup's configuration as XML into rpc->data. */
 static enum outcome print(struct rpc *rpc, const struct restore *restore)
 {
     struct reading reading = {0};
@@ -57,7 +60,7 @@ static enum outcome print(struct rpc *rpc, const struct restore *restore)
     return outcome;
 }
 
-/* What the backup is, for the asker to decide. */
+/* Describe the backup in the rpc's output, so that the client can decide whether to restore it. */
 static enum outcome describe(struct rpc *rpc, const struct restore *restore)
 {
     const struct backup_file *id = backup_find(&restore->backup, "snmp/engine-id");
@@ -76,7 +79,7 @@ static enum outcome describe(struct rpc *rpc, const struct restore *restore)
         good = !lyd_new_term(rpc->output, NULL, leaves[i][0], leaves[i][1], 1, NULL);
     if (!good || libyang_add_any(rpc->output, "configuration", rpc->data, LYD_ANYDATA_XML))
         return fail_memory(&rpc->error);
-    rpc->data = NULL; /* it is the node's */
+    rpc->data = NULL; /* the output node has taken it over */
     return DONE;
 }
 

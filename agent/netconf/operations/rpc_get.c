@@ -3,7 +3,7 @@
  */
 #include "agent/netconf/operations/rpc.h"
 
-/* The parameters filter and with-defaults. */
+/* Parse the parameters filter and with-defaults. */
 static enum outcome read_parameters(struct rpc *rpc, struct reading *reading)
 {
     bool without_id;

@@ -11,7 +11,7 @@
 
 #define SPACES " \t\r\n"
 
-/* Longer requests are edits, which are not worth another reading. */
+/* Longer requests are edits, which are not worth parsing a second time. */
 #define MESSAGE_MAX 65536
 
 #define PRIVATE_CANDIDATE "urn:ietf:params:xml:ns:yang:ietf-netconf-private-candidate"
@@ -19,8 +19,8 @@
 enum depth { AT_RPC, AT_OPERATION, AT_PARAMETER, AT_DATASTORE };
 
 struct correction {
-    const struct lyd_node *element;    /* Of the operation, without a schema. */
-    const struct lysc_node *operation; /* What it means. */
+    const struct lyd_node *element;    /* The operation's element, parsed without a schema. */
+    const struct lysc_node *operation; /* The rpc that the element is taken to mean. */
     bool moved[AT_DATASTORE + 1];      /* Whether the open element of each depth is corrected. */
     bool any;
     struct text text;
@@ -38,7 +38,10 @@ static bool is_in_base(const struct lyd_node *element)
     return !strcmp(namespace_of(element), NETCONF_BASE);
 }
 
-/* The rpc of an element's namespace and name; in the base namespace, the only one of that name. */
+/*
+ * Return the rpc with the element's namespace and name. For an element in the base namespace, fall
+ * back to an rpc of that name in any module, if there is only one.
+ */
 static const struct lysc_node *find_operation(const struct ly_ctx *ctx,
                                               const struct lyd_node *element)
 {
@@ -58,7 +61,10 @@ static const struct lysc_node *find_operation(const struct ly_ctx *ctx,
     return count == 1 && is_in_base(element) ? found : NULL;
 }
 
-/* The element of a start tag, if it is the operation or one of its parameters. */
+/*
+ * Return the parsed element for a start tag if it is the operation or one of its parameters,
+ * otherwise NULL.
+ */
 static const struct lyd_node *element_of(const struct correction *correction, size_t depth,
                                          const char *tag, const char *end)
 {
@@ -78,7 +84,10 @@ static bool is_bare_format(const struct correction *correction, const struct lyd
            !strcmp(LYD_NAME(element), "format") && value && *value && !strchr(value, ':');
 }
 
-/* RFC 6241 has no such target: clients name it as they do in other operations. */
+/*
+ * Whether the tag is a <candidate> in the base namespace as the target of delete-config. RFC 6241
+ * has no such target, but clients write it as they do in other operations.
+ */
 static bool is_deleted_candidate(const struct correction *correction, size_t depth, const char *tag,
                                  const char *end)
 {
@@ -87,7 +96,7 @@ static bool is_deleted_candidate(const struct correction *correction, size_t dep
            xml_is_named(tag, end, "candidate") && target && is_in_base(target);
 }
 
-/* Add a tag's name with our prefix. @return What follows the name. */
+/* Append a tag's name with our prefix, and return the position after the name in the input. */
 static const char *add_name(struct correction *correction, const char *name)
 {
     const char *end = name + strcspn(name, SPACES "/>");

@@ -1,8 +1,8 @@
 /*
- * A session's subscription to events (RFC 5277): replay, then live events, until it ends.
+ * A session's subscription to events (RFC 5277): it replays past events, then sends live ones.
  *
- * Everything here runs on the session's own thread, between requests, so that a notification and a
- * reply never mix, and a client that does not read holds up nobody but itself.
+ * Everything here runs on the session's thread, between requests. So a notification never
+ * interleaves with a reply, and a client that does not read delays only itself.
  */
 #ifndef NORIA_NETCONF_SUBSCRIPTION_H
 #define NORIA_NETCONF_SUBSCRIPTION_H
@@ -10,25 +10,25 @@
 #include "agent/netconf/internal.h"
 #include "agent/rpc/selection/filter.h"
 
-/** What is subscribed to. */
+/** The parameters of a subscription. */
 struct subscription_terms {
     struct filter filter;
-    bool replay;   /**< Past events, too. */
-    int64_t start; /**< The oldest of them. Nanoseconds since 1970 UTC, as the next. */
-    bool stops;    /**< It ends by itself. */
-    int64_t stop;  /**< The newest event that is wanted then. */
+    bool replay;   /**< Replay past events too. */
+    int64_t start; /**< The start of the replay, in nanoseconds since 1970 UTC. */
+    bool stops;    /**< The subscription has a stop time. */
+    int64_t stop;  /**< The stop time, in nanoseconds since 1970 UTC. */
 };
 
 /**
- * Begin the subscription of a session that has none; the first notification follows the reply.
- * @param terms Taken, also after a failure.
+ * Start a subscription on a session that has none. The first notification follows the reply.
+ * @param terms The function takes ownership, even on failure.
  */
 enum outcome subscription_begin(struct session *session, struct subscription_terms *terms,
                                 struct error *err);
 
 /**
- * Send what is there to be sent, as far as there is room, but no more than a few at a time.
- * @return Milliseconds until it has to be called again, if the bell does not ring before.
+ * Send a few of the pending notifications, as far as the link has room.
+ * @return Milliseconds until the next call is due, unless link->bell wakes the session earlier.
  */
 int64_t subscription_work(struct session *session);
 

@@ -1,10 +1,11 @@
 /*
- * Framing: cuts what a client sends into messages (RFC 6242, 4.2 and 4.3), and looks at each
+ * Splits a client's byte stream into NETCONF messages (RFC 6242, 4.2 and 4.3), and checks each
  * message before it is parsed.
  *
- * libnetconf2 2.0.24 reads a byte or six at a time, takes a wrong chunk for a reason to follow a
- * null pointer, and knows no limit; libyang follows nested elements by recursion. So nothing that
- * a client sends reaches them before it has been through here. A plain value; one thread.
+ * libnetconf2 2.0.24 reads one to six bytes at a time, dereferences a null pointer on a malformed
+ * chunk, and has no size limit. libyang parses nested elements recursively. So all input from
+ * clients passes through this code before it reaches either library. A reader is a plain value, for
+ * use by one thread.
  */
 #ifndef NORIA_NETCONF_FRAME_H
 #define NORIA_NETCONF_FRAME_H
@@ -12,23 +13,26 @@
 #include "base/text.h"
 #include "base/xml_look.h"
 
-/** What has been received and not yet cut. Zero-initialise it and set the limit; end it with
- * text_free(&received). */
+/**
+ * The input that has not been split into messages yet. Zero-initialise it and set the limit. Free
+ * it with text_free(&received).
+ */
 struct frame_reader {
     struct text received;
-    size_t limit;     /**< The longest message that is taken, in bytes. */
-    size_t start;     /**< Where the next message begins; what comes before was handed over. */
-    size_t position;  /**< How far it has been looked at. */
-    size_t message;   /**< Chunked framing: where the message ends, as far as it is together. */
+    size_t limit;    /**< The longest message that is accepted, in bytes. */
+    size_t start;    /**< The offset of the next message. Earlier bytes have been returned. */
+    size_t position; /**< The offset up to which the input has been scanned. */
+    /** Chunked framing: the end of the part of the message that is assembled so far. */
+    size_t message;
     size_t remaining; /**< Chunked framing: bytes of the present chunk still to come. */
     bool beyond;      /**< Chunked framing: the present chunk makes the message too long. */
     bool skipping;    /**< The rest of a message that is too long is dropped. */
 };
 
-/** Add what came from the client. */
+/** Append bytes received from the client. */
 void frame_add(struct frame_reader *reader, const void *bytes, size_t length);
 
-/** How many bytes were received that are in no message that was handed over. */
+/** Return how many received bytes have not been returned in a message yet. */
 size_t frame_waiting(const struct frame_reader *reader);
 
 /** What frame_next() found. */
@@ -36,34 +40,39 @@ enum frame_result {
     FRAME_MORE,      /**< No whole message yet. */
     FRAME_MESSAGE,   /**< A message. */
     FRAME_BROKEN,    /**< Wrong framing: the session has to end. */
-    FRAME_NO_MEMORY, /**< The session has to end, though the client has done no wrong. */
-    FRAME_TOO_LONG,  /**< The beginning of a message beyond the limit; the rest will be skipped. */
+    FRAME_NO_MEMORY, /**< Out of memory: the session has to end. */
+    FRAME_TOO_LONG, /**< The start of a message that exceeds the limit. The rest will be skipped. */
 };
 
 /**
- * The next message of what has been received.
- * @param chunked Whether base:1.1 was agreed on, so that framing is by chunks.
- * @param[in,out] message Empty. A message; or of one that is too long what ends with its first
- * start tag, or nothing if that is itself too long. To be freed with text_free().
+ * Extract the next message from the received input.
+ * @param chunked Whether base:1.1 was negotiated, which means chunked framing.
+ * @param[in,out] message Must be empty, and receives the message. For a message that is too long,
+ *     it receives the part up to the end of the first start tag, or nothing if that part is too
+ *     long as well. Free it with text_free().
  */
 enum frame_result frame_next(struct frame_reader *reader, bool chunked, struct text *message);
 
 /**
- * Whether libyang may have a message. Where the element in the outermost one is an <action>, it
- * frees what it has not set if there is anything wrong in that start tag, or a text behind it.
- * @param well_formed Whether the message is, which is asked for in such a case alone.
+ * Whether a message is safe to pass to libyang. If the child of the outermost element is an
+ * <action>, and its start tag is malformed or followed by text, libyang frees an uninitialised
+ * pointer.
+ * @param well_formed Returns whether the message is well-formed. It is called only for a message
+ *     with an <action>.
  */
 bool frame_is_safe(const char *message, size_t length, bool (*well_formed)(void *arg), void *arg);
 
 /**
- * The outermost element of a message without its content, "<rpc .../>", so that a message which is
- * not to be parsed can be replied to.
- * @param[in,out] envelope Empty; to be freed with text_free().
- * @return false if the start tag is not whole, or longer than XML_TAG_MAX.
+ * Copy a message's outermost element without its content, "<rpc .../>". This allows a reply to a
+ * message that must not be parsed.
+ * @param[in,out] envelope Must be empty. Free it with text_free().
+ * @return false if the start tag is incomplete or longer than XML_TAG_MAX.
  */
 bool frame_envelope(const struct text *message, struct text *envelope);
 
-/** Take out comments and processing instructions, which libyang does not know within a text. */
+/**
+ * Remove XML comments and processing instructions, which libyang cannot parse inside text content.
+ */
 void frame_strip(struct text *message);
 
 #endif

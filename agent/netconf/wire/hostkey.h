@@ -1,10 +1,11 @@
 /*
- * Host keys: what the server shows clients to be known by.
+ * The SSH host keys with which the server identifies itself to clients.
  *
- * One key (hostkey.c): made, read, written. A set of them (hostkey_set.c): what the configuration
- * says, loaded. The set in use (hostkeys.c): the change from one to another as part of a
- * transaction, and its state.
- * Changed on the core thread; making and writing keys is work of helper threads.
+ * hostkey.c generates, reads and writes one key. hostkey_set.c loads the set of keys that a
+ * configuration names. hostkeys.c holds the set in use, replaces it as part of a transaction, and
+ * reports its state.
+ *
+ * Changes happen on the core thread. Helper threads generate and write the keys.
  */
 #ifndef NORIA_NETCONF_HOSTKEY_H
 #define NORIA_NETCONF_HOSTKEY_H
@@ -15,61 +16,66 @@
 #include "base/ipc.h"
 #include "base/outcome.h"
 
-/** Algorithms, as /noria-agent:host-key-algorithm has them. */
+/** The key algorithms, as in /noria-agent:host-key-algorithm. */
 enum hostkey_algorithm { HOSTKEY_ED25519, HOSTKEY_ECDSA, HOSTKEY_RSA, HOSTKEY_ALGORITHMS };
 
-/** Their names in the model. */
+/** The algorithms' names in the YANG model. */
 extern const char *const hostkey_algorithm_names[HOSTKEY_ALGORITHMS];
 
 /* hostkey.c: any thread. */
 
 /**
- * Make a private key. Takes seconds for a long one of RSA.
- * @param bits 0: what is usual.
+ * Generate a private key. A long RSA key takes seconds.
+ * @param bits The key size, or 0 for the default.
  */
 enum outcome hostkey_make(enum hostkey_algorithm algorithm, int bits, ssh_key *key,
                           struct error *err);
 
 /**
- * Read a private key from a file that only its owner, the agent's user, can read.
- * @param where Path of the configuration for errors, or NULL.
- * @return REFUSED with what is wrong with the file and what to do.
+ * Read a private key from a file. The file must belong to the agent's user and be readable only by
+ * that user.
+ * @param where The configuration path to name in errors, or NULL.
+ * @return REFUSED with a message that says what is wrong with the file and how to fix it.
  */
 enum outcome hostkey_read(const char *file, const char *where, ssh_key *key, struct error *err);
 
-/** Put a private key in the place of a file, mode 0600, on stable storage. */
+/** Replace a file with a private key, with mode 0600, and sync it to stable storage. */
 enum outcome hostkey_write(ssh_key key, const char *folder, const char *file, struct error *err);
 
-/** Give a checksum to the file of a key that an earlier release made, if the disk allows. */
+/** Add a checksum to a key file that an earlier release wrote without one, if the disk allows. */
 void hostkey_add_checksum(const char *folder, const char *file);
 
-/** The algorithm of a key; HOSTKEY_ALGORITHMS is one that we do not offer. */
+/** Return a key's algorithm, or HOSTKEY_ALGORITHMS if the server does not offer that algorithm. */
 enum hostkey_algorithm hostkey_algorithm_of(ssh_key key);
 
 /**
- * The public half as texts.
- * @param[out] line Type and base64. @param[out] fingerprint "SHA256:...". Both to be freed.
+ * Describe the public half of a key. The caller frees both strings.
+ * @param[out] line The key's type and base64 data.
+ * @param[out] fingerprint The fingerprint, "SHA256:...".
  */
 enum outcome hostkey_describe(ssh_key key, char **line, char **fingerprint, struct error *err);
 
-/* hostkey_set.c: any thread, each set one at a time. */
+/* hostkey_set.c: any thread, but only one thread at a time for each set. */
 
 /** A key of a set. */
 struct hostkey {
     char *name;
-    char *where; /**< Path of the configuration, or NULL: one of the agent's own. */
+    /** The key's path in the configuration, or NULL for one of the agent's default keys. */
+    char *where;
     char *file;
-    bool made; /**< The agent makes and keeps it; else it is the administrator's. */
-    enum hostkey_algorithm algorithm; /**< HOSTKEY_ALGORITHMS: not known before it is loaded. */
-    int bits;                         /**< 0: what is usual. */
-    ssh_key key;                      /**< NULL: not loaded, or it cannot be used. */
-    bool fresh;                       /**< It was made, and there is no file of it yet. */
-    char *line;                       /**< The public half. */
+    /** The agent generates and stores the key. If false, the administrator provides it. */
+    bool made;
+    /** HOSTKEY_ALGORITHMS if it is unknown until the key is loaded. */
+    enum hostkey_algorithm algorithm;
+    int bits;    /**< The key size, or 0 for the default. */
+    ssh_key key; /**< NULL if the key is not loaded or is unusable. */
+    bool fresh;  /**< The key has been generated but not yet written to its file. */
+    char *line;  /**< The public key, as type and base64. */
     char *fingerprint;
-    char *reason; /**< Why it cannot be used, or NULL. */
+    char *reason; /**< Why the key is unusable, or NULL. */
 };
 
-/** A set. All that it points to is owned. */
+/** A set of host keys. It owns everything that it points to. */
 struct hostkey_set {
     size_t count;
     struct hostkey *all;
@@ -81,36 +87,42 @@ void hostkey_clear(struct hostkey *key);
 /** Free what a set owns, and empty it. */
 void hostkey_set_free(struct hostkey_set *set);
 
-/** The key that an entry of the list host-key says, not loaded. hostkey_clear() also on failure. */
+/**
+ * Fill in a key from an entry of the list host-key, without loading it. Call hostkey_clear()
+ * afterwards, even on failure.
+ */
 enum outcome hostkey_read_entry(const char *state_dir, const struct entry *entry,
                                 struct hostkey *key, struct error *err);
 
-/** The set that a configuration says, not loaded: without an entry, the agent's own. */
+/**
+ * Fill in the set of keys that a configuration names, without loading them. If it names none, the
+ * set holds the agent's default keys.
+ */
 enum outcome hostkey_set_read(const struct schema *schema, const char *state_dir,
                               const struct snapshot *snapshot, struct hostkey_set *set,
                               struct error *err);
 
-/** The agent's own keys, not loaded. */
+/** Fill in the set of the agent's default keys, without loading them. */
 enum outcome hostkey_set_read_own(const char *state_dir, struct hostkey_set *set,
                                   struct error *err);
 
-/** Whether two sets are the same by configuration. */
+/** Whether two sets have the same configuration. */
 bool hostkey_set_same(const struct hostkey_set *a, const struct hostkey_set *b);
 
 /**
- * Load the keys, and make those that have no file; writes none.
- * @return REFUSED for one that cannot be used, or for two of an algorithm.
+ * Load the keys, and generate those that have no file. No file is written.
+ * @return REFUSED if a key is unusable or two keys have the same algorithm.
  */
 enum outcome hostkey_set_load(struct hostkey_set *set, struct error *err);
 
 /**
- * Load the keys that can be used; the others are logged, and have a reason: one bad key is not to
- * keep all out who know the others.
- * @return How many can be used.
+ * Load the usable keys. Each unusable key is logged and gets its field reason set, so that one bad
+ * key does not lock out the clients that know the others.
+ * @return The number of usable keys.
  */
 size_t hostkey_set_load_some(struct hostkey_set *set);
 
-/** Write the keys that were made to their files. */
+/** Write the newly generated keys to their files. */
 enum outcome hostkey_set_write(const char *folder, struct hostkey_set *set, struct error *err);
 
 /** Add the private keys of a set to a message, as PEM. @return false if there is no room. */
@@ -120,56 +132,63 @@ bool hostkey_set_add(const struct hostkey_set *set, struct ipc_message *message)
 
 /** The keys of the server. */
 struct hostkeys;
-/** A change from one set to another. */
+/** A planned change from one set of host keys to another. */
 struct hostkeys_plan;
 
 /**
- * Load the keys that a configuration says, and make those that are missing. A configured key that
- * cannot be used is logged and left out; if none is left, the agent's own are used. Core thread.
- * @return FAILED if there would be no key.
+ * Load the configured keys, and generate those that are missing. An unusable key is logged and
+ * skipped. If none is left, the agent's default keys are used. Core thread.
+ * @return FAILED if there is no usable key at all.
  */
 enum outcome hostkeys_new(const struct schema *schema, const char *state_dir,
                           const struct snapshot *running, struct hostkeys **keys,
                           struct error *err);
 
-/** End: calls that are under way are ended with FAILED. Core thread, with its loop still to run. */
+/**
+ * Free the keys. Pending calls end with FAILED. Core thread. The event loop must still run
+ * afterwards.
+ */
 void hostkeys_free(struct hostkeys *keys);
 
-/** A step of a plan is over. Core thread. */
+/** Called when a step of a plan has finished. Core thread. */
 typedef void hostkeys_done(struct hostkeys_plan *plan, enum outcome outcome, void *arg);
 
 /**
- * Plan the change to another configuration: load or make its keys. Changes nothing yet.
- * @param[out] plan NULL if keys do not change: then done is not called. To be freed.
- * @param err Kept until done is called.
- * @return DONE: done will be called, or there is nothing to plan.
+ * Plan the change to a new configuration: load or generate its keys. Nothing is changed yet.
+ * @param[out] plan The plan, to be freed. NULL if the keys do not change; done() is then not
+ *     called.
+ * @param err Must stay valid until done() is called.
+ * @return DONE if done() will be called or there is nothing to plan.
  */
 enum outcome hostkeys_prepare(struct hostkeys *keys, uv_loop_t *loop, const struct snapshot *after,
                               struct hostkeys_plan **plan, hostkeys_done *done, void *arg,
                               struct error *err);
 
-/** Carry a plan out: write the keys that were made, then use the set. Ends with done. */
+/** Apply a plan: write the generated keys, switch to the new set, and call done(). */
 void hostkeys_apply(struct hostkeys_plan *plan, hostkeys_done *done, void *arg, struct error *err);
 
-/** Take back what hostkeys_apply() did, also where it failed. */
+/** Roll back hostkeys_apply(), even if it failed. */
 void hostkeys_revert(struct hostkeys_plan *plan);
 
-/** Free a plan; NULL is legal. */
+/** Free a plan, which may be NULL. */
 void hostkeys_release(struct hostkeys_plan *plan);
 
-/** The action 'generate'. */
+/** Run the YANG action 'generate'. */
 void hostkeys_generate(struct hostkeys *keys, struct backend_call *call);
 
-/** Add the state to a node "state" of the model. Any thread. */
+/** Add the host keys' operational state to the node "state". Any thread. */
 enum outcome hostkeys_state(struct hostkeys *keys, struct lyd_node *state, struct error *err);
 
 /**
- * The first key in use: its algorithm's name and its SHA-256. Any thread.
- * @return false for want of memory.
+ * Get the algorithm name and the SHA-256 hash of the first key in use. Any thread.
+ * @return false if out of memory.
  */
 bool hostkeys_fingerprint(struct hostkeys *keys, const char **algorithm, unsigned char sha256[32]);
 
-/** Add the private keys in use to a message, as PEM. Any thread. @return false with errno. */
+/**
+ * Add the private keys in use to a message, as PEM. Any thread.
+ * @return false on failure, with errno set.
+ */
 bool hostkeys_add(struct hostkeys *keys, struct ipc_message *message);
 
 #endif

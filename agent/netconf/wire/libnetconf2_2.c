@@ -1,5 +1,5 @@
 /*
- * libnetconf2 2.0.
+ * The implementation of libnetconf2.h for libnetconf2 2.0.
  */
 #include <stdint.h>
 #include <stdlib.h>
@@ -11,7 +11,7 @@ bool libnetconf2_start(struct ly_ctx *ctx)
 {
     if (nc_server_init(ctx))
         return false;
-    nc_server_set_hello_timeout(UINT16_MAX); /* the server has its own, which is shorter */
+    nc_server_set_hello_timeout(UINT16_MAX); /* our server has its own, shorter timeout */
     return true;
 }
 

@@ -1,15 +1,15 @@
 /*
- * libnetconf2 3.
+ * The implementation of libnetconf2.h for libnetconf2 3.
  */
 #include "agent/netconf/wire/libnetconf2.h"
 
-/* It is given the modules with each session. */
+/* ctx is unused: version 3 takes the modules with each session. */
 bool libnetconf2_start(struct ly_ctx *ctx)
 {
     return !nc_server_init();
 }
 
-/* Time-outs come from its own YANG modules alone; without them it waits for ever. */
+/* Version 3 takes timeouts only from its own YANG modules. Without them it waits forever. */
 NC_MSG_TYPE libnetconf2_greet(int socket, const char *user, struct ly_ctx *ctx,
                               struct nc_session **session)
 {

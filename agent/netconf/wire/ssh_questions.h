@@ -1,31 +1,41 @@
 /*
- * What the agent and noria-ssh say to each other, as messages (ipc.h).
+ * The messages (ipc.h) between the agent and noria-ssh.
  *
- * noria-ssh speaks SSH with clients, and may do nothing else on the node; who may log in is the
- * agent's to decide. The agent sends it one SSH_CLIENT for each connection. All others pass the
- * socket that came with that: questions of the process that serves this client, and an SSH_ANSWER
- * to each, unless it is a mere statement. The agent believes noria-ssh that a client has signed
- * with its key, for libssh shows no signatures; it believes nothing else.
+ * noria-ssh speaks SSH with clients and may do nothing else on the node. The agent decides who may
+ * log in. For each connection, it sends noria-ssh one SSH_CLIENT with a socket. All other messages
+ * use that socket: the process that serves the client sends queries, and the agent replies to each
+ * with SSH_ANSWER. Mere reports get no reply.
+ *
+ * The agent trusts noria-ssh on one point only: that a client has signed with its key. It has to,
+ * because libssh does not expose signatures.
  */
 #ifndef NORIA_NETCONF_SSH_QUESTIONS_H
 #define NORIA_NETCONF_SSH_QUESTIONS_H
 
 /** Kinds of messages. */
 enum ssh_question {
-    /** Number: seconds for key exchange, login and channel. Texts: the client's address, then
-     * private host keys in PEM. Files: the client's socket, and the one for questions. */
+    /**
+     * A new connection. The number is the seconds allowed for key exchange, login and channel. The
+     * texts are the client's address, then the private host keys in PEM. The files are the client's
+     * socket and the socket for queries.
+     */
     SSH_CLIENT = 1,
-    SSH_CLIENT_TRACED, /**< The same, with libssh's own lines for the log. */
-    SSH_ANSWER,        /**< Number: enum ssh_answer. File: of a session. */
-    SSH_PASSWORD,      /**< Is it this user's? Texts: user, password. */
-    SSH_KEY,           /**< Is it this user's? Texts: user, type, base64. */
-    SSH_KEY_SIGNED,    /**< The client has signed with it. The same texts. */
-    SSH_SESSION,       /**< The client asks for the subsystem netconf: for a stream of its bytes. */
-    SSH_MET_TIME,      /**< Statement: the client took too long. */
-    SSH_LOG,           /**< Statement: number is a level of log.h, the text a line. */
+    SSH_CLIENT_TRACED, /**< Like SSH_CLIENT, but libssh's own trace is logged too. */
+    /**
+     * The agent's reply. The number is an enum ssh_answer. For SSH_SESSION, the file is the
+     * session's socket.
+     */
+    SSH_ANSWER,
+    SSH_PASSWORD,   /**< Check a password. The texts are user and password. */
+    SSH_KEY,        /**< Check a public key. The texts are user, key type and base64. */
+    SSH_KEY_SIGNED, /**< Like SSH_KEY, but the client has signed with the key. */
+    /** The client requests the subsystem netconf, so start a session and return its socket. */
+    SSH_SESSION,
+    SSH_MET_TIME, /**< Report that the client took too long. There is no reply. */
+    SSH_LOG,      /**< Log the text as a line; the number is a level of log.h. There is no reply. */
 };
 
-/** Answers. */
+/** The agent's replies to the queries of noria-ssh. */
 enum ssh_answer {
     SSH_NO,
     SSH_YES,

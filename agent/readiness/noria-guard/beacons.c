@@ -13,7 +13,7 @@
 #define SERVICES_MAX (1 << 20)
 #define BUFFER_SIZE (4 << 20)
 
-/* A raw socket of IPv4 also gets the IP header. That of a beacon has no options. */
+/* A raw IPv4 socket also delivers the IP header, which has no options in a beacon. */
 #define HEADERS_MAX (sizeof(struct iphdr) + sizeof(struct udphdr))
 
 static const struct family {
@@ -22,13 +22,16 @@ static const struct family {
 } families[] = {{AF_INET, HEADERS_MAX}, {AF_INET6, sizeof(struct udphdr)}};
 
 static struct {
-    struct pollfd sockets[2]; /* By family. */
+    struct pollfd sockets[2]; /* One for each of families[]. */
     uint64_t cookie;
     uint64_t services[SERVICES_MAX];
     size_t count;
 } heard;
 
-/* The filter keeps the node's other UDP traffic out of the buffer. */
+/*
+ * Open a raw UDP socket. Its filter on the cookie keeps the node's other UDP traffic out of the
+ * buffer.
+ */
 static int open_socket(const struct family *family)
 {
     uint32_t word;
@@ -54,7 +57,7 @@ bool beacons_open(uint64_t cookie)
     return heard.sockets[0].fd >= 0; /* a node may lack IPv6 */
 }
 
-/* @return Whether the packet was a beacon. */
+/* Receive one packet, and record its services if it is a beacon. Return whether it was one. */
 static bool receive_packet(int fd, const struct family *family)
 {
     char headers[HEADERS_MAX];

@@ -1,12 +1,12 @@
 /*
- * noria-guard: while the agent is dead or hangs, gives up the services that another member of the
- * device group says it is ready for. It takes them back when no member says so any more.
+ * noria-guard: while the agent is dead or hangs, it gives up the services that another member of
+ * the device group reports ready for. It takes them back when no member does so any more.
  *
  *     noria-guard FILE TOKEN
  *
  * ../guard_file.h describes the file, which is in the working folder. Standard input is the socket
- * for requests of netlink. The guard counts its looks at the file, and not the time, so a pause of
- * the whole node does no harm.
+ * for netlink requests. The guard counts its polls of the file, not elapsed time, so a pause of the
+ * whole node does no harm.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -31,7 +31,7 @@ enum agent_state { AGENT_RUNS, AGENT_SILENT, AGENT_DISMISSES };
 /* How far an item has been given up. */
 struct progress {
     enum { KEPT, STEPS_DOWN, GIVEN_UP } stage;
-    uint64_t untaken; /* Seconds in a row without a taker. */
+    uint64_t untaken; /* Consecutive seconds in which no member was ready to take the item. */
 };
 
 static struct {
@@ -40,11 +40,11 @@ static struct {
     struct timespec touched;
     struct guard_head head;
     const struct guard_item *items;
-    struct progress *progress; /* For each item. */
+    struct progress *progress; /* One for each item. */
     size_t count;
 } guard;
 
-/* As syslog(3), which would wait while the journal hangs. */
+/* Log like syslog(3), but never block. syslog() would wait while the journal hangs. */
 __attribute__((format(printf, 2, 3))) static void report(int level, const char *format, ...)
 {
     const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = _PATH_LOG};
@@ -81,7 +81,7 @@ static enum agent_state look_at_file(void)
                : AGENT_RUNS;
 }
 
-/* @return false with errno. */
+/* Load the items from the guard's file. On failure, return false with errno set. */
 static bool read_items(void)
 {
     static char *data;
@@ -93,7 +93,7 @@ static bool read_items(void)
     return (guard.progress = calloc(guard.count + 1, sizeof(*guard.progress)));
 }
 
-/* Actions. Each returns whether it has worked. */
+/* The guard's actions. Each returns whether it succeeded. */
 
 static bool send_request(const struct guard_request *request)
 {
@@ -114,12 +114,19 @@ static bool write_number(const char *path, int number)
     return !close(fd) && written;
 }
 
-/* @param heard A member's agent runs. @return -1: the item was given up; 1: taken back; or 0. */
+/*
+ * Give an item up or take it back, depending on whether another member is ready for it (taken).
+ * @param heard A beacon has arrived, so another member's agent is running.
+ * @return -1 if the item was given up, 1 if it was taken back, otherwise 0.
+ */
 static int follow_taker(const struct guard_item *item, struct progress *progress, bool taken,
                         bool heard)
 {
     const bool tracked = item->kind == GUARD_TRACKED;
-    /* VRRP itself finds a master that is dead. One that has only lost its agent stays master. */
+    /*
+     * For VRRP, a second without any beacon does not count. VRRP itself detects a dead master, and
+     * a master that has only lost its agent should stay master.
+     */
     progress->untaken = taken ? 0 : progress->untaken + (heard || !tracked);
     if (progress->stage == STEPS_DOWN && write_number(item->tracked.path, item->tracked.give_up))
         progress->stage = GIVEN_UP;
@@ -158,7 +165,7 @@ static void follow_beacons(bool heard)
         report(LOG_WARNING, "services taken back, as no member is ready for them: %zu", taken_back);
 }
 
-/* Stand in for the agent until it is back. That agent starts a new guard. */
+/* Act on the beacons until the agent is back. The agent then starts a new guard. */
 static int stand_in(void)
 {
     if (!read_items() || !beacons_open(guard.head.cookie)) {

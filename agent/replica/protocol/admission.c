@@ -6,16 +6,22 @@
 
 #include "agent/replica/protocol/internal.h"
 
-/* A lock that was just released is known here after this time, in milliseconds. */
+/* The time, in milliseconds, within which this member learns that another has released a lock. */
 #define UNLOCK_MS 200
 
-/* So long commits wait for a member that comes or catches up, after each sign of its progress. */
+/*
+ * How long commits wait for a member that is arriving or catching up, after each sign of its
+ * progress.
+ */
 #define CATCH_UP_MS 3000
 
-/* So long a commit waits that cannot begin without a catch-up. */
+/* The longest wait of a commit that cannot begin without a catch-up. */
 #define WAIT_MS 15000
 
-/* A member with a lock answers a probe each second. One that has not may turn out to hang. */
+/*
+ * A member with a lock answers a probe every second. If it is silent for this long, it may be
+ * hanging.
+ */
 #define ALIVE_MS 1500
 
 bool admission_has_enough(const struct protocol *protocol, size_t voters)
@@ -33,7 +39,9 @@ static bool is_passed_over(const struct protocol_request *request, uint32_t memb
     return false;
 }
 
-/* Locks and commits on trial of other members hold here, too. */
+/*
+ * Decide whether a peer's lock or unconfirmed commit blocks the request. They apply on all members.
+ */
 static enum admission judge_holder(const struct protocol *protocol, const struct peer *peer,
                                    uint64_t waited, struct error *err)
 {
@@ -84,7 +92,7 @@ static enum admission refuse_minority(const struct protocol *protocol, const str
     return ADMISSION_REFUSE;
 }
 
-/* This member's own state may keep it from committing. */
+/* Decide whether this member's own state keeps it from committing. */
 static enum admission judge_self(const struct protocol *protocol, bool any_size, uint64_t waited,
                                  struct error *err)
 {
@@ -126,7 +134,7 @@ enum admission admission_judge(const struct protocol *protocol, struct round *ro
     const struct vector *own = &protocol->log->vector;
     const uint64_t now = protocol_now(protocol), waited = now - protocol->requested_at;
     const bool any_size = request->alone || request->kind == ROUND_LOCK;
-    /* While a lock or a trial stands, no member catches up. */
+    /* While there is a lock or an unconfirmed commit, no member catches up. */
     const bool frozen =
         protocol->self.status.local.locked || protocol->self.status.local.unconfirmed;
     const char *ahead = NULL;

@@ -1,7 +1,7 @@
 /*
- * Catching up, and merging: a member that lacks commits of another pulls them.
+ * Catching up and merging: a member that lacks commits of another member pulls them.
  *
- * Of two sides that both have commits of their own, one member merges. It then has all commits, and
+ * If both sides have commits that the other lacks, one member merges. It then has all commits, and
  * the other members catch up with it.
  */
 #include <stdio.h>
@@ -10,11 +10,11 @@
 
 #include "agent/replica/protocol/internal.h"
 
-/* A held member tries again after this time, in milliseconds; one that was only busy, sooner. */
+/* The retry intervals in milliseconds: for a held member, and for one that was only busy. */
 #define HELD_MS 10000
 #define BUSY_MS 200
 
-/* So long a package may take. */
+/* The timeout for the reply to a pull. */
 #define PULL_MS 20000
 
 static void set_held(struct protocol *protocol, const char *reason)
@@ -47,9 +47,9 @@ static void hold_unreadable(struct protocol *protocol)
                    "version, upgrade this member.");
 }
 
-/* Who merges. */
+/* Choosing the member that merges. */
 
-/* Whether a member is the one of its side that acts: the lowest that is not held. */
+/* Whether a member acts for its side: it has the lowest id among those that are not held. */
 static bool leads_side(const struct protocol *protocol, const struct peer *leader)
 {
     for (size_t i = 0; i < protocol->peer_count; i++) {
@@ -63,7 +63,10 @@ static bool leads_side(const struct protocol *protocol, const struct peer *leade
     return true;
 }
 
-/* A member can merge if its log reaches back to what both have. */
+/*
+ * Whether this member is the one that merges with the peer. A member can merge if its log reaches
+ * back to the commits that both have.
+ */
 static bool merges_with(const struct protocol *protocol, const struct peer *peer)
 {
     const struct version_log *log = protocol->log;
@@ -81,7 +84,10 @@ static bool merges_with(const struct protocol *protocol, const struct peer *peer
     return ours_older != theirs_older ? ours_older : protocol->self.member.id < peer->member.id;
 }
 
-/* The peer to pull from: one that is ahead, or else one to merge with. */
+/*
+ * Choose the peer to pull from: one that is ahead, or else one to merge with. Set *lacks if any
+ * peer has something that this member lacks.
+ */
 static const struct peer *choose_source(const struct protocol *protocol, bool *lacks)
 {
     const struct vector *own = &protocol->log->vector;
@@ -125,7 +131,10 @@ static void pull(struct protocol *protocol, const struct peer *source)
         catch_up->not_before = catch_up->since + BUSY_MS;
 }
 
-/* @param plan Of a merge; else NULL. */
+/*
+ * Start the transaction that applies a package. plan is the plan of a merge, or NULL for a plain
+ * catch-up.
+ */
 static void begin_job(struct protocol *protocol, const struct peer *source,
                       const struct package *package, const struct merge_plan *plan)
 {
@@ -222,7 +231,7 @@ void catch_up_receive_pull(struct protocol *protocol, uint32_t sender, struct wi
     vector_clear(&checkpoint);
 }
 
-/* @param package A merge takes it. */
+/* Start a merge or a plain catch-up with a received package. A merge takes the package over. */
 static void reconcile_package(struct protocol *protocol, const struct peer *source,
                               struct package *package)
 {
@@ -252,7 +261,8 @@ void catch_up_receive_package(struct protocol *protocol, struct wire_reader *rea
     else if (vector_same(&package.log.vector, &source->status.vector))
         reconcile_package(protocol, source, &package);
     else
-        catch_up->not_before = protocol_now(protocol) + BUSY_MS; /* its status is on its way */
+        /* the source's new status is still on its way */
+        catch_up->not_before = protocol_now(protocol) + BUSY_MS;
     package_close(&package);
 }
 

@@ -1,7 +1,8 @@
 /*
- * What the two sides of a merge differ in, as the protocol has it and as people see it.
+ * The differences between the two sides of a merge, both for the protocol and for display to users.
  *
- * Entries are named texts here, which only the host can read. Plain values; any thread.
+ * The protocol treats entries as named texts, which only its host can parse. These are plain
+ * values. Any thread.
  */
 #ifndef NORIA_REPLICA_PROTOCOL_DIFFERENCES_H
 #define NORIA_REPLICA_PROTOCOL_DIFFERENCES_H
@@ -11,98 +12,107 @@
 /** A side of a merge, as the member that merges sees it. */
 enum side { SIDE_OURS, SIDE_THEIRS, SIDE_BOTH };
 
-/** One node that differs, for people. The strings are owned. */
+/** One data node that differs, for display. The strings are owned. */
 struct shown_setting {
     char *path;
-    char *values[2]; /**< By side. NULL: the side lacks the node; "": there is no value to show. */
-    enum side taken; /**< Whose value the merge takes, if the setting is in no conflict. */
+    /** Indexed by side. NULL if the side lacks the node; "" if it has no value to show. */
+    char *values[2];
+    /** The side whose value the merge takes, unless the setting is in a conflict. */
+    enum side taken;
 };
 
-/** Settings; {0} is none. */
+/** A list of settings. All zero is an empty list. */
 struct shown_settings {
     struct shown_setting *list; /**< Owned. */
     size_t count, room;
 };
 
-/** Append a copy of a setting. @return false for want of memory. */
+/** Append a copy of a setting. Return false if out of memory. */
 bool shown_settings_add(struct shown_settings *settings, const char *path, const char *ours,
                         const char *theirs, enum side taken);
 
-/** A part of an entry that a merge takes whole from one side. */
+/** A part of an entry that a merge takes as a whole from one side. */
 struct difference {
-    char *path; /**< Owned. The differences of an entry that have one path are decided together. */
-    enum side changed;              /**< Who has changed the part since the common version. */
+    char *path; /**< Owned. An entry's differences with the same path are decided together. */
+    enum side changed; /**< Which side has changed the part since the common version. */
     struct shown_settings settings; /**< Each node in the part that differs. */
-    char
-        *subtree; /**< Owned, or NULL. Rows that name this node or one below it go with the part. */
-    size_t choice; /**< Set by the plan. */
+    char *subtree; /**< Member rows at or below this path follow the part. Owned, or NULL. */
+    size_t choice; /**< The index of the plan's choice that decides this difference. */
 };
 
-/** The differences of one entry; {0} is none. */
+/** The differences of one entry. All zero is an empty list. */
 struct differences {
     struct difference *list; /**< Owned. */
     size_t count, room;
 };
 
-/** Append a difference without settings. @return NULL for want of memory. */
+/** Append a difference without settings. Return NULL if out of memory. */
 struct difference *differences_add(struct differences *differences, const char *path,
                                    const char *subtree, enum side changed);
 
-/** Free them, and empty the list. */
+/** Free the differences, and empty the list. */
 void differences_clear(struct differences *differences);
 
-/** An entry on both sides, and their common version. All is borrowed; a text may be NULL. */
+/**
+ * An entry's text on both sides, and their common version. All strings are borrowed, and a text may
+ * be NULL.
+ */
 struct entry_versions {
     const char *name, *base, *texts[2];
 };
 
-/** The shared entries of this member, without an unconfirmed commit. */
+/**
+ * The host's callbacks for this member's shared entries. They do not show an unconfirmed commit.
+ */
 struct entry_store {
     /** The text of an entry, or NULL. Borrowed until the entries change. */
     const char *(*text)(void *arg, const char *name);
-    /** Call a function for each entry. @return false for want of memory. */
+    /** Call a function for each entry. Return false if out of memory. */
     bool (*each)(void *arg, void (*function)(void *context, const char *name, const char *text),
                  void *context);
-    /** List the differences. @return false if a text cannot be read, or for want of memory. */
+    /** List an entry's differences. Return false if a text cannot be parsed or if out of memory. */
     bool (*compare)(void *arg, const struct entry_versions *entry, struct differences *found);
     /**
-     * Make one entry of both sides.
-     * @param taken A side for each difference, in the order of compare().
-     * @param[out] text To be freed; NULL: no entry.
-     * @return As compare().
+     * Combine both sides' versions into one entry.
+     * @param taken The side to take for each difference, in the order of compare().
+     * @param[out] text The result, to be freed, or NULL if the entry is deleted.
+     * @return The same as compare().
      */
     bool (*combine)(void *arg, const struct entry_versions *entry, const enum side *taken,
                     char **text);
     /**
-     * What a row (a member value or a placement) belongs to.
-     * @param[out] node, owner The node that it names, and that node's entry. To be freed. Both stay
-     *        NULL if the name is no row's.
-     * @return false for want of memory.
+     * Find what a member row (a member value or a placement) refers to.
+     * @param[out] node, owner The path of the node that the row names, and the name of that node's
+     *     entry. The caller frees them. Both stay NULL if name is not a row.
+     * @return false if out of memory.
      */
     bool (*row_target)(void *arg, const char *name, char **node, char **owner);
     void *arg;
 };
 
-/** A choice that waits for a person. The strings are owned. */
+/** A choice in a merge that an operator must make. The strings are owned. */
 struct conflict {
-    char *name;     /**< Of the entry. */
-    char *notes[2]; /**< Who changed it last on each side, or NULL. */
-    /** All that the choice decides; at least one. The first gives the conflict its name. */
+    char *name;     /**< The entry's name. */
+    char *notes[2]; /**< Who last changed the entry on each side, or NULL. */
+    /**
+     * The settings that the choice decides, at least one. The conflict is named after the first.
+     */
     struct shown_settings settings;
     enum side advised; /**< The only side that is known to give a valid merge, or SIDE_BOTH. */
-    size_t choice;     /**< In the plan of the member that merges. */
+    size_t choice;     /**< The index of the choice in the merging member's plan. */
 };
 
-/** What a person is shown of a merge; {0} is nothing. */
+/** What an operator is shown of a merge. All zero is empty. */
 struct conflicts {
     struct conflict *list; /**< Owned. */
     size_t count, room;
-    struct shown_settings merged; /**< What the merge changes beside the conflicts. */
+    struct shown_settings merged; /**< The settings that the merge changes without a conflict. */
     size_t merged_total;          /**< More than `merged` has: that list has not come yet. */
-    bool detailed; /**< If not, an earlier version has listed one setting of each entry. */
+    /** False if the list comes from an earlier version, which gives only one setting per entry. */
+    bool detailed;
 };
 
-/** Add an empty conflict. @return NULL for want of memory. */
+/** Append an empty conflict. Return NULL if out of memory. */
 struct conflict *conflicts_add(struct conflicts *conflicts);
 
 /** Append the fields that all versions read. */
@@ -111,17 +121,20 @@ void conflicts_write(struct text *out, const struct conflicts *conflicts);
 /** Append those that earlier versions ignore. @param merged With that list, which has no limit. */
 void conflicts_write_details(struct text *out, const struct conflicts *conflicts, bool merged);
 
-/** Read them in that order. The reader is bad for want of memory, too. */
+/**
+ * Parse what the two functions above write, in the same order. Running out of memory also sets
+ * reader->bad.
+ */
 void conflicts_read(struct wire_reader *reader, struct conflicts *conflicts);
 void conflicts_read_details(struct wire_reader *reader, struct conflicts *conflicts);
 
 /** Move the list `merged` from an earlier message about the same conflicts, if it was left out. */
 void conflicts_keep_merged(struct conflicts *conflicts, struct conflicts *earlier);
 
-/** Free them, and empty the list. */
+/** Free the conflicts, and empty the list. */
 void conflicts_clear(struct conflicts *conflicts);
 
-/** Whether a path is that of a node, or of one below that node. */
+/** Whether path equals the path `node`, or lies below it. */
 bool path_is_within(const char *path, const char *node);
 
 #endif

@@ -1,17 +1,20 @@
 /*
- * A merge, from the other side's package to a plan that all members accept.
+ * Drives a merge, from the other side's package to a plan that all members accept.
  *
- *     plan ── no open choice ── review ── accepted ── the catch-up stores it
- *       └── conflicts ── a person ──┘  └── refused ── search ── conflicts
+ *     plan -- no open choice --- review -- accepted -- the catch-up stores it
+ *       +-- conflicts -- operator --+  +-- refused -- search -- conflicts
  *
- * A person decides about the versions that were shown, so a commit on either side ends the merge.
+ * An operator decides on the versions that were shown, so a commit on either side ends the merge.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/replica/protocol/internal.h"
 
-/* A refused merge is reviewed again after this time, in milliseconds: an engine may be mended. */
+/*
+ * A refused merge is reviewed again after this many milliseconds, since an engine may have been
+ * repaired.
+ */
 #define RETRY_MS 10000
 
 void merging_hide_conflicts(struct protocol *protocol)
@@ -67,7 +70,7 @@ void merging_begin(struct protocol *protocol, uint32_t source, uint64_t sides,
         make_plan(protocol, true);
 }
 
-/* @return Whether the merge is to be made. */
+/* Process the result of a finished review, and return whether to carry out the merge. */
 static bool take_review(struct protocol *protocol)
 {
     struct merging *merging = &protocol->merging;
@@ -125,7 +128,7 @@ void merging_clear(struct protocol *protocol)
     *merging = (struct merging){0};
 }
 
-/* Decisions. */
+/* An operator's decisions on conflicts. */
 
 static bool on_one_side(const struct peer *one, const struct peer *other)
 {
@@ -170,7 +173,10 @@ enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const 
                 "The group's ring is down: 'noria group' says why.");
 }
 
-/* An earlier version names entries alone, and so decides all conflicts of each. */
+/*
+ * Read which conflicts a RESOLVE message decides. An earlier version sends only entry names, which
+ * select all conflicts of those entries.
+ */
 static void read_chosen(struct wire_reader *reader, const struct conflicts *conflicts, bool *chosen)
 {
     const size_t count = wire_count(reader);
@@ -197,7 +203,7 @@ void merging_receive_resolve(struct protocol *protocol, struct wire_reader *read
     const struct conflicts *conflicts = &protocol->self.status.conflicts;
     if (merging->stage != MERGING_SHOWN || wire_number(reader) != protocol->self.member.id ||
         wire_number(reader) != protocol->self.status.edition)
-        return; /* the person has not seen the conflicts that there are now */
+        return; /* not for this member's current list of conflicts */
     const enum side winner = wire_number(reader) == SIDE_OURS ? SIDE_OURS : SIDE_THEIRS;
     bool *chosen = calloc(conflicts->count + 1, sizeof(*chosen));
     if (!chosen)

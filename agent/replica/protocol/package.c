@@ -1,5 +1,6 @@
 /*
- * Packages: a delta and, if that is whole, the shared entries as names and texts.
+ * A package is what a member sends in reply to a pull: a delta of its log. If that is the whole
+ * log, the names and texts of all shared entries follow.
  */
 #include <stdlib.h>
 

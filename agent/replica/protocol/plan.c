@@ -73,7 +73,7 @@ static const struct planned_entry *find_entry(const struct merge_plan *plan, con
                : NULL;
 }
 
-/* Walk the entries that are no rows, and then the rows. @param[in,out] at Begins with 0. */
+/* Iterate over the plan's entries, with the member rows last. Start with *at = 0. */
 static const struct planned_entry *next_entry(const struct merge_plan *plan, size_t *at)
 {
     while (plan->entry_count && *at < 2 * plan->entry_count) {
@@ -151,7 +151,7 @@ static char *merged_text(const struct merge_plan *plan, const struct planned_ent
         *failed = true;
         return NULL;
     }
-    /* Texts without differences mean the same. */
+    /* If the entry has no differences, both texts mean the same, so either will do. */
     taken[0] = entry->changed == SIDE_THEIRS ? SIDE_THEIRS : SIDE_OURS;
     for (size_t i = 0; i < entry->differences.count; i++) {
         const struct merge_choice *choice = &plan->choices[entry->differences.list[i].choice];
@@ -188,7 +188,7 @@ void merge_plan_changes(const struct merge_plan *plan, struct text changes[2])
     }
 }
 
-/* What people see. */
+/* The list of conflicts for operators. */
 
 static bool copy_settings(struct shown_settings *to, const struct shown_settings *from,
                           enum side taken)
@@ -202,14 +202,17 @@ static bool copy_settings(struct shown_settings *to, const struct shown_settings
     return true;
 }
 
-/* A note ends with its time in UTC, which sorts as text. */
+/* Return the time at the end of a note. It is in UTC, so it sorts as text. */
 static const char *time_of_note(const char *note)
 {
     const char *time = note ? strrchr(note, ' ') : NULL;
     return time ? time : "";
 }
 
-/* An entry, its member values and its placements each have a note. A conflict shows the latest. */
+/*
+ * Keep the later of two notes. An entry, its member values and its placements each have a note, and
+ * a conflict shows the latest.
+ */
 static void keep_later_note(char **kept, const char *note, bool *failed)
 {
     if (*kept && strcmp(time_of_note(note), time_of_note(*kept)) <= 0)

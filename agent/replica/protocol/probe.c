@@ -1,11 +1,14 @@
 /*
- * Probes: while members differ, or one has a lock or an unconfirmed commit, they find out which of
- * them hang. Else all would wait for a member that is to merge, to send a package or to unlock, and
- * never does.
+ * Probes detect members that hang. They are sent while members differ, or while one has a lock or
+ * an unconfirmed commit. Without them, all could wait forever for a hung member to merge, send a
+ * package or unlock.
  */
 #include "agent/replica/protocol/internal.h"
 
-/* In milliseconds: between two probes, and the silence of a member that hangs. */
+/*
+ * In milliseconds: the interval between probes, and the silence after which a member counts as
+ * hung.
+ */
 #define PROBE_MS 1000
 #define SILENCE_MS 5000
 
@@ -48,7 +51,10 @@ void probe_receive(struct protocol *protocol, uint32_t sender, struct wire_reade
             send_probe(protocol, false);
         return;
     }
-    /* Silence counts only while the ring delivers: from the first probe that has come back on. */
+    /*
+     * Silence counts only while the ring delivers messages, so from the first of our probes that
+     * came back.
+     */
     if (sent - protocol->probe_echo > 2 * (uint64_t)PROBE_MS || !protocol->probing_since)
         protocol->probing_since = protocol_now(protocol);
     protocol->probe_echo = sent;

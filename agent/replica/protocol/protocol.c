@@ -1,12 +1,12 @@
 /*
- * The protocol's events, and who gets them.
+ * The protocol's entry points, which dispatch each event to the file that handles it.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/replica/protocol/internal.h"
 
-/* So long the member with the session of an unconfirmed commit may be away, in milliseconds. */
+/* How long the member with the session of an unconfirmed commit may be away, in milliseconds. */
 #define ORPHAN_MS 5000
 
 uint64_t protocol_now(const struct protocol *protocol)
@@ -61,7 +61,10 @@ void protocol_take_deltas(struct protocol *protocol, const char *deltas)
         protocol->broken = true;
 }
 
-/* An unconfirmed commit without a token ends with its session (RFC 6241, 8.4.1). */
+/*
+ * Whether the unconfirmed commit has lost its session on another member. Without a persist token it
+ * must then end (RFC 6241, 8.4.1).
+ */
 static bool is_orphaned(const struct protocol *protocol)
 {
     const struct member_status *status = &protocol->self.status;
@@ -72,7 +75,9 @@ static bool is_orphaned(const struct protocol *protocol)
            (!owner->member.present && protocol_now(protocol) - owner->changed > ORPHAN_MS);
 }
 
-/* An unconfirmed commit ends on all members when it has ended on one, or its owner has lost it. */
+/*
+ * Roll back the unconfirmed commit if it has ended on another member, or if its owner has lost it.
+ */
 static void follow_unconfirmed(struct protocol *protocol)
 {
     const struct confirmed_commit *confirmed_commit = &protocol->self.status.confirmed_commit;
@@ -92,7 +97,10 @@ static void follow_unconfirmed(struct protocol *protocol)
         protocol->host.take_back(protocol->host.arg);
 }
 
-/* After each event. Catching up comes first: a commit on a state that is behind would fork it. */
+/*
+ * Run all pending work; called after each event. Catching up comes first, because a commit on an
+ * outdated state would fork the history.
+ */
 static void advance(struct protocol *protocol)
 {
     sync_advance(protocol);
@@ -253,7 +261,10 @@ void protocol_request(struct protocol *protocol, const struct protocol_request *
 void protocol_prepared(struct protocol *protocol, uint32_t common, const char *changes,
                        const char *terms)
 {
-    /* The other members have had their turn at the engines that they share with this one. */
+    /*
+     * In a catch-up, the other members have already changed the engines that they share with this
+     * one.
+     */
     if (protocol->catch_up.state == CATCH_UP_RUNNING)
         protocol->host.apply(protocol->host.arg, UINT32_MAX, 0);
     else
@@ -274,7 +285,7 @@ void protocol_ended(struct protocol *protocol, enum job_end end, struct error *e
                     const struct protocol_local *local)
 {
     note_local(protocol, local);
-    /* A sync that was not done leaves the member as it was. */
+    /* A failed sync is passed on as JOB_STALE, so that it does not make the member held. */
     if (protocol->review.running)
         review_ended(protocol, end, error);
     else if (protocol->catch_up.state == CATCH_UP_RUNNING)

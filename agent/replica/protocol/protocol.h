@@ -1,16 +1,19 @@
 /*
- * The protocol by which the members of a device group keep one configuration.
+ * The protocol by which the members of a device group keep one configuration. One commit across the
+ * members is a "round":
  *
- *     origin    prepare ─ PROPOSE ──────────── apply ─────── journal ─ STATUS ──────────── answer
- *     member              prepare ─ VOTE ───── apply ─ VOTE            journal ─ STATUS
+ *     origin    prepare - PROPOSE ------------ apply ------- journal - STATUS ------------ reply
+ *     member              prepare - VOTE ----- apply - VOTE            journal - STATUS
  *
- * The origin's journal is the decision. Whatever goes wrong before it ends the round for all, and a
- * member that misses the decision takes its part back and catches up, so nobody waits in doubt.
- * Members that differ find that out by their STATUS; one PULLs a PACKAGE and reconciles it with its
- * own entries (reconcile.h), and the others then catch up with it.
+ * The write to the origin's journal decides the commit. Any failure before that ends the round for
+ * all. A member that misses the decision rolls back its part and catches up, so nobody waits in
+ * doubt. Members learn from their STATUS messages that they differ. One of them then PULLs a
+ * PACKAGE and reconciles it with its own entries (reconcile.h), and the others catch up with that
+ * member.
  *
- * This is pure logic: events come in by the functions below, and actions go out by the host's, so
- * that a simulation runs the same code. One thread. No function of the host may call back at once.
+ * This is pure logic, so a simulation can run the same code. Events come in through the functions
+ * below, and actions go out through the callbacks of the host (the agent or the simulation). Use it
+ * from one thread. No callback may call into the protocol before it returns.
  */
 #ifndef NORIA_REPLICA_PROTOCOL_H
 #define NORIA_REPLICA_PROTOCOL_H
@@ -26,7 +29,7 @@
 
 struct protocol;
 
-/** A member of the group, this one too. */
+/** A member of the group, which may be this node. */
 struct protocol_member {
     uint32_t id;
     bool present;
@@ -35,143 +38,186 @@ struct protocol_member {
 
 /** What a round is for. */
 enum round_kind {
-    ROUND_COMMIT,           /**< A commit; it confirms the unconfirmed commit, if there is one. */
-    ROUND_CONFIRMED_COMMIT, /**< A commit that is to be confirmed, or that extends such a one. */
-    ROUND_LOCK,             /**< No change: the origin locks running. */
-    ROUND_CATCH_UP          /**< Only as a job: the changes of other members come late. */
+    ROUND_COMMIT, /**< A commit; it confirms the unconfirmed commit, if there is one. */
+    /** A commit that must be confirmed later, or that extends an unconfirmed one. */
+    ROUND_CONFIRMED_COMMIT,
+    ROUND_LOCK,    /**< No change: the origin locks running. */
+    ROUND_CATCH_UP /**< Only for jobs: apply changes that other members already have. */
 };
 
 /** What a client of this member asks for. */
 struct protocol_request {
     enum round_kind kind;
-    bool alone;                             /**< Less than half of the members will do. */
-    bool needs_all;                         /**< Half of them will not. */
-    uint32_t without[PROTOCOL_MEMBERS_MAX]; /**< Members that are passed over; 0: none. */
+    bool alone;     /**< Commit even with fewer than half of the members. */
+    bool needs_all; /**< Require all members, not just half. */
+    /** The ids of members to leave out. Unused slots are 0. */
+    uint32_t without[PROTOCOL_MEMBERS_MAX];
 };
 
-/** A transaction that the host is to run for other members. Strings are valid until it ends. */
+/**
+ * A job: a transaction that the host must run for other members. The strings are valid until it
+ * ends.
+ */
 struct protocol_job {
     enum round_kind kind;
-    const char *member;  /**< Whose changes these are. */
-    const char *changes; /**< Names, each with its new text, as wire.h has strings. */
-    const char *terms;   /**< As the origin's host gave them to protocol_prepared(); or NULL. */
-    const char *decider; /**< Of a merge: the user who has decided last; else NULL. */
+    const char *member; /**< The member that the changes come from. */
+    /** Pairs of an entry's name and its new text, encoded as wire.h strings. */
+    const char *changes;
+    /** The terms that the origin's host passed to protocol_prepared(), or NULL. */
+    const char *terms;
+    const char *decider; /**< For a merge: the user who made the last decision. Otherwise NULL. */
     bool merges;         /**< A catch-up in which this member has commits of its own. */
-    bool replaces;       /**< A catch-up by protocol_sync(). */
+    bool replaces;       /**< A catch-up started by protocol_sync(). */
     bool founds;         /**< A sync from a member that has lost all commits. */
-    const char *orders;  /**< Of a sync: the other member's, or NULL if it tells none. */
-    bool only_check;     /**< Check it for all members, prepare it, and end it without a change. */
+    const char *orders;  /**< For a sync: the other member's orders, or NULL if it sends none. */
+    /** Only validate the changes for all members and prepare them. Change nothing. */
+    bool only_check;
 };
 
 /** How a transaction has ended. */
 enum job_end {
     JOB_STORED,
-    JOB_STALE,  /**< It was not done, and may be tried again at once. */
-    JOB_FAILED, /**< It was refused, an engine or the disk failed, or its undoing did. */
+    JOB_STALE,  /**< Nothing was done, and the transaction may be retried at once. */
+    JOB_FAILED, /**< The transaction was refused, or an engine, the disk or the rollback failed. */
 };
 
-/** How a client is answered. */
+/** The result of a client's request. */
 struct protocol_answer {
-    bool again;          /**< Nothing was done: make the change anew, and ask again. */
-    struct error *error; /**< Its outcome is DONE if the commit holds. The host may take it. */
-    const char *holders; /**< The names of the members that have it, with spaces between. */
-    const char *lacking; /**< Those of the others. */
-};
-
-/** What the protocol needs. There is one transaction at a time, the client's or a job. */
-struct protocol_host {
-    /** Send to all present members, this one too. @return false if there is no ring. */
-    bool (*send)(void *arg, const char *data, size_t size);
-    /** Milliseconds of a steady clock. */
-    uint64_t (*now)(void *arg);
-    /** Run a job, or with NULL the client's transaction, until protocol_prepared(). */
-    void (*begin)(void *arg, const struct protocol_job *job);
-    /** Go on until protocol_applied(). The masks: engines that other members change before, after.
-     */
-    void (*apply)(void *arg, uint32_t before, uint32_t after);
-    /**
-     * Write the delta of the transaction's commit, by delta_of_commit(), with all changes since the
-     * last commit that was not on trial.
-     */
-    void (*describe)(void *arg, struct text *out, enum delta_kind kind, struct commit_id id);
-    /** Go on until protocol_ended(). @param deltas To be stored with it, or NULL. Borrowed. */
-    void (*store)(void *arg, const char *deltas);
-    /** Take back the transaction, which waits after prepare or apply; then protocol_ended(). */
-    void (*abandon)(void *arg);
-    /** The request has ended. Nothing of the answer is valid after the call. */
-    void (*answer)(void *arg, const struct protocol_answer *answer);
-    /** Take the unconfirmed commit back; then protocol_set_local() says that there is none. */
-    void (*take_back)(void *arg);
-    struct entry_store store_of_entries;
-    void *arg;
-    /** This member's orders, for the sync of another one. To be freed. The function may be NULL. */
-    char *(*orders)(void *arg);
-};
-
-/** What only the host knows of this member. */
-struct protocol_local {
-    bool locked;        /**< A session has locked running. */
-    bool unconfirmed;   /**< A commit waits for its confirmation. */
-    uint64_t digest;    /**< Of the shared entries. */
-    bool needs_session; /**< The unconfirmed commit has no token. Other members are not told. */
+    bool again; /**< Nothing was done: rebuild the change and submit it again. */
+    /** Its outcome is DONE if the commit succeeded. The host may take the error over. */
+    struct error *error;
+    const char *holders; /**< The names of the members that have the commit, separated by spaces. */
+    const char *lacking; /**< The names of the members that lack the commit. */
 };
 
 /**
- * Begin, without members.
- * @param log Borrowed; the protocol changes it when a transaction was stored.
- * @param author A random number, not 0.
- * @return NULL for want of memory.
+ * The callbacks that the protocol needs from its host. One transaction runs at a time: the client's
+ * or a job.
+ */
+struct protocol_host {
+    /**
+     * Send a message to all present members, including this one. Return false if there is no ring.
+     */
+    bool (*send)(void *arg, const char *data, size_t size);
+    /** Return the time of a monotonic clock, in milliseconds. */
+    uint64_t (*now)(void *arg);
+    /**
+     * Start a job, or the client's transaction if job is NULL. Call protocol_prepared() when it is
+     * prepared.
+     */
+    void (*begin)(void *arg, const struct protocol_job *job);
+    /**
+     * Apply the transaction, then call protocol_applied(). before and after are masks of the
+     * engines that other members change before and after this member.
+     */
+    void (*apply)(void *arg, uint32_t before, uint32_t after);
+    /**
+     * Write the delta of the transaction's commit with delta_of_commit(). It covers all changes
+     * since the last commit that is final, so also those of an unconfirmed commit.
+     */
+    void (*describe)(void *arg, struct text *out, enum delta_kind kind, struct commit_id id);
+    /**
+     * Store the transaction, then call protocol_ended().
+     * @param deltas The log deltas to store with it, or NULL. Borrowed.
+     */
+    void (*store)(void *arg, const char *deltas);
+    /**
+     * Roll back the transaction, which is waiting after prepare or apply. Then call
+     * protocol_ended().
+     */
+    void (*abandon)(void *arg);
+    /** Deliver the result of the client's request. The answer is valid only during the call. */
+    void (*answer)(void *arg, const struct protocol_answer *answer);
+    /**
+     * Roll back the unconfirmed commit, then report with protocol_set_local() that there is none.
+     */
+    void (*take_back)(void *arg);
+    struct entry_store store_of_entries;
+    void *arg;
+    /**
+     * Return this member's orders for another member's sync, as a string to be freed. May be NULL.
+     */
+    char *(*orders)(void *arg);
+};
+
+/** The state of this member that the host must supply to the protocol. */
+struct protocol_local {
+    bool locked;      /**< A session has locked running. */
+    bool unconfirmed; /**< A commit waits for its confirmation. */
+    uint64_t digest;  /**< A hash of the shared entries. */
+    /**
+     * The unconfirmed commit has no persist token, so it ends with its session. This is not sent to
+     * other members.
+     */
+    bool needs_session;
+};
+
+/**
+ * Create the protocol's state, with no members yet.
+ * @param log Borrowed. The protocol updates it after each stored transaction.
+ * @param author A random non-zero number, which makes this member's commit ids unique.
+ * @return NULL if out of memory.
  */
 struct protocol *protocol_new(const struct protocol_host *host, struct version_log *log,
                               uint64_t author);
 
-/** Free it; NULL is legal. */
+/** Free the protocol's state, which may be NULL. */
 void protocol_free(struct protocol *protocol);
 
-/** An id that no commit has. */
+/** Return a new, unique commit id. */
 struct commit_id protocol_next_id(struct protocol *protocol);
 
 /**
- * The members, or those who are present, have changed; or the host has changed the log.
+ * Set the list of members. Call it when the members or their presence change, and after the host
+ * has changed the log.
  * @param self This member's id.
  */
 void protocol_set_members(struct protocol *protocol, uint32_t self,
                           const struct protocol_member *members, size_t count);
 
-/** Say what holds now; nothing happens if it is not new. */
+/** Report this member's current local state. It has no effect if nothing has changed. */
 void protocol_set_local(struct protocol *protocol, const struct protocol_local *local);
 
-/** A message has come. What cannot be read is dropped. */
+/** Handle a message from a member. A message that cannot be parsed is dropped. */
 void protocol_receive(struct protocol *protocol, uint32_t sender, const void *data, size_t size);
 
-/** Time has passed. */
+/** Handle timeouts and retries that have become due. */
 void protocol_tick(struct protocol *protocol);
 
-/** Whether anything waits for time to pass. */
+/** Whether a timeout or retry is pending, so that protocol_tick() must be called. */
 bool protocol_is_busy(const struct protocol *protocol);
 
-/** A client wants a round; one at a time, until it is answered. */
+/**
+ * Submit a client's request for a round. Submit the next one only after host.answer() has been
+ * called.
+ */
 void protocol_request(struct protocol *protocol, const struct protocol_request *request);
 
 /**
- * The transaction is prepared.
- * @param common A bit for each engine that it changes and whose state nodes share.
- * @param changes, terms Of the client's transaction, for the other members' jobs; else NULL.
+ * Report that the transaction is prepared.
+ * @param common A bit for each engine that the transaction changes and whose state nodes share.
+ * @param changes, terms For the client's transaction: what the other members' jobs get. NULL for a
+ *     job.
  */
 void protocol_prepared(struct protocol *protocol, uint32_t common, const char *changes,
                        const char *terms);
 
-/** The engines have the transaction. */
+/** Report that the engines have applied the transaction. */
 void protocol_applied(struct protocol *protocol);
 
-/** The transaction has ended, at any stage. @param local As it is now. @param error Taken. */
+/**
+ * Report that the transaction has ended, at any stage.
+ * @param error The function takes over its contents.
+ * @param local This member's current local state.
+ */
 void protocol_ended(struct protocol *protocol, enum job_end end, struct error *error,
                     const struct protocol_local *local);
 
 /**
- * Replace the shared entries by those of another member, in a job that `replaces`. This member
- * keeps the ids of its own commits, so the members that have those commits catch up with it.
- * @return REFUSED if that member cannot send its entries, or this one cannot change now.
+ * Replace the shared entries with those of the member `source`, in a job that has `replaces` set.
+ * This member keeps the ids of its own commits, so the members that have those commits catch up
+ * with it.
+ * @return REFUSED if the source cannot send its entries, or this member cannot change at present.
  */
 enum outcome protocol_sync(struct protocol *protocol, uint32_t source, struct error *err);
 
@@ -187,26 +233,30 @@ const char *protocol_fresh_source(const struct protocol *protocol);
 /** Whether a member is known to run a version with reviews and syncs. */
 bool protocol_can_sync(const struct protocol *protocol, const char *member);
 
-/** The name of a member that answers and has commits that the given one lacks; or NULL. */
+/** Return the name of a responsive member that has commits that the given member lacks, or NULL. */
 const char *protocol_sync_source(const struct protocol *protocol, uint32_t member);
 
-/** The name of a member that has a lock, or else an unconfirmed commit; or NULL. */
+/**
+ * Return the name of a member that has a lock or an unconfirmed commit, or NULL. *locked is set if
+ * that member has a lock.
+ */
 const char *protocol_holder(const struct protocol *protocol, bool *locked);
 
-/** Let a held member try its catch-up again at once. */
+/** Make this member retry its catch-up at once if it is held. */
 void protocol_retry(struct protocol *protocol);
 
 /**
- * Decide conflicts, on whichever member has found them.
+ * Resolve conflicts, whichever member has found them.
  * @param winner A member of the side whose versions are taken.
- * @param chosen Places in the list of protocol_conflicts(); none: all of that list.
- * @param user Who decides, for the history.
+ * @param chosen Indexes into the list of protocol_conflicts(). If count is 0, the whole list is
+ *     resolved.
+ * @param user The user who decides, for the history.
  * @return REFUSED if there is no conflict, or the winner is on neither side.
  */
 enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const size_t *chosen,
                               size_t count, const char *user, struct error *err);
 
-/** How a member stands, as this one sees it. */
+/** A member's sync state, as this member sees it. */
 enum sync_state {
     MEMBER_AWAY,
     MEMBER_JOINING,
@@ -216,17 +266,24 @@ enum sync_state {
     MEMBER_IN_SYNC
 };
 
-/** The reason of a member that is held because it hangs. */
+/** The reason that is given for a member that counts as held because it hangs. */
 #define PROTOCOL_SILENT "Its agent does not answer."
 
-/** How a member stands. @param[out] reason Why it is held, or NULL. Borrowed until any event. */
+/**
+ * Return a member's sync state.
+ * @param[out] reason Why the member is held, or NULL. It is borrowed until the protocol's next
+ *     event.
+ */
 enum sync_state protocol_sync_state(const struct protocol *protocol, uint32_t member,
                                     const char **reason);
 
-/** Conflicts that wait for a person. Borrowed until the next event. */
+/**
+ * The conflicts that wait for an operator's decision. All data is borrowed until the protocol's
+ * next event.
+ */
 struct open_conflicts {
-    const struct conflicts *conflicts; /**< The first ones; NULL: there are none. */
-    uint64_t edition;                  /**< Tells one list from the next; 0 without one. */
+    const struct conflicts *conflicts; /**< The first conflicts, or NULL if there are none. */
+    uint64_t edition; /**< Identifies this list of conflicts. 0 if there is none. */
     size_t total;
     const char *members[2]; /**< The name of one member of each side. */
     const char *cause;      /**< Why the merge is invalid, or NULL. */
@@ -235,16 +292,19 @@ struct open_conflicts {
 /** The conflicts that a present member has found. */
 struct open_conflicts protocol_conflicts(const struct protocol *protocol);
 
-/** Whether another list is about to replace those conflicts: a side has changed, or is changing. */
+/**
+ * Whether the list from protocol_conflicts() is about to be replaced, because a side has changed or
+ * is changing.
+ */
 bool protocol_conflicts_are_outdated(const struct protocol *protocol);
 
-/** Whether a member takes part in the commit under way, or is going to when it is proposed. */
+/** Whether a member takes part in the current commit, or will once the commit is proposed. */
 bool protocol_takes_part(const struct protocol *protocol, uint32_t member);
 
-/** Whether the commit under way has ended for the group, and will be taken back here. */
+/** Whether the group has abandoned the current commit, so that this member will roll it back. */
 bool protocol_has_given_up(const struct protocol *protocol);
 
-/** How many members would take part in a commit now, this one too. */
+/** Return how many members would take part in a commit now, including this one. */
 size_t protocol_side_size(const struct protocol *protocol);
 
 #endif

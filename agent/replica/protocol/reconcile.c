@@ -3,13 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A reconciliation under way. */
+/* The state of one pass over all entries. */
 struct walk {
     struct reconciliation *work;
     const struct vector *theirs;
     bool related;            /* our log reaches back to what both sides have */
-    struct merge_plan *plan; /* to be filled; NULL: the results are made */
-    struct text versions;    /* those that we add to theirs */
+    struct merge_plan *plan; /* the plan to fill, or NULL to compute the results */
+    struct text versions;    /* the versions that we add to theirs */
 };
 
 /* One entry on both sides. */
@@ -24,7 +24,10 @@ struct sides {
 /* Marks for the versions of a history. */
 enum { COMMON = 1, SUPERSEDED = 2 };
 
-/* Mark the last versions that both sides have: COMMON alone. @return To be freed. */
+/*
+ * Mark the versions of a history. The latest versions that both sides have get only the mark
+ * COMMON. Return the marks, to be freed.
+ */
 static unsigned char *mark_common(const struct version_history *history,
                                   const struct vector *theirs)
 {
@@ -45,7 +48,10 @@ static unsigned char *mark_common(const struct version_history *history,
     return marks;
 }
 
-/* There are several last common versions if both sides have merged the same changes apart. */
+/*
+ * Plan an entry against each of its last common versions. There are several if both sides have
+ * merged the same changes independently.
+ */
 static void plan_against_common(struct walk *walk, const struct version_history *history,
                                 struct entry_versions *entry, const char *const notes[2])
 {
@@ -86,7 +92,10 @@ static void plan_entry(struct walk *walk, const struct sides *sides)
     }
 }
 
-/* Their whole log takes the place of ours: our own versions go on in it, without their parents. */
+/*
+ * Carry our own versions of an entry over into their whole log, which replaces ours. References to
+ * the root of our log are dropped.
+ */
 static void keep_own_versions(struct walk *walk, const struct sides *sides)
 {
     const struct version_history *history = sides->histories[SIDE_OURS];
@@ -125,7 +134,10 @@ static void take(struct walk *walk, const struct sides *sides, const char *text)
     wire_add_string(&walk->work->changes, text);
 }
 
-/* An entry that the package's delta lacks is, on their side, as at the last version they have. */
+/*
+ * Find the other side's version of an entry. If the package's delta lacks the entry, it is the last
+ * version in our log that they have.
+ */
 static void find_theirs(const struct walk *walk, struct sides *sides)
 {
     const struct package *package = walk->work->package;
@@ -170,7 +182,7 @@ static void reconcile_entry(struct walk *walk, const char *name)
     find_theirs(walk, &sides);
     const bool differ = !wire_same(sides.texts[SIDE_OURS], sides.texts[SIDE_THEIRS]);
     sides.changed = !ours_changed ? SIDE_THEIRS : theirs_changed ? SIDE_BOTH : SIDE_OURS;
-    /* Our change stays, as there is no text to go back to. */
+    /* Keep our change, since the text that they have is forgotten here. */
     if (!theirs_changed && wire_same(sides.texts[SIDE_THEIRS], VERSION_FORGOTTEN))
         return;
     if (!walk->plan)
@@ -179,7 +191,10 @@ static void reconcile_entry(struct walk *walk, const char *name)
         plan_entry(walk, &sides);
 }
 
-/* Each name is visited once: by their histories, by ours, by their entries, by ours. */
+/*
+ * Whether either log has a history for an entry. This lets the walk visit each name once: first
+ * their histories, then ours, then their entries, then ours.
+ */
 static bool has_history(const struct walk *walk, const char *name)
 {
     return version_history(&walk->work->package->log, name) ||

@@ -1,11 +1,13 @@
 /*
- * Reconciling: what a member has to change to hold all that another member has committed, too.
+ * Reconciling works out what a member must change so that it also has everything that another
+ * member has committed.
  *
- * The other member sends a package: the versions that this one lacks or, if their checkpoints
- * differ, its whole log and all shared entries. A member without commits of its own takes them.
- * Any other first makes a plan (plan.h), against the last common version of each entry.
+ * The other member sends a package. It holds the versions that this member lacks or, if their
+ * checkpoints differ, the whole log and all shared entries. A member without commits of its own
+ * simply takes them. Otherwise it first makes a merge plan (plan.h), against the last common
+ * version of each entry.
  *
- * Entries are named texts here. Pure functions; any thread.
+ * Entries are named texts here. The functions are pure. Any thread.
  */
 #ifndef NORIA_REPLICA_RECONCILE_H
 #define NORIA_REPLICA_RECONCILE_H
@@ -13,25 +15,28 @@
 #include "agent/replica/protocol/plan.h"
 #include "agent/replica/protocol/versions.h"
 
-/** A package that was read; end it with package_close(). */
+/** A parsed package. Free it with package_close(). */
 struct package {
     struct wire_reader reader;
     const char *delta;
-    struct version_log log; /**< The sender's vector, and the versions of the delta. */
+    struct version_log log; /**< The sender's version vector, and the versions in the delta. */
     bool whole;
     struct packed_entry {
         struct hash_link link;
         const char *text;
-    } *entries; /**< Of a whole package. Owned. */
+    } *entries; /**< All shared entries, if the package is whole. Owned. */
     size_t entry_count;
-    struct hash_table names; /**< Of the entries. */
+    struct hash_table names; /**< An index of the entries by name. */
 };
 
-/** Write a package. @param known The receiver's vector; NULL: a whole package. */
+/**
+ * Serialise a package.
+ * @param known The receiver's version vector, or NULL to write a whole package.
+ */
 void package_write(struct text *out, const struct version_log *log, const struct entry_store *store,
                    const struct vector *known);
 
-/** Read a package. @return false if it cannot be read; it is to be closed all the same. */
+/** Parse a package, and return false if that fails. Call package_close() in either case. */
 bool package_open(struct package *package, const char *data, size_t size);
 
 /** The text of an entry in a whole package, or NULL. Borrowed. */
@@ -40,29 +45,36 @@ const char *package_text(const struct package *package, const char *name);
 /** Free what a package owns. */
 void package_close(struct package *package);
 
-/** What is to be reconciled, and what comes of it. */
+/** The inputs and results of a reconciliation. */
 struct reconciliation {
     const struct version_log *log;
     const struct entry_store *store;
     const struct package *package;
-    const struct merge_plan *plan; /**< Of a merge; NULL: their entries are taken. */
-    struct commit_id id;           /**< An unused one, for merged versions. */
-    const char *note;              /**< For those versions. */
-    bool unrelated; /**< Equal vectors have lied: entries that differ are conflicts. */
+    /** The plan of a merge. If NULL, the other side's entries are taken. */
+    const struct merge_plan *plan;
+    struct commit_id id; /**< An unused commit id for the merged versions. */
+    const char *note;    /**< The note for the merged versions. */
+    /**
+     * The vectors are equal but the contents are not, so every entry that differs is a conflict.
+     */
+    bool unrelated;
 
-    /* The results; begin with {0}, and end with reconciliation_clear(). */
-    struct text changes; /**< Names, each with its new text, as wire.h has strings. */
-    struct text deltas;  /**< For the log, when the changes are stored. */
-    bool failed;         /**< A text cannot be read, or memory is wanting. */
+    /* The results. Initialise them to zero, and free them with reconciliation_clear(). */
+    /** Pairs of an entry's name and its new text, encoded as wire.h strings. */
+    struct text changes;
+    struct text deltas; /**< The deltas to apply to the log once the changes are stored. */
+    bool failed;        /**< A text could not be parsed, or memory ran out. */
 };
 
-/** Fill an empty plan with the entries in which the sides differ. The results stay empty. */
+/**
+ * Fill an empty plan with the entries in which the sides differ. The results in work stay empty.
+ */
 void reconcile_plan(struct reconciliation *work, struct merge_plan *plan);
 
-/** Fill the results. */
+/** Compute work->changes and work->deltas. */
 void reconcile(struct reconciliation *work);
 
-/** Free the results. */
+/** Free the results of a reconciliation. */
 void reconciliation_clear(struct reconciliation *work);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * Reviews: before a merge is made, each member of both sides checks the result without a change.
+ * Reviews: before a merge is stored, each member of both sides checks the result without changing
+ * anything.
  *
  *     REVIEW   ID, and for each side: TOKEN DIGEST CHANGES
  *     OPINION  ID REFUSAL
@@ -11,10 +12,10 @@
 
 #include "agent/replica/protocol/internal.h"
 
-/* So long the members may take, in milliseconds. */
+/* The timeout for the members' opinions, in milliseconds. */
 #define REVIEW_MS 30000
 
-/* The member that merges. */
+/* The side of the member that merges. */
 
 bool review_ask(struct protocol *protocol, const struct peer *source, const struct merge_plan *plan)
 {
@@ -47,7 +48,7 @@ void review_receive_opinion(struct protocol *protocol, struct peer *sender,
     struct review *review = &protocol->review;
     const struct commit_id id = commit_id_read(reader);
     const char *refusal = wire_string(reader);
-    /* The merge makes progress, so commits wait for it. */
+    /* An opinion shows that the merge makes progress, so let commits wait for it. */
     if (!status_with_conflicts(protocol) && !sender->status.held && !protocol->self.status.held)
         sender->changed = protocol_now(protocol);
     if (reader->bad || !commit_id_same(id, review->id))
@@ -66,7 +67,7 @@ bool review_has_ended(const struct protocol *protocol)
     return !waits || protocol_now(protocol) - protocol->review.since > REVIEW_MS;
 }
 
-/* Each member. */
+/* The side of each member that reviews. */
 
 static void free_request(struct review_request *request)
 {
@@ -79,7 +80,7 @@ void review_receive(struct protocol *protocol, const struct peer *sender,
                     struct wire_reader *reader)
 {
     struct review_request **at = &protocol->review.requests;
-    /* A member has one review at a time. */
+    /* A new request replaces the sender's earlier one, since a member has one review at a time. */
     while (*at && (*at)->sender.id != sender->member.id)
         at = &(*at)->next;
     if (!*at && !(*at = calloc(1, sizeof(**at))))
@@ -90,7 +91,10 @@ void review_receive(struct protocol *protocol, const struct peer *sender,
     *reader = (struct wire_reader){.bad = true};
 }
 
-/* @return What the merge would change here; NULL: nothing, or this member is on neither side. */
+/*
+ * Return the changes that the merge would make on this member. Return NULL if there are none, or if
+ * this member is on neither side.
+ */
 static const char *read_changes(const struct peer *self, struct wire_reader *reader)
 {
     for (size_t side = 0; side < 2; side++) {

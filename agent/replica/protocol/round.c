@@ -1,5 +1,5 @@
 /*
- * Rounds: one commit on all members of a side, or on none.
+ * A round makes one commit on all members that take part, or on none.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,17 +7,20 @@
 
 #include "agent/replica/protocol/internal.h"
 
-/* A member in a round repeats its vote so often, in milliseconds. */
+/* The interval at which a member in a round repeats its vote, in milliseconds. */
 #define HEARTBEAT_MS 500
 
-/* It hangs if it is silent for so long while the ring delivers, and for a large proposal longer. */
+/*
+ * A member counts as hung if it is silent for SILENCE_MS while the ring delivers. A proposal adds
+ * one millisecond per BYTES_PER_MS bytes.
+ */
 #define SILENCE_MS 2000
 #define BYTES_PER_MS 1000
 
-/* A round ends if the ring delivers nothing for so long. */
+/* A round is aborted if the ring delivers nothing for this long. */
 #define STALL_MS 15000
 
-/* So many rounds in a row may be released by members before the client gets an error. */
+/* How many rounds in a row members may leave without a reason before the client gets an error. */
 #define ATTEMPTS_MAX 20
 
 static struct voter *find_voter(struct round *round, uint32_t id)
@@ -28,7 +31,7 @@ static struct voter *find_voter(struct round *round, uint32_t id)
     return NULL;
 }
 
-/* Whether all other voters have come to a stage. */
+/* Whether all other voters have reached a stage. */
 static bool others_reached(const struct round *round, enum stage stage)
 {
     for (size_t i = 0; i < round->count; i++)
@@ -51,7 +54,10 @@ static void send_vote(struct protocol *protocol)
     protocol_send(protocol, &out);
 }
 
-/* The round ends without a commit. The origin says so at once, a member when it has released. */
+/*
+ * End the round without a commit. The origin announces that at once; any other member does so after
+ * it has rolled back.
+ */
 static void abort_round(struct protocol *protocol)
 {
     struct round *round = &protocol->round;
@@ -93,7 +99,10 @@ static void end_round(struct protocol *protocol)
 
 /* The steps of the transaction. */
 
-/* Members change an engine whose state they share one after the other. */
+/*
+ * Apply the transaction once it is this member's turn. Members change an engine whose state they
+ * share one after the other.
+ */
 static void apply_in_turn(struct protocol *protocol)
 {
     struct round *round = &protocol->round;
@@ -146,7 +155,10 @@ static void step(struct protocol *protocol)
         apply_in_turn(protocol);
     else if (round->own ? others_reached(round, STAGE_APPLIED) : round->decided)
         store(protocol);
-    /* In a pair the member's vote is the last: it applies at once, and says both in one message. */
+    /*
+     * With two members, the non-origin is the last to prepare. It applies at once, and reports both
+     * stages in one vote.
+     */
     const bool applying = stage == STAGE_PREPARED && !round->waiting;
     const bool awaited = !round->own || round->voters[0].common;
     if (round->count > 1 && awaited && round->told < stage && (!applying || round->count > 2))
@@ -184,7 +196,7 @@ static void answer(struct protocol *protocol)
     error_clear(&error);
 }
 
-/* Time. */
+/* Timeouts. */
 
 static void watch_voters(struct protocol *protocol)
 {
@@ -220,7 +232,7 @@ void round_lose(struct protocol *protocol, uint32_t member)
     abort_round(protocol);
 }
 
-/* The beginning. */
+/* Starting a round. */
 
 static void begin_proposed(struct protocol *protocol)
 {
@@ -256,7 +268,7 @@ static void begin_own(struct protocol *protocol)
     struct round *round = &protocol->round;
     *round = (struct round){.own = true, .kind = protocol->request.kind};
     const enum admission admission = admission_judge(protocol, round, &round->error);
-    round->count = 1; /* the voters are chosen when it is prepared */
+    round->count = 1; /* the voters are chosen once the transaction is prepared */
     round->active = admission == ADMISSION_GO;
     if (admission == ADMISSION_GO)
         protocol->host.begin(protocol->host.arg, NULL);
@@ -381,7 +393,7 @@ void round_ended(struct protocol *protocol, enum job_end end, struct error *erro
         end_round(protocol);
         return;
     }
-    /* That an engine could not take its part back is the worse news. */
+    /* A failed rollback is worse than any earlier error, so it replaces that error. */
     if (end != JOB_STALE && (round->error.outcome == DONE || error->tag == TAG_ROLLBACK_FAILED))
         error_move(&round->error, error);
     if (round->id.author && !round->aborted)
@@ -432,14 +444,14 @@ void round_receive_proposal(struct protocol *protocol, uint32_t sender, struct w
     }
     snprintf(proposal->member, sizeof(proposal->member), "%s", protocol_name(protocol, sender));
     proposal->job.member = proposal->member;
-    /* An origin has one round at a time. */
+    /* An origin has one round at a time, so its new proposal ends its earlier ones. */
     drop_proposals(protocol, sender);
     if (round->active && !round->own && round->voters[0].id == sender)
         abort_round(protocol);
     while (*last)
         last = &(*last)->next;
     *last = proposal;
-    /* The first proposal in the ring's order has the turn. */
+    /* The first proposal in the ring's order wins. Ours has not come back yet, so it loses. */
     if (round->active && round->own && !round->ordered)
         abort_round(protocol);
 }
@@ -455,7 +467,7 @@ void round_receive_vote(struct protocol *protocol, uint32_t sender, struct wire_
     if (sender == protocol->self.member.id) {
         const uint64_t now = protocol_now(protocol);
         protocol->echo = sent <= now ? sent : protocol->echo;
-        /* The ring has held this vote back, and may still hold those of the others. */
+        /* The ring has delayed our vote, and may still be delaying the votes of the others. */
         if (now - protocol->echo > SILENCE_MS / 2)
             protocol->late_echo = now;
     } else if (voter && commit_id_same(id, protocol->round.id) && stage > voter->stage) {
@@ -464,13 +476,15 @@ void round_receive_vote(struct protocol *protocol, uint32_t sender, struct wire_
     }
 }
 
-/* What a commit needs beside --without, if one voter is left out. */
+/*
+ * Return " --alone" if a commit without one of the voters would need that option too, otherwise "".
+ */
 static const char *alone_option(const struct protocol *protocol)
 {
     return admission_has_enough(protocol, protocol->round.count - 1) ? "" : " --alone";
 }
 
-/* The client hears a member's error with the member's name. */
+/* Make a member's error the round's error for the client, prefixed with the member's name. */
 static void take_veto(struct protocol *protocol, uint32_t member, const struct error *error)
 {
     struct error *own = &protocol->round.error;
@@ -479,7 +493,10 @@ static void take_veto(struct protocol *protocol, uint32_t member, const struct e
     if (own->outcome != DONE)
         return;
     const char *name = protocol_name(protocol, member);
-    /* A refusal asks for another configuration, and a failure is the member's own. */
+    /*
+     * Advise --without only for a failure, which is the member's own problem. A refusal needs a
+     * different configuration.
+     */
     if (error->outcome == REFUSED)
         fail(own, error->tag, error->path, "On %s: %s", name, error_message(error));
     else

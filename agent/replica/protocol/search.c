@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* After so many tries of a pass, all suspects that are left are conflicts. */
+/* After this many tries in a pass, all remaining suspects become conflicts. */
 #define TRIES_MAX 128
 
 static void reverse(const struct merge_search *search, struct merge_plan *plan, size_t first,
@@ -13,7 +13,10 @@ static void reverse(const struct merge_search *search, struct merge_plan *plan, 
         plan->choices[search->suspects[i]].reversed = reversed;
 }
 
-/* Begin the first pass from this one on that has choices to reverse. */
+/*
+ * Start the next pass, from the given one on, that has choices to reverse. If there is none, finish
+ * the search and return false.
+ */
 static bool begin_pass(struct merge_search *search, struct merge_plan *plan, unsigned pass)
 {
     for (; pass < SIDE_BOTH || (pass == SIDE_BOTH && !search->found); pass++) {
@@ -85,7 +88,7 @@ bool merge_search_next(struct merge_search *search, struct merge_plan *plan, boo
     }
     if (search->width > search->count - search->at)
         search->width = search->count - search->at;
-    /* To restore all suspects gives the merge that is known to be invalid. */
+    /* Never restore all suspects, since that gives the merge that is known to be invalid. */
     if (search->width == search->count)
         search->width /= 2;
     if (!search->width || search->tries >= TRIES_MAX)

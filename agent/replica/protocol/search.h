@@ -1,38 +1,45 @@
 /*
- * The search for the changes that make a merge invalid. It tries merges, and reads no error text.
+ * Searches for the changes that make a merge invalid. It works by trying merges, and parses no
+ * error text.
  *
  * A pass reverses all choices of one side, which gives the other side's configuration. If that is
- * valid, the pass restores as many choices as stay valid, by bisection. The rest are conflicts: to
- * decide them for the other side gives a merge that was tried. If neither side's configuration is
- * valid on all members, a third pass begins without the changes of both. If that is not valid
- * either, all choices are conflicts.
+ * valid, the pass restores by bisection as many choices as stay valid. The remaining choices are
+ * conflicts: deciding them for the other side gives a merge that was tried. If neither side's
+ * configuration is valid on all members, a third pass starts without the changes of both. If that
+ * is invalid too, all choices are conflicts.
  *
- * Pure functions; any thread.
+ * The functions are pure. Any thread.
  */
 #ifndef NORIA_REPLICA_PROTOCOL_SEARCH_H
 #define NORIA_REPLICA_PROTOCOL_SEARCH_H
 
 #include "agent/replica/protocol/plan.h"
 
-/** A search under way. Its members are private. */
+/** The state of a search. Its fields are private. */
 struct merge_search {
-    enum side pass;   /**< Whose choices are reversed. */
-    unsigned found;   /**< Passes that have found conflicts. */
-    unsigned tries;   /**< In this pass. */
-    size_t *suspects; /**< The choices that this pass has not restored for good. Owned. */
+    enum side pass;   /**< The side whose choices this pass reverses. */
+    unsigned found;   /**< How many passes have found conflicts. */
+    unsigned tries;   /**< How many merges this pass has tried. */
+    size_t *suspects; /**< The choices that this pass has not yet restored permanently. Owned. */
     size_t count;
-    size_t at, width; /**< The suspects that are restored for the present try. */
-    bool again;       /**< A suspect may have failed for want of one that was restored later. */
+    size_t at, width; /**< The range of suspects that is restored for the current try. */
+    /**
+     * Try the suspects again: one may have failed only because it needs another that was restored
+     * later.
+     */
+    bool again;
 };
 
 /**
- * Begin, with a plan that is invalid and has no open choice.
- * @return Whether the plan now holds a merge to be tried. If not, the search has ended, and the
- *         choices that it has found are open.
+ * Start a search on a plan that is invalid and has no open choice.
+ * @return true if the plan now holds a merge to try. false if the search has ended; the choices
+ *     that it has found are then open.
  */
 bool merge_search_begin(struct merge_search *search, struct merge_plan *plan);
 
-/** Go on with the result of a try. @return As merge_search_begin(). */
+/**
+ * Continue the search with the result of a try. The return value is as for merge_search_begin().
+ */
 bool merge_search_next(struct merge_search *search, struct merge_plan *plan, bool valid);
 
 /** Free what the search owns. */

@@ -1,5 +1,6 @@
 /*
- * What members say of themselves, and what follows from it for people.
+ * The STATUS messages in which members describe themselves, and the sync states and conflicts that
+ * operators see as a result.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -29,7 +30,7 @@ void status_changed(struct protocol *protocol)
 {
     const uint64_t token =
         token_of(&protocol->log->vector, &protocol->self.status.confirmed_commit);
-    /* A member that held what this one held is behind from now on. */
+    /* A peer that was in sync with this member is behind from now on. */
     for (size_t i = 0; i < protocol->peer_count; i++)
         if (token != protocol->self.token && protocol->peers[i].token == protocol->self.token)
             protocol->peers[i].changed = protocol_now(protocol);
@@ -121,7 +122,10 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
     const uint64_t token = token_of(&status.vector, &status.confirmed_commit);
     if (!peer->known || token != peer->token)
         peer->changed = protocol_now(protocol);
-    /* The peer may have dropped our status, if it did not know of this member then. */
+    /*
+     * Resend our status to a new peer. It may have dropped the earlier one if it did not know this
+     * member yet.
+     */
     if (!peer->known) {
         protocol->status_changed = true;
         protocol->told_edition = 0;
@@ -181,7 +185,7 @@ static bool answers(const struct protocol *protocol, const struct peer *peer)
     return peer == &protocol->self || (status_is_known(peer) && !peer->silent);
 }
 
-/* Whether a member has nothing but a catch-up ahead of it, and nothing keeps it from that. */
+/* Whether a member is behind another one and is free to catch up. */
 static bool is_catching_up(const struct protocol *protocol, const struct peer *peer)
 {
     const struct member_status *status = &peer->status;
@@ -210,7 +214,10 @@ bool protocol_conflicts_are_outdated(const struct protocol *protocol)
            finder->status.sides != status_of_sides(finder, opponent);
 }
 
-/* Whether a present member has a commit that this peer lacks, also one that is on trial. */
+/*
+ * Whether any present member has a commit that this peer lacks, including an unconfirmed one. Set
+ * *forked if the two have diverged.
+ */
 static bool differs_from_any(const struct protocol *protocol, const struct peer *peer, bool *forked)
 {
     bool lacks = false;

@@ -1,7 +1,8 @@
 /*
- * Sync: on a person's word, a member replaces its shared entries by those of another one.
+ * Sync: at an operator's request, a member replaces its shared entries with those of another
+ * member.
  *
- * It is a merge that the other member wins in every entry. Catch-ups and merges rest meanwhile.
+ * It is a merge that the other member wins in every entry. Catch-ups and merges pause meanwhile.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -114,7 +115,7 @@ void sync_advance(struct protocol *protocol)
     sync->pull = protocol_next_id(protocol);
     wire_add_number(&out, sync->source);
     commit_id_write(&out, sync->pull);
-    wire_add_number(&out, true); /* a whole package */
+    wire_add_number(&out, true); /* request a whole package */
     vector_write(&out, &protocol->log->vector);
     vector_write(&out, &protocol->log->checkpoint);
     if (!protocol_send(protocol, &out))

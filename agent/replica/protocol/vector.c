@@ -17,7 +17,7 @@ struct commit_id commit_id_read(struct wire_reader *reader)
     return (struct commit_id){author, wire_number(reader)};
 }
 
-/* Where an author is, or would be. */
+/* Return the index at which an author is, or would be inserted. */
 static size_t place_of(const struct vector *vector, uint64_t author)
 {
     size_t low = 0, high = vector->count;
@@ -76,7 +76,7 @@ bool vector_join(struct vector *vector, const struct vector *other)
 
 uint64_t vector_hash(const struct vector *vector)
 {
-    /* By numbers, not by their bytes: members may differ in byte order. */
+    /* Hash the numbers, not their bytes, since members may differ in byte order. */
     uint64_t hash = 0;
     for (size_t i = 0; i < 2 * vector->count; i++) {
         hash ^= i % 2 ? vector->ids[i / 2].counter : vector->ids[i / 2].author;

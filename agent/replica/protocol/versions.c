@@ -1,5 +1,6 @@
 /*
- * A delta is its kind, the checkpoint if it is whole, a vector, and versions up to a missing name:
+ * The format of a delta: its kind, the checkpoint (only for DELTA_WHOLE), a vector, and a list of
+ * versions that a NULL name ends. Each version is:
  *
  *     NAME ROOT-TEXT ID PARENT PARENT NOTE TEXT
  */
@@ -185,7 +186,10 @@ static void forget_former_texts(struct version_log *log)
 
 bool version_log_apply(struct version_log *log, const char *deltas)
 {
-    /* Before the new versions come: a single commit keeps what it has replaced, however large. */
+    /*
+     * Drop old texts before adding new ones, so that a single commit keeps what it has replaced,
+     * however large.
+     */
     if (log->size > VERSION_LOG_SIZE)
         forget_former_texts(log);
     struct wire_reader reader = wire_open(deltas, strlen(deltas));

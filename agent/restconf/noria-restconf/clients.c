@@ -12,7 +12,7 @@ static bool is_stranger(const struct client *client)
     return !client->logged_in && !client->waiting && !client->cut;
 }
 
-/* The library sees the end of the socket, and closes it. */
+/* Shut a connection down. libmicrohttpd then sees the end of the socket, and closes it. */
 static void cut(struct clients *clients, struct client *client)
 {
     shutdown(client->socket, SHUT_RDWR);

@@ -1,8 +1,9 @@
 /*
- * Connections: how many there may be, and how long each may take.
+ * Limits the number of connections, and the time that each may take.
  *
- * A stranger is a client that has not logged in. When all places are taken, the oldest stranger of
- * the address with the most strangers makes room. So slow and half-open clients keep nobody out.
+ * A "stranger" is a client that has not logged in. When the limit is reached, the oldest stranger
+ * from the address with the most strangers is disconnected. So slow and half-open clients cannot
+ * lock others out.
  */
 #ifndef NORIA_RESTCONF_CLIENTS_H
 #define NORIA_RESTCONF_CLIENTS_H
@@ -16,42 +17,46 @@
 /** How long a connection may be silent, or wait for its next request. */
 #define CLIENT_IDLE_SECONDS 60
 
-/** How long an upload, the agent's work, and a download may each take. */
+/** The time limit, in milliseconds, for each of the upload, the agent's work and the download. */
 #define CLIENT_WORK_MS 600000
 
 /** A connection. */
 struct client {
     struct client *next;
-    int socket; /**< The library's. */
+    int socket; /**< Owned by libmicrohttpd. */
     char host[INET6_ADDRSTRLEN];
     unsigned char bucket;      /**< A hash of the address. */
-    struct identity *identity; /**< One reference. */
-    int64_t login_deadline;    /**< By milliseconds_now(). */
-    int64_t deadline;          /**< Holds in its place, unless the client is a stranger. */
+    struct identity *identity; /**< The connection's TLS identity. Holds one reference. */
+    int64_t login_deadline;    /**< The deadline for logging in, by milliseconds_now(). */
+    /** The deadline that applies instead once the client has logged in or waits for the agent. */
+    int64_t deadline;
     bool logged_in;
-    bool waiting; /**< For the agent. */
+    bool waiting; /**< A request is waiting for the agent's reply. */
     bool cut;
 };
 
 /** All connections. Zero-initialise it. */
 struct clients {
-    struct client *first;      /**< The newest. */
-    unsigned count;            /**< Of those that are not cut. */
-    unsigned most;             /**< How many there may be. */
-    int64_t login_ms;          /**< How long a client may be a stranger. */
-    struct identity *identity; /**< For new connections. One reference. */
+    struct client *first;      /**< The list of connections, newest first. */
+    unsigned count;            /**< The number of connections that have not been shut down. */
+    unsigned most;             /**< The most connections allowed. */
+    int64_t login_ms;          /**< How long a client may take to log in. */
+    struct identity *identity; /**< The TLS identity for new connections. Holds one reference. */
 };
 
-/** Make room for one more. @return false: all places are taken by users. */
+/**
+ * Make room for one more connection. Return false if the limit is reached and no stranger can be
+ * disconnected.
+ */
 bool clients_make_room(struct clients *clients);
 
-/** Note a new connection. @return To be ended with client_remove(); NULL for want of memory. */
+/** Register a new connection, to be removed with client_remove(). Return NULL if out of memory. */
 struct client *client_add(struct clients *clients, int socket, const struct sockaddr *address);
 
-/** Forget a connection that has ended. NULL is legal. */
+/** Unregister and free a connection that has ended. The client may be NULL. */
 void client_remove(struct clients *clients, struct client *client);
 
-/** Cut the connections that are past their deadlines. */
+/** Shut down the connections that are past their deadlines. */
 void clients_cut_late(struct clients *clients);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * noria-restconf: speaks HTTP and TLS for noriad's RESTCONF, as a user without rights.
+ * noria-restconf handles HTTP and TLS for noriad's RESTCONF server, as an unprivileged user.
  *
- * The agent starts it with a socket for messages as standard input (../messages.h). When that
- * socket ends, so does this process. One thread serves all clients, and waits for none.
+ * The agent starts it with a message socket as standard input (../messages.h). The process exits
+ * when that socket closes. One thread serves all clients, and never blocks on any of them.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -20,21 +20,25 @@
 #include "base/milliseconds.h"
 #include "base/sandbox.h"
 
-#define HEAD_MAX 32768    /* octets of a request's line and headers, with the library's notes */
-#define SOCKETS_MAX 20000 /* above each max-connections: clients.c has the limit */
-#define TURN_MAX 32       /* new clients, or messages, that are taken before others have a turn */
-#define SWEEP_MS 1000     /* between looks at deadlines */
+/* Bytes for a request's line and headers, including libmicrohttpd's bookkeeping. */
+#define HEAD_MAX 32768
+/* Higher than any max-connections, since clients.c enforces the real limit. */
+#define SOCKETS_MAX 20000
+/* The most new clients, or messages, that are handled in one pass of the loop. */
+#define TURN_MAX 32
+#define SWEEP_MS 1000 /* how often deadlines are checked */
 #define PRIORITIES "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"
 
 static struct {
-    struct MHD_Daemon *daemon; /* NULL until the first identity */
+    struct MHD_Daemon *daemon; /* NULL until the first TLS identity has arrived */
     int listener;
-    bool resting; /* No client can be accepted until the next sweep. */
+    /* Out of descriptors or memory: accept no client until the next check of deadlines. */
+    bool resting;
     struct clients clients;
     struct relay relay;
 } server;
 
-/* The library's calls. */
+/* The callbacks for libmicrohttpd. */
 
 static void on_connection(void *arg, struct MHD_Connection *connection, void **context,
                           enum MHD_ConnectionNotificationCode code)
@@ -56,7 +60,7 @@ static void on_connection(void *arg, struct MHD_Connection *connection, void **c
         shutdown(socket, SHUT_RDWR);
 }
 
-/* Only this call sees the URI before the library has decoded it. */
+/* Start a request. Only this callback sees the URI before libmicrohttpd decodes it. */
 static void *on_uri(void *arg, const char *uri, struct MHD_Connection *connection)
 {
     struct client *client =
@@ -78,7 +82,10 @@ static void on_end(void *arg, struct MHD_Connection *connection, void **request,
     *request = NULL;
 }
 
-/* The library wants a certificate for its start; on_connection() gives each client the newest. */
+/*
+ * Start libmicrohttpd. It needs a certificate to start, but on_connection() gives each client the
+ * newest one.
+ */
 static struct MHD_Daemon *start_library(const struct identity *identity)
 {
     return MHD_start_daemon(
@@ -91,7 +98,7 @@ static struct MHD_Daemon *start_library(const struct identity *identity)
         on_end, NULL, MHD_OPTION_END);
 }
 
-/* The agent. */
+/* Messages from the agent. */
 
 static void set_listener(int socket)
 {
@@ -120,7 +127,7 @@ static void take_terms(struct ipc_message *message)
     ipc_send(server.relay.agent, message);
 }
 
-/* @return false: the agent has ended. */
+/* Handle the agent's pending messages. Return false if the agent has exited. */
 static bool hear_agent(void)
 {
     static struct ipc_message message;
@@ -160,7 +167,10 @@ static void accept_clients(void)
     }
 }
 
-/* Wait until there is something to do, and do it. @return false: the agent has ended. */
+/*
+ * Run one pass of the main loop: wait for events and handle them. Return false if the agent has
+ * exited.
+ */
 static bool take_turn(void)
 {
     const bool all_sent = relay_send(&server.relay);
@@ -194,7 +204,10 @@ int main(void)
         return 1;
     }
     server.listener = -1;
-    /* Answers for an earlier process may still come, so requests have other numbers than its. */
+    /*
+     * Base the request numbers on the pid, since replies meant for an earlier process may still
+     * arrive.
+     */
     server.relay = (struct relay){
         .agent = STDIN_FILENO, .clients = &server.clients, .last = (int64_t)getpid() << 32};
     for (int64_t swept = milliseconds_now(); take_turn();) {

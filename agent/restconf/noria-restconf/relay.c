@@ -10,7 +10,7 @@
 #include "base/milliseconds.h"
 #include "base/text.h"
 
-#define NAME_SIZE 256 /* of a common name */
+#define NAME_SIZE 256 /* the buffer size for a client certificate's common name */
 
 enum stage { BEGUN, ANNOUNCED, RECEIVING, ASKED };
 
@@ -20,13 +20,13 @@ struct relayed {
     struct client *client;
     int64_t number;
     enum stage stage;
-    bool unsent;        /* The message of this stage is still to go to the agent. */
-    const char *method; /* The library's. */
-    uint64_t length;    /* Of the body: as it is declared until it comes, and then so far. */
+    bool unsent;        /* This stage's message has not been sent to the agent yet. */
+    const char *method; /* Owned by libmicrohttpd. */
+    uint64_t length;    /* The body's declared length at first, then the bytes received so far. */
     uint64_t limit;
     struct text body;
-    int file;        /* Takes the body in place of the text, or -1. */
-    unsigned status; /* Of the agent's last answer; 0: there is none. */
+    int file;        /* If not -1, this file receives the body instead of `body`. */
+    unsigned status; /* The HTTP status of the agent's last reply, or 0 if there is none. */
     struct MHD_Response *response;
     char uri[];
 };
@@ -71,7 +71,7 @@ void relay_end(struct relay *relay, struct relayed *request)
     free(request);
 }
 
-/* To the agent. */
+/* Sending requests to the agent. */
 
 static void hold(struct relayed *request, enum stage stage)
 {
@@ -89,7 +89,7 @@ static void let_go(struct relayed *request)
     MHD_resume_connection(request->connection);
 }
 
-/* @return false with errno. */
+/* Send a request or its announcement to the agent. On failure, return false with errno set. */
 static bool send_request(const struct relay *relay, const struct relayed *request)
 {
     static const char *const headers[ASK_TEXTS] = {
@@ -143,7 +143,7 @@ bool relay_send(struct relay *relay)
     return true;
 }
 
-/* From the agent. */
+/* Replies from the agent. */
 
 static struct MHD_Response *new_response(struct ipc_message *message, uint64_t length)
 {
@@ -190,7 +190,7 @@ void relay_give_up(struct relay *relay)
             let_go(request);
 }
 
-/* From the client. */
+/* Input from the client. */
 
 static void take_headers(struct relayed *request, const char *method)
 {
@@ -203,7 +203,10 @@ static void take_headers(struct relayed *request, const char *method)
     }
 }
 
-/* The library takes no response amid a body: the rest of a refused one is dropped. */
+/*
+ * Store a piece of the body. The body of a refused request is read and dropped, since libmicrohttpd
+ * accepts no response in the middle of a body.
+ */
 static bool take_body(struct relayed *request, const char *data, size_t size)
 {
     request->length += size;
@@ -222,7 +225,11 @@ static enum MHD_Result respond(struct relayed *request)
                : MHD_NO;
 }
 
-/* A client that is sending would miss an early refusal, as the connection ends with that. */
+/*
+ * Continue after the agent's reply to an announcement. A refusal is sent at once only if it is a
+ * 413 or the client has sent Expect. An early refusal closes the connection, so a client that is
+ * still sending would miss it.
+ */
 static enum MHD_Result after_announcement(struct relayed *request)
 {
     const bool listens = *header_of(request, "Expect");

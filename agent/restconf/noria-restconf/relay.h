@@ -1,7 +1,7 @@
 /*
- * Requests on their way to the agent, and its answers on their way back (../messages.h).
+ * Relays HTTP requests to the agent, and its replies back to the clients (../messages.h).
  *
- * The library leaves a connection alone while its request waits for the agent.
+ * A connection is suspended in libmicrohttpd while its request waits for the agent.
  */
 #ifndef NORIA_RESTCONF_RELAY_H
 #define NORIA_RESTCONF_RELAY_H
@@ -16,30 +16,33 @@ struct relayed;
 
 /** All requests. */
 struct relay {
-    int agent;                     /**< The socket. */
+    int agent;                     /**< The socket to the agent. */
     const struct clients *clients; /**< Borrowed. */
-    struct relayed *first;         /**< The oldest. */
+    struct relayed *first;         /**< The list of requests, oldest first. */
     int64_t last;                  /**< The number of the last request. */
 };
 
-/** A request line has come. @return To be ended with relay_end(); NULL for want of memory. */
+/**
+ * Create a request when its request line has arrived. Free it with relay_end(). Return NULL if out
+ * of memory.
+ */
 struct relayed *relay_begin(struct relay *relay, struct MHD_Connection *connection,
                             struct client *client, const char *uri);
 
-/** Go on with a request, as an MHD_AccessHandlerCallback does. */
+/** Continue a request. The parameters and result are those of an MHD_AccessHandlerCallback. */
 enum MHD_Result relay_go_on(struct relayed *request, const char *method, const char *data,
                             size_t *size);
 
-/** The request has been answered, or its client has gone. NULL is legal. */
+/** Free a request that has been answered or whose client has gone. The request may be NULL. */
 void relay_end(struct relay *relay, struct relayed *request);
 
-/** Send the agent what waits for that. @return false: its socket is full. */
+/** Send the pending requests to the agent. Return false if its socket is full. */
 bool relay_send(struct relay *relay);
 
-/** Take a RESTCONF_ANSWER, and its file if that is needed. */
+/** Handle a RESTCONF_ANSWER, and take over its descriptor if that is needed. */
 void relay_take_answer(struct relay *relay, struct ipc_message *message);
 
-/** Stop waiting for answers whose clients were cut. */
+/** Stop waiting for the replies to clients whose connections have been shut down. */
 void relay_give_up(struct relay *relay);
 
 #endif

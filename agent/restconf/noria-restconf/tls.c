@@ -7,14 +7,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#define CHAIN_MAX 8 /* certificates of a client */
+#define CHAIN_MAX 8 /* the longest certificate chain of a client */
 
 static gnutls_datum_t datum_of(const char *text)
 {
     return (gnutls_datum_t){(unsigned char *)text, (unsigned)strlen(text)};
 }
 
-/* @return Below 0: an error of GnuTLS. */
+/* Create the identity's GnuTLS credentials. @return A negative GnuTLS error code on failure. */
 static int make_credentials(struct identity *identity)
 {
     const gnutls_datum_t certificate = datum_of(identity->text), key = datum_of(identity->key),

@@ -1,6 +1,6 @@
 /*
- * The server's certificate, and those of clients. A connection keeps the identity that it began
- * with, so a renewal cuts nobody.
+ * The server's TLS certificate, and the check of client certificates. A connection keeps the
+ * certificate that it started with, so a renewal drops no connection.
  */
 #ifndef NORIA_RESTCONF_TLS_H
 #define NORIA_RESTCONF_TLS_H
@@ -8,24 +8,37 @@
 #include <gnutls/gnutls.h>
 #include <stddef.h>
 
-/** A certificate, its key, and the issuers of clients' certificates. Counted by reference. */
+/**
+ * The server's TLS identity: its certificate, its key, and the CAs of client certificates.
+ * Reference-counted.
+ */
 struct identity {
     unsigned refs;
     gnutls_certificate_credentials_t credentials;
-    const char *key, *client_ca; /**< In the text; "" if there are no issuers. */
-    char text[];                 /**< The certificate, and behind it the others. */
+    /** Both point into `text`. client_ca is "" if there are no CAs for clients. */
+    const char *key, *client_ca;
+    char text[]; /**< The certificate, the key and the client CAs, as three strings. */
 };
 
-/** Read a file of identity_read(). @return With one reference; NULL: a line on stderr says why. */
+/**
+ * Load an identity from a file that the agent's identity_read() has made.
+ * @return The identity with one reference, or NULL after the reason is printed to stderr.
+ */
 struct identity *identity_load(int file);
 
-/** Give a reference back. NULL is legal. */
+/** Release a reference. The identity may be NULL. */
 void identity_unref(struct identity *identity);
 
-/** Use an identity for a session before its handshake. @return One reference more. */
+/**
+ * Make a TLS session use the identity. Call it before the handshake.
+ * @return The identity, with a new reference that the caller must release.
+ */
 struct identity *identity_attach(struct identity *identity, gnutls_session_t session);
 
-/** The common name of the client, if one of the issuers vouches for it now; else "". */
+/**
+ * Write the common name of the client's certificate to `name` if the certificate verifies now
+ * against the client CAs. Otherwise write "".
+ */
 void identity_name_client(const struct identity *identity, gnutls_session_t session, char *name,
                           size_t size);
 

@@ -16,7 +16,11 @@ static enum outcome refuse_depth(struct error *err)
     return refuse(err, TAG_TOO_BIG, NULL, "The body is nested deeper than %d.", XML_DEPTH_MAX);
 }
 
-/* @param[in,out] end Where the next sibling goes. @return NULL for want of memory. */
+/*
+ * Append an element with `room` extra bytes to a list of siblings.
+ * @param[in,out] end Points to the list's last `next` pointer.
+ * @return NULL if out of memory.
+ */
 static struct element *add_element(struct element ***end, size_t room)
 {
     struct element *element = calloc(1, sizeof(*element) + room);
@@ -123,7 +127,7 @@ static enum outcome read_json(const struct text *text, struct body *body, struct
     body->json = json_loadb(text->data, text->length, JSON_REJECT_DUPLICATES, &fault);
     if (body->json)
         return add_members(body->json, &body->top, err);
-    char *quotation = strstr(fault.text, " near "); /* it may be of a secret */
+    char *quotation = strstr(fault.text, " near "); /* The quoted input may contain a secret. */
     if (quotation)
         *quotation = '\0';
     return refuse(err, TAG_MALFORMED_MESSAGE, NULL,

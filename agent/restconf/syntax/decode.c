@@ -44,7 +44,10 @@ static enum outcome refuse_kind(const struct lysc_node *leaf, unsigned kinds, st
                                               : "[null]");
 }
 
-/* A text of XML with names of modules in place of its prefixes. @return NULL: it is not valid. */
+/*
+ * Return an XML element's value with module names in place of its XML prefixes, or NULL if the
+ * value is invalid. The caller frees the result.
+ */
 static char *resolve_prefixes(const struct lysc_node *leaf, const struct element *element)
 {
     const struct lysc_type *type = ((const struct lysc_node_leaf *)leaf)->type;
@@ -65,7 +68,11 @@ static char *resolve_prefixes(const struct lysc_node *leaf, const struct element
     return resolved;
 }
 
-/* @param parent For errors; may be NULL. @param[out] value As node_add() takes it; to be freed. */
+/*
+ * Get the value of a leaf from its element.
+ * @param parent Is used only for error reports. May be NULL.
+ * @param[out] value The value in the form that node_add() takes. The caller frees it.
+ */
 static enum outcome read_value(struct lyd_node *parent, const struct lysc_node *leaf,
                                const struct element *element, char **value, struct error *err)
 {
@@ -81,7 +88,10 @@ static enum outcome read_value(struct lyd_node *parent, const struct lysc_node *
     return *value ? DONE : node_refuse_value(parent, leaf, element->text, err);
 }
 
-/* A key, or an entry of a leaf-list, that the path or the body has given before. */
+/*
+ * Reject the element unless its value equals that of `term`, a key or leaf-list entry that the path
+ * or the body has given already.
+ */
 static enum outcome expect_same(struct lyd_node *term, const struct element *element,
                                 struct error *err)
 {
@@ -131,7 +141,10 @@ static const struct lysc_node *find_in_xml(const struct models *models,
     return NULL;
 }
 
-/* An outermost member has to name its module; any other takes its parent's. */
+/*
+ * Find the schema node of a JSON member. The outermost member must name its module. Any other
+ * member defaults to its parent's module.
+ */
 static const struct lysc_node *find_in_json(const struct models *models,
                                             const struct lysc_node *parent,
                                             const struct element *element, struct error *err)
@@ -140,7 +153,7 @@ static const struct lysc_node *find_in_json(const struct models *models,
     return node_find(models, parent, module, element->name, err);
 }
 
-/* @return NULL with a refusal. */
+/* Find the schema node of an element. Return NULL and set `err` if the element is rejected. */
 static const struct lysc_node *find_schema(const struct models *models,
                                            const struct lysc_node *parent,
                                            const struct element *element, struct error *err)
@@ -161,7 +174,10 @@ static const struct lysc_node *find_schema(const struct models *models,
 
 /* Nodes. */
 
-/* @param[out] values As node_add() takes them; to be freed. */
+/*
+ * Get the key values of a list entry from its element.
+ * @param[out] values The values in the form that node_add() takes. The caller frees them.
+ */
 static enum outcome read_keys(const struct lysc_node *list, const struct element *element,
                               char **values, struct error *err)
 {
@@ -179,7 +195,10 @@ static enum outcome read_keys(const struct lysc_node *list, const struct element
     return outcome;
 }
 
-/* @param[out] node Is set as soon as it is made. */
+/*
+ * Create the data node for an element, with its children.
+ * @param[out] node Is set as soon as the node exists, even if decoding its children then fails.
+ */
 static enum outcome add_instance(const struct models *models, struct lyd_node *parent,
                                  const struct lysc_node *schema, const struct element *element,
                                  struct lyd_node **node, struct error *err)

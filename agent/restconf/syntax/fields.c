@@ -5,7 +5,10 @@
 
 #include "agent/rpc/selection/filter.h"
 
-/* Each level of the text is one of the schema, so the modules bound the recursion. */
+/*
+ * The state of the recursive parser. Each nesting level of the text must match a level of the
+ * schema, so the YANG modules limit the recursion depth.
+ */
 struct parser {
     const struct models *models;
     const char *at;
@@ -33,7 +36,10 @@ static enum outcome refuse_syntax(struct parser *parser)
                   "The parameter fields is malformed: write it like a;b/c;d(e;f).");
 }
 
-/* @return The child that the next identifier names; NULL with an error. */
+/*
+ * Parse the next identifier, and return the child of `parent` that it names. Return NULL and set
+ * the error on failure.
+ */
 static struct fields *read_identifier(struct parser *parser, struct fields *parent)
 {
     const size_t length = strcspn(parser->at, "/;()");
@@ -53,7 +59,7 @@ static struct fields *read_identifier(struct parser *parser, struct fields *pare
         parent->child = child;
     }
     if (!child)
-        fail_memory(parser->err); /* unless it has been refused */
+        fail_memory(parser->err); /* An error that is already set is kept. */
     return child;
 }
 

@@ -1,29 +1,42 @@
 /*
- * The parameter fields (RFC 8040, 4.8.3): which nodes below a target are wanted. Any thread.
+ * The query parameter "fields" (RFC 8040, 4.8.3), which selects nodes below the target. Any thread.
  */
 #ifndef NORIA_RESTCONF_FIELDS_H
 #define NORIA_RESTCONF_FIELDS_H
 
 #include "agent/restconf/syntax/node.h"
 
-/** A wanted node, as a tree. Its owner ends the top one with fields_clear(). */
+/**
+ * A node in the tree of selected fields. The owner frees the tree by calling fields_clear() on its
+ * root.
+ */
 struct fields {
-    const struct lysc_node *schema; /**< NULL: the datastore. */
-    bool whole;                     /**< All of it is wanted; else only the children that follow. */
+    const struct lysc_node *schema; /**< NULL stands for the datastore. */
+    bool whole; /**< The whole subtree is selected. If false, only the nodes in `child` are. */
     struct fields *child, *next;
 };
 
-/** Read an expression, "a(b;c/d);e". @param top Has the schema of the target, and nothing else. */
+/**
+ * Parse a fields expression such as "a(b;c/d);e".
+ * @param top The root of the result. The caller sets its schema to the target's, and zeroes the
+ *     rest.
+ */
 enum outcome fields_read(const struct models *models, const char *text, struct fields *top,
                          struct error *err);
 
-/** What is wanted of a child, or NULL. Borrowed. */
+/**
+ * Return the selection for a child node, or NULL if the child is not selected. The result is
+ * borrowed.
+ */
 const struct fields *fields_find(const struct fields *parent, const struct lysc_node *child);
 
-/** Free what is not wanted below a node, but for keys. What is wanted whole gets filter_name(). */
+/**
+ * Free the nodes below `node` that are not selected, except list keys. Each node that is selected
+ * as a whole is marked with filter_name().
+ */
 void fields_apply(const struct fields *fields, struct lyd_node *node);
 
-/** Free all below the top. */
+/** Free all of a tree of fields except its root, `top`. */
 void fields_clear(struct fields *top);
 
 #endif

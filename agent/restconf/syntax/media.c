@@ -5,7 +5,7 @@
 
 #define BLANKS " \t"
 
-/* The first two are in the order of the formats. */
+/* The first two entries must be in the order of enum format, for media_name(). */
 static const struct media types[] = {
     {"application/yang-data+json", FORMAT_JSON, false},
     {"application/yang-data+xml", FORMAT_XML, false},
@@ -34,7 +34,7 @@ const struct media *media_find(const char *header)
     return NULL;
 }
 
-/* The parameter q of one range of Accept (RFC 7231, 5.3.1). */
+/* Return the weight (the parameter q) of one media range in an Accept header (RFC 7231, 5.3.1). */
 static double weight_of(const char *range)
 {
     for (range += strcspn(range, ";,"); *range == ';'; range += strcspn(range, ";,")) {
@@ -57,7 +57,10 @@ bool media_choose(const char *accept, enum format *format)
             any = weight;
         range += strcspn(range, ",");
     }
-    /* Of equal weights, a type that is named goes before one that a wildcard covers. */
+    /*
+     * With equal weights, prefer a type that is named explicitly to one that only a wildcard
+     * covers.
+     */
     const double json = named[FORMAT_JSON] < 0 ? any * 0.9999 : named[FORMAT_JSON];
     const double xml = named[FORMAT_XML] < 0 ? any * 0.9999 : named[FORMAT_XML];
     if (json != xml)

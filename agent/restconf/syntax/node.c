@@ -9,7 +9,10 @@
 #define OWN_STATE "ietf-restconf-monitoring"
 #define NAMEABLE ((LYD_NODE_INNER & ~LYS_NOTIF) | LYD_NODE_TERM | LYD_NODE_ANY)
 
-/* A child with that name in any module, for advice; or NULL. */
+/*
+ * Find a child with the given name in any module, for a hint in an error message. Return NULL if
+ * there is none.
+ */
 static const struct lysc_node *find_namesake(const struct ly_ctx *ctx,
                                              const struct lysc_node *parent, const char *name)
 {
@@ -73,7 +76,10 @@ size_t node_key_count(const struct lysc_node *list)
     return count;
 }
 
-/* Refusals. An opaque node stands for what cannot be made, as in an edit by NETCONF. */
+/*
+ * Error reports. As in a NETCONF edit, an opaque node stands in for the node that cannot be
+ * created.
+ */
 
 static struct lyd_node *add_opaque(struct lyd_node *parent, const struct lysc_node *schema,
                                    const char *value)
@@ -84,7 +90,7 @@ static struct lyd_node *add_opaque(struct lyd_node *parent, const struct lysc_no
     return node;
 }
 
-/* @param node Freed; NULL: there was no memory for it. */
+/* Report why an opaque node is invalid, and free the node. NULL is reported as out of memory. */
 static enum outcome refuse_opaque(struct lyd_node *node, struct error *err)
 {
     const enum outcome outcome = node ? edit_refuse_opaque(node, err) : fail_memory(err);
@@ -116,7 +122,10 @@ enum outcome node_add(struct lyd_node *parent, const struct lysc_node *schema,
     const size_t keys = schema->nodetype == LYS_LIST ? node_key_count(schema) : 0;
     bool whole = keys <= NODE_KEYS_MAX;
     for (size_t i = 0; i < NODE_KEYS_MAX; i++) {
-        /* The configuration is stored as XML, which cannot hold such characters. */
+        /*
+         * Reject control characters and invalid UTF-8: the configuration is stored as XML, which
+         * cannot hold them.
+         */
         if (values[i] && values[i][yang_string_length(values[i], SIZE_MAX)])
             return refuse(err, TAG_INVALID_VALUE, NULL,
                           "A value of %s has a control character, or is not UTF-8.", schema->name);

@@ -7,7 +7,7 @@
 #include "agent/restconf/syntax/query.h"
 #include "agent/restconf/syntax/step.h"
 
-/* The operations of RFC 8072, 2.5, as those of NETCONF. */
+/* Maps the operations of RFC 8072, 2.5 to NETCONF's edit operations. */
 static const struct operation {
     const char *name, *as;
     bool has_value, has_place;
@@ -18,7 +18,10 @@ static const struct operation {
     {"remove", "remove", false, false},
 };
 
-/* The children of yang-patch, and of an edit. The last of each is no leaf. */
+/*
+ * The children of yang-patch, and those of an edit. In each list, all but the last child are
+ * leaves.
+ */
 enum { PATCH_ID, PATCH_COMMENT, PATCH_EDIT };
 static const char *const patch_names[] = {"patch-id", "comment", "edit", NULL};
 enum { EDIT_ID, EDIT_OPERATION, EDIT_TARGET, EDIT_POINT, EDIT_WHERE, EDIT_VALUE };
@@ -31,9 +34,9 @@ static bool is_named(const struct element *element, const char *name)
 }
 
 /*
- * Sort the children of an element by their names.
- * @param mandatory So many of the first names.
- * @param[out] found For each name the child, or the first edit.
+ * Match the children of an element to the given names.
+ * @param mandatory The number of names, counted from the first, that must be present.
+ * @param[out] found The child for each name. For the list "edit", it is the first entry.
  */
 static enum outcome sort_children(const struct element *parent, const char *const *names,
                                   size_t mandatory, const struct element **found, struct error *err)
@@ -68,7 +71,10 @@ static const char *text_of(const struct element *element)
 
 /* One edit. */
 
-/* @return NULL with a refusal. */
+/*
+ * Return the operation of an edit. Return NULL and set `err` if the operation is unknown or does
+ * not fit the rest of the edit.
+ */
 static const struct operation *find_operation(const struct element *const *parts, struct error *err)
 {
     const char *name = text_of(parts[EDIT_OPERATION]), *where = text_of(parts[EDIT_WHERE]);
@@ -148,7 +154,10 @@ static enum outcome read_edit(const struct models *models, const char *resource,
 
 /* The patch. */
 
-/* An edit that changes nothing, and is refused if the resource is missing (RFC 8072, 2.1). */
+/*
+ * Allocate the steps, and add the first: an edit that changes nothing, but is rejected if the
+ * resource is missing (RFC 8072, 2.1).
+ */
 static enum outcome begin_steps(const struct models *models, const char *resource, size_t edits,
                                 struct patch *patch, struct error *err)
 {

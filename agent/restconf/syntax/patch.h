@@ -1,5 +1,6 @@
 /*
- * YANG Patch (RFC 8072): from its body to edits of the datastore. A plain value of one thread.
+ * Converts the body of a YANG Patch (RFC 8072) to edits of the datastore. A patch has no lock, and
+ * belongs to one thread.
  */
 #ifndef NORIA_RESTCONF_PATCH_H
 #define NORIA_RESTCONF_PATCH_H
@@ -7,25 +8,38 @@
 #include "agent/restconf/syntax/body.h"
 #include "agent/transaction/edit_steps.h"
 
-/** The name of its module, and that module's namespace. */
+/** The name and the namespace of the YANG Patch module. */
 #define PATCH_MODULE "ietf-yang-patch"
 #define PATCH_NAMESPACE "urn:ietf:params:xml:ns:yang:ietf-yang-patch"
 
-/** The most edits of one patch: other commits wait while they are made. */
+/**
+ * The maximum number of edits in one patch. It is limited because other commits wait while the
+ * edits are applied.
+ */
 #define PATCH_EDITS_MAX 1000
 
-/** A patch. Zero-initialise it, and end it with patch_clear(). Strings are the body's. */
+/**
+ * A parsed YANG Patch. Zero-initialise it, and free its contents with patch_clear(). The request
+ * body owns the strings.
+ */
 struct patch {
-    const char *id;      /**< NULL: the body is no patch at all. */
-    const char *comment; /**< Or NULL. */
-    /** The first one only checks that the resource of the request exists. Owned, with the edits. */
+    const char *id;      /**< The patch-id; NULL if the body is not a patch at all. */
+    const char *comment; /**< May be NULL. */
+    /**
+     * The first step only checks that the request's resource exists. The patch owns the array and
+     * the edit trees in it.
+     */
     struct edit_step *steps;
-    const char **edit_ids; /**< For each step; NULL for the first. Array owned. */
+    /** The edit-id of each step, NULL for the first. The patch owns the array. */
+    const char **edit_ids;
     size_t count;
-    const char *refused; /**< The edit-id of the edit that is wrong, or NULL. */
+    const char *refused; /**< The edit-id of the rejected edit, or NULL. */
 };
 
-/** Read a patch. @param resource The path of the request, which the edits' targets continue. */
+/**
+ * Parse a YANG Patch.
+ * @param resource The path of the request. The targets of the edits are relative to it.
+ */
 enum outcome patch_read(const struct models *models, const char *resource,
                         const struct element *top, struct patch *patch, struct error *err);
 

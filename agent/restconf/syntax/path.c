@@ -73,7 +73,11 @@ static enum outcome refuse_key_count(const struct lysc_node *schema, struct erro
     return REFUSED;
 }
 
-/* @param text What follows "=". Is changed. @param[out] values In the text. */
+/*
+ * Split and decode the keys of a path segment.
+ * @param text The part after "=", which is modified.
+ * @param[out] values Pointers into `text`.
+ */
 static enum outcome read_keys(const struct lysc_node *schema, char *text, const char **values,
                               struct error *err)
 {
@@ -88,7 +92,7 @@ static enum outcome read_keys(const struct lysc_node *schema, char *text, const 
     return text || count < wanted ? refuse_key_count(schema, err) : DONE;
 }
 
-/* @param segment Is changed. */
+/* Move the target along one path segment. The segment's text is modified. */
 static enum outcome follow_segment(const struct models *models, char *segment,
                                    struct target *target, struct error *err)
 {

@@ -48,7 +48,7 @@ static enum outcome read_depth(const char *value, uint32_t *depth, struct error 
     return DONE;
 }
 
-/* @param pair "name=value". Is changed. */
+/* Parse one "name=value" pair. The text of the pair is modified. */
 static enum outcome read_pair(char *pair, unsigned allowed, struct query *query, struct error *err)
 {
     char *name = strsep(&pair, "=");

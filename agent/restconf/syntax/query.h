@@ -1,5 +1,5 @@
 /*
- * Query parameters (RFC 8040, 4.8; RFC 8527, 3.2.2). Pure.
+ * Query parameters (RFC 8040, 4.8; RFC 8527, 3.2.2). The functions are pure.
  */
 #ifndef NORIA_RESTCONF_QUERY_H
 #define NORIA_RESTCONF_QUERY_H
@@ -8,7 +8,7 @@
 
 #include "base/outcome.h"
 
-/** The parameters that the server has. */
+/** The query parameters that the server supports. */
 enum parameter {
     QUERY_CONTENT,
     QUERY_DEPTH,
@@ -20,33 +20,39 @@ enum parameter {
     QUERY_PARAMETERS,
 };
 
-/** A parameter in a set of them. */
+/** The bit that represents a parameter in a set of parameters. */
 #define QUERY_BIT(PARAMETER) (1U << (PARAMETER))
 
-/** What a parameter is. */
+/** The definition of a query parameter. */
 struct parameter_kind {
     const char *name;
-    const char *values[5]; /**< The allowed values, ended by NULL; empty: no fixed set. */
+    /** The allowed values, NULL-terminated. Empty if the parameter has no fixed set of values. */
+    const char *values[5];
 };
 
-/** By enum parameter. */
+/** The definitions of all query parameters, indexed by enum parameter. */
 extern const struct parameter_kind query_parameters[QUERY_PARAMETERS];
 
-/** A query. */
+/** The parsed query string of a request. */
 struct query {
-    const char *values[QUERY_PARAMETERS]; /**< Decoded; NULL: not given. Borrowed from the text. */
-    uint32_t depth;                       /**< 0: unbounded. */
+    /**
+     * The decoded value of each parameter, or NULL if it is absent. The values point into the
+     * parsed text.
+     */
+    const char *values[QUERY_PARAMETERS];
+    uint32_t depth; /**< 0 means unbounded. */
 };
 
 /**
- * Read what follows "?".
- * @param text Is changed. May be NULL.
- * @param allowed The parameters that the method and the resource take, by QUERY_BIT().
- * @return REFUSED, invalid-value, for a parameter that is unknown, repeated, misplaced or wrong.
+ * Parse the query string, which is the part of the URI after "?".
+ * @param text Is modified. May be NULL.
+ * @param allowed The parameters that the method and the resource accept, as a set of QUERY_BIT().
+ * @return REFUSED with invalid-value if a parameter is unknown, repeated, not allowed or has a
+ *     wrong value.
  */
 enum outcome query_read(char *text, unsigned allowed, struct query *query, struct error *err);
 
-/** Whether a text is among the values of a parameter. */
+/** Return whether `value` is one of a parameter's allowed values. */
 bool query_has_value(enum parameter parameter, const char *value);
 
 #endif

@@ -30,7 +30,7 @@ static bool annotate(struct lyd_node *node, const char *name, const char *value)
     return !lyd_new_meta(NULL, node, NULL, name, value, 0, NULL);
 }
 
-/* A leaf that is deleted has no value, and so is opaque. */
+/* Add the deletion of a leaf to the edit. The leaf has no value, so it must be an opaque node. */
 static enum outcome delete_leaf(struct target *target, const char *operation, struct error *err)
 {
     const struct lys_module *module = target->schema->module;
@@ -56,7 +56,7 @@ static bool are_siblings(const struct lyd_node *one, const struct lyd_node *othe
     return true;
 }
 
-/* RFC 8040, 4.8.5 and 4.8.6, in the attributes of RFC 7950, 7.8.6. */
+/* Convert "insert" and "point" (RFC 8040, 4.8.5 and 4.8.6) to the attributes of RFC 7950, 7.8.6. */
 static enum outcome place(struct lyd_node *node, const struct step_order *order, struct error *err)
 {
     const struct target *point = order->point;
@@ -85,7 +85,7 @@ static enum outcome place(struct lyd_node *node, const struct step_order *order,
                           "An entry with such a key cannot be the point: take its neighbour.");
 }
 
-/* A GET finds these whether they were set or not. */
+/* Return whether a node exists even if nobody has set it, so that a GET always finds it. */
 static bool is_implicit(const struct lysc_node *schema)
 {
     return lysc_is_np_cont(schema) || libyang_has_default(schema);

@@ -1,8 +1,9 @@
 /*
- * From an edit of one target, by a method or in a YANG Patch, to an edit of the datastore.
+ * Converts an edit of one target, from an HTTP method or from a YANG Patch, to an edit of the
+ * datastore.
  *
- * The nodes above the target have the operation none: they must exist, and are left as they are.
- * Any thread, on targets of its own.
+ * The ancestors of the target get the operation "none": they must exist, and stay unchanged. Any
+ * thread may call the functions on targets that it owns.
  */
 #ifndef NORIA_RESTCONF_STEP_H
 #define NORIA_RESTCONF_STEP_H
@@ -10,20 +11,22 @@
 #include "agent/restconf/syntax/path.h"
 #include "agent/transaction/edit_steps.h"
 
-/** What is to be done with a target. */
+/** The edit to apply to a target. */
 struct step_order {
-    const char *operation;      /**< As ietf-netconf:operation: "merge". */
-    bool must_exist;            /**< The edit may not create the target. */
-    const char *where;          /**< Its place in its list: "first", "before"; or NULL. */
-    const struct target *point; /**< The entry that "before" and "after" refer to; or NULL. */
+    const char *operation; /**< A value of ietf-netconf:operation, such as "merge". */
+    bool must_exist;       /**< The edit must not create the target. */
+    /** The target's position in its list, such as "first" or "before". May be NULL. */
+    const char *where;
+    const struct target *point; /**< The entry that "before" and "after" refer to. May be NULL. */
 };
 
-/** Refuse a target that no edit can have: state, an operation, a key, or a whole list. */
+/** Reject a target that cannot be edited: state data, an operation, a key, or a whole list. */
 enum outcome step_check_target(const struct target *target, struct error *err);
 
 /**
- * Make the edit.
- * @param target With its content, unless it is deleted. It holds the edit, so it outlives the step.
+ * Build the datastore edit for a target.
+ * @param target Must already have its new content, unless it is to be deleted. The step borrows the
+ *     target's tree, so the target must outlive the step.
  */
 enum outcome step_make(struct target *target, const struct step_order *order,
                        struct edit_step *step, struct error *err);

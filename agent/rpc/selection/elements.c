@@ -1,5 +1,5 @@
 /*
- * Messages as elements.
+ * Parses XML messages into plain elements, without a schema.
  */
 #include "agent/rpc/selection/elements.h"
 

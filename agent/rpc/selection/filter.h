@@ -1,79 +1,92 @@
 /*
- * Filters of get and get-config (RFC 6241, 6 and 8.9): what part of the data is asked for.
+ * The filters of get and get-config (RFC 6241, 6 and 8.9), which select a part of the data.
  *
- * A filter first says which entries can matter at all, so that asking for one of ten thousand
- * touches one; then what of each is to be shown. A plain value of one thread.
+ * A filter first determines which entries it can match at all, so that a request for one of ten
+ * thousand entries touches only that one. It then determines what to show of each entry. A filter
+ * has no lock, and belongs to one thread.
  */
 #ifndef NORIA_RPC_FILTER_H
 #define NORIA_RPC_FILTER_H
 
 #include "agent/datastore/snapshot.h"
 
-/** What of a node is asked for. */
+/** How much of a node a filter selects. */
 enum selection { SELECT_NOTHING, SELECT_PART, SELECT_ALL };
 
-/** A filter. */
+/** The parsed filter of a read request. */
 struct filter {
     const struct schema *schema;
     enum { FILTER_NONE, FILTER_SUBTREE, FILTER_XPATH, FILTER_PATH } kind;
-    struct lyd_node *message;     /**< The request, for a subtree filter. Owned. */
-    const struct lyd_node *first; /**< Its first element, or NULL. */
-    char *xpath;                  /**< With module names as prefixes. Owned. */
-    struct entry_choice *units;   /**< Which entries can matter, by rank. Owned. */
-    uint32_t defaults;            /**< LYD_PRINT_WD_*: which defaults are data to it (RFC 6243). */
-    char
-        *xpath_top; /**< The only top-level node that XPath or a path concerns; NULL: any. Owned. */
+    struct lyd_node *message;     /**< The parsed request, if this is a subtree filter. Owned. */
+    const struct lyd_node *first; /**< The first element of the subtree filter, or NULL. */
+    char *xpath; /**< The XPath expression, with module names as prefixes. Owned. */
+    /**
+     * For each unit of the schema, indexed by its rank, the entries that the filter can match.
+     * Owned.
+     */
+    struct entry_choice *units;
+    /** The LYD_PRINT_WD_* mode that decides which defaults the filter treats as data (RFC 6243). */
+    uint32_t defaults;
+    char *xpath_top; /**< The only top-level node that the XPath or path can match, or NULL for any.
+                        Owned. */
 };
 
 /**
- * Read the filter of a request.
+ * Parse the filter of a request.
  * @param node The parameter <filter>, or NULL.
- * @param message The request as it was received: libyang's tree lacks attributes of the filter.
- * @param bare A context without modules, to read it with; outlives the filter.
- * @param[out] filter To be ended with filter_free(), also after a failure.
- * @return DONE, or REFUSED.
+ * @param message The raw request. It is needed because libyang's tree lacks the filter's
+ *     attributes.
+ * @param bare A libyang context without modules, for parsing the message. It must outlive the
+ *     filter.
+ * @param[out] filter The caller frees it with filter_free(), also after a failure.
+ * @return DONE or REFUSED.
  */
 enum outcome filter_read(const struct schema *schema, const struct lyd_node *node,
                          const char *message, const struct ly_ctx *bare, struct filter *filter,
                          struct error *err);
 
 /**
- * Read the subtree filter of a request of another name (get-data, RFC 8526).
- * @param name The name of the parameter that holds it.
+ * Parse a subtree filter that is in a parameter other than <filter>, as in get-data (RFC 8526).
+ * @param name The name of the parameter that holds the filter.
  */
 enum outcome filter_read_subtree(const struct schema *schema, const char *name, const char *message,
                                  const struct ly_ctx *bare, struct filter *filter,
                                  struct error *err);
 
-/** Make a filter of an XPath expression. @param expression With module names as prefixes. */
+/** Create a filter from an XPath expression whose prefixes are module names. */
 enum outcome filter_read_xpath(const struct schema *schema, const char *expression,
                                struct filter *filter, struct error *err);
 
 /**
- * Make a filter of the path to one node, as RESTCONF names it. filter_path.c
- * @param node The node; NULL: all data.
- * @param tree Instances of its ancestors, and perhaps of the node, from the top on; or NULL.
+ * Create a filter from the path to one node, as a RESTCONF URL gives it. Defined in filter_path.c.
+ * @param node The schema node. NULL selects all data.
+ * @param tree The data nodes of the path from the top down: the node's ancestors, and perhaps the
+ *     node itself. May be NULL.
  */
 enum outcome filter_read_path(const struct schema *schema, const struct lysc_node *node,
                               const struct lyd_node *tree, struct filter *filter,
                               struct error *err);
 
 /**
- * Whether a node is data to the filter. Values that nobody has set are in the trees of what was
- * validated, and not in those of a candidate: a filter sees what its reply can show.
+ * Return whether the filter treats a node as data. Validated trees contain default values that
+ * nobody has set, while a candidate's trees do not. A filter therefore sees only the nodes that its
+ * reply can show.
  */
 bool filter_sees(const struct filter *filter, const struct lyd_node *node);
 
-/** Whether a top-level node that is no unit can matter. */
+/**
+ * Return whether the filter can match a top-level node that lies outside the configuration's
+ * entries.
+ */
 bool filter_wants_top(const struct filter *filter, const struct lysc_node *top);
 
 /**
- * Whether the filter named a node of a part itself, or of a pruned tree: then all below it is
- * there, too. Other nodes lead to such ones.
+ * Return whether the filter has selected this node itself, and so its whole subtree. The node is in
+ * a partial copy or in a pruned tree, whose other nodes are only there to lead to selected nodes.
  */
 bool filter_named(const struct lyd_node *node);
 
-/** Note that the filter named a node, which is a private copy. */
+/** Mark a node as selected by the filter, for filter_named(). The node must be a private copy. */
 void filter_name(struct lyd_node *node);
 
 /** Free what a filter owns. */
@@ -81,25 +94,28 @@ void filter_free(struct filter *filter);
 
 /* Subtree filters: */
 
-/** Filter elements that apply at one place. */
+/** The elements of a subtree filter that apply to the children of one data node. */
 struct filter_set {
-    const struct lyd_node_opaq **all; /**< Array owned. */
+    const struct lyd_node_opaq **all; /**< The set owns the array, but not the elements. */
     size_t count, room;
 };
 
 /**
- * The filter elements for the children of a top-level container.
- * @param container Its node without the lists that are units, for content match nodes.
- * @param[out] set To be ended with filter_set_free().
- * @return SELECT_PART if there are any; SELECT_ALL if all of the container is asked for.
+ * Collect the filter elements that apply to the children of a top-level container.
+ * @param container The container's data, without the lists whose instances are separate entries.
+ *     Content match nodes are compared with it.
+ * @param[out] set The caller frees it with filter_set_free().
+ * @return SELECT_PART if there are such elements, or SELECT_ALL if the filter selects the whole
+ *     container.
  */
 enum selection filter_top(const struct filter *filter, const struct lyd_node *container,
                           struct filter_set *set);
 
 /**
- * What of a node is asked for.
- * @param set As filter_top() gave it, for a child of the container; NULL: node is at the top.
- * @param[out] part A copy of the part, to be freed, for SELECT_PART.
+ * Return how much of a node the filter selects.
+ * @param set The result of filter_top() if the node is a child of that container, or NULL if it is
+ *     a top-level node.
+ * @param[out] part For SELECT_PART, a copy of the selected part. The caller frees it.
  */
 enum selection filter_select(const struct filter *filter, const struct lyd_node *node,
                              const struct filter_set *set, struct lyd_node **part);
@@ -109,10 +125,13 @@ void filter_set_free(struct filter_set *set);
 
 /* XPath filters (filter_xpath.c): */
 
-/** Find out which entries an expression can concern. */
+/** Determine which entries the filter's XPath expression can match. */
 enum outcome filter_xpath_units(struct filter *filter, struct error *err);
 
-/** Leave of a tree what the expression selects, with its ancestors and their keys. */
+/**
+ * Prune a tree to the nodes that the XPath expression selects, with their ancestors and the
+ * ancestors' keys.
+ */
 enum outcome filter_xpath_prune(const struct filter *filter, struct lyd_node **tree,
                                 struct error *err);
 

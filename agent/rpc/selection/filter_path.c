@@ -1,5 +1,5 @@
 /*
- * Filters of a path: only the entries on the way to one node are read.
+ * Path filters, which read only the entries on the way to one node.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,7 +7,10 @@
 
 #include "agent/rpc/selection/filter.h"
 
-/* The ancestor of a node, or the node itself, that is a child of another one; or NULL. */
+/*
+ * Return the child of `parent` that is `node` or an ancestor of `node`. Return NULL if there is
+ * none.
+ */
 static const struct lysc_node *child_towards(const struct lysc_node *parent,
                                              const struct lysc_node *node)
 {
@@ -16,7 +19,10 @@ static const struct lysc_node *child_towards(const struct lysc_node *parent,
     return node;
 }
 
-/* @param instance Of a list right below the unit's container. @return false: no memory. */
+/*
+ * Narrow the choice of entries to one instance of a list directly below the unit's container.
+ * Return false if out of memory.
+ */
 static bool want_instance(const struct unit *unit, const struct lyd_node *instance,
                           struct entry_choice *choice)
 {

@@ -1,7 +1,8 @@
 /*
- * Views: what of the data that a filter selected is shown, and how (RFC 6243; RFC 8526, 3.1.1).
+ * A view decides which of the data that a filter has selected are shown, and how (RFC 6243; RFC
+ * 8526, 3.1.1).
  *
- * A plain value of one thread.
+ * A view has no lock, and belongs to one thread.
  */
 #ifndef NORIA_RPC_VIEW_H
 #define NORIA_RPC_VIEW_H
@@ -12,41 +13,49 @@
 
 #include "base/outcome.h"
 
-/** Levels below a node, where there is no limit. */
+/** A number of levels that means no depth limit. */
 #define VIEW_UNBOUNDED UINT32_MAX
 
-/** A view. Zero-initialised it shows everything, in the mode explicit. */
+/**
+ * The display options of a read. A zero-initialised view shows everything, in the with-defaults
+ * mode "explicit".
+ */
 struct view {
-    uint32_t defaults; /**< LYD_PRINT_WD_*: what of the defaults is printed. */
-    bool tags;         /**< Annotate what is there by default alone (RFC 6243, 3.4). */
+    uint32_t defaults; /**< The LYD_PRINT_WD_* mode, which decides which defaults are printed. */
+    bool tags;         /**< Annotate the nodes that exist only as defaults (RFC 6243, 3.4). */
     enum { VIEW_ALL, VIEW_CONFIG, VIEW_STATE } nodes;
-    uint32_t depth;      /**< Levels of each selected node, itself included; 0: all. */
+    /**
+     * The number of levels to show of each selected node, counting the node itself. 0 means all.
+     */
+    uint32_t depth;
     bool with_origin;    /**< Annotate configuration with its origin (RFC 8342, 5.3.4). */
-    bool hides_intended; /**< Configuration that was set. */
-    bool hides_default;  /**< Configuration that is in use by default. */
+    bool hides_intended; /**< Hide configuration that was set explicitly. */
+    bool hides_default;  /**< Hide configuration that comes from defaults. */
 };
 
-/** Whether the view shows data as it is stored. */
+/** Return whether the view shows data exactly as they are stored. */
 bool view_is_plain(const struct view *view);
 
-/** Whether defaults are shown that nobody has set. */
+/** Return whether the view shows default values that nobody has set. */
 bool view_shows_defaults(const struct view *view);
 
 /**
- * The levels of a node that may be shown.
- * @param above How many levels above it there is a selected node; 0: it is selected itself.
+ * Return how many levels of a node the view may show.
+ * @param above How many levels the node is below a selected node. 0 means that it is selected
+ *     itself.
  */
 uint32_t view_levels(const struct view *view, uint32_t above);
 
 /**
- * Leave of a private copy what the view shows, and annotate it.
- * @param levels As of view_levels(); 0: only what is below nodes that the filter named.
- * @param[in,out] node The node; NULL if nothing is left of it.
+ * Reduce a private copy of a tree to what the view shows, and add the view's annotations.
+ * @param levels The result of view_levels(). 0 keeps only what is below nodes marked with
+ *     filter_name().
+ * @param[in,out] node Is set to NULL if nothing is left of the tree.
  */
 enum outcome view_apply(const struct view *view, uint32_t levels, struct lyd_node **node,
                         struct error *err);
 
-/** The options to print with. */
+/** Return libyang's print options for the view. */
 uint32_t view_print_options(const struct view *view);
 
 #endif

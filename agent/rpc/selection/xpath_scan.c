@@ -6,7 +6,7 @@
 #define SPACES " \t\r\n"
 
 struct token {
-    enum { NAME, DOTS, VALUE, OPERATOR, SIGN } kind; /* '*' is a name or an operator */
+    enum { NAME, DOTS, VALUE, OPERATOR, SIGN } kind; /* '*' can be a NAME or an OPERATOR. */
     size_t length;
 };
 
@@ -21,8 +21,8 @@ static bool begins_name(char letter)
 }
 
 /*
- * A word after an operand is an operator (XPath 1.0, 3.7). libyang does not look for its end, so
- * "1 modtype" has the operator mod.
+ * Read the next token. A word after an operand is an operator (XPath 1.0, 3.7). Like libyang, do
+ * not check where that word ends, so "1 modtype" contains the operator mod.
  */
 static struct token read_token(const char *at, bool after_operand)
 {
@@ -51,7 +51,10 @@ static bool is_word(const char *at, size_t length, const char *word)
     return length == strlen(word) && begins(at, word);
 }
 
-/* Whether a first argument is a path without predicates that ends in a name, so gives no root. */
+/*
+ * Return whether the function argument at `at` is a path that has no predicates and ends in a name.
+ * Such a path cannot yield the root.
+ */
 static bool names_element(const char *at)
 {
     bool named = false;
@@ -68,8 +71,9 @@ static bool names_element(const char *at)
 }
 
 /*
- * What would end the process in libyang 2.1: a remainder by zero, deref() of a leaf that is no
- * reference, and the value of the root. @param next What follows the token.
+ * Return an error message if the token could crash libyang 2.1, and otherwise NULL. The crashes are
+ * a remainder by zero, deref() of a leaf that is not a reference, and taking the value of the root.
+ * @param next The text after the token.
  */
 static const char *find_refusal(const char *at, struct token token, const char *next)
 {
@@ -86,7 +90,10 @@ static const char *find_refusal(const char *at, struct token token, const char *
     return NULL;
 }
 
-/* Whether a step is text() on the child axis, and no other step follows. @param next Its '('. */
+/*
+ * Return whether the token is text() on the child axis, and is the last step of its path.
+ * @param next The '(' after the token.
+ */
 static bool ends_with_text(const char *at, size_t length, const char *next, char before)
 {
     const char *end = next + 1 + strspn(next + 1, SPACES);
@@ -98,8 +105,8 @@ struct xpath_facts xpath_scan(const char *expression, struct text *plain)
 {
     struct xpath_facts facts = {0};
     bool after_operand = false, in_test = false, descends = false;
-    char before = '|'; /* the first letter of the last token */
-    size_t depth = 0;  /* in predicates */
+    char before = '|'; /* the first character of the previous token */
+    size_t depth = 0;  /* the nesting depth of predicates */
     for (const char *at = expression + strspn(expression, SPACES); *at;) {
         const struct token token = read_token(at, after_operand);
         const char *next = at + token.length + strspn(at + token.length, SPACES);
@@ -113,7 +120,7 @@ struct xpath_facts xpath_scan(const char *expression, struct text *plain)
                        (*at == '/' && (!*next || *next == '|' || *next == ')')));
         if (plain && !depth && steps && (before == '|' || before == '('))
             text_add_string(plain, "/");
-        if (plain && text) /* libyang takes "//self::" for "/self::" */
+        if (plain && text) /* libyang treats "//self::" as "/self::". */
             text_add_string(plain, descends ? "descendant-or-self::node()[" : "self::node()[");
         if (plain)
             text_add(plain, at, (size_t)(next - at));

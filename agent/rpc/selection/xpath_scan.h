@@ -1,5 +1,6 @@
 /*
- * What the tokens of an XPath expression say before it is evaluated. A pure function; any thread.
+ * Inspects the tokens of an XPath expression before libyang evaluates it. The function is pure. Any
+ * thread.
  */
 #ifndef NORIA_RPC_XPATH_SCAN_H
 #define NORIA_RPC_XPATH_SCAN_H
@@ -8,16 +9,18 @@
 
 #include "base/text.h"
 
-/** Facts about an expression. */
+/** What xpath_scan() has found out about an expression. */
 struct xpath_facts {
-    const char *refusal; /**< Why libyang must not evaluate it, or NULL. Static. */
-    bool may_give_root;  /**< The root may be among its results. */
+    /** A static sentence that says why libyang must not evaluate the expression, or NULL. */
+    const char *refusal;
+    bool may_give_root; /**< The result of the expression may include the root node. */
 };
 
 /**
- * Read an expression, which need not be valid.
- * @param[out] plain Gets the expression as libyang needs it; may be NULL. Outside of predicates,
- *        relative paths begin at the root, and a last step text() gives the leaf of the text.
+ * Scan an XPath expression, which need not be valid.
+ * @param[out] plain Receives the expression rewritten for libyang; may be NULL. Outside predicates,
+ *     relative paths are made to start at the root, and a final step text() is made to select the
+ *     leaf that holds the text.
  */
 struct xpath_facts xpath_scan(const char *expression, struct text *plain);
 

@@ -1,8 +1,9 @@
 /*
- * Reading ahead: what a master agent sends next is waited for and taken by one system call, where
- * Net-SNMP needs one to wait and one to take it. What was taken is handed to it when it reads.
+ * Reads ahead from the AgentX master agent. One system call both waits for the next message and
+ * receives it, where Net-SNMP would need two. The message is handed to Net-SNMP when Net-SNMP next
+ * reads the transport.
  *
- * On the SNMP thread.
+ * Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_AHEAD_H
 #define NORIA_SNMP_AHEAD_H
@@ -12,19 +13,24 @@
 #include <net-snmp/net-snmp-includes.h>
 #include <stdbool.h>
 
-/** Have a transport read so from now on, unless it is one of datagrams or is so already. */
+/**
+ * Enable read-ahead on a transport. Do nothing if it is a datagram transport, or already has
+ * read-ahead.
+ */
 void snmp_ahead_adopt(netsnmp_transport *transport);
 
-/** Whether a transport is adopted. */
+/** Return whether read-ahead is enabled on a transport. */
 bool snmp_ahead_has(const netsnmp_transport *transport);
 
 /**
- * Wait some milliseconds for the next message of an adopted transport, and take it.
- * @return Whether there is something for Net-SNMP to read: a message, or the connection's end.
+ * Wait a few milliseconds for the next message on a transport with read-ahead, and receive it.
+ * @return Whether Net-SNMP has something to read: a message, or the end of the connection.
  */
 bool snmp_ahead_wait(netsnmp_transport *transport);
 
-/** Forget what was taken and not read, as the library is brought down. */
+/**
+ * Discard what was read ahead but not passed to Net-SNMP. Call it when the library is shut down.
+ */
 void snmp_ahead_forget(void);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * The node's own MIBs: interfaces, protocols and resources of the host, by Net-SNMP's modules.
+ * The standard MIBs of the host (interfaces, protocols and resources), served by Net-SNMP's own
+ * modules.
  */
 #ifndef NORIA_SNMP_HOST_H
 #define NORIA_SNMP_HOST_H
@@ -10,12 +11,16 @@
 #include <stdbool.h>
 
 /**
- * Have Net-SNMP answer for the MIBs of a Linux host (docs/snmp.md) until it is shut down, which is
- * for good: later calls do nothing. Nothing of them can be written. After init_snmp(); SNMP thread.
+ * Make Net-SNMP serve the MIBs of a Linux host (docs/snmp.md), read-only, until it is shut down.
+ * This works only once in a process: later calls only log a warning. Call it after init_snmp(), on
+ * the SNMP thread.
  */
 void snmp_host_register(void);
 
-/** Whether an OID is in those MIBs. Pure; also for noria-snmp. */
+/**
+ * Return whether an OID is in one of the host's MIBs. The function is pure, and noria-snmp uses it
+ * too.
+ */
 bool snmp_host_has(const oid *name, size_t length);
 
 #endif

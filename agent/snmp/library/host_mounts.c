@@ -1,7 +1,8 @@
 /*
- * Net-SNMP has no hook for the table of mounts, and its rows are a private structure. So its own
- * loader fills them, and the two functions of the C library that it calls are replaced while it
- * runs. The dynamic linker prefers the agent's symbols to those of libraries.
+ * Net-SNMP has no hook for the mount table, and its rows are a private structure. Its own loader
+ * therefore fills the rows, and this file overrides the two libc functions that the loader calls,
+ * getmntent() and statfs64(). This works because the dynamic linker prefers the agent's symbols to
+ * those of libraries.
  */
 #include "agent/snmp/library/host_mounts.h"
 
@@ -17,7 +18,7 @@ void netsnmp_fsys_arch_load(void);
 
 static void (*load_file_systems)(void);
 
-/* The node's table while this thread loads, else NULL. */
+/* The node's mount table while this thread runs Net-SNMP's loader, and otherwise NULL. */
 static _Thread_local FILE *node_mounts;
 
 void snmp_host_use_node_mounts(void)

@@ -1,5 +1,6 @@
 /*
- * Where the host's MIBs are. Apart from host.c, so that noria-snmp does not link their modules.
+ * The OID subtrees of the host's MIBs. This file is separate from host.c so that noria-snmp need
+ * not link Net-SNMP's MIB modules.
  */
 #include "agent/snmp/library/host.h"
 

@@ -1,20 +1,25 @@
 /*
- * What Net-SNMP has to say, in our log: no more of it than others' lines have room beside.
+ * Writes Net-SNMP's messages to the agent's log, with a rate limit so that they do not crowd out
+ * other lines.
  *
- * Of some datagrams that anybody may send it says a line each. On the SNMP thread.
+ * The limit is needed because Net-SNMP logs a line for each of certain datagrams, which anybody can
+ * send. Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_LIBRARY_LOG_H
 #define NORIA_SNMP_LIBRARY_LOG_H
 
 #include "base/log.h"
 
-/** Take Net-SNMP's lines; before init_agent(), again after each shutdown. */
+/**
+ * Redirect Net-SNMP's log to the agent's. Call it before init_agent(), and again after each
+ * shutdown of the library.
+ */
 void snmp_library_log_register(void);
 
-/** Write a line that Net-SNMP has said elsewhere. */
+/** Log a line that Net-SNMP has produced in another process. */
 void snmp_library_log_line(enum log_level level, const char *line);
 
-/** Say how many lines were left out, if it is time to; to be called every few seconds. */
+/** Log how many lines were suppressed, if such a report is due. Call it every few seconds. */
 void snmp_library_log_tell(void);
 
 #endif

@@ -10,17 +10,21 @@
 
 #include "base/log.h"
 
-/* Of libnetsnmpagent, by their names there. */
+/* Private symbols of libnetsnmpagent, under their names in that library. */
 static struct {
-    netsnmp_session **agentx_callback_sess; /* By which requests of the master are answered. */
-    int *callback_master_num;               /* The agent's end of it. */
+    /* The session that answers the master agent's requests. */
+    netsnmp_session **agentx_callback_sess;
+    int *callback_master_num; /* The agent's end of agentx_callback_sess. */
     snmp_callback handle_subagent_response;
-    SNMPCallback *subagent_startup; /* Looks for a master agent from now on. */
+    SNMPCallback *subagent_startup; /* Starts looking for a master agent. */
 } library;
 
-static bool begun; /* Once in this process. */
+static bool begun; /* The subagent has been started before in this process. */
 
-/* @return The name of a symbol that is missing, or NULL. */
+/*
+ * Look up the private symbols. Return the name of the first missing symbol, or NULL if all are
+ * found.
+ */
 static const char *look_up(void)
 {
     const struct {

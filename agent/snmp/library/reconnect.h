@@ -1,12 +1,13 @@
 /*
- * The subagent's second begin in a process: after a change of the master agent's socket, or of the
- * mode and back.
+ * Restarts the AgentX subagent within one process. This is needed after the master agent's socket
+ * has changed, or after the mode has changed and changed back.
  *
- * Net-SNMP begins to look for a master agent when its library comes up, and does so again only if
- * it was connected when the library was shut down. It also keeps a pointer to a session that the
- * shutdown has freed. No public function changes either, so what subagent_init() does is done here,
- * with four symbols that no installed header declares. They are looked up at run time: where a
- * Net-SNMP lacks one, the first begin works, and a later one is refused. On the SNMP thread.
+ * Net-SNMP starts to look for a master agent when the library is initialised. It does so a second
+ * time only if it was connected when the library was shut down. It also keeps a pointer to a
+ * session that the shutdown has freed. No public function fixes either problem, so this code
+ * repeats the work of subagent_init(), using four symbols that no installed header declares. They
+ * are looked up at run time. If one is missing, the first start works, and a later start is
+ * rejected. Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_RECONNECT_H
 #define NORIA_SNMP_RECONNECT_H
@@ -14,15 +15,18 @@
 #include "base/outcome.h"
 
 /**
- * Look whether the subagent can begin; before init_agent().
- * @return FAILED: only in a new process.
+ * Check that the subagent can be started. Call it before init_agent().
+ * @return FAILED if the subagent can only be started by restarting the process.
  */
 enum outcome snmp_reconnect_check(struct error *err);
 
-/** Begin, unless Net-SNMP did so itself; between init_agent() and init_snmp(). */
+/**
+ * Start the subagent, unless Net-SNMP has done so itself. Call it between init_agent() and
+ * init_snmp().
+ */
 void snmp_reconnect_begin(void);
 
-/** After Net-SNMP was shut down. */
+/** Clear Net-SNMP's pointer to its freed session. Call it after Net-SNMP has been shut down. */
 void snmp_reconnect_end(void);
 
 #endif

@@ -6,7 +6,7 @@
 
 #include "agent/mib/notification.h"
 
-/** Ended by one without a module. */
+/** The agent's own notifications. An entry whose module is NULL terminates the array. */
 extern const struct snmp_notification snmp_notifications[];
 
 #endif

@@ -1,12 +1,12 @@
 /*
- * The MIB tables of the agent itself: one file each, all data.
+ * The MIB tables of the agent itself. Each is defined as pure data, in a file of its own.
  */
 #ifndef NORIA_SNMP_MIB_TABLES_H
 #define NORIA_SNMP_MIB_TABLES_H
 
 #include "agent/mib/table.h"
 
-/** All of the tables below, ended by NULL. */
+/** A NULL-terminated array of the tables that are declared below. */
 extern const struct snmp_table *const snmp_tables[];
 
 extern const struct snmp_table agent_scalars;

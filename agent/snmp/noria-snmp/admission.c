@@ -8,17 +8,17 @@
 #include "agent/snmp/noria-snmp/transport.h"
 #include "agent/snmp/wire/pdu.h"
 
-/* Without padding, so that memcmp() compares two. */
+/* A host's address. The struct has no padding, so memcmp() can compare two of them. */
 struct host {
     uint32_t family;
-    uint32_t interface; /* Of a link-local address. */
+    uint32_t interface; /* The scope of a link-local address. */
     unsigned char address[16];
 };
 
-/* What was found last. */
+/* The cached decision about the last host. */
 static struct {
     struct host host;
-    time_t since; /* A second of the monotonic clock; 0: nothing was found. */
+    time_t since; /* When it was cached, in monotonic seconds. 0 means that nothing is cached. */
     bool allowed;
 } last;
 

@@ -1,7 +1,8 @@
 /*
- * Admission: whether a host may ask at all, as TCP wrappers have it (hosts_access(5)).
+ * Decides whether a host may send requests at all, according to TCP wrappers (hosts_access(5)).
  *
- * The agent reads /etc/hosts.allow and /etc/hosts.deny. What it said of a host holds for a second.
+ * It is the agent that reads /etc/hosts.allow and /etc/hosts.deny. Its decision about a host is
+ * cached for a second.
  */
 #ifndef NORIA_SNMP_CHILD_ADMISSION_H
 #define NORIA_SNMP_CHILD_ADMISSION_H
@@ -11,9 +12,9 @@
 #include <net-snmp/net-snmp-includes.h>
 
 /**
- * Look whether a message is to be read; the hook fpre_parse of snmp_sess_add_ex().
+ * Decide whether to parse an incoming message. This is the hook fpre_parse of snmp_sess_add_ex().
  * @param ends A struct transport_ends.
- * @return 0: it is dropped.
+ * @return 0 to drop the message.
  */
 int admission_check(netsnmp_session *session, netsnmp_transport *transport, void *ends, int length);
 

@@ -8,23 +8,26 @@
 #include "agent/snmp/wire/pdu.h"
 #include "base/milliseconds.h"
 
-/* Managers that walk at the same time. */
+/* The number of simultaneous walks that are tracked. */
 #define WALKS_MAX 8
 
-/* Columns that are walked through together. */
+/* The maximum number of columns that one tracked walk may read in parallel. */
 #define COLUMNS_MAX 8
 
-/* As many variables has an answer to GETBULK of Net-SNMP's agents at most. */
+/* The maximum number of variables in a reply to GETBULK, as in Net-SNMP's agents. */
 #define ANSWER_MAX 100
 
-/* So many are read ahead, each time more. */
+/*
+ * The first read-ahead of a walk fetches AHEAD_MIN variables, and each further one AHEAD_GROWTH
+ * times as many.
+ */
 #define AHEAD_MIN 100
 #define AHEAD_GROWTH 4
 
-/* Requests in a row before more is read than they ask for. */
+/* Read-ahead starts after this many requests have each continued the previous reply. */
 #define ROW_MIN 2
 
-/* Milliseconds that what was read can be given. */
+/* How long variables that were read ahead may be served, in milliseconds. */
 #define LIFETIME 500
 
 struct name {
@@ -32,26 +35,30 @@ struct name {
     oid numbers[MAX_OID_LEN];
 };
 
-/* One that may be going on. */
+/* The state of a walk that a manager may be making. */
 struct walk {
-    struct octets manager; /* Who it is, and how much it asks for. */
-    int64_t used;          /* In milliseconds. */
+    struct octets manager; /* Identifies the manager and the size of its requests. */
+    int64_t used;          /* The time of the last request, in milliseconds. */
     size_t columns;
-    struct name ends[COLUMNS_MAX]; /* Of the answer before. */
-    struct octets kept;            /* Variables, as the agent has written them. */
-    size_t count;                  /* Of those kept. */
-    size_t last;                   /* Where their last row begins. */
-    int64_t read;                  /* When they were. */
-    long size;                     /* How many were read ahead the last time. */
-    unsigned row;                  /* Requests that began where the answer before ended. */
-    bool more;                     /* More was asked for than for the request at hand. */
+    struct name ends[COLUMNS_MAX]; /* The last OID of each column in the previous reply. */
+    struct octets kept;            /* The buffered variables, as the agent has encoded them. */
+    size_t count;                  /* The number of variables in `kept`. */
+    size_t last;                   /* The offset of the last row in `kept`. */
+    int64_t read;                  /* When `kept` was last filled. */
+    long size;                     /* The number of variables in the last read-ahead. */
+    unsigned row; /* The number of consecutive requests that continued the previous reply. */
+    bool more;    /* The last query to the agent read beyond the current request. */
 };
 
 static struct walk walks[WALKS_MAX];
-static struct walk *asking;  /* For which the agent has been asked ahead; NULL: it is over. */
-static struct walk *current; /* That of the request at hand; NULL: it is no part of any. */
+static struct walk *asking; /* The walk that waits for a read-ahead from the agent, or NULL. */
+/* The walk of the current request, or NULL if the request is not part of a walk. */
+static struct walk *current;
 
-/* The agent has counted variables that nobody asked for. */
+/*
+ * Subtract variables from snmpInTotalReqVars. The agent has counted them, but no manager has
+ * requested them.
+ */
 static void discount(size_t count)
 {
     snmp_increment_statistic_by(STAT_SNMPINTOTALREQVARS, -(int)count);
@@ -74,9 +81,9 @@ void ahead_forget(void)
     }
 }
 
-/* --- which walk a request is of --- */
+/* --- matching a request to a walk --- */
 
-/* @return 0: more than are looked after. */
+/* Return the number of variables in a request, or 0 if it has more than COLUMNS_MAX. */
 static size_t columns_of(const netsnmp_pdu *request)
 {
     size_t count = 0;
@@ -113,7 +120,10 @@ static void write_manager(struct octets *octets, const netsnmp_pdu *request)
     pdu_put_peer(octets, request->transport_data, request->transport_data_length);
 }
 
-/* @return That of the same manager, or else that which was not used for longest, emptied. */
+/*
+ * Return the walk of the request's manager. If it has none, reset and return the least recently
+ * used walk.
+ */
 static struct walk *find_walk(const netsnmp_pdu *request)
 {
     static struct octets manager;
@@ -132,7 +142,7 @@ static struct walk *find_walk(const netsnmp_pdu *request)
     return oldest;
 }
 
-/* Whether a request begins where the answer before has ended. */
+/* Return whether a request starts where the walk's previous reply ended. */
 static bool goes_on(const struct walk *walk, const netsnmp_pdu *request)
 {
     const struct name *end = walk->ends;
@@ -143,9 +153,9 @@ static bool goes_on(const struct walk *walk, const netsnmp_pdu *request)
     return true;
 }
 
-/* --- what is kept --- */
+/* --- the read-ahead buffer --- */
 
-/* Note where an answer ends. */
+/* Record the last OID of each column in a reply. */
 static void note_ends(struct walk *walk, const netsnmp_variable_list *answered)
 {
     for (size_t i = 0; answered; i++, answered = answered->next_variable) {
@@ -160,7 +170,7 @@ static bool has_value(unsigned type)
     return type != SNMP_ENDOFMIBVIEW && type != SNMP_NOSUCHOBJECT && type != SNMP_NOSUCHINSTANCE;
 }
 
-/* Keep what the agent has read, up to the end of the last whole row. */
+/* Append the agent's variables to the walk's buffer, up to the end of the last complete row. */
 static void keep(struct walk *walk, const struct octets *variables)
 {
     struct octets *kept = &walk->kept;
@@ -184,7 +194,10 @@ static void keep(struct walk *walk, const struct octets *variables)
     walk->read = milliseconds_now();
 }
 
-/* Keep what the agent was asked for ahead, for whomever it is. */
+/*
+ * Take the agent's reply to the pending read-ahead, and buffer it for the walk that is waiting for
+ * it, if any.
+ */
 static void take_asked(void)
 {
     struct octets *answer;
@@ -203,7 +216,10 @@ static void take_asked(void)
     discount(count);
 }
 
-/* @return Whether they are sound. */
+/*
+ * Take `count` variables from the walk's buffer. Return false, and drop the buffer, if it is
+ * malformed.
+ */
 static bool take(struct walk *walk, size_t count, struct octets *taken)
 {
     struct pdu_variable variable;
@@ -253,7 +269,7 @@ size_t ahead_take(const netsnmp_pdu *request, struct octets *variables)
     return count;
 }
 
-/* RFC 3416, 4.2.3, leaves it to the agent how many are too many. */
+/* Limit the repetitions of a GETBULK. RFC 3416, 4.2.3 lets the agent choose the limit. */
 static long bound_repetitions(const netsnmp_pdu *request)
 {
     long columns = -request->errstat;
@@ -263,15 +279,16 @@ static long bound_repetitions(const netsnmp_pdu *request)
     return request->errindex < most ? request->errindex : most;
 }
 
-/* What to ask for in place of a request. */
+/* The parameters of the query that is sent to the agent in place of a manager's request. */
 struct question {
     int command;
-    long repetitions, size; /* As errindex and msgMaxSize have them. */
+    long repetitions, size; /* The values for the PDU's errindex and msgMaxSize. */
 };
 
 /*
- * What is read beyond the end of a walk is wasted, and a variable of the host's MIBs can cost a
- * thousand times as much as one of ours. There, two answers are enough to keep the agent busy.
+ * Return the maximum number of variables to read ahead. Whatever is read beyond the end of a walk
+ * is wasted, and a variable of the host's MIBs can cost a thousand times as much as one of Noria's.
+ * In those MIBs, two replies' worth is enough to keep the agent busy.
  */
 static long most_ahead(const netsnmp_pdu *request, long once)
 {
@@ -319,7 +336,10 @@ void ahead_write(netsnmp_pdu *request)
     set_question(request, &asked);
 }
 
-/* Behind the last object, GETNEXT repeats the name that was asked for (RFC 3416, 4.2.2). */
+/*
+ * Give each variable without a value the OID from the request, as GETNEXT must after the last
+ * object (RFC 3416, 4.2.2).
+ */
 static void name_ends(const netsnmp_pdu *request, netsnmp_variable_list *answered)
 {
     for (const netsnmp_variable_list *at = request->variables; at && answered;
@@ -352,7 +372,8 @@ void ahead_ask(netsnmp_pdu *request)
     if (!current || !current->count || current->count > (size_t)current->size / 2 ||
         link_is_ahead())
         return;
-    struct octets last = current->kept; /* a look at it alone */
+    /* A shallow copy, so that reading does not move the buffer's position. */
+    struct octets last = current->kept;
     last.at = current->last;
     netsnmp_variable_list *variables = request->variables;
     request->variables = pdu_get_first_variables(&last, current->columns);

@@ -1,9 +1,11 @@
 /*
- * Reading ahead: who walks through tables asks for one piece after the other. From the third on,
- * the agent is asked for several at once, and the next ones are answered with what is left.
+ * Reads ahead for managers that walk tables with consecutive requests. From the third request on,
+ * noria-snmp fetches several replies' worth of variables from the agent at once, and answers the
+ * following requests from the surplus.
  *
- * What was read is as old as a second at most, as the agent's own tables are. It is for the manager
- * alone that has asked, by the same version, user or community, from the same socket.
+ * The buffered variables are at most a second old, like the agent's own tables. They serve only the
+ * manager that caused the read: the SNMP version, the user or community, and the socket must be the
+ * same.
  */
 #ifndef NORIA_SNMP_CHILD_AHEAD_H
 #define NORIA_SNMP_CHILD_AHEAD_H
@@ -14,33 +16,43 @@
 
 #include "agent/snmp/wire/octets.h"
 
-/** So many variables are read ahead at most; the agent has to allow it. */
+/** The maximum number of variables to read ahead. The agent's own limit must allow this many. */
 #define AHEAD_MAX 400
 
 /**
- * Take the variables that a request asks for, if they are there.
- * @param[out] variables A view of them, to be read before the next call; it has no end mark.
- * @return How many they are; 0: ask the agent.
+ * Take the variables for a request from the read-ahead buffer, if it has them.
+ * @param[out] variables Points into the buffer, and is valid until the next call. The list has no
+ *     end mark.
+ * @return The number of variables. 0 means that the agent must be queried.
  */
 size_t ahead_take(const netsnmp_pdu *request, struct octets *variables);
 
-/** Write what to ask the agent (link.h): the request, or more. After ahead_take(). */
+/**
+ * Write the query for the agent (link.h): either the request itself, or a larger one that reads
+ * ahead. Call it after ahead_take().
+ */
 void ahead_write(netsnmp_pdu *request);
 
-/** How many variables of the agent's answer, at most, are for the request. After ahead_write(). */
+/**
+ * Return the maximum number of variables in the agent's reply that belong to the request itself.
+ * Call it after ahead_write().
+ */
 size_t ahead_count(const netsnmp_pdu *request);
 
 /**
- * Keep what the agent has answered beyond that.
- * @param answer With those of the request.
- * @param rest The others, to be read.
+ * Buffer the variables that the agent has returned beyond those of the request.
+ * @param answer The reply, with the request's own variables.
+ * @param rest The surplus variables, still encoded.
  */
 void ahead_keep(const netsnmp_pdu *request, netsnmp_pdu *answer, const struct octets *rest);
 
-/** Once a request is answered, ask the agent for what will be asked for next. */
+/**
+ * Query the agent, without waiting, for the variables that the manager will request next. Call it
+ * after the request has been answered.
+ */
 void ahead_ask(netsnmp_pdu *request);
 
-/** Forget everything: something has changed. */
+/** Discard everything that was read ahead. Call it when something has changed. */
 void ahead_forget(void);
 
 #endif

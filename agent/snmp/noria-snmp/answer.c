@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What a message is built of, and where. */
+/* A PDU to encode, and the buffer for the result. */
 struct message {
     netsnmp_session *session;
     netsnmp_pdu *pdu;
@@ -18,7 +18,10 @@ static bool fits(const struct message *message)
     return *message->length <= (size_t)message->pdu->msgMaxSize;
 }
 
-/* Net-SNMP builds from the end of the room to its beginning. */
+/*
+ * Encode the PDU, and move the result to the start of the buffer. Net-SNMP fills the buffer
+ * backwards from its end.
+ */
 static int encode(const struct message *message)
 {
     *message->length = 0;
@@ -30,7 +33,10 @@ static int encode(const struct message *message)
     return status;
 }
 
-/* RFC 3416, 4.2.1; RFC 1157, 4.1.2, wants the request's variables unless they are too large. */
+/*
+ * Turn a reply into tooBig without variables (RFC 3416, 4.2.1). For SNMPv1, RFC 1157, 4.1.2 wants
+ * the request's variables, so they are dropped only if they are too large.
+ */
 static void make_too_big(netsnmp_pdu *pdu)
 {
     snmp_free_varbind(pdu->variables);
@@ -39,9 +45,9 @@ static void make_too_big(netsnmp_pdu *pdu)
     pdu->errindex = 0;
 }
 
-/* --- answers to GETBULK --- */
+/* --- replies to GETBULK --- */
 
-/* Build an answer of the first variables alone. The others are left where they are. */
+/* Encode the reply with only its first `count` variables. The PDU keeps all its variables. */
 static int encode_first(const struct message *message, netsnmp_variable_list **variables,
                         size_t count)
 {
@@ -54,9 +60,10 @@ static int encode_first(const struct message *message, netsnmp_variable_list **v
 }
 
 /*
- * How many variables fit; all of them do not, as was just found. Variables are of a size mostly, so
- * that every other guess is by the length of what was built.
- * @param[out] fit 0: not even one.
+ * Find how many variables fit, given that all `count` of them do not. The search alternates between
+ * bisection and interpolation on the encoded length, because most variables have about the same
+ * size.
+ * @param[out] fit 0 if not even one variable fits.
  */
 static int find_fit(const struct message *message, netsnmp_variable_list **variables, size_t count,
                     size_t *fit)
@@ -100,7 +107,7 @@ static int encode_fit(const struct message *message, netsnmp_variable_list **var
     return encode(message);
 }
 
-/* Leave out the last variables, until the others fit. */
+/* Drop variables from the end of the reply until the rest fits. */
 static int shorten(const struct message *message)
 {
     size_t count = 0;
@@ -124,7 +131,7 @@ int answer_build(netsnmp_session *session, netsnmp_pdu *pdu, u_char **packet, si
                  size_t *length)
 {
     const struct message message = {session, pdu, packet, size, length};
-    /* Net-SNMP's mark on an answer to GETBULK of which it knows that it is too large. */
+    /* Net-SNMP sets this flag on a reply to GETBULK that it knows to be too large. */
     bool bulk = pdu->flags & UCD_MSG_FLAG_BULK_TOOBIG;
 
     pdu->flags &= ~(UCD_MSG_FLAG_FORWARD_ENCODE | UCD_MSG_FLAG_BULK_TOOBIG);

@@ -1,9 +1,9 @@
 /*
- * Answers that a manager can take: how messages to managers are built.
+ * Encodes messages to managers so that they fit the manager's maximum message size.
  *
- * Net-SNMP 5.9 sends nothing where even its answer tooBig, which repeats the request, is too large,
- * and builds an answer to GETBULK for ever if the manager takes less than SNMP_MAX_MSG_SIZE octets.
- * Both are prevented in the hook by which it has a session's messages built.
+ * Net-SNMP 5.9 has two bugs here. It sends nothing if even its tooBig reply, which repeats the
+ * request, is too large. It also loops for ever on a reply to GETBULK if the manager accepts fewer
+ * than SNMP_MAX_MSG_SIZE bytes. The session's hook for encoding messages works around both.
  */
 #ifndef NORIA_SNMP_CHILD_ANSWER_H
 #define NORIA_SNMP_CHILD_ANSWER_H
@@ -13,14 +13,15 @@
 #include <net-snmp/net-snmp-includes.h>
 
 /**
- * Build a message; the hook frbuild of snmp_sess_add_ex(). An answer to GETBULK keeps as many
- * variables as fit, another one that is too large becomes tooBig without variables (RFC
+ * Encode a message. This is the hook frbuild of snmp_sess_add_ex(). A reply to GETBULK keeps as
+ * many variables as fit. Any other reply that is too large becomes tooBig without variables (RFC
  * 3416, 4.2.1).
- * @param[in,out] packet Allocated; grows as needed. The message begins where it does.
- * @param[in,out] size Of packet.
- * @param[out] length Of the message. One above pdu->msgMaxSize is not sent: Net-SNMP answers tooBig
- *        then, or calls again for an answer to GETBULK.
- * @return 0, or below 0: the session says why.
+ * @param[in,out] packet An allocated buffer, which grows as needed. The message starts at its first
+ *     byte.
+ * @param[in,out] size The size of the buffer.
+ * @param[out] length The length of the message. If it exceeds pdu->msgMaxSize, Net-SNMP does not
+ *     send the message. It then replies tooBig, or for GETBULK calls this hook again.
+ * @return 0, or a negative number with the error stored in the session.
  */
 int answer_build(netsnmp_session *session, netsnmp_pdu *pdu, u_char **packet, size_t *size,
                  size_t *length);

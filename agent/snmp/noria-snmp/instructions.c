@@ -29,7 +29,7 @@ static void take_notification(void)
     snmp_free_varbind(variables);
 }
 
-/* @return Whether there may be more. */
+/* Fetch and carry out one instruction. Return whether more may be waiting. */
 static bool fetch(const struct snmp_engine_id *engine)
 {
     link_begin();

@@ -6,17 +6,17 @@
 #include <unistd.h>
 
 static struct {
-    int64_t number; /* Of the last question. */
+    int64_t number; /* The number of the last question. */
     struct octets question, statement, answer;
-    struct octets_head head; /* Of what was received last. */
+    struct octets_head head; /* The header of the last message received. */
     int file;
     bool woken;
     struct {
-        int64_t number; /* 0: there is none. */
+        int64_t number; /* 0 means that no such question is pending. */
         bool answered;
         enum snmp_message kind;
         struct octets answer;
-    } ahead; /* The question that is not waited for. */
+    } ahead; /* The question from link_ask_ahead(). */
     struct ipc_message message;
 } own = {.file = -1, .woken = true};
 
@@ -32,7 +32,7 @@ struct octets *link_begin_statement(void)
     return &own.statement;
 }
 
-/* The agent writes standard error into its log. */
+/* Send a message to the agent, or exit. The agent copies standard error to its log. */
 static void send_message(enum snmp_message kind, int64_t number, const struct octets *octets)
 {
     const struct octets_head head = {.kind = kind, .number = number, .file = -1};
@@ -56,7 +56,7 @@ static void receive_whole(void)
     forget_file();
     do {
         got = octets_receive(STDIN_FILENO, &own.head, &own.answer, &own.message);
-        explicit_bzero(own.message.texts, own.message.length); /* keys */
+        explicit_bzero(own.message.texts, own.message.length); /* The message may hold keys. */
         if (got > 0 && own.head.file >= 0) {
             forget_file();
             own.file = own.head.file;
@@ -78,7 +78,10 @@ static void take_ahead(void)
     own.ahead.answered = true;
 }
 
-/* @return Whether it is the answer to the last question; one to a process before this is none. */
+/*
+ * Receive one message, and return whether it is the reply to the last question. A reply meant for a
+ * previous noria-snmp process is ignored.
+ */
 static bool receive_answer(void)
 {
     receive_whole();
@@ -90,7 +93,10 @@ static bool receive_answer(void)
     return false;
 }
 
-/* Another process before this one had other numbers. */
+/*
+ * Return the next question number. The numbers start from the process ID, so they differ from those
+ * of a previous process.
+ */
 static int64_t next_number(void)
 {
     own.number = own.number ? own.number + 1 : (int64_t)getpid() << 32;

@@ -1,7 +1,8 @@
 /*
- * The link with the agent (agent/snmp/messages.h). There is one, and one thread.
+ * noria-snmp's connection to the agent (agent/snmp/messages.h). The process has one such
+ * connection, and one thread.
  *
- * When the agent has gone, so does this process: no function returns then.
+ * If the agent has gone away, these functions do not return but exit the process.
  */
 #ifndef NORIA_SNMP_CHILD_LINK_H
 #define NORIA_SNMP_CHILD_LINK_H
@@ -10,44 +11,62 @@
 
 #include "agent/snmp/messages.h"
 
-/** Begin a question. @return To be written into, until the next one is begun. */
+/**
+ * Start a new question to the agent.
+ * @return The buffer to write the question into. It is valid until the next link_begin().
+ */
 struct octets *link_begin(void);
 
-/** Ask what was written. @return The kind of the answer, which link_answer() has. */
+/**
+ * Send the question that was written after link_begin(), and wait for the reply.
+ * @return The kind of the reply. link_answer() gives its content.
+ */
 enum snmp_message link_ask(enum snmp_message question);
 
-/** Ask what was written, and do not wait; one question at a time. */
+/**
+ * Send the question that was written after link_begin(), without waiting for the reply. Only one
+ * such question may be pending.
+ */
 void link_ask_ahead(enum snmp_message question);
 
-/** Whether there is such a question, whose answer has not been taken. */
+/** Return whether link_ask_ahead() has sent a question whose reply has not been taken yet. */
 bool link_is_ahead(void);
 
-/** Whether it has come. */
+/** Return whether the reply to link_ask_ahead() has arrived. */
 bool link_has_ahead(void);
 
-/** Take its answer, and wait for it if need be. @param[out] answer To be read until the next one.
+/**
+ * Take the reply to link_ask_ahead(), waiting for it if necessary.
+ * @param[out] answer The content of the reply, valid until the next such reply arrives.
  */
 enum snmp_message link_take_ahead(struct octets **answer);
 
-/** What was answered, to be read until the next question. */
+/** Return the content of the agent's last reply. It is valid until the next question. */
 struct octets *link_answer(void);
 
-/** The file that came with the answer, or -1. @return The caller's. */
+/** Return the descriptor that came with the last reply, or -1. The caller takes ownership of it. */
 int link_file(void);
 
-/** Begin a statement, while a question may be written. @return As link_begin(). */
+/**
+ * Start a statement, which is a message without a reply. It has its own buffer, so a question may
+ * be half written at the same time.
+ * @return The buffer to write the statement into.
+ */
 struct octets *link_begin_statement(void);
 
-/** Say what was written; there is no answer. */
+/** Send the statement that was written after link_begin_statement(). The agent does not reply. */
 void link_say(enum snmp_message statement);
 
-/** Read what the agent has sent between questions; its socket is standard input. */
+/**
+ * Receive a message that the agent has sent between questions. The socket to the agent is standard
+ * input.
+ */
 void link_read(void);
 
-/** Whether the agent has something to be fetched. */
+/** Return whether the agent has instructions to be fetched. */
 bool link_is_woken(void);
 
-/** Begin to fetch. */
+/** Clear the flag that link_is_woken() returns. Call it before fetching the instructions. */
 void link_rest(void);
 
 #endif

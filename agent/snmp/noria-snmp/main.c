@@ -1,10 +1,10 @@
 /*
- * noria-snmp: speaks SNMP for noriad, as a user without rights.
+ * noria-snmp speaks SNMP on behalf of noriad, as an unprivileged user.
  *
- * The agent starts it, with a socket for messages as standard input, and hands over the sockets
- * that managers ask at. What they send is read here: BER, message processing and the User-based
- * Security Model, whose keys this process has. What they ask for is the agent's to answer. When the
- * agent ends, the socket does, and so does this process.
+ * The agent starts it with a message socket as standard input, and passes it the sockets on which
+ * managers send requests. This process parses the managers' messages: it handles BER, message
+ * processing and the User-based Security Model, and holds the users' keys. The agent supplies the
+ * answers. When the agent exits, the message socket closes, and this process exits too.
  */
 #include <net-snmp/net-snmp-config.h>
 
@@ -28,7 +28,10 @@ static struct snmp_engine_id engine;
 
 /* --- the engine --- */
 
-/* The agent keeps the number of boots (RFC 3414, 2.2.2). */
+/*
+ * Get the engine ID and the boot count (RFC 3414, 2.2.2) from the agent, which stores them, and
+ * initialise Net-SNMP.
+ */
 static bool begin(void)
 {
     size_t length;
@@ -51,13 +54,13 @@ static bool begin(void)
     return true;
 }
 
-/* @return The shorter of two times; -1 is one without end. */
+/* Return the shorter of two timeouts, where -1 means infinite. */
 static int shorter(int one, int other)
 {
     return one < 0 || (other >= 0 && other < one) ? other : one;
 }
 
-/* @return false for want of memory. */
+/* Run one iteration of the poll loop. Return false if out of memory. */
 static bool serve(void)
 {
     size_t managers = managers_count(), targets = targets_count();
@@ -67,7 +70,7 @@ static bool serve(void)
     polled[0] = (struct pollfd){.fd = STDIN_FILENO, .events = POLLIN};
     int wait = shorter(managers_poll(polled + 1), targets_poll(polled + 1 + managers));
     if (poll(polled, managers + targets + 1, link_is_woken() ? 0 : wait) < 0)
-        memset(polled, 0, sizeof(*polled)); /* interrupted: nothing has come */
+        memset(polled, 0, sizeof(*polled)); /* poll() was interrupted, so nothing has arrived. */
     else if (polled[0].revents)
         link_read();
     targets_read(polled + 1 + managers, targets);
@@ -79,7 +82,7 @@ static bool serve(void)
 int main(void)
 {
     signal(SIGPIPE, SIG_IGN);
-    background_enter(BACKGROUND_ANSWERS); /* commits go first */
+    background_enter(BACKGROUND_ANSWERS); /* Lower the priority, so that commits go first. */
     if (!begin()) {
         fprintf(stderr, "noria-snmp is started by noriad.\n");
         return 2;

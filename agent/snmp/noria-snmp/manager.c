@@ -20,29 +20,39 @@
 #include "agent/snmp/wire/step.h"
 #include "base/array.h"
 
-/* Octets of a request by TCP: a SET of some ten thousand variables. */
+/*
+ * The maximum size of a request over TCP, in bytes. It is enough for a SET of some ten thousand
+ * variables.
+ */
 #define REQUEST_MAX 1048576
 
-/* So many requests of one socket are answered before others have their turn. */
+/*
+ * The maximum number of requests that are answered on one socket before the other sockets get their
+ * turn.
+ */
 #define TURN_MAX 64
 
-/* A socket. */
+/* A UDP socket or a TCP connection on which managers are served. */
 struct manager {
     uint32_t number;
-    netsnmp_transport *transport; /* Net-SNMP's. */
-    void *session;                /* Net-SNMP's. */
-    bool answered;                /* Since this was last set to false. */
-    netsnmp_pdu *step; /* The last request, if it was one of a walk by UDP; else NULL. Owned. */
+    netsnmp_transport *transport; /* Net-SNMP owns it. */
+    void *session;                /* Net-SNMP's session handle. */
+    bool answered;                /* The last read has led to a request being answered. */
+    /* The last request if it was a step of a walk over UDP, and otherwise NULL. Owned. */
+    netsnmp_pdu *step;
 };
 
 static struct {
-    const struct snmp_engine_id *engine; /* The agent's. */
-    struct manager **list;               /* Each is known to its session. Owned. */
+    const struct snmp_engine_id *engine; /* The agent's engine ID. */
+    /* Owned. Each element is allocated separately, because its session points to it. */
+    struct manager **list;
     size_t count, room;
 } managers;
 
-/* Whether its socket is closed, by the agent's will or as its connection has ended. It may be read
- * at the time, and is freed by managers_forget(). */
+/*
+ * Return whether the socket is closed, on the agent's instruction or because the connection has
+ * ended. That can happen in the middle of a read, so managers_forget() frees the struct later.
+ */
 static bool is_over(const struct manager *manager)
 {
     return manager->transport->sock < 0;
@@ -55,7 +65,10 @@ static void send_answer(struct manager *manager, const netsnmp_pdu *request, net
     if (snmp_sess_send(manager->session, answer))
         return;
     bool too_long = snmp_sess_session(manager->session)->s_snmp_errno == SNMPERR_TOO_LONG;
-    /* It repeats the request (RFC 1157, 4.1.2), which is sure to be sound. */
+    /*
+     * Send an error instead. It repeats the request's variables (RFC 1157, 4.1.2), which are known
+     * to be valid.
+     */
     snmp_free_varbind(answer->variables);
     answer->variables = snmp_clone_varbind(request->variables);
     answer->errstat = too_long ? SNMP_ERR_TOOBIG : SNMP_ERR_GENERR;
@@ -65,7 +78,7 @@ static void send_answer(struct manager *manager, const netsnmp_pdu *request, net
         snmp_free_pdu(answer);
 }
 
-/* The request's header, which knows whom it is answered to and with which keys. */
+/* Create a reply from the request's header, which holds the recipient and the keys to use. */
 static netsnmp_pdu *begin_answer(netsnmp_pdu *request)
 {
     netsnmp_variable_list *variables = request->variables;
@@ -76,11 +89,14 @@ static netsnmp_pdu *begin_answer(netsnmp_pdu *request)
         return NULL;
     answer->command = SNMP_MSG_RESPONSE;
     if (request->command == SNMP_MSG_GETBULK)
-        answer->flags |= UCD_MSG_FLAG_BULK_TOOBIG; /* as many variables as there is room for */
+        answer->flags |= UCD_MSG_FLAG_BULK_TOOBIG; /* Send as many variables as fit. */
     return answer;
 }
 
-/* Limit an answer to the size that the manager gives (msgMaxSize), or else to its transport's. */
+/*
+ * Limit a reply to the size that the manager has given (msgMaxSize), and to the transport's
+ * maximum.
+ */
 static void bound_answer(const netsnmp_transport *transport, netsnmp_pdu *pdu)
 {
     long most = (long)transport->msgMaxSize;
@@ -88,7 +104,9 @@ static void bound_answer(const netsnmp_transport *transport, netsnmp_pdu *pdu)
         pdu->msgMaxSize = most;
 }
 
-/* @return Whether it is a request; else it is counted as Net-SNMP's agents do. */
+/*
+ * Return whether a PDU is a request. Any other PDU is counted as an error, as in Net-SNMP's agents.
+ */
 static bool is_request(const netsnmp_pdu *pdu)
 {
     switch (pdu->command) {
@@ -108,7 +126,10 @@ static bool is_request(const netsnmp_pdu *pdu)
     }
 }
 
-/* @return Whether there is an answer, which link_answer() has. */
+/*
+ * Pass a request to the agent. Return whether the agent has sent a response, which is then in
+ * link_answer().
+ */
 static bool ask(const struct manager *manager, netsnmp_pdu *pdu)
 {
     enum snmp_message answer = SNMP_LATER;
@@ -133,7 +154,7 @@ static void answer_by_agent(struct manager *manager, netsnmp_pdu *request)
     ahead_ask(request);
 }
 
-/* Answer with so many variables that were read ahead. */
+/* Answer a request with `count` variables from the read-ahead buffer. */
 static void answer_ahead(struct manager *manager, netsnmp_pdu *request, struct octets *variables,
                          size_t count)
 {
@@ -151,7 +172,10 @@ static void answer_ahead(struct manager *manager, netsnmp_pdu *request, struct o
     ahead_ask(request);
 }
 
-/* @return Whether the request was one of a walk, and its answer was read ahead. */
+/*
+ * Answer a request. Return whether it was a step of a walk that could be answered from the
+ * read-ahead buffer.
+ */
 static bool answer_request(struct manager *manager, netsnmp_pdu *request)
 {
     struct octets variables;
@@ -180,8 +204,10 @@ static int on_message(int operation, netsnmp_session *session, int number, netsn
 
 /* --- sockets --- */
 
-/* A message says how long it is before anybody knows whose it is, and Net-SNMP gathers up to two
- * gigabytes of it. */
+/*
+ * Return the length of a message, or -1 if it is too long. The length arrives before the sender is
+ * authenticated, and Net-SNMP would buffer up to two gigabytes.
+ */
 static int measure(u_char *packet, size_t length)
 {
     int whole = asn_check_packet(packet, length);
@@ -275,7 +301,10 @@ static void read_one(struct manager *manager)
     netsnmp_large_fd_set_cleanup(&readable);
 }
 
-/* Answer the next request of a walk without Net-SNMP, which gets any other datagram. */
+/*
+ * Read a datagram. If it is the next request of the current walk, answer it without Net-SNMP.
+ * Otherwise pass it to Net-SNMP.
+ */
 static void read_step(struct manager *manager)
 {
     static struct transport_datagram datagram;
@@ -293,8 +322,10 @@ static void read_step(struct manager *manager)
     }
 }
 
-/* A manager that walks sends its next request at once. So after an answer, the next one is waited
- * for by the same system call that reads it. */
+/*
+ * Serve a readable socket. A manager in a walk sends its next request immediately, so after each
+ * reply a blocking read waits briefly for the next, without a poll().
+ */
 static void serve(struct manager *manager)
 {
     read_one(manager);

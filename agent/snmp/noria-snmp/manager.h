@@ -1,6 +1,6 @@
 /*
- * Managers: what they send to the sockets that the agent has handed over is answered here, with
- * what the agent says.
+ * Serves the managers' requests on the sockets that the agent has passed to noria-snmp. The answers
+ * come from the agent.
  */
 #ifndef NORIA_SNMP_CHILD_MANAGER_H
 #define NORIA_SNMP_CHILD_MANAGER_H
@@ -12,29 +12,44 @@
 
 #include "agent/snmp/manager.h"
 
-/** Before all others. @param engine The agent's; borrowed. */
+/**
+ * Initialise the module. Call it before the other functions.
+ * @param engine The agent's engine ID. Borrowed.
+ */
 void managers_begin(const struct snmp_engine_id *engine);
 
-/** Serve a socket. @param file Taken. @param number The agent's for it. */
+/**
+ * Start serving a socket.
+ * @param file The socket. The function takes ownership of it.
+ * @param number The number by which the agent refers to the socket.
+ */
 void managers_add(int file, uint32_t number);
 
-/** Close a socket; its address is free then. There need not be any of that number. */
+/**
+ * Close the socket with the given number, which releases its address. An unknown number is ignored.
+ */
 void managers_close(uint32_t number);
 
-/** Free those, and those whose connection has ended. None is being read. */
+/**
+ * Free the state of closed sockets and of connections that have ended. Do not call it while a
+ * socket is being read.
+ */
 void managers_forget(void);
 
-/** How many there are. */
+/** Return the number of sockets. */
 size_t managers_count(void);
 
 /**
- * Write what to wait for.
- * @param polled Room for as many as there are.
- * @return Milliseconds to wait at most; -1: without end.
+ * Fill `polled` with the sockets to poll.
+ * @param polled Must have room for managers_count() entries.
+ * @return The poll timeout in milliseconds, or -1 for none.
  */
 int managers_poll(struct pollfd *polled);
 
-/** Read what has come, after poll(2), and answer it; send what managers have not taken before. */
+/**
+ * After poll(2), read and answer the requests that have arrived, and send replies that are still
+ * buffered.
+ */
 void managers_read(const struct pollfd *polled, size_t count);
 
 #endif

@@ -10,7 +10,10 @@
 #include "agent/snmp/noria-snmp/link.h"
 #include "base/log.h"
 
-/* Net-SNMP writes lines while a question is written: they have octets of their own. */
+/*
+ * Send a log line to the agent. It uses a separate buffer, because Net-SNMP may log while a
+ * question to the agent is being written.
+ */
 static void say(enum snmp_message statement, int level, const char *line)
 {
     struct octets *octets = link_begin_statement();

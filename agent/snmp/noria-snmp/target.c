@@ -13,31 +13,39 @@
 #include "agent/snmp/noria-snmp/transport.h"
 #include "base/log.h"
 
-/* Informs that wait for one target: what it does not confirm is not gathered without end. */
+/*
+ * The maximum number of unacknowledged informs for one target, so that they cannot pile up without
+ * limit.
+ */
 #define WAITING_MAX 1000
 
 #define MICROSECONDS 1000000L
 
-/* A target at work. */
+/* A target with an open session. */
 struct target {
-    void *session; /* Net-SNMP's. */
+    void *session; /* Net-SNMP's session handle. */
     netsnmp_transport *transport;
-    char *name;     /* Owned. */
-    char *identity; /* What the session is made from, as text. A secret. Owned. */
+    char *name; /* Owned. */
+    /* The session's parameters as text, from identity_of(). It is a secret. Owned. */
+    char *identity;
     bool inform;
-    bool lost;        /* What was sent last did not arrive, as far as is known; said once. */
-    unsigned waiting; /* Informs that are not confirmed yet, nor given up. */
+    bool lost;        /* The last notification is known to be lost. This is logged only once. */
+    unsigned waiting; /* The number of informs that are neither acknowledged nor timed out. */
     unsigned left_out;
 };
 
 static struct {
-    struct target **list; /* Each is known to its session, which waits for answers. Owned. */
+    /* Owned. Each element is allocated separately, because its pending informs point to it. */
+    struct target **list;
     size_t count;
 } targets;
 
 /* --- sending --- */
 
-/* @param reason Why what was sent last is lost; NULL: it is not. */
+/*
+ * Record whether the last notification was lost, and log when that changes.
+ * @param reason Why it was lost, or NULL if it was not.
+ */
 static void note_loss(struct target *target, const char *reason)
 {
     if (reason && !target->lost)
@@ -53,8 +61,9 @@ static void note_loss(struct target *target, const char *reason)
 }
 
 /*
- * The answer to an inform, or that there is none. Of version 3 it may be a report: it says what the
- * target has against the inform, or only what time it is there, and Net-SNMP sends again.
+ * Handle the reply to an inform, or its timeout. In SNMPv3 the reply may be a Report PDU. A report
+ * either says why the target rejects the inform, or only gives the target's time, in which case
+ * Net-SNMP resends the inform.
  */
 static int on_answer(int operation, netsnmp_session *session, int request, netsnmp_pdu *pdu,
                      void *magic)
@@ -114,8 +123,10 @@ static int level_of(const struct snmp_user *user)
                                 : SNMP_SEC_LEVEL_NOAUTH;
 }
 
-/* Where it is the same, so is the session. The keys of users are no part of it, for they are looked
- * up whenever something is sent. */
+/*
+ * Return the parameters of a destination's session as text. Destinations with equal texts can use
+ * the same session. The users' keys are not included, because they are looked up for each message.
+ */
 static char *identity_of(const struct snmp_destination *destination,
                          const struct snmp_settings *settings)
 {
@@ -132,8 +143,9 @@ static char *identity_of(const struct snmp_destination *destination,
 }
 
 /*
- * Of a trap the sender is authoritative (RFC 3414, 1.5.1): it is sent with our own user. Of an
- * inform it is the receiver, whose clock is learned from its first answer.
+ * Configure a session for SNMPv3. For a trap, the sender is the authoritative engine (RFC 3414,
+ * 1.5.1), so the agent's own user is used. For an inform, the receiver is authoritative, and its
+ * clock is learnt from its first reply.
  */
 static void set_user(netsnmp_session *session, const struct snmp_user *user,
                      const struct snmp_engine_id *id, const struct snmp_engine_id *authoritative)
@@ -166,7 +178,10 @@ static netsnmp_transport *open_transport(const struct snmp_destination *destinat
     return file < 0 ? NULL : transport_new(file, &to);
 }
 
-/* An address without a route is no failure here: what is sent is lost. */
+/*
+ * Open a target's session. It succeeds even if there is no route to the address, but notifications
+ * are then lost.
+ */
 static void open_session(struct target *target, const struct snmp_destination *destination,
                          const struct snmp_settings *settings, const struct snmp_engine_id *id)
 {
@@ -212,7 +227,7 @@ static void close_target(struct target *target)
     free(target);
 }
 
-/* @param identity Taken, also on failure. */
+/* Create a target and open its session. Takes ownership of `identity`, also on failure. */
 static struct target *open_target(const struct snmp_destination *destination,
                                   const struct snmp_settings *settings,
                                   const struct snmp_engine_id *id, char *identity)
@@ -233,7 +248,10 @@ static struct target *open_target(const struct snmp_destination *destination,
     return NULL;
 }
 
-/* Of those that were open, the one that is the same: its informs go on to wait for answers. */
+/*
+ * Remove and return the previous target with the given identity, or return NULL. Reusing the target
+ * keeps its pending informs.
+ */
 static struct target *take_target(struct target **former, size_t count, const char *identity)
 {
     for (size_t i = 0; i < count; i++) {
@@ -268,7 +286,7 @@ void targets_set(const struct snmp_settings *settings, const struct snmp_engine_
     free(former);
 }
 
-/* --- answers --- */
+/* --- replies from targets --- */
 
 size_t targets_count(void)
 {

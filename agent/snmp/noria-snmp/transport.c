@@ -9,23 +9,27 @@
 
 #include "agent/snmp/noria-snmp/unsent.h"
 
-/* Microseconds that a read waits at most, where it waits. */
+/* The timeout of a blocking read, in microseconds. */
 #define WAIT 5000
 
-/* Octets that are read of a connection at once: all requests in them are answered before another
- * manager is heard, and before anybody looks whether this one takes the answers. */
+/*
+ * The number of bytes to read from a connection at once. It is small because all requests in these
+ * bytes are answered before another manager is served, and before checking whether this manager
+ * accepts the replies.
+ */
 #define PIECE 512
 
-/* What fits into a datagram of IPv4; IPv6's header has 20 octets more. */
+/* The maximum UDP payload over IPv4. For IPv6, whose header is longer, 20 bytes less are used. */
 #define UDP_MAX 65507
 
-/* What a transport has, as its data. */
+/* The private data of a transport. */
 struct own {
     bool waits;
     bool resends;
-    struct transport_ends to;                  /* Of no family: none. */
-    struct unsent unsent;                      /* Of a connection. */
-    const struct transport_datagram *returned; /* What Net-SNMP reads next; NULL: the socket. */
+    struct transport_ends to; /* The fixed peer. Its family is 0 if there is none. */
+    struct unsent unsent;     /* The buffered replies of a TCP connection. */
+    /* A pushed-back datagram for Net-SNMP's next read, or NULL. */
+    const struct transport_datagram *returned;
 };
 
 union control {
@@ -38,7 +42,7 @@ static bool is_stream(const netsnmp_transport *transport)
     return transport->flags & NETSNMP_TRANSPORT_FLAG_STREAM;
 }
 
-/* The address that a datagram was sent to, from what the kernel says beside it. */
+/* Get a datagram's destination address from its control messages. */
 static void read_destination(struct msghdr *message, struct transport_ends *ends)
 {
     for (struct cmsghdr *at = CMSG_FIRSTHDR(message); at; at = CMSG_NXTHDR(message, at)) {
@@ -72,7 +76,8 @@ static int read_socket(netsnmp_transport *transport, void *octets, int size,
     if (length >= 0 && !is_stream(transport))
         read_destination(&message, ends);
     if (length < 0 && is_stream(transport) && errno == EAGAIN) {
-        transport->flags |= NETSNMP_TRANSPORT_FLAG_EMPTY_PKT; /* else it would be closed */
+        /* Without this flag, Net-SNMP would close the connection. */
+        transport->flags |= NETSNMP_TRANSPORT_FLAG_EMPTY_PKT;
         length = 0;
     }
     return (int)length;
@@ -111,7 +116,10 @@ void transport_put_back(netsnmp_transport *transport, const struct transport_dat
     ((struct own *)transport->data)->returned = datagram;
 }
 
-/* The agent has a copy of the connection: it ends for all by this alone. */
+/*
+ * End a connection. It needs shutdown() rather than just close(), because the agent holds a
+ * duplicate of the socket.
+ */
 static void cut(const netsnmp_transport *transport, struct unsent *unsent)
 {
     unsent_clear(unsent);
@@ -127,7 +135,7 @@ static int send_stream(const netsnmp_transport *transport, const char *octets, s
     return -1;
 }
 
-/* The answer leaves from the address that was asked. */
+/* Make a reply leave from the address that the request was sent to. */
 static void set_source(struct msghdr *message, union control *control,
                        const struct transport_ends *ends)
 {
@@ -162,7 +170,7 @@ static int answer(netsnmp_transport *transport, const void *octets, int length, 
     if (ends != &own->to)
         set_source(&message, &control, ends);
     ssize_t sent = sendmsg(transport->sock, &message, MSG_DONTWAIT | MSG_NOSIGNAL);
-    /* From a broadcast address nothing can be sent: then the kernel chooses. */
+    /* A broadcast address cannot be the source, so let the kernel choose one. */
     if (sent < 0 && errno == EINVAL && message.msg_control) {
         message.msg_control = NULL;
         message.msg_controllen = 0;
@@ -183,13 +191,16 @@ static int close_socket(netsnmp_transport *transport)
     return closed;
 }
 
-/* Net-SNMP's names for messages in its own log. */
+/* Return the name by which Net-SNMP's log messages refer to the peer. */
 static char *describe(netsnmp_transport *transport, const void *opaque, int length)
 {
     return strdup(is_stream(transport) ? "a manager by TCP" : "a manager by UDP");
 }
 
-/* @return false if it is none of UDP or TCP. */
+/*
+ * Get a socket's type and family, and its peer if it is a connection. Return false if it is neither
+ * UDP nor TCP.
+ */
 static bool look_at(int socket, int *type, int *family, union transport_address *peer)
 {
     socklen_t length = sizeof(*type), peer_length = sizeof(*peer);

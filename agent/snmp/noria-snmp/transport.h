@@ -10,7 +10,7 @@
 #include <netinet/in.h>
 #include <stdbool.h>
 
-/** An address of IPv4 or IPv6. */
+/** An IPv4 or IPv6 socket address. */
 union transport_address {
     struct sockaddr any;
     struct sockaddr_in v4;
@@ -18,8 +18,8 @@ union transport_address {
 };
 
 /**
- * Where a message came from, and to which address; Net-SNMP keeps it with each request, and the
- * answer leaves from there.
+ * The source and destination addresses of a message. Net-SNMP keeps them with each request, so that
+ * the reply is sent from the address that the request went to.
  */
 struct transport_ends {
     union transport_address peer;
@@ -29,7 +29,7 @@ struct transport_ends {
     } own;
 };
 
-/** A message by UDP. */
+/** A UDP datagram with its addresses. */
 struct transport_datagram {
     struct transport_ends ends;
     size_t length;
@@ -37,39 +37,49 @@ struct transport_datagram {
 };
 
 /**
- * Make a transport.
- * @param socket Taken, also on failure.
- * @param to Where all that has come from nowhere is sent; NULL: there is no such thing.
- * @return Net-SNMP's to close, with its session; NULL for want of memory, or if it is no socket of
- *         UDP or TCP.
+ * Create a Net-SNMP transport for a socket.
+ * @param socket The function takes ownership of it, also on failure.
+ * @param to The destination of messages that are not replies, or NULL if only replies are sent.
+ * @return The transport, which Net-SNMP closes with its session. NULL if out of memory, or if the
+ *     socket is neither UDP nor TCP.
  */
 netsnmp_transport *transport_new(int socket, const union transport_address *to);
 
-/** Whether the next read is to wait some milliseconds for what comes; of datagrams alone. */
+/**
+ * Set whether reads block for a few milliseconds until a datagram arrives. This has no effect on
+ * TCP.
+ */
 void transport_wait(netsnmp_transport *transport, bool waits);
 
-/** Read a datagram past Net-SNMP. Not for TCP. @return false if none has come. */
+/**
+ * Read a datagram directly, bypassing Net-SNMP. Do not use it for TCP.
+ * @return false if no datagram has arrived.
+ */
 bool transport_receive(netsnmp_transport *transport, struct transport_datagram *datagram);
 
-/** Have Net-SNMP's next read get that datagram. It is borrowed until then; NULL takes it back. */
+/**
+ * Push a datagram back, so that Net-SNMP's next read gets it. The datagram is borrowed until that
+ * read. NULL cancels the push-back.
+ */
 void transport_put_back(netsnmp_transport *transport, const struct transport_datagram *datagram);
 
 /**
- * What is sent here is sent again until it is answered: so what the network does not take, as
- * without a route, is lost as on the way, and no failure.
+ * Declare that messages on this transport are resent until they are acknowledged. A send error,
+ * such as a missing route, is then treated as packet loss rather than as a failure.
  */
 void transport_set_resends(netsnmp_transport *transport);
 
 /**
- * Whether a manager has yet to take answers. Nothing is to be read of it meanwhile.
- * @return Milliseconds until transport_resume() is due, if there is no room before; -1: it has
- *         taken all.
+ * Check whether replies to the manager are still buffered. Do not read from the transport while
+ * they are.
+ * @return The milliseconds after which transport_resume() must be called even if the socket is not
+ *     writable, or -1 if nothing is buffered.
  */
 int transport_unsent(const netsnmp_transport *transport);
 
 /**
- * Send what a manager has not taken; one that takes nothing for too long is cut.
- * @return Whether nothing is left.
+ * Send buffered replies. Disconnect a manager that has accepted nothing for too long.
+ * @return Whether the buffer is now empty.
  */
 bool transport_resume(netsnmp_transport *transport);
 

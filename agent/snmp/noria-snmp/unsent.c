@@ -7,13 +7,13 @@
 
 #include "base/milliseconds.h"
 
-/* Milliseconds in which a manager has to take something. */
+/* A manager is disconnected if it accepts no data for this many milliseconds. */
 #define PATIENCE 5000
 
-/* Octets behind which no other answer is kept. */
+/* No further reply is buffered once more than this many bytes are waiting. */
 #define KEPT_MAX ((size_t)4 << 20)
 
-/* @return How much was taken; -1: the connection is broken. */
+/* Send without blocking. Return the number of bytes sent, or -1 if the connection is broken. */
 static ssize_t send_some(int socket, const char *octets, size_t length)
 {
     size_t sent = 0;

@@ -1,7 +1,8 @@
 /*
- * Answers that a connection has not taken yet: its manager reads slowly, or not at all.
+ * Buffers the replies that a TCP connection has not accepted yet, because its manager reads slowly
+ * or not at all.
  *
- * On the one thread of noria-snmp, which never waits for a manager.
+ * It runs on noria-snmp's only thread, which must never block on a manager.
  */
 #ifndef NORIA_SNMP_CHILD_UNSENT_H
 #define NORIA_SNMP_CHILD_UNSENT_H
@@ -10,29 +11,35 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** What one connection has not taken. Zero-initialise before use. */
+/** The output buffer of one connection. Zero-initialise it before use. */
 struct unsent {
-    char *octets; /**< Owned; NULL: it has taken all. */
+    char *octets; /**< Owned. NULL if nothing is buffered. */
     size_t length, sent;
-    int64_t since; /**< When it took something last, by moment_now(). */
+    int64_t since; /**< When the connection last accepted data, from milliseconds_now(). */
 };
 
 /**
- * Send an answer, behind those that wait; what is not taken at once is kept.
- * @return false if the connection has to end: it is broken, too much waits, or there is no memory.
+ * Send a reply after those that are already buffered. Buffer whatever the socket does not accept at
+ * once.
+ * @return false if the connection must be closed: it is broken, too much is buffered, or memory has
+ *     run out.
  */
 bool unsent_add(struct unsent *unsent, int socket, const char *octets, size_t length);
 
 /**
- * Send what waits, as far as it is taken.
- * @return false if the connection has to end: it is broken, or has taken nothing for too long.
+ * Send as much of the buffer as the socket accepts.
+ * @return false if the connection must be closed: it is broken, or has accepted nothing for too
+ *     long.
  */
 bool unsent_resume(struct unsent *unsent, int socket);
 
-/** Milliseconds until unsent_resume() is due, whatever the connection takes; -1: nothing waits. */
+/**
+ * Return the milliseconds after which unsent_resume() must be called even if the socket is not
+ * writable, or -1 if nothing is buffered.
+ */
 int unsent_wait(const struct unsent *unsent);
 
-/** Free what waits. */
+/** Discard the buffered replies. */
 void unsent_clear(struct unsent *unsent);
 
 #endif

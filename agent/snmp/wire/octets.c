@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What a long message took is not kept for short ones. */
+/*
+ * octets_clear() frees a buffer that has grown beyond this size, instead of keeping it for reuse.
+ */
 #define KEPT_MAX ((size_t)1 << 20)
 
 void octets_clear(struct octets *octets)
@@ -23,7 +25,7 @@ void octets_free(struct octets *octets)
     *octets = (struct octets){0};
 }
 
-/* realloc() would leave keys behind. */
+/* Make room for `more` bytes. realloc() is avoided, because it could leave keys in freed memory. */
 static bool grow(struct octets *octets, size_t more)
 {
     size_t room = octets->room ? octets->room : 1024;
@@ -72,7 +74,7 @@ void octets_put_text(struct octets *octets, const char *text)
     octets_put_data(octets, text, text ? strlen(text) + 1 : 0);
 }
 
-/* @return NULL if there is not as much. */
+/* Consume `length` bytes. If fewer are left, mark the buffer as bad and return NULL. */
 static const unsigned char *get(struct octets *octets, size_t length)
 {
     octets->bad = octets->bad || length > octets->length - octets->at;
@@ -124,7 +126,9 @@ void octets_append(struct octets *octets, const struct octets *more)
 
 /* --- messages --- */
 
-/* The end of a message's texts is a zero, which is no part of the message. */
+/*
+ * The payload of one IPC message. One byte is reserved for the NUL that must terminate its texts.
+ */
 #define PART_MAX (IPC_TEXT_MAX - 1)
 
 bool octets_send(int socket, const struct octets_head *head, const struct octets *octets,
@@ -156,7 +160,8 @@ int octets_receive(int socket, struct octets_head *head, struct octets *octets,
     int got = ipc_receive(socket, message);
     if (got <= 0)
         return got;
-    if (message->kind == IPC_PROBE) { /* another thread sends it, also between two parts */
+    /* Another thread sends probes, so one can arrive between two parts. */
+    if (message->kind == IPC_PROBE) {
         ipc_close(message);
         head->file = -1;
         if (octets->length)
@@ -165,7 +170,7 @@ int octets_receive(int socket, struct octets_head *head, struct octets *octets,
         return 1;
     }
     uint32_t kind = message->kind & ~OCTETS_MORE;
-    /* Who sent the first parts may have ended in the midst of it. */
+    /* Discard an incomplete earlier message. Its sender may have exited in the middle of it. */
     if (octets->length && (head->kind != kind || head->number != message->number))
         octets_clear(octets);
     head->kind = kind;

@@ -1,9 +1,9 @@
 /*
- * Octets: what the agent and noria-snmp write into a message and read from it, field by field.
+ * The byte buffer in which the agent and noria-snmp write and read a message, field by field.
  *
- * A reader need not trust the writer: behind the first field that is not whole, all are empty and
- * the message is bad. Messages of any length up to OCTETS_MAX travel as messages (ipc.h). On one
- * thread at a time.
+ * The reader need not trust the writer. After the first incomplete field, all fields read as empty
+ * and the buffer is marked as bad. A message of up to OCTETS_MAX bytes is sent as one or more IPC
+ * messages (ipc.h). Only one thread at a time may use a buffer.
  */
 #ifndef NORIA_SNMP_WIRE_OCTETS_H
 #define NORIA_SNMP_WIRE_OCTETS_H
@@ -14,21 +14,25 @@
 
 #include "base/ipc.h"
 
-/** The longest message: a request of 1 MiB in BER is longer here. */
+/**
+ * The maximum size of a message. It leaves room for a request of 1 MiB in BER, which is larger in
+ * this encoding.
+ */
 #define OCTETS_MAX ((size_t)32 << 20)
 
-/** A message; zero-initialise before use. */
+/** A message buffer. Zero-initialise it before use. */
 struct octets {
     unsigned char *data; /**< Owned. */
     size_t length, room;
-    size_t at; /**< Where reading goes on. */
-    bool bad;  /**< It lacks something: there was no memory, or it was not as expected. */
+    size_t at; /**< The read position. */
+    /** The content is incomplete, because memory ran out or the message was malformed. */
+    bool bad;
 };
 
-/** Forget the content, and keep the room unless it is large. */
+/** Empty the buffer. Its memory is kept for reuse unless it is large. */
 void octets_clear(struct octets *octets);
 
-/** Overwrite and free what it owns. */
+/** Wipe and free the buffer's memory. */
 void octets_free(struct octets *octets);
 
 /** Add a number. */
@@ -37,40 +41,52 @@ void octets_put(struct octets *octets, uint32_t number);
 /** Add data, with its length. */
 void octets_put_data(struct octets *octets, const void *data, size_t length);
 
-/** Add a text; NULL is legal. */
+/** Add a string. It may be NULL. */
 void octets_put_text(struct octets *octets, const char *text);
 
-/** Read a number; 0 if there is none. */
+/** Read a number. Return 0 if none is left. */
 uint32_t octets_get(struct octets *octets);
 
-/** Read data. @return Borrowed, not aligned; NULL if there is none, and then of no length. */
+/**
+ * Read a block of data.
+ * @return An unaligned pointer into the buffer. If there are no data, it is NULL and *length is 0.
+ */
 const unsigned char *octets_get_data(struct octets *octets, size_t *length);
 
-/** Read a text. @return To be freed; NULL if there is none, or no memory, which makes it bad. */
+/**
+ * Read a string.
+ * @return A copy that the caller frees, or NULL if there is no string. If out of memory, the result
+ *     is NULL and the buffer is marked as bad.
+ */
 char *octets_get_text(struct octets *octets);
 
-/** Have what is left to be read of one message follow that of another one. */
+/**
+ * Append the unread part of `more` to the unread part of `octets`. What has already been read from
+ * `octets` is discarded.
+ */
 void octets_append(struct octets *octets, const struct octets *more);
 
-/** What tells messages apart. */
+/** The header of a message. */
 struct octets_head {
-    uint32_t kind; /**< As the two processes agree; below OCTETS_MORE. */
+    /** The message type, as the two processes define it. It must be below OCTETS_MORE. */
+    uint32_t kind;
     int64_t number;
-    int file; /**< That comes with it, or -1. Received, it is the caller's to close. */
+    /** A descriptor that is passed with the message, or -1. The receiver must close it. */
+    int file;
 };
 
-/** Marks messages that others of the same message follow. */
+/** A flag in an IPC message's kind: more parts of the same message follow. */
 #define OCTETS_MORE UINT32_C(0x80000000)
 
-/** Send a message. @param message To work with. @return false with errno. */
+/** Send a message. @param message Scratch space. @return false with errno set on failure. */
 bool octets_send(int socket, const struct octets_head *head, const struct octets *octets,
                  struct ipc_message *message);
 
 /**
- * Receive a message, or a part of it.
- * @param[in,out] head As it was left by the part before.
- * @param[in,out] octets Cleared before the first part of a message.
- * @return 1: the message is whole; 2: more is to come; 0 and -1 as ipc_receive().
+ * Receive a message, or one part of it.
+ * @param[in,out] head Must be unchanged since the previous part was received.
+ * @param[in,out] octets The caller clears it before the first part of a message.
+ * @return 1 if the message is complete, 2 if more parts follow, and 0 or -1 as from ipc_receive().
  */
 int octets_receive(int socket, struct octets_head *head, struct octets *octets,
                    struct ipc_message *message);

@@ -30,7 +30,7 @@ void pdu_put_variables(struct octets *octets, const netsnmp_variable_list *varia
     pdu_end_variables(octets);
 }
 
-/* Whether a value of a type can have such a length in memory. */
+/* Return whether `length` is a valid in-memory size for a value of the given type. */
 static bool is_sound(unsigned type, size_t length)
 {
     switch (type) {
@@ -86,7 +86,10 @@ bool pdu_next_variable(struct octets *octets, struct pdu_variable *variable)
     return octets->at < octets->length && octets_get(octets) && read_variable(octets, variable);
 }
 
-/* @return NULL if it is not sound, or for want of memory. */
+/*
+ * Read one variable, and append it to a Net-SNMP list. Return NULL if it is malformed, or if out of
+ * memory.
+ */
 static netsnmp_variable_list *get_variable(struct octets *octets, netsnmp_variable_list **end)
 {
     oid name[MAX_OID_LEN];
@@ -107,7 +110,10 @@ static netsnmp_variable_list *get_variable(struct octets *octets, netsnmp_variab
         memcpy(&aligned, length ? (const void *)value : "", length);
         value = (const unsigned char *)&aligned;
     }
-    /* This type alone cannot be set. */
+    /*
+     * Net-SNMP cannot set a value of type ASN_OPAQUE_COUNTER64, so set it as ASN_OPAQUE_U64 and
+     * then correct the type.
+     */
     u_char like = (u_char)(type == ASN_OPAQUE_COUNTER64 ? ASN_OPAQUE_U64 : type);
     netsnmp_variable_list *made =
         snmp_varlist_add_variable(end, name, count, like, length ? value : NULL, length);
@@ -152,7 +158,7 @@ void pdu_put_request(struct octets *octets, const netsnmp_pdu *pdu)
     octets_put(octets, (uint32_t)pdu->command);
     octets_put(octets, (uint32_t)pdu->version);
     octets_put(octets, (uint32_t)pdu->reqid);
-    octets_put(octets, (uint32_t)pdu->errstat); /* GETBULK: those without repetitions */
+    octets_put(octets, (uint32_t)pdu->errstat); /* In GETBULK, this is non-repeaters. */
     octets_put(octets, (uint32_t)pdu->errindex);
     octets_put(octets, (uint32_t)pdu->msgMaxSize);
     octets_put(octets, (uint32_t)pdu->securityModel);
@@ -164,7 +170,10 @@ void pdu_put_request(struct octets *octets, const netsnmp_pdu *pdu)
     pdu_put_variables(octets, pdu->variables);
 }
 
-/* @return To be freed, ended by a zero that is not counted; NULL if there is none. */
+/*
+ * Read a block of data into a NUL-terminated copy, which the caller frees. *length excludes the
+ * NUL. Return NULL if there are no data.
+ */
 static void *copy_data(struct octets *octets, size_t *length)
 {
     const unsigned char *data = octets_get_data(octets, length);
@@ -209,7 +218,7 @@ netsnmp_pdu *pdu_get_request(struct octets *octets)
     return NULL;
 }
 
-/* --- answers --- */
+/* --- replies --- */
 
 void pdu_begin_answer(struct octets *octets)
 {

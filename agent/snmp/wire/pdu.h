@@ -1,7 +1,9 @@
 /*
- * PDUs between the agent and noria-snmp, without BER: fields of a fixed length, and variables.
+ * The encoding of PDUs between the agent and noria-snmp. It uses fixed-length fields and a list of
+ * variables instead of BER.
  *
- * Whoever reads them gets a PDU in which lengths, types and values agree, whatever was sent.
+ * Whatever the sender wrote, the reader gets only PDUs whose lengths, types and values are
+ * consistent.
  */
 #ifndef NORIA_SNMP_WIRE_PDU_H
 #define NORIA_SNMP_WIRE_PDU_H
@@ -14,16 +16,16 @@
 
 #include "agent/snmp/wire/octets.h"
 
-/** A variable where it stands in octets. Neither its name nor its value is aligned. */
+/** A variable that points into a message buffer. Neither its name nor its value is aligned. */
 struct pdu_variable {
     unsigned type;
-    const unsigned char *name; /**< Read by pdu_name_at(). */
-    size_t name_length;        /**< In numbers; at most MAX_OID_LEN. */
+    const unsigned char *name; /**< Read it with pdu_name_at(). */
+    size_t name_length;        /**< The number of sub-identifiers, at most MAX_OID_LEN. */
     const unsigned char *value;
-    size_t length; /**< Of the value, as its type demands. */
+    size_t length; /**< The length of the value, which is valid for its type. */
 };
 
-/** One number of a variable's name. */
+/** Return one sub-identifier of a variable's OID. */
 static inline uint32_t pdu_name_at(const struct pdu_variable *variable, size_t place)
 {
     uint32_t number;
@@ -31,50 +33,59 @@ static inline uint32_t pdu_name_at(const struct pdu_variable *variable, size_t p
     return number;
 }
 
-/** Write one variable. pdu_end_variables() follows the last one. */
+/** Write one variable. Call pdu_end_variables() after the last one. */
 void pdu_put_variable(struct octets *octets, const netsnmp_variable_list *variable);
 
-/** Write the end of the variables. */
+/** Write the mark that ends a list of variables. */
 void pdu_end_variables(struct octets *octets);
 
-/** Write variables. */
+/** Write a list of variables with its end mark. */
 void pdu_put_variables(struct octets *octets, const netsnmp_variable_list *variables);
 
 /**
- * Read variables.
- * @return To be freed with snmp_free_varbind(), also if octets are bad then.
+ * Read a list of variables.
+ * @return The list. Free it with snmp_free_varbind(), even if `octets` is then marked as bad.
  */
 netsnmp_variable_list *pdu_get_variables(struct octets *octets);
 
-/** The same of the first of them; the others are left to be read. */
+/** Like pdu_get_variables(), but read at most `most` variables, and leave the others unread. */
 netsnmp_variable_list *pdu_get_first_variables(struct octets *octets, size_t most);
 
-/** Read a variable without a copy. @return false if none is left, or if octets are bad. */
+/**
+ * Read the next variable without copying it. Return false if none is left, or if the message is
+ * malformed.
+ */
 bool pdu_next_variable(struct octets *octets, struct pdu_variable *variable);
 
 /**
- * Write a request: with who asks, by which version and security, from where.
- * @param pdu Its transport_data begins with the manager's address.
+ * Write a request, including the requester's identity and address, the SNMP version and the
+ * security parameters.
+ * @param pdu Its transport_data must start with the manager's address.
  */
 void pdu_put_request(struct octets *octets, const netsnmp_pdu *pdu);
 
-/** Read a request. @return To be freed with snmp_free_pdu(); NULL if octets are bad. */
+/**
+ * Read a request.
+ * @return The PDU, or NULL if the message is malformed. Free it with snmp_free_pdu().
+ */
 netsnmp_pdu *pdu_get_request(struct octets *octets);
 
-/** Write the beginning of an answer without an error; its variables follow. */
+/** Write the header of a reply without an error. The caller then adds the variables. */
 void pdu_begin_answer(struct octets *octets);
 
-/** Write an answer: its error and its variables. */
+/** Write a reply: its error status and its variables. */
 void pdu_put_answer(struct octets *octets, const netsnmp_pdu *pdu);
 
 /**
- * Read an answer into a PDU without variables.
- * @param most Of its variables; others are left to be read.
- * @return false if octets are bad.
+ * Read a reply into a PDU that has no variables yet.
+ * @param most The maximum number of variables to read. The others are left unread.
+ * @return false if the message is malformed.
  */
 bool pdu_get_answer(struct octets *octets, netsnmp_pdu *pdu, size_t most);
 
-/** Write the address that a transport leaves with a PDU, or nothing. */
+/**
+ * Write the peer's address from a PDU's transport data, or an empty field if there is no address.
+ */
 void pdu_put_peer(struct octets *octets, const void *ends, int length);
 
 #endif

@@ -12,7 +12,7 @@ static void put(struct response *response, uint64_t octet)
     response->octets[response->length++] = (unsigned char)octet;
 }
 
-/* Begin an element. @return Where its content begins, for end_element(). */
+/* Start a BER element. Return the offset of its content, for end_element(). */
 static size_t begin_element(struct response *response, unsigned tag)
 {
     put(response, tag);
@@ -34,7 +34,7 @@ static void end_element(struct response *response, size_t begin)
     response->length += more;
 }
 
-/* In two's complement, with the fewest octets. */
+/* Write a number in two's complement, with as few octets as possible. */
 static void put_number(struct response *response, unsigned tag, uint64_t number, bool negative)
 {
     const size_t begin = begin_element(response, tag);
@@ -63,7 +63,10 @@ static void put_string(struct response *response, unsigned tag, const void *data
     end_element(response, begin);
 }
 
-/* The first two numbers share an octet: that of 1.3, with which the names of all MIBs begin. */
+/*
+ * Write a variable's OID. Return false unless it starts with 1.3, as the OIDs of all MIBs do. BER
+ * packs those two numbers into one octet.
+ */
 static bool put_name(struct response *response, const struct pdu_variable *variable)
 {
     if (variable->name_length < 2 || pdu_name_at(variable, 0) != 1 || pdu_name_at(variable, 1) != 3)

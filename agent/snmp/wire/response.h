@@ -1,28 +1,29 @@
 /*
- * Responses of SNMPv2c in BER, written straight from the variables that were read ahead.
+ * Encodes SNMPv2c responses in BER, directly from the variables that were read ahead.
  *
- * Net-SNMP would make a list of them, with a kilobyte for each, and a second PDU. That takes most
- * of noria-snmp's time in a walk. The octets are the same as Net-SNMP's. Pure; any thread.
+ * Net-SNMP would build a second PDU and a list with a kilobyte for each variable, which would take
+ * most of noria-snmp's time in a walk. The output is identical to Net-SNMP's. The function is pure.
+ * Any thread.
  */
 #ifndef NORIA_SNMP_WIRE_RESPONSE_H
 #define NORIA_SNMP_WIRE_RESPONSE_H
 
 #include "agent/snmp/wire/pdu.h"
 
-/** The longest response that is written here, in octets. */
+/** The maximum size of a response that this code encodes, in bytes. */
 #define RESPONSE_MAX 16384
 
-/** A whole message. */
+/** A complete encoded SNMP message. */
 struct response {
     size_t length;
     unsigned char octets[RESPONSE_MAX];
 };
 
 /**
- * Write the response to a request.
- * @param variables All that is left to be read of them is the response's.
- * @return false: Net-SNMP has to write it, as it is of another version, is too long, or has a value
- * of a rare type.
+ * Encode the response to a request.
+ * @param variables All unread variables in this buffer go into the response.
+ * @return false if Net-SNMP must encode the response: it is not SNMPv2c, is too long, or has a
+ *     value of a rare type.
  */
 bool response_write(struct response *response, const netsnmp_pdu *request, struct octets variables);
 

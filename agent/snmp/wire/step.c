@@ -4,9 +4,12 @@
 
 #define SEQUENCE (ASN_SEQUENCE | ASN_CONSTRUCTOR)
 
-/* What is left of a message. Net-SNMP's functions want it writable, and do not write. */
+/*
+ * The unparsed rest of a message. The pointer is not const because Net-SNMP's parsers require that,
+ * although they do not write.
+ */
 struct rest {
-    u_char *at; /* NULL: the message is not as expected */
+    u_char *at; /* NULL after a parse error. */
     size_t length;
 };
 

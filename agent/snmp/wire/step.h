@@ -1,8 +1,8 @@
 /*
- * The next request of a walk by SNMPv2c, read without Net-SNMP's buffers and lists.
+ * Parses the next request of an SNMPv2c walk, without Net-SNMP's buffers and lists.
  *
- * It differs from the request before only in its id and in the name of its one variable.
- * Pure; any thread.
+ * Such a request differs from the previous one only in its request ID and in the OID of its single
+ * variable. The functions are pure. Any thread.
  */
 #ifndef NORIA_SNMP_WIRE_STEP_H
 #define NORIA_SNMP_WIRE_STEP_H
@@ -13,8 +13,10 @@
 bool step_can_follow(const netsnmp_pdu *request);
 
 /**
- * Read a message into the request before it, of which step_can_follow() holds.
- * @return false: the message differs in more, or is not sound; the request is unchanged.
+ * Parse a message by updating the previous request in place. step_can_follow() must be true of that
+ * request.
+ * @return false if the message is malformed, or differs in more than the request ID and the OID.
+ *     The request is then unchanged.
  */
 bool step_read(netsnmp_pdu *request, const unsigned char *octets, size_t length);
 

@@ -1,5 +1,5 @@
 /*
- * NORIA-MIB: notifications of operators' orders.
+ * NORIA-MIB: notifications about operators' orders.
  */
 #include "agent/steering/mib/notifications.h"
 

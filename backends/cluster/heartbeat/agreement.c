@@ -1,5 +1,5 @@
 /*
- * Comparing two versions of Heartbeat's files, of which the first may be written by hand.
+ * Compares two versions of Heartbeat's files. The older version may have been written by hand.
  */
 #include "backends/cluster/heartbeat/agreement.h"
 
@@ -10,14 +10,14 @@
 #include "backends/cluster/heartbeat/directives.h"
 #include "backends/cluster/heartbeat/haresources.h"
 
-/* A word of a file, and the place of the search for the next one. Begin with {file}. */
+/* A cursor on one word of a file. Initialise it with {file}. */
 struct word {
     const char *text;
     size_t length;
-    const char *directive; /* The first word of its line. */
+    const char *directive; /* The first word of the current line. */
 };
 
-/* Go to the next word that is no comment. @return Whether there is one. */
+/* Advance to the next word outside comments. Return whether there is one. */
 static bool next_word(struct word *word)
 {
     const char *at = word->text + word->length;
@@ -32,7 +32,10 @@ static bool next_word(struct word *word)
     return word->length;
 }
 
-/* Go to the next value of the directives whose name begins with a text. */
+/*
+ * Advance to the next value of any directive whose name starts with `directive`. Return whether
+ * there is one.
+ */
 static bool next_value(struct word *word, const char *directive)
 {
     while (next_word(word))
@@ -42,7 +45,7 @@ static bool next_value(struct word *word, const char *directive)
     return false;
 }
 
-/* The last value of a directive, or Heartbeat's default. */
+/* Return the last value of a directive, or `otherwise`, which is Heartbeat's default. */
 static struct word value_of(const char *file, const char *directive, const char *otherwise)
 {
     struct word word = {.text = file}, last = {.text = otherwise, .length = strlen(otherwise)};
@@ -84,7 +87,7 @@ static bool has_nodes_of(const char *ha_cf, const char *other)
     return true;
 }
 
-/* Go to the next line "ucast INTERFACE ADDRESS". */
+/* Advance to the next line "ucast INTERFACE ADDRESS". Return whether there is one. */
 static bool next_link(struct word *interface, struct word *address)
 {
     *interface = *address;
@@ -94,7 +97,10 @@ static bool next_link(struct word *interface, struct word *address)
     return next_value(address, "ucast");
 }
 
-/* Links of other kinds cannot be compared; they reach the same interfaces as a rule. */
+/*
+ * Return whether the new ha.cf keeps at least one ucast link of the old one, or the old one has
+ * none. Links of other kinds cannot be compared, and usually reach the same interfaces.
+ */
 static bool keeps_link(const char *before, const char *after)
 {
     bool any = false;
@@ -126,10 +132,10 @@ const char *heartbeat_disagreement(const char *ha_cf, const char *authkeys,
     return keeps_link(ha_cf, files->ha_cf) ? NULL : "all links";
 }
 
-/* A search through both files. */
+/* The state of the search for a moved resource in two versions of haresources. */
 struct search {
     const char *before;
-    const struct haresource *wanted; /* Of the second file. */
+    const struct haresource *wanted; /* The resource of the new file to look up in the old one. */
     char *moved;
     bool failed;
 };

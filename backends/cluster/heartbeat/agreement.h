@@ -1,28 +1,35 @@
 /*
- * What both nodes of Heartbeat must agree on. A node that changes such a setting alone stops
- * hearing the other node, or starts what the other node runs. Pure functions; any thread.
+ * Checks the settings on which both Heartbeat nodes must agree. If only one node changes such a
+ * setting, it stops hearing the other node, or starts resources that the other node is running. The
+ * functions are pure. Any thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_AGREEMENT_H
 #define NORIA_CLUSTER_HEARTBEAT_AGREEMENT_H
 
 #include "backends/cluster/heartbeat/files.h"
 
-/** Whether two texts of a file differ. NULL is a missing file, and differs from every text. */
+/**
+ * Return whether two versions of a file differ. NULL stands for a missing file, and differs from
+ * everything.
+ */
 bool heartbeat_text_differs(const char *a, const char *b);
 
 /**
- * Find a difference that keeps a node with new files from hearing a node with the present ones.
- * @param ha_cf, authkeys The present files. If one is NULL, Heartbeat has not run by them.
- * @return What differs, as a static text ("the key"); NULL: the nodes go on hearing each other.
+ * Find a difference that would prevent a node with the new `files` from hearing a node with the
+ * current ones.
+ * @param ha_cf, authkeys The text of the current files. If either is NULL, Heartbeat has not run
+ *     with them, and there is no disagreement.
+ * @return A static phrase for what differs, such as "the key", or NULL if the nodes will still hear
+ *     each other.
  */
 const char *heartbeat_disagreement(const char *ha_cf, const char *authkeys,
                                    const struct heartbeat_files *files);
 
 /**
- * Find a resource that prefers one node in one haresources, and the other node in another.
- * @param before, after The files; NULL is as an empty one.
- * @param[out] name Its name, to be freed; NULL: there is none.
- * @return false for want of memory.
+ * Find a resource whose preferred node differs between two versions of haresources.
+ * @param before, after The text of the two versions. NULL counts as an empty file.
+ * @param[out] name The resource's name, which the caller frees, or NULL if there is none.
+ * @return false if out of memory.
  */
 bool heartbeat_find_moved(const char *before, const char *after, char **name);
 

@@ -45,7 +45,10 @@ static enum outcome check_foreign(const struct heartbeat_files *files, bool adop
     return DONE;
 }
 
-/* Whether a name matches another one as a regular expression, in which "." is any character. */
+/*
+ * Return whether `name` matches `pattern`, in which "." stands for any character, as in a regular
+ * expression.
+ */
 static bool matches(const char *pattern, const char *name)
 {
     while (*pattern && *name && (*pattern == *name || *pattern == '.'))
@@ -53,7 +56,10 @@ static bool matches(const char *pattern, const char *name)
     return !*pattern && !*name;
 }
 
-/* ResourceManager looks a group up by egrep, and starts all lines that it finds. */
+/*
+ * Refuse a group's key that also matches another resource's name as a regular expression.
+ * Heartbeat's ResourceManager looks a group up with egrep, and starts all lines that match.
+ */
 static enum outcome check_keys(const struct heartbeat_files *files, struct error *err)
 {
     struct heartbeat_groups groups;

@@ -1,5 +1,5 @@
 /*
- * Standby and take-over.
+ * Standby and takeover with Heartbeat.
  */
 #include "backends/cluster/heartbeat/commands.h"
 
@@ -15,7 +15,10 @@
 #define STANDBY NORIA_HEARTBEAT_SCRIPTS "/hb_standby"
 #define TAKEOVER NORIA_HEARTBEAT_SCRIPTS "/hb_takeover"
 
-/* They hand a message to Heartbeat; one that takes longer hangs, with Heartbeat. */
+/*
+ * The timeout of hb_standby and hb_takeover. They only pass a message to Heartbeat, so if they take
+ * longer, Heartbeat hangs.
+ */
 #define LIMIT_MS 10000
 
 /* Sets of resources, by the node that they prefer. */
@@ -26,11 +29,11 @@ static const char *const set_names[] = {"none", "local", "foreign", "all"};
 struct heartbeat_command {
     struct heartbeat_commands *commands;
     struct heartbeat_command *next;
-    struct cluster_command order; /**< Without its strings. */
-    unsigned set;                 /**< What moves; 0: nothing. */
-    bool here;                    /**< It moves to this node, not away from it. */
+    struct cluster_command order; /**< A copy, with its strings set to NULL. */
+    unsigned set;                 /**< The SET_* of resources to move, or 0 for none. */
+    bool here;                    /**< The resources move to this node, not away from it. */
     struct program *program;      /**< The running program, or NULL. */
-    uv_timer_t due;               /**< The end of the time to wait. */
+    uv_timer_t due;               /**< The timeout for the resources to settle. */
 };
 
 static void on_closed(uv_handle_t *handle)
@@ -42,7 +45,7 @@ static void on_closed(uv_handle_t *handle)
     commands->closed(commands->arg);
 }
 
-/* Takes the command out of the list, and frees it. */
+/* Report a command's outcome, remove the command from the list, and free it. */
 static void finish(struct heartbeat_command *command, enum outcome outcome, bool settled,
                    struct error *err)
 {
@@ -108,11 +111,12 @@ static void start(struct heartbeat_command *command)
     command_start(command->commands->watch->host->loop, options, &command->program);
 }
 
-/* The search for the target of an order on a resource. */
+/* The state of a search in haresources for the resource that an order names. */
 struct search {
     const char *name;
-    char preferred[256], group[256]; /**< Of the resource; "": it is not there. */
-    char other[256];                 /**< Another group that prefers the same node, or "". */
+    /** The resource's preferred node and its group; "" if it is not found. */
+    char preferred[256], group[256];
+    char other[256]; /**< Another group that prefers the same node, or "". */
 };
 
 static void find_group(void *arg, const struct haresource *resource)
@@ -141,7 +145,10 @@ static void each_resource(struct search *search,
     free(text);
 }
 
-/* A group moves with all that prefer the same node. */
+/*
+ * Plan the move of a resource's group. Refuse it if another group prefers the same node, because
+ * Heartbeat would move both.
+ */
 static enum outcome plan_move(struct heartbeat_command *command,
                               const struct cluster_command *order, const char *local,
                               struct error *err)
@@ -163,7 +170,7 @@ static enum outcome plan_move(struct heartbeat_command *command,
     return DONE;
 }
 
-/* The alternative to an order that Heartbeat lacks. */
+/* Refuse an order that Heartbeat does not support, and suggest an alternative. */
 static enum outcome lacks(enum cluster_verb verb, struct error *err)
 {
     const char *instead =
@@ -187,7 +194,7 @@ static enum outcome plan(struct heartbeat_command *command, const struct cluster
         local = state->nodes[i].local ? state->nodes[i].name : local;
     }
     if (order->verb == CLUSTER_SETTLE || order->verb == CLUSTER_START)
-        return DONE; /* nothing is ever stopped by an order */
+        return DONE; /* No order can stop a resource here, so there is nothing to start. */
     if (order->verb != CLUSTER_STANDBY && order->verb != CLUSTER_ONLINE &&
         order->verb != CLUSTER_MOVE && order->verb != CLUSTER_CLEAR)
         return lacks(order->verb, err);

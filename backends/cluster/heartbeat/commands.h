@@ -1,31 +1,31 @@
 /*
- * Operators' orders, as hb_standby and hb_takeover carry them out.
+ * Carries out operators' orders with Heartbeat's hb_standby and hb_takeover.
  *
- * Heartbeat moves two sets of resources: those that prefer this node, and those that prefer the
- * other one. Core thread.
+ * Heartbeat can move only two sets of resources: those that prefer this node, and those that prefer
+ * the other node. Core thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_COMMANDS_H
 #define NORIA_CLUSTER_HEARTBEAT_COMMANDS_H
 
 #include "backends/cluster/heartbeat/watch.h"
 
-/** The orders that are on their way. */
+/** The orders in progress. */
 struct heartbeat_commands {
     struct heartbeat_watch *watch;
     struct heartbeat_command *first;
-    unsigned handles;          /**< Timers that are not closed yet. */
-    void (*closed)(void *arg); /**< Called when one of them is. */
+    unsigned handles;          /**< The number of timers that are not closed yet. */
+    void (*closed)(void *arg); /**< Called each time one of the timers has been closed. */
     void *arg;
 };
 
-/** Begin one, or refuse it with what Heartbeat offers instead. */
+/** Start an order. If Heartbeat cannot carry it out, refuse it and suggest an alternative. */
 void heartbeat_commands_begin(struct heartbeat_commands *commands,
                               const struct cluster_command *order);
 
-/** Heartbeat has said something: answer the orders that are done. */
+/** Complete the orders that are done. Call it when Heartbeat has reported a change. */
 void heartbeat_commands_follow(struct heartbeat_commands *commands);
 
-/** End all that are on their way; they fail. */
+/** Abort all orders in progress, and report them as failed. */
 void heartbeat_commands_end(struct heartbeat_commands *commands);
 
 #endif

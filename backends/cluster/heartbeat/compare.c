@@ -1,6 +1,6 @@
 /*
- * All nodes have to have the same files. Each agent makes them out of its configuration, and so
- * finds a file that somebody has changed on its node.
+ * All nodes must have the same files. Each agent generates them from its own configuration, and so
+ * can detect a file that somebody has changed on its node.
  */
 #include "backends/cluster/heartbeat/compare.h"
 
@@ -11,7 +11,7 @@
 #include "backends/cluster/heartbeat/files.h"
 #include "backends/cluster/heartbeat/groups.h"
 
-/* Names of files that differ; what there is no room for is left out. */
+/* The names of the files that differ. Names that do not fit are omitted. */
 struct names {
     char text[512];
     size_t length;

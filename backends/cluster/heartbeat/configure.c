@@ -1,6 +1,6 @@
 /*
- * The steps of a change. After a failure the former configuration is carried out in the same way,
- * so that files and groups are as they were.
+ * The steps of a change of Heartbeat's configuration. After a failure, the previous configuration
+ * is applied by the same steps, which restores the files and the groups.
  */
 #include "backends/cluster/heartbeat/configure.h"
 
@@ -26,48 +26,57 @@
 #include "base/file.h"
 #include "distribution.h"
 
-/* The actions of ResourceManager on a group. */
+/* The actions of Heartbeat's ResourceManager that stop and start a group. */
 #define GIVE "givegroup"
 #define TAKE "takegroup"
 
-/* Resources may take long to start and to stop. */
+/* The timeout of each command. Resources may take long to start and to stop. */
 #define LIMIT_MS 120000
 
 /*
- * Heartbeat notes its process (/run/heartbeat.pid) only after its start has returned. Until
- * then "heartbeat -k" says that Heartbeat has stopped already, and is repeated for some seconds.
+ * The interval and the number of retries of "heartbeat -k". Heartbeat writes /run/heartbeat.pid
+ * only after its start command has returned, and until then "heartbeat -k" claims that Heartbeat
+ * has already stopped.
  */
 #define NOTED_MS 100
 #define NOTED_TRIES 50
 
-/* How often a change looks whether the clock has left the second of the last write. */
+/* The interval for polling whether the clock has passed the second of the last write. */
 #define SECOND_POLL_MS 20
 
 #define DAEMON NORIA_HEARTBEAT_DAEMON
 
-/* The queues of a change, in their order. The files are written after the first one. */
+/*
+ * The stages of a change in their order, each with a queue of commands. The files are written after
+ * the first stage.
+ */
 enum stage { STOP_GROUPS, LOAD_FILES, START_GROUPS, STAGES };
 
 struct configuration {
     const struct heartbeat_watch *watch;
     const struct snapshot *before; /**< The configuration to return to on failure. */
-    struct error failure;          /**< Why it has failed, while the former one is restored. */
+    /** The original error, kept while the previous configuration is restored. */
+    struct error failure;
     bool restores;
-    bool back;                   /**< A commit is taken back. */
-    bool interrupted;            /**< As in struct cluster_review. */
-    bool starts;                 /**< Heartbeat did not run. */
-    bool stays_stopped;          /**< Heartbeat did not run, and a person starts it. */
-    unsigned tries;              /**< To end Heartbeat, in vain. */
+    bool back;        /**< The change reverts a commit. */
+    bool interrupted; /**< The change reverts the unfinished work of an earlier run of the agent. */
+    bool starts;      /**< Heartbeat was not running, and the change starts it. */
+    bool stays_stopped;          /**< Heartbeat was not running, and an operator must start it. */
+    unsigned tries;              /**< The number of failed attempts to stop Heartbeat. */
     struct heartbeat_undo *undo; /**< Where the state before the first commit is kept. */
     struct heartbeat_files files;
-    char *former[HEARTBEAT_FILES]; /**< What was there; NULL: nothing. */
+    /** The previous text of each file, or NULL if it did not exist. */
+    char *former[HEARTBEAT_FILES];
     struct heartbeat_groups old, new;
-    /** Those of the interrupted change. It may have stopped others before it wrote any file. */
+    /**
+     * The groups of the interrupted change. That change may have stopped other groups before it
+     * wrote any file.
+     */
     struct heartbeat_groups tried;
     struct command_runner runner;
-    struct command_queue *queues[STAGES]; /**< Those that have not run yet. Owned. */
+    struct command_queue *queues[STAGES]; /**< The queues that have not run yet. Owned. */
     enum stage stage;
-    bool started; /**< The first commit, which is taken back, has started Heartbeat. */
+    bool started; /**< The first commit, which is being rolled back, had started Heartbeat. */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
@@ -96,7 +105,7 @@ void heartbeat_undo_clear(struct heartbeat_undo *undo)
     *undo = (struct heartbeat_undo){0};
 }
 
-/* Whether a snapshot has anything for Heartbeat. */
+/* Return whether a snapshot configures anything for Heartbeat. */
 static bool is_configured(const struct configuration *configuration,
                           const struct snapshot *snapshot)
 {
@@ -110,7 +119,10 @@ static bool is_configured(const struct configuration *configuration,
     return has;
 }
 
-/* After the first commit: what was there before is kept for its way back. */
+/*
+ * After the first commit for Heartbeat, save the previous state, so that the commit can be rolled
+ * back.
+ */
 static void keep_former(struct configuration *configuration)
 {
     struct heartbeat_undo *undo = configuration->undo;
@@ -138,7 +150,7 @@ static void finish(struct configuration *configuration, enum outcome outcome, st
     free(configuration);
 }
 
-/* Write a file, or remove it where the text is NULL. @return false with errno. */
+/* Write a file, or remove it if `text` is NULL. Return false with errno set on failure. */
 static bool put_file(const char *folder, const char *name, const char *text)
 {
     char path[PATH_MAX];
@@ -154,7 +166,7 @@ static bool is_wanted(const struct heartbeat_files *files, const char *name)
     return false;
 }
 
-/* Scripts of resources that are no longer configured. */
+/* Remove the agent's scripts for resources that are no longer configured. */
 static void remove_scripts(const struct heartbeat_files *files)
 {
     DIR *folder = opendir(HEARTBEAT_SCRIPTS);
@@ -170,7 +182,10 @@ static void remove_scripts(const struct heartbeat_files *files)
         closedir(folder);
 }
 
-/* A file of somebody else is kept beside the new one. */
+/*
+ * Write one of Heartbeat's files. An existing file that the agent has not written is set aside
+ * first.
+ */
 static bool write_file(const char *name, const char *text)
 {
     char path[64];
@@ -180,7 +195,10 @@ static bool write_file(const char *name, const char *text)
     return put_file(HEARTBEAT_FOLDER, name, text);
 }
 
-/* A file that is the same keeps its time: a newer ha.cf makes a reload a restart of Heartbeat. */
+/*
+ * Write the scripts and the files that have changed. An unchanged file must keep its modification
+ * time, because a newer ha.cf turns Heartbeat's reload into a restart.
+ */
 static enum outcome write_files(struct configuration *configuration, struct error *err)
 {
     const struct heartbeat_files *files = &configuration->files;
@@ -217,7 +235,7 @@ static bool compare(struct configuration *configuration)
                                  &configuration->new);
 }
 
-/* Restore what was there. Takes the error. */
+/* Restore the previous configuration after a failure. Takes over the error. */
 static void restore(struct configuration *configuration, struct error *err)
 {
     struct error ignored = {0};
@@ -226,7 +244,7 @@ static void restore(struct configuration *configuration, struct error *err)
         return;
     }
     configuration->restores = true;
-    if (configuration->interrupted) { /* it is tried again */
+    if (configuration->interrupted) { /* Do not restore: an interrupted change is retried later. */
         error_move(&configuration->failure, err);
         finish(configuration, FAILED, err);
         return;
@@ -235,7 +253,7 @@ static void restore(struct configuration *configuration, struct error *err)
     struct heartbeat_files files;
     enum outcome outcome = heartbeat_files_make(configuration->watch->host->schema,
                                                 configuration->before, &files, &ignored);
-    if (outcome != DONE || !files.ha_cf) { /* the agent had not configured Heartbeat */
+    if (outcome != DONE || !files.ha_cf) { /* The agent had not configured Heartbeat before. */
         heartbeat_files_free(&files);
         put_back(configuration);
         heartbeat_files_free(&configuration->files);
@@ -262,7 +280,11 @@ static char *explain(const char *name, const struct program_result *result)
                : text;
 }
 
-/* Heartbeat has the other node try a group that does not start. A restore does all that it can. */
+/*
+ * Return whether to continue after a failed command. A group that fails to start is tolerated,
+ * because Heartbeat then tries it on the other node. A restore always continues, to do as much as
+ * it can.
+ */
 static bool on_failed(void *arg, const struct command_fault *fault)
 {
     const struct configuration *configuration = arg;
@@ -289,7 +311,10 @@ static void run_next_stage(struct configuration *configuration)
     }
 }
 
-/* Heartbeat notices a new file only by its time of change, in whole seconds. */
+/*
+ * Write the files, but first wait until the second of their last change has passed. Heartbeat
+ * notices a new file only by its modification time, in whole seconds.
+ */
 static void write_in_new_second(void *arg)
 {
     struct configuration *configuration = arg;
@@ -327,7 +352,10 @@ static void run(struct configuration *configuration)
                           .failed = on_failed, .done = on_stage_done, .arg = configuration});
 }
 
-/* Whether a group of one side is not on the other one, or otherwise. */
+/*
+ * Return whether a group must be stopped or, with `takes`, started, because the other version of
+ * the files lacks it or has it differently.
+ */
 static bool is_changed(const struct configuration *configuration,
                        const struct heartbeat_group *group, bool takes)
 {
@@ -337,7 +365,10 @@ static bool is_changed(const struct configuration *configuration,
            (configuration->interrupted && !heartbeat_groups_have(&configuration->tried, group));
 }
 
-/* Stop the old groups that change, or start the new ones, as far as they are on this node. */
+/*
+ * Queue the commands that stop the changed old groups or, with `takes`, start the new ones. Only
+ * groups that this node holds are affected.
+ */
 static void add_groups(struct configuration *configuration, bool takes)
 {
     const struct heartbeat_groups *groups = takes ? &configuration->new : &configuration->old;
@@ -349,7 +380,10 @@ static void add_groups(struct configuration *configuration, bool takes)
                 ARGUMENTS(HEARTBEAT_MANAGER, takes ? TAKE : GIVE, groups->groups[i].key));
 }
 
-/* While resources are on their way, nobody knows which node is to start or stop a group. */
+/*
+ * Return whether the change must wait because Heartbeat is moving resources. During a move, it is
+ * unknown which node should start or stop a group.
+ */
 static bool is_early(const struct configuration *configuration)
 {
     const struct heartbeat_watch *watch = configuration->watch;
@@ -361,7 +395,10 @@ static bool is_early(const struct configuration *configuration)
     return changed && heartbeat_runs(watch) && (watch->moves || !*watch->held);
 }
 
-/* The change's effect on a setting that both nodes must share; NULL: none. */
+/*
+ * Return the name of a setting that both nodes must share and that the change alters, or NULL if
+ * there is none.
+ */
 static const char *disagreement_of(const struct configuration *configuration)
 {
     return heartbeat_disagreement(configuration->former[HEARTBEAT_HA_CF],
@@ -391,7 +428,10 @@ static void plan_start(struct configuration *configuration)
     command_queue_add(queue, "Heartbeat", (const char *const *)start);
 }
 
-/* A queue that lacks memory fails when it is run. */
+/*
+ * Fill the queues with the change's commands. Running out of memory is not checked here, because
+ * such a queue fails when it is run.
+ */
 static void plan(struct configuration *configuration)
 {
     const struct heartbeat_files *files = &configuration->files;
@@ -409,7 +449,7 @@ static void plan(struct configuration *configuration)
     add_groups(configuration, true);
 }
 
-/* Taking the first commit back. */
+/* Rolling back the first commit. */
 
 static void end_undo(struct configuration *configuration, enum outcome outcome, struct error *err)
 {
@@ -456,7 +496,7 @@ static void run_undo(void *arg)
     command_start(configuration->runner.loop, options, NULL);
 }
 
-/* Stop Heartbeat, if the commit has started it, and put its files back. */
+/* Stop Heartbeat if the first commit has started it, and restore its previous files. */
 static void undo_first(struct configuration *configuration)
 {
     struct heartbeat_undo *undo = configuration->undo;
@@ -474,7 +514,7 @@ static void undo_first(struct configuration *configuration)
         run_undo(configuration);
 }
 
-/* The beginning. */
+/* Checking and starting a change. */
 
 static enum outcome check_both_nodes(const struct configuration *configuration,
                                      const struct change_set *changes, struct cluster_peers peers,
@@ -556,7 +596,8 @@ void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_u
     if (heartbeat_is_concerned(changes))
         outcome = heartbeat_files_make(watch->host->schema, back ? changes->before : changes->after,
                                        &configuration->files, &err);
-    bool wanted = configuration->files.ha_cf; /* else the files stay as they are */
+    /* Without a configuration for Heartbeat, the files stay as they are. */
+    bool wanted = configuration->files.ha_cf;
     bool undoes = back && !wanted && heartbeat_is_concerned(changes) &&
                   is_configured(configuration, changes->after);
     if (outcome == DONE && wanted)

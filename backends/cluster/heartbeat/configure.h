@@ -1,6 +1,6 @@
 /*
- * Having Heartbeat hold the configuration: its files are written, it is started or reloaded, and
- * groups that are new or gone are started or stopped. Core thread.
+ * Applies the configuration to Heartbeat: writes its files, starts or reloads it, starts new
+ * resource groups, and stops removed ones. Core thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_CONFIGURE_H
 #define NORIA_CLUSTER_HEARTBEAT_CONFIGURE_H
@@ -8,24 +8,30 @@
 #include "backends/cluster/heartbeat/check.h"
 #include "backends/cluster/model/peers.h"
 
-/** The files before the first commit for Heartbeat. Zeroed: unknown. */
+/**
+ * The state before the first commit that configured Heartbeat, kept for rolling that commit back. A
+ * zeroed struct means that it is unknown.
+ */
 struct heartbeat_undo {
-    bool started;                  /**< The commit has started Heartbeat. */
-    bool stopped;                  /**< The commit has left Heartbeat stopped. */
-    char *former[HEARTBEAT_FILES]; /**< What was in the files; NULL: there was none. Owned. */
+    bool started; /**< The commit has started Heartbeat. */
+    bool stopped; /**< The commit has left Heartbeat stopped. */
+    /** The previous text of each file, or NULL if it did not exist. Owned. */
+    char *former[HEARTBEAT_FILES];
 };
 
-/** Free what is kept. */
+/** Free the saved files, and zero the struct. */
 void heartbeat_undo_clear(struct heartbeat_undo *undo);
 
-/** Refuse a change that would have both nodes run the same resources. */
+/** Refuse a change that would make both nodes run the same resources. */
 enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct change_set *changes,
                               struct cluster_peers peers, bool unconfirmed, struct error *err);
 
 /**
- * Carry a change out, or back, as struct cluster_engine has it.
- * @param undo Outlives the watch.
- * @param interrupted As in struct cluster_review.
+ * Apply a change, or revert it if `back` is set. This implements `configure` of struct
+ * cluster_engine.
+ * @param undo Must outlive the watch.
+ * @param interrupted The change reverts what an earlier run of the agent has done, perhaps only in
+ *     part (struct cluster_review).
  */
 void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_undo *undo,
                          const struct change_set *changes, struct cluster_peers peers, bool back,

@@ -1,5 +1,5 @@
 /*
- * Values of ha.cf, by the rules of Heartbeat's config.c and of libplumb.
+ * Parses the values of ha.cf by the rules of Heartbeat's config.c and of libplumb.
  */
 #include "backends/cluster/heartbeat/directives.h"
 

@@ -1,6 +1,6 @@
 /*
- * The directives of ha.cf(5) that an option of the cluster can set, and their values as Heartbeat 3
- * reads them. Pure functions; any thread.
+ * The directives of ha.cf(5) that a cluster option can set, and the syntax of their values in
+ * Heartbeat 3. The functions are pure. Any thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_DIRECTIVES_H
 #define NORIA_CLUSTER_HEARTBEAT_DIRECTIVES_H
@@ -10,19 +10,23 @@
 /** The separators between the values of a directive. */
 #define HEARTBEAT_DELIMITERS " \t\r\f,"
 
-/** Whether an option may set a directive. */
+/** Return whether a cluster option may set the directive with this name. */
 bool heartbeat_is_option(const char *name);
 
 /**
- * Check the value of an option; heartbeat_is_option() holds for its name.
- * @return NULL if Heartbeat takes the value; else what Heartbeat takes, as a static text.
+ * Check the value of an option. heartbeat_is_option() must be true for its name.
+ * @return NULL if Heartbeat accepts the value, and otherwise a static text that describes the valid
+ *     values.
  */
 const char *heartbeat_option_wants(const char *name, const char *value);
 
-/** Read a time: seconds, or a number with "ms" or "us". @return Milliseconds, or -1. */
+/**
+ * Parse a time in seconds, or with the unit "ms" or "us". Return it in milliseconds, or -1 if it is
+ * invalid.
+ */
 long heartbeat_milliseconds(const char *text);
 
-/** Read a word for yes or no. @return 1, 0, or -1 if the text is neither. */
+/** Parse a boolean such as "on" or "no". Return 1 or 0, or -1 if the text is not a boolean. */
 int heartbeat_boolean(const char *text);
 
 #endif

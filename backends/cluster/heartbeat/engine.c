@@ -1,6 +1,6 @@
 /*
- * Heartbeat 3: the reports of noria-heartbeat (watch.h), orders (commands.h), and its files
- * (configure.h).
+ * The Heartbeat 3 engine. It combines the reports of noria-heartbeat (watch.h), operators' orders
+ * (commands.h), and the writing of Heartbeat's files (configure.h).
  */
 #include "backends/cluster/heartbeat/engine.h"
 
@@ -20,11 +20,11 @@ struct heartbeat {
     struct heartbeat_commands commands;
     struct heartbeat_undo undo;
     struct heartbeat_probe probe;
-    bool interrupted; /**< Of the last review. */
+    bool interrupted; /**< The flag `interrupted` of the last struct cluster_review. */
     /** The callback of the change in progress. */
     void (*configured)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
-    unsigned handles; /**< Of the watch and the probe. */
+    unsigned handles; /**< The number of open libuv handles of the watch and the probe. */
 };
 
 static void end(void *arg)

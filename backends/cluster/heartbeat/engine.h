@@ -1,5 +1,5 @@
 /*
- * The engine "Heartbeat 3", with resources in haresources.
+ * The cluster engine for Heartbeat 3, with its resources in haresources.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_ENGINE_H
 #define NORIA_CLUSTER_HEARTBEAT_ENGINE_H

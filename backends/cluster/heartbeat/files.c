@@ -1,5 +1,5 @@
 /*
- * haresources, and the set of all files.
+ * Generates haresources, and assembles the set of all Heartbeat files.
  */
 #include "backends/cluster/heartbeat/files.h"
 
@@ -10,7 +10,10 @@
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
 
-/* Heartbeat reads lines in pieces of 5 kB, and takes the first word of each piece for a node. */
+/*
+ * Longer lines are continued with a backslash. Heartbeat reads lines in pieces of 5 kB, and treats
+ * the first word of each piece as a node name.
+ */
 #define LINE_MOST 4000
 
 /* The context of generating the files. */
@@ -18,9 +21,9 @@ struct making {
     const struct schema *schema;
     const struct snapshot *snapshot;
     struct heartbeat_files *files;
-    FILE *stream; /**< haresources. */
+    FILE *stream; /**< The stream that writes haresources. */
     size_t lines;
-    long line_start; /**< Where in the stream the last line begins. */
+    long line_start; /**< The offset in the stream at which the last line starts. */
     struct error *err;
 };
 
@@ -29,7 +32,10 @@ static size_t count_of(const struct making *making, const char *list)
     return lookup_list(making->schema, making->snapshot, list).count;
 }
 
-/* Heartbeat starts a group on one preferred node, which the group's only location names. */
+/*
+ * Start a group's line with its preferred node. Heartbeat allows only one, so the group must have
+ * exactly one location.
+ */
 static enum outcome put_location(struct making *making, const char *resource)
 {
     const char *preferred = NULL;

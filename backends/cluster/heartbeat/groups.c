@@ -21,13 +21,16 @@ char *heartbeat_read(const char *folder, const char *name)
     return file_read_at(AT_FDCWD, path, LARGEST, NULL);
 }
 
-/* What is added to. */
+/* The context of add(): the list to extend, and the source of the scripts. */
 struct reading {
     struct heartbeat_groups *groups;
     const struct heartbeat_files *files;
 };
 
-/* @return To be freed; NULL if the agent has no such script. */
+/*
+ * Return the text of a resource's script, which the caller frees, or NULL if there is no such
+ * script.
+ */
 static char *read_script(const struct heartbeat_files *files, const char *name)
 {
     for (size_t i = 0; files && i < files->script_count; i++)

@@ -1,5 +1,6 @@
 /*
- * The groups of a haresources with all that they run, to see which ones differ. Core thread.
+ * Parses haresources into groups, including the scripts that they run, so that changed groups can
+ * be found. Core thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_GROUPS_H
 #define NORIA_CLUSTER_HEARTBEAT_GROUPS_H
@@ -7,48 +8,48 @@
 #include "backends/cluster/heartbeat/files.h"
 #include "distribution.h"
 
-/** Where Heartbeat's files are, and the scripts of resources. */
+/** The folder of Heartbeat's files, and the folder of the resource scripts. */
 #define HEARTBEAT_FOLDER "/etc/ha.d"
 #define HEARTBEAT_SCRIPTS HEARTBEAT_FOLDER "/resource.d"
 
 /** Heartbeat's program that starts and stops groups. */
 #define HEARTBEAT_MANAGER NORIA_HEARTBEAT_SCRIPTS "/ResourceManager"
 
-/** A group. All is owned. */
+/** A resource group of haresources. It owns all its strings. */
 struct heartbeat_group {
-    char *node; /**< That it prefers. */
-    char *key;  /**< Its first resource, by which ResourceManager finds it. */
-    char *text; /**< Its line, and its scripts. */
+    char *node; /**< The group's preferred node. */
+    char *key;  /**< The group's first resource, by which ResourceManager finds the group. */
+    char *text; /**< The names and script texts of all its resources, for comparing groups. */
 };
 
-/** Some groups; zeroed: none. */
+/** A list of groups. A zeroed struct is empty. */
 struct heartbeat_groups {
     struct heartbeat_group *groups;
     size_t count, room;
-    bool failed; /**< There was no memory. */
+    bool failed; /**< Memory ran out. */
 };
 
 /**
- * Read groups.
- * @param haresources The file, or NULL; it stays as it is.
- * @param files Where the scripts are; NULL: on the disk.
- * @param[out] groups To be freed in any case.
- * @return false for want of memory.
+ * Parse the groups of haresources.
+ * @param haresources The text of the file, which is not modified. May be NULL.
+ * @param files Supplies the scripts. If NULL, they are read from disk.
+ * @param[out] groups Free it with heartbeat_groups_free(), also after a failure.
+ * @return false if out of memory.
  */
 bool heartbeat_groups_read(const char *haresources, const struct heartbeat_files *files,
                            struct heartbeat_groups *groups);
 
-/** Whether there is an equal group. */
+/** Return whether `groups` contains a group that is equal to `group`. */
 bool heartbeat_groups_have(const struct heartbeat_groups *groups,
                            const struct heartbeat_group *group);
 
-/** Whether both have the same groups. */
+/** Return whether two lists contain the same groups. */
 bool heartbeat_groups_equal(const struct heartbeat_groups *a, const struct heartbeat_groups *b);
 
-/** Free what it owns. */
+/** Free a list of groups, and leave it empty. */
 void heartbeat_groups_free(struct heartbeat_groups *groups);
 
-/** Read a small file. @return To be freed; NULL if there is none. */
+/** Read a small file. Return its text, which the caller frees, or NULL if it cannot be read. */
 char *heartbeat_read(const char *folder, const char *name);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * ha.cf and authkeys, as ha.cf(5) and authkeys(5) have them.
+ * Generates ha.cf and authkeys, as ha.cf(5) and authkeys(5) describe them.
  */
 #include <arpa/inet.h>
 #include <ifaddrs.h>
@@ -15,7 +15,10 @@
 #include "backends/cluster/heartbeat/files.h"
 #include "backends/cluster/model/paths.h"
 
-/* A stored value stays one word of its line; settings.c checks what the word is. */
+/*
+ * Check only that an option is known, and that its value is a single word. settings.c checks the
+ * value itself.
+ */
 static enum outcome check_option(const struct lyd_node *option, struct error *err)
 {
     const char *name = leaf_value(option, "name"), *value = leaf_value(option, "value");
@@ -37,7 +40,10 @@ static const struct entry *option_find(const struct schema *schema, const struct
     return NULL;
 }
 
-/* Options come first, as udpport matters to the links after it. */
+/*
+ * Write the options and timeouts. They must precede the links, because udpport applies only to the
+ * links after it.
+ */
 static enum outcome put_settings(const struct schema *schema, const struct snapshot *snapshot,
                                  const struct lyd_node *top, FILE *stream, struct error *err)
 {
@@ -60,7 +66,8 @@ static enum outcome put_settings(const struct schema *schema, const struct snaps
     for (size_t i = 0; i < sizeof(times) / sizeof(*times); i++)
         if (!option_find(schema, snapshot, times[i].name))
             fprintf(stream, "%s %lums\n", times[i].name, times[i].value);
-    fputs("apiauth noria uid=root\n", stream); /* the nodes tell each other what files they have */
+    /* This lets the nodes exchange checksums of their files. */
+    fputs("apiauth noria uid=root\n", stream);
     if (!option_find(schema, snapshot, "logfacility"))
         fputs("logfacility daemon\n", stream);
     if (!option_find(schema, snapshot, "auto_failback"))
@@ -68,7 +75,9 @@ static enum outcome put_settings(const struct schema *schema, const struct snaps
     return DONE;
 }
 
-/* The interface of this node that has an address. @return Whether there is one. */
+/*
+ * Find the name of this node's interface that has the given address. Return whether there is one.
+ */
 static bool find_interface(const char *address, char name[64])
 {
     struct ifaddrs *all = NULL;
@@ -102,7 +111,10 @@ static const char *address_of(const struct lyd_node *node, const char *number)
     return NULL;
 }
 
-/* Each link goes from the interface that has this node's address to the other one's. */
+/*
+ * Write a ucast line for each link, from the interface with this node's address to the other node's
+ * address.
+ */
 static enum outcome put_links(const struct lyd_node *here, const struct lyd_node *other,
                               FILE *stream, struct error *err)
 {
@@ -169,7 +181,9 @@ enum outcome heartbeat_make_ha_cf(const struct schema *schema, const struct snap
     return !fclose(stream) || outcome != DONE ? outcome : fail_memory(err);
 }
 
-/* A secret is a word of limited length: the SHA-512 of the key. */
+/*
+ * A secret in authkeys must be a single word of limited length, so the SHA-512 of the key is used.
+ */
 enum outcome heartbeat_make_authkeys(const struct lyd_node *top, char **text, struct error *err)
 {
     const struct lyd_node *key = child_node(child_node(top, "totem"), "key");

@@ -18,7 +18,7 @@ char *haresources_read(void)
     return file_read_at(AT_FDCWD, HARESOURCES, LARGEST, NULL);
 }
 
-/* Take comments out, and join lines that a backslash continues. */
+/* Remove comments, and join lines that end in a backslash. */
 static void plain(char *text)
 {
     char *to = text;

@@ -1,8 +1,9 @@
 /*
- * haresources: what Heartbeat runs, and which node each group prefers.
+ * Parses haresources, which lists the resources that Heartbeat runs and the node that each group
+ * prefers.
  *
- * A line is a group: a node, then its resources in the order in which they are started. A resource
- * is a script with its arguments, as "Filesystem::/dev/drbd0::/srv", or an address. Any
+ * Each line is a group: a node, followed by the group's resources in start order. A resource is
+ * either a script with arguments, such as "Filesystem::/dev/drbd0::/srv", or an IP address. Any
  * thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_HARESOURCES_H
@@ -12,20 +13,24 @@
 
 #define HARESOURCES "/etc/ha.d/haresources"
 
-/** A resource of a group. Its texts are pieces of the file. */
+/** A resource of a group. Its strings point into the file's text. */
 struct haresource {
-    const char *node;  /**< That its group prefers. */
-    const char *name;  /**< As the file has it. */
-    const char *group; /**< The first resource of its group, by which Heartbeat calls the group. */
-    bool alone;        /**< Its group has no other one. */
+    const char *node;  /**< The node that the resource's group prefers. */
+    const char *name;  /**< The resource as it is written in the file. */
+    const char *group; /**< The group's first resource, which Heartbeat uses as the group's name. */
+    bool alone;        /**< It is the only resource of its group. */
 };
 
-/** The file of this node. @return To be freed; NULL if there is none. */
+/**
+ * Read this node's haresources. Return its text, which the caller frees, or NULL if it cannot be
+ * read.
+ */
 char *haresources_read(void);
 
 /**
- * Go through the resources of a file, as Heartbeat's ResourceManager reads it.
- * @param text The file; it is cut into pieces.
+ * Call `found` for each resource in haresources, parsing the file as Heartbeat's ResourceManager
+ * does.
+ * @param text The text of the file, which is split in place.
  */
 void haresources_each(char *text, void (*found)(void *arg, const struct haresource *resource),
                       void *arg);

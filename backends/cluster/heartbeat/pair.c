@@ -8,10 +8,13 @@
 #include "backends/cluster/heartbeat/agreement.h"
 #include "backends/cluster/model/paths.h"
 
-/* The least deadtime for a new key: the second node may wait a second before it writes the file. */
+/*
+ * The minimum deadtime for a key change without a stop. The second node may wait a second before it
+ * writes the file.
+ */
 #define REKEY_TOKEN_MS 2000
 
-/* The name of the other node, unless Heartbeat has found it dead; else NULL. */
+/* Return the name of the other node, or NULL if there is none or Heartbeat has declared it dead. */
 static const char *find_peer(const struct cluster_state *state)
 {
     for (size_t i = 0; state && i < state->node_count; i++)
@@ -34,8 +37,9 @@ static bool changes_only_key(const struct heartbeat_pair_change *change)
 }
 
 /*
- * Heartbeat accepts only the key that it signs with. The nodes of a device group load a new key
- * one right after the other, long before either counts the other as dead.
+ * Allow a new key only if both nodes load it in the same group commit. Heartbeat accepts only the
+ * key that it signs with itself. The members of a device group load the key right after one
+ * another, long before either declares the other dead.
  */
 static enum outcome check_new_key(const struct heartbeat_pair_change *change, const char *peer,
                                   struct error *err)
@@ -52,7 +56,10 @@ static enum outcome check_new_key(const struct heartbeat_pair_change *change, co
                 REKEY_TOKEN_MS / 1000, peer);
 }
 
-/* Nodes that do not hear each other both run all resources. */
+/*
+ * Reject a change after which the nodes would not hear each other, because both would then run all
+ * resources.
+ */
 static enum outcome check_agreement(const struct heartbeat_pair_change *change, struct error *err)
 {
     const struct cluster_state *state = change->watch->state;
@@ -80,7 +87,10 @@ static enum outcome check_agreement(const struct heartbeat_pair_change *change, 
                             : "");
 }
 
-/* While each node runs some groups, the first to commit would start what the other one runs. */
+/*
+ * Reject a new preferred node for a resource while each node runs some groups. The first node to
+ * commit would start a group that the other still runs.
+ */
 static enum outcome check_moves(const struct heartbeat_pair_change *change, struct error *err)
 {
     const struct heartbeat_watch *watch = change->watch;

@@ -1,6 +1,6 @@
 /*
- * The guard against a commit after which both nodes of Heartbeat would run the same resources.
- * Core thread.
+ * Guards against a commit after which both Heartbeat nodes would run the same resources. Core
+ * thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_PAIR_H
 #define NORIA_CLUSTER_HEARTBEAT_PAIR_H
@@ -8,16 +8,21 @@
 #include "backends/cluster/heartbeat/check.h"
 #include "backends/cluster/model/peers.h"
 
-/** A change of Heartbeat's files. All is borrowed. */
+/** A change of Heartbeat's files. All pointers are borrowed. */
 struct heartbeat_pair_change {
     const struct heartbeat_watch *watch;
     const struct change_set *changes;
     struct cluster_peers peers;
-    char *const *former; /**< The present files, in the order of heartbeat_file_names. */
-    const struct heartbeat_files *files; /**< The new ones. */
+    /** The texts of the current files, in the order of heartbeat_file_names. */
+    char *const *former;
+    const struct heartbeat_files *files; /**< The new files. */
 };
 
-/** @return FAILED with TAG_IN_USE and the steps to take, or for want of memory. */
+/**
+ * Check that a change cannot make both nodes run the same resources.
+ * @return FAILED with TAG_IN_USE and a message with the steps to take, if it can. FAILED is also
+ *     returned if out of memory.
+ */
 enum outcome heartbeat_pair_check(const struct heartbeat_pair_change *change, struct error *err);
 
 #endif

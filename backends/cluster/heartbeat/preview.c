@@ -9,14 +9,18 @@
 
 struct preview {
     const struct heartbeat_watch *watch;
-    bool grouped; /* the commit reaches the other node, too */
+    bool grouped; /* The commit also reaches the other node. */
     struct heartbeat_groups old, new;
-    struct cluster_move *moves; /* their texts are in the two files, and in the state */
+    /* Their strings point into the old and new haresources, and into the state. */
+    struct cluster_move *moves;
     size_t count, room;
     bool failed;
 };
 
-/* The node on which the commit starts or stops a resource's group; NULL: it does not. */
+/*
+ * Return the node on which the commit starts or stops a resource's group, or NULL if it leaves the
+ * group alone.
+ */
 static const char *find_node(const struct preview *preview, const struct haresource *resource,
                              const struct heartbeat_groups *own,
                              const struct heartbeat_groups *others)
@@ -67,7 +71,11 @@ static void add_start(void *arg, const struct haresource *resource)
     add(preview, (struct cluster_move){.resource = resource->name, .action = "start", .to = node});
 }
 
-/* @param present The present haresources, or NULL. Both files are cut into pieces. */
+/*
+ * Find the resources that the commit stops, starts or moves. Both versions of haresources are split
+ * in place.
+ * @param present The text of the current haresources, or NULL.
+ */
 static bool find_moves(struct preview *preview, char *present, struct heartbeat_files *files)
 {
     if (!heartbeat_groups_read(present, NULL, &preview->old) ||

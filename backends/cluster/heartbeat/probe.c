@@ -1,6 +1,6 @@
 /*
- * A resource counts as stopped when two rounds in a row find one that is: Heartbeat says that a
- * node holds its groups a moment before it starts them.
+ * Resources are reported as stopped only when two consecutive rounds find any. One round is not
+ * enough, because Heartbeat reports that a node holds its groups a moment before it starts them.
  */
 #include "backends/cluster/heartbeat/probe.h"
 
@@ -14,7 +14,10 @@
 #include "backends/cluster/heartbeat/haresources.h"
 #include "base/process.h"
 
-/* Between rounds: after a change or a suspicion, while a resource is stopped, and else. */
+/*
+ * The intervals between rounds: after a change or a first finding, while a resource is stopped, and
+ * normally. LIMIT_MS is the timeout of one check.
+ */
 #define SOON_MS 2000
 #define STOPPED_MS 10000
 #define USUAL_MS 60000
@@ -96,7 +99,10 @@ static void on_answer(void *arg, const struct program_result *result)
     ask(probe);
 }
 
-/* Scripts of others need not have a status that can be believed. */
+/*
+ * Add a resource to the round if this node holds it and the agent has written its script. The
+ * status action of other scripts may be unreliable.
+ */
 static void add_name(void *arg, const struct haresource *resource)
 {
     struct heartbeat_probe *probe = arg;

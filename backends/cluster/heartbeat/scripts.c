@@ -1,6 +1,6 @@
 /*
- * The script of a resource, as Heartbeat's ResourceManager calls it: with start, stop or status.
- * The answer to status holds the word "running", or not.
+ * Generates the script of a resource, which Heartbeat's ResourceManager calls with start, stop or
+ * status. The output of status contains the word "running" only if the resource runs.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +14,10 @@
 #define OCF NORIA_OCF_ROOT "/resource.d"
 #define WORD "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 
-/* How an agent is called; %s is its type. What begins with a slash has to be there. */
+/*
+ * How the resource agent of each class is called. %s stands for the agent's type. If `agent` is an
+ * absolute path, that file must exist.
+ */
 static const struct {
     const char *class, *agent, *status, *other;
 } classes[] = {
@@ -24,7 +27,10 @@ static const struct {
     {"systemd", "%s", "systemctl is-active --quiet \"$agent\"", "systemctl \"$1\" \"$agent\""},
 };
 
-/* Users' text, for the shell: between quotes nothing but the quote matters. */
+/*
+ * Write a user's text as a shell word in single quotes, followed by a newline. Only the quote
+ * character needs escaping there.
+ */
 static void put_quoted(FILE *stream, const char *text)
 {
     fputc('\'', stream);

@@ -1,5 +1,5 @@
 /*
- * The part of the configuration that Heartbeat's files carry.
+ * The part of the configuration that Heartbeat's files can express.
  */
 #include "backends/cluster/heartbeat/settings.h"
 
@@ -15,7 +15,7 @@
 
 #define PRIMITIVE " name class provider type parameter secret "
 
-/* The children that are carried, by the name of their parent. */
+/* For each parent node, the names of the children that Heartbeat's files support. */
 static const char *const carried[][2] = {
     {"cluster", " watch inactive-alarm-delay engine name adopt without-fencing totem quorum node "
                 "option resource group location "},
@@ -31,7 +31,7 @@ static const char *const carried[][2] = {
     {"location", " name resource node score "},
 };
 
-/* What to do in place of some settings that are not carried. */
+/* Advice for the error message about some unsupported settings. */
 static const char *const advice[][2] = {
     {"clone", "Heartbeat runs a resource on one node at a time: make it a resource."},
     {"order", "Heartbeat starts the members of a group one after the other: make a group."},
@@ -57,7 +57,7 @@ static bool is_named(const struct lyd_node *node, const char *name)
     return !strcmp(node->schema->name, name);
 }
 
-/* Give a refusal the path of a node. */
+/* Set an error's path to that of a node, and return `outcome`. */
 static enum outcome at(const struct lyd_node *node, struct error *err, enum outcome outcome)
 {
     if (err) {
@@ -104,7 +104,10 @@ static enum outcome check_option(const struct lyd_node *option, struct error *er
                  : DONE;
 }
 
-/* Parameters are variables of the agent's environment, which a service does not inherit. */
+/*
+ * Check a resource's name, provider and parameters. Parameters are passed in the resource agent's
+ * environment, which a system service does not inherit.
+ */
 static enum outcome check_resource(const struct lyd_node *resource, struct error *err)
 {
     const char *name = leaf_value(resource, "name");
@@ -145,7 +148,10 @@ static enum outcome check_node(const struct lyd_node *node, struct error *err)
     return outcome;
 }
 
-/* The entries of a list of the cluster, or of the rest of it for "". */
+/*
+ * Return the entries of a list in the cluster's container. The name "" gives the entry for the rest
+ * of that container.
+ */
 static struct entry *const *entries_of(const struct check *check, const struct snapshot *snapshot,
                                        const char *list, size_t *count)
 {
@@ -172,7 +178,10 @@ static enum outcome check_list(const struct check *check, const char *list)
     return outcome;
 }
 
-/* Heartbeat does not start with times that contradict each other. */
+/*
+ * Check keepalive and initdead against the deadtime. Heartbeat does not start if they contradict
+ * each other.
+ */
 static enum outcome check_times(const struct check *check, const struct entry *top)
 {
     size_t count;
@@ -202,7 +211,10 @@ static const char *address_on(const struct lyd_node *node, const struct lyd_node
     return NULL;
 }
 
-/* Both nodes are to come to the same verdict on one configuration. */
+/*
+ * Check one node's name and links against the other node's. The check does not depend on which node
+ * runs it, so both accept or refuse the same configuration.
+ */
 static enum outcome check_pair(const struct lyd_node *one, const struct lyd_node *other,
                                struct error *err)
 {
@@ -238,7 +250,10 @@ static enum outcome check_nodes(const struct check *check)
     return DONE;
 }
 
-/* Whether a commit chooses Heartbeat, or has its files written for the first time. */
+/*
+ * Return whether a commit switches to Heartbeat, or makes the agent write Heartbeat's files for the
+ * first time.
+ */
 static bool is_first(const struct check *check)
 {
     size_t tops, before, after;

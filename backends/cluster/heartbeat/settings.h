@@ -1,6 +1,6 @@
 /*
- * Refusing settings that Heartbeat's files cannot carry. A table lists what the files carry, so a
- * setting that is new in the model is refused until the table has it. Any thread.
+ * Refuses settings that Heartbeat's files cannot express. A table lists the supported settings, so
+ * a setting that is new in the YANG model is refused until it is added there. Any thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_SETTINGS_H
 #define NORIA_CLUSTER_HEARTBEAT_SETTINGS_H
@@ -8,9 +8,10 @@
 #include "agent/datastore/snapshot.h"
 
 /**
- * Check the entries that a commit changes, or that it gives to Heartbeat for the first time. Other
- * entries may hold what an earlier version has accepted.
- * @return REFUSED with the path of the first setting that Heartbeat cannot have.
+ * Check the entries that a commit changes, or gives to Heartbeat for the first time. Other entries
+ * are not checked, because they may hold settings that an earlier version of the agent has
+ * accepted.
+ * @return REFUSED, with the path of the first setting that Heartbeat does not support.
  */
 enum outcome heartbeat_check_settings(const struct schema *schema, const struct change_set *changes,
                                       struct error *err);

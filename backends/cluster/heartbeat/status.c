@@ -1,9 +1,9 @@
 /*
- * Heartbeat's words for nodes, links and resources.
+ * Translates Heartbeat's terms for nodes, links and resources.
  *
- * Heartbeat tells which resources this node has: those of the groups that prefer it ("local"), the
- * others ("foreign"), all or none. When nothing is on its way, what is not here is with the other
- * node, if that is active: so Heartbeat's protocol has it.
+ * Heartbeat reports which resources this node holds: those of the groups that prefer it ("local"),
+ * those of the other groups ("foreign"), all, or none. By Heartbeat's protocol, while no resources
+ * are moving, the other node holds the rest if it is active.
  */
 #include "backends/cluster/heartbeat/status.h"
 
@@ -19,7 +19,7 @@ struct reading {
     struct cluster_state *state;
     const char *local; /**< Name of this node. */
     const char *held;
-    bool moves; /**< Resources are on their way. */
+    bool moves; /**< Resources are moving between the nodes. */
 };
 
 static void read_node(struct reading *reading, const char *name, const char *status, bool planned)
@@ -80,7 +80,10 @@ static int by_interface(const void *a, const void *b)
     return strcmp(one ? one : "", other ? other : "");
 }
 
-/* Heartbeat has no numbers, and no order: the names give both, the same on all nodes. */
+/*
+ * Sort and number the nodes and their links by name. Heartbeat gives them neither numbers nor an
+ * order, and names give the same result on all nodes.
+ */
 static void number(struct cluster_state *state)
 {
     if (state->node_count)
@@ -95,7 +98,10 @@ static void number(struct cluster_state *state)
     }
 }
 
-/* The node that has a group which prefers some node; NULL: none, or nobody knows. */
+/*
+ * Return the node that holds the groups which prefer the node `preferred`. Return NULL if no node
+ * does, or if that is unknown.
+ */
 static struct cluster_node *active_node(const struct reading *reading, const char *preferred)
 {
     bool local = reading->local && !strcasecmp(preferred, reading->local);

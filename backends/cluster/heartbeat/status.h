@@ -1,5 +1,5 @@
 /*
- * Conversion of Heartbeat's report to a state of the cluster. Pure functions; any thread.
+ * Converts a report of noria-heartbeat to a cluster state. The functions are pure. Any thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_STATUS_H
 #define NORIA_CLUSTER_HEARTBEAT_STATUS_H
@@ -7,11 +7,12 @@
 #include "backends/cluster/model/state.h"
 
 /**
- * Add it to a state.
- * @param report Lines of noria-heartbeat, up to "end"; cut into pieces.
- * @param haresources The file; cut into pieces. NULL: there is none.
- * @param[in,out] held What this node held when nothing was on its way last: "none", "local",
- *                "foreign", "all", or "".
+ * Parse a report of noria-heartbeat, and add it to a cluster state.
+ * @param report The report's lines up to "end". It is split in place.
+ * @param haresources The text of haresources, which is split in place, or NULL if there is no such
+ *     file.
+ * @param[in,out] held Which groups this node held when resources were last at rest: "none",
+ *     "local", "foreign", "all", or "".
  */
 void heartbeat_status_add(char *report, char *haresources, char held[16],
                           struct cluster_state *state);

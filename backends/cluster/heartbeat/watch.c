@@ -1,5 +1,6 @@
 /*
- * The program noria-heartbeat, and what to do where it is silent, ends or is missing.
+ * Runs the program noria-heartbeat, and handles the cases where it goes silent, exits or is not
+ * installed.
  */
 #include "backends/cluster/heartbeat/watch.h"
 
@@ -27,16 +28,22 @@
 #define ABSENT_MS 2000
 #define AGAIN_MS 1000
 
-/* The program says something every 10 s: one that is silent for longer hangs, with Heartbeat. */
+/*
+ * noria-heartbeat prints a line every 10 s. If it is silent for this long, it hangs, because
+ * Heartbeat does.
+ */
 #define SILENT_MS 15000
 
-/* Its exit status where Heartbeat does not run, and where it does not any more. */
+/*
+ * The exit statuses of noria-heartbeat: Heartbeat is not running, or has stopped since the program
+ * started.
+ */
 #define NOT_RUNNING 1
 #define CONNECTION_LOST 2
 
 static void on_due(uv_timer_t *timer);
 
-/* Takes state; NULL is legal. */
+/* Publish a state, taking over the reference. A NULL state is ignored. */
 static void publish_state(struct heartbeat_watch *watch, struct cluster_state *state)
 {
     if (!state)
@@ -47,7 +54,11 @@ static void publish_state(struct heartbeat_watch *watch, struct cluster_state *s
     watch->host->changed(watch->host, state);
 }
 
-/* @param reason Why nothing is known; a static string. NULL: Heartbeat does not run. */
+/*
+ * Publish a state without any details of the cluster.
+ * @param reason A static string that says why nothing is known, or NULL if Heartbeat is not
+ *     running.
+ */
 static void publish_unknown(struct heartbeat_watch *watch, const char *reason)
 {
     const struct cluster_state *known = watch->state;
@@ -63,7 +74,7 @@ static void publish_unknown(struct heartbeat_watch *watch, const char *reason)
     publish_state(watch, state);
 }
 
-/* The other node, whose files may differ, is there. */
+/* Return whether the other node is a member of the cluster, so that its files can be compared. */
 static bool has_other(const struct cluster_state *state)
 {
     bool found = false;

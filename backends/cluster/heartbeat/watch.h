@@ -1,5 +1,5 @@
 /*
- * Watching Heartbeat: a program noria-heartbeat that runs for as long as Heartbeat does.
+ * Watches Heartbeat through the program noria-heartbeat, which runs for as long as Heartbeat does.
  *
  * Core thread.
  */
@@ -12,43 +12,48 @@
 
 struct program;
 
-/** Where Heartbeat takes clients, for as long as it runs. */
+/** The socket for Heartbeat's clients. It exists only while Heartbeat runs. */
 #define HEARTBEAT_SOCKET "/run/heartbeat/register"
 
-/** The known state of Heartbeat. Zero it and set the host before beginning. */
+/** The known state of Heartbeat. Zero it and set `host` before heartbeat_watch_begin(). */
 struct heartbeat_watch {
     struct cluster_host *host;
     struct program *program; /**< noria-heartbeat, or NULL. */
     struct program *files;   /**< The program that compares files, or NULL. */
     char differ[64];         /**< Names of files that differ between the nodes. */
-    uv_timer_t due;          /**< Looks for Heartbeat, or ends a program that is silent. */
-    char *report;            /**< The output since the last "end". Owned. */
+    /** The timer that polls for Heartbeat, or kills a noria-heartbeat that has gone silent. */
+    uv_timer_t due;
+    char *report; /**< The output since the last "end". Owned. */
     size_t size, room;
-    char *last;    /**< The last whole report. Owned. */
-    char held[16]; /**< What this node held last, as heartbeat_status_add() has it. */
-    bool moves;    /**< Resources are on their way. */
-    char *stopped; /**< Resources that the node holds and that do not run, as " a b ". Owned. */
-    struct cluster_state *state; /**< The state published last; NULL: none yet. */
-    void (*heard)(void *arg);    /**< Called when Heartbeat has said something. */
+    char *last;    /**< The last complete report. Owned. */
+    char held[16]; /**< Which groups this node last held, as heartbeat_status_add() sets it. */
+    bool moves;    /**< Resources are moving between the nodes. */
+    /** The resources that the node holds but that do not run, in the form " a b ". Owned. */
+    char *stopped;
+    struct cluster_state *state; /**< The last published state, or NULL if there is none yet. */
+    void (*heard)(void *arg);    /**< Called after each report from Heartbeat. */
     void *arg;
 };
 
-/** Begin watching. The host gets the present state, and each change. */
+/** Start watching Heartbeat. watch->host is notified of the current state and of each change. */
 void heartbeat_watch_begin(struct heartbeat_watch *watch);
 
-/** Whether Heartbeat has said that it runs. */
+/** Return whether Heartbeat is running, according to the last report. */
 bool heartbeat_runs(const struct heartbeat_watch *watch);
 
-/** Whether this node holds the groups that prefer a node. */
+/** Return whether this node holds the groups that prefer the node `preferred`. */
 bool heartbeat_holds(const struct heartbeat_watch *watch, const char *preferred);
 
-/** Publish the state again, as haresources has changed. */
+/** Publish the state again. Call it after haresources has changed. */
 void heartbeat_watch_refresh(struct heartbeat_watch *watch);
 
-/** Set the member 'stopped' to a copy of a text, or to NULL, and publish a change. */
+/**
+ * Set watch->stopped to a copy of `names`, which may be NULL. If that changes it, publish the state
+ * again.
+ */
 void heartbeat_watch_set_stopped(struct heartbeat_watch *watch, const char *names);
 
-/** End; closed() comes later, when the watch may be freed. */
+/** Stop watching. closed() is called later, and the watch may then be freed. */
 void heartbeat_watch_end(struct heartbeat_watch *watch, uv_close_cb closed);
 
 #endif

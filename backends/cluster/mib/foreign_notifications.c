@@ -1,6 +1,6 @@
 /*
- * Events of the cluster as PCMK-MIB has them: one notification, with all objects in each, as
- * pacemaker's own alert agent names them.
+ * Maps the cluster's events to PCMK-MIB. That MIB has a single notification, which always carries
+ * all objects. They are filled in the way that pacemaker's own alert agent fills them.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -11,10 +11,13 @@
 #define LENGTH(...) (sizeof((oid[]){__VA_ARGS__}) / sizeof(oid))
 #define NAME(...) .name = {__VA_ARGS__}, .length = LENGTH(__VA_ARGS__)
 
-/* pacemaker, { enterprises 32723 }. */
+/* The OID of pacemaker, { enterprises 32723 }. */
 #define PACEMAKER 1, 3, 6, 1, 4, 1, 32723
 
-/* Texts have one octet at least. */
+/*
+ * Set a string value. An empty text becomes "n/a", because the MIB's strings must have at least one
+ * byte.
+ */
 static bool set_text(struct snmp_value *value, const char *text, size_t length)
 {
     if (!text || !length) {
@@ -42,7 +45,10 @@ static bool node(const struct lyd_node *event, struct snmp_value *value)
     return set_leaf(value, event, leaf_value(event, "target") ? "target" : "node");
 }
 
-/* Where the interval and the name of an operation begin: "web_monitor_10000". */
+/*
+ * Return the index of the last underscore in the first length bytes of text, or 0 if there is none.
+ * Underscores part the resource, the operation and the interval, as in "web_monitor_10000".
+ */
 static size_t last_mark(const char *text, size_t length)
 {
     while (length && text[length - 1] != '_')
@@ -78,7 +84,7 @@ static bool description(const struct lyd_node *event, struct snmp_value *value)
     return set_leaf(value, event, leaves[i]);
 }
 
-/* The exit status of the resource's agent; 0 where no operation has failed. */
+/* Set the value to the exit status of the resource agent, or to 0 if no operation has failed. */
 static bool code(const struct lyd_node *event, struct snmp_value *value)
 {
     const char *text = leaf_value(event, "code");
@@ -86,7 +92,10 @@ static bool code(const struct lyd_node *event, struct snmp_value *value)
     return true;
 }
 
-/* What is told has ended, and was to end with 0. */
+/*
+ * Set the value to 0. This serves for the status and the expected exit code, because every reported
+ * operation has finished and was expected to exit with 0.
+ */
 static bool zero(const struct lyd_node *event, struct snmp_value *value)
 {
     value->number = 0;

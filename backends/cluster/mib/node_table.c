@@ -7,7 +7,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/mib/tables.h"
 
-/* A node has the number that it has in the cluster. */
+/* Return the row's index, which is the node's ID in the cluster. */
 static uint32_t number(const struct entry *entry, const struct lyd_node *row)
 {
     const char *id = leaf_value(row, "id");

@@ -3,7 +3,7 @@
  */
 #include "backends/cluster/mib/tables.h"
 
-/* Numbers below noriaNotificationObjects. */
+/* The OID numbers of the objects under noriaNotificationObjects. */
 enum {
     NORIA_CLUSTER_NODE = 50,
     NORIA_CLUSTER_RESOURCE,

@@ -1,5 +1,6 @@
 /*
- * The cluster in MIBs: one file for each table, all data.
+ * The MIB tables and notifications of the cluster. Each table is defined as data, in a file of its
+ * own.
  */
 #ifndef NORIA_CLUSTER_MIB_TABLES_H
 #define NORIA_CLUSTER_MIB_TABLES_H
@@ -8,17 +9,19 @@
 #include "agent/mib/notification.h"
 #include "agent/mib/table.h"
 
-/** All of the tables below, ended by NULL. */
+/** All of the tables below, as a NULL-terminated array. */
 extern const struct snmp_table *const cluster_tables[];
 
 extern const struct snmp_table cluster_scalars;
 extern const struct snmp_table cluster_node_table;
 extern const struct snmp_table cluster_resource_table;
 
-/** Ended by one without a module. */
+/**
+ * The cluster's notifications in NORIA-MIB. The array ends with an element whose module is NULL.
+ */
 extern const struct snmp_notification cluster_notifications[];
 
-/** Those of PCMK-MIB, ended by one without a module. */
+/** The cluster's notifications in PCMK-MIB. The array ends with an element whose module is NULL. */
 extern const struct snmp_foreign_notification cluster_foreign_notifications[];
 
 #endif

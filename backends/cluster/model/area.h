@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 
-extern struct log_area cluster_area; /**< backend.c */
+extern struct log_area cluster_area; /**< Defined in backend.c. */
 #define AREA_CLUSTER (&cluster_area)
 
 #endif

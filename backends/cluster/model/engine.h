@@ -1,9 +1,10 @@
 /*
- * What the cluster backend asks of an engine: a folder beside this one, and a struct
- * cluster_engine that watch.c lists.
+ * The interface between the cluster backend and an engine (pacemaker or Heartbeat). Each engine has
+ * a folder beside this one, and a struct cluster_engine that is listed in watch.c.
  *
- * An engine watches the cluster of this node and tells its state in the words of state.h. What it
- * needs of others it gets from its host. Core thread, where nothing else is said.
+ * An engine watches this node's cluster and reports its state with the types of state.h. The
+ * backend provides all that the engine needs through struct cluster_host. Everything runs on the
+ * core thread, unless stated otherwise.
  */
 #ifndef NORIA_CLUSTER_MODEL_ENGINE_H
 #define NORIA_CLUSTER_MODEL_ENGINE_H
@@ -16,157 +17,226 @@
 #include "backends/cluster/model/state.h"
 #include "base/outcome.h"
 
-/** The orders of operators: on nodes, and from CLUSTER_STOP on, on resources. */
+/**
+ * The orders that an operator can give. Those before CLUSTER_STOP apply to nodes, and the rest
+ * apply to resources.
+ */
 enum cluster_verb {
-    CLUSTER_SETTLE = 0, /**< Nothing; only wait. */
+    CLUSTER_SETTLE = 0, /**< Change nothing, and only wait for the cluster to settle. */
     CLUSTER_STANDBY,
     CLUSTER_MAINTENANCE,
-    CLUSTER_ONLINE,  /**< End both. */
+    CLUSTER_ONLINE,  /**< End both standby and maintenance. */
     CLUSTER_FENCE,   /**< Switch a node off. */
     CLUSTER_RESTART, /**< Fence a node, and switch it on again. */
     CLUSTER_STOP,
-    CLUSTER_START, /**< End a stop. */
+    CLUSTER_START, /**< Cancel a stop order. */
     CLUSTER_MOVE,
     CLUSTER_BAN,
-    CLUSTER_CLEAR, /**< End moves and bans. */
+    CLUSTER_CLEAR, /**< Cancel move and ban orders. */
     CLUSTER_CLEANUP,
 };
 
-/** Room for the warning of an order. */
+/** The size of the buffer for an order's warning. */
 #define CLUSTER_WARNING_SIZE 768
 
-/** An order for an engine. Strings are borrowed for the call. */
+/** An order for an engine to carry out. The strings are borrowed for the duration of the call. */
 struct cluster_command {
     enum cluster_verb verb;
-    const char *target; /**< A node, a resource or what one is a member of. */
-    const char *node;   /**< Of a move or a ban. */
-    uint32_t wait;      /**< Seconds to wait for all its effects. */
-    /** Of an order that ends others: the only kind that it ends, as its time is over; 0: all. */
+    /** The name of a node, of a resource, or of a resource's group, clone or bundle. */
+    const char *target;
+    const char *node; /**< The node that a move or a ban refers to. */
+    uint32_t wait;    /**< The seconds to wait for all effects of the order. */
+    /**
+     * For a verb that cancels orders: cancel only this kind of order, because it has expired. 0
+     * cancels all kinds.
+     */
     enum cluster_verb ends;
-    /** The end of the order, or of the one whose time is over, since 1970 in ns; or 0. */
+    /**
+     * When the new order expires, or when the order to cancel has expired, in nanoseconds since
+     * 1970. 0 if there is no such time.
+     */
     int64_t until;
-    /** A timed order leaves one of its kind in place that lasts longer: it is somebody else's. */
+    /**
+     * If true, this timed order does not replace a longer-lasting order of its kind, because
+     * somebody else gave that order.
+     */
     bool yields;
-    /** The order whose time is over is of an earlier version, which wrote no end into the CIB. */
+    /**
+     * The expired order was given under an earlier version of Noria, which did not write the expiry
+     * time into the CIB.
+     */
     bool unmarked;
-    /** Where the engine says which other orders it has met; or NULL. Valid until done(). */
+    /**
+     * A buffer in which the engine describes other orders that it found on the target. May be NULL.
+     * It stays valid until done() is called.
+     */
     char *warning;
     /**
-     * Called once, from the loop, when the engine has taken it and all is done, or the time is
-     * over; the state is newer than that then.
-     * @param settled Whether all is done.
-     * @param err The callee's to take or leave.
+     * Called once from the event loop, after the engine has accepted the order and either the
+     * cluster has settled or the wait has timed out. By then, the published cluster state is newer
+     * than the order.
+     * @param settled Whether the cluster has finished all resulting actions.
+     * @param err The callback may take over the error, or leave it.
      */
     void (*done)(void *arg, enum outcome outcome, bool settled, struct error *err);
     void *arg;
 };
 
-/** A predicted action on a resource; without one, on the node in 'from' or on the cluster. */
+/**
+ * An action that the cluster is predicted to take. If resource is NULL, the action applies to the
+ * node in 'from', or to the whole cluster.
+ */
 struct cluster_move {
     const char *resource, *action;
-    const char *from, *to; /**< Nodes; or NULL. */
+    const char *from, *to; /**< Node names. Either may be NULL. */
 };
 
-/** A question: what would follow from a change of configuration? All is valid until done(). */
+/**
+ * A preview request, which asks what a change of the configuration would cause. Everything in it
+ * stays valid until done() is called.
+ */
 struct cluster_question {
     const struct change_set *changes;
-    const char *without;        /**< As if this node had gone, too; or NULL. */
-    const char *const *joining; /**< New nodes that the change starts; ended by NULL. */
-    bool restores;              /**< As in struct cluster_review. */
+    const char *without; /**< Also assume that this node has left the cluster. May be NULL. */
+    /** The new nodes that the change starts, as a NULL-terminated array. */
+    const char *const *joining;
+    bool restores; /**< The change restores an old revision or a backup. */
     struct cluster_peers peers;
     /** Called before done() for a new resource whose agent this node lacks; perhaps repeatedly. */
     void (*lacks_agent)(void *arg, const char *resource, const char *agent);
-    /** Called once. Everything is borrowed for the call; the error is the callee's to take. */
+    /**
+     * Called once with the predicted actions. The arguments are borrowed for the call, but the
+     * callback may take over the error.
+     */
     void (*done)(void *arg, enum outcome outcome, const struct cluster_move *moves, size_t count,
                  struct error *err);
     void *arg;
 };
 
-/** A change that is about to be made: would the cluster take it, as it is now? */
+/**
+ * A request to check whether the cluster, in its current state, would accept a change that is about
+ * to be made.
+ */
 struct cluster_review {
     const struct change_set *changes;   /**< Valid until done() is called. */
     bool guarded;                       /**< Refuse risky changes that lack explicit consent. */
     bool unconfirmed, ends_unconfirmed; /**< As in struct backend_step. */
-    bool restores;                      /**< It brings an old revision or a backup back. */
-    /** It takes back what an earlier agent has made, perhaps in part. No cluster is started. */
+    bool restores;                      /**< The change restores an old revision or a backup. */
+    /**
+     * The change rolls back a commit that an earlier run of the agent has applied, perhaps only in
+     * part. The rollback never starts a cluster.
+     */
     bool interrupted;
     struct cluster_peers peers;
-    const char *base; /**< What base() gave that agent, or NULL. Valid until configure() ends. */
-    /** Called once, at once or from the loop. The error is the callee's to take or leave. */
+    /**
+     * What the engine's base() returned to the earlier run of the agent, or NULL. It stays valid
+     * until configure() has finished.
+     */
+    const char *base;
+    /**
+     * Called once, either immediately or from the event loop. The callback may take over the error,
+     * or leave it.
+     */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
 
-/** Another question: does the cluster hold what is configured? */
+/** A request to compare the live cluster with the configuration. */
 struct cluster_check {
     const struct snapshot *wanted; /**< Borrowed for the call. */
     /**
-     * Called once, at once or from the loop, unless the engine is closed before.
-     * @param differences Names of what is missing or different, for a person; "": nothing.
-     * @param err The callee's to take or leave.
+     * Called once, either immediately or from the event loop, unless the engine is closed first.
+     * @param differences A readable list of what is missing or different, or "" if nothing is.
+     * @param err The callback may take over the error, or leave it.
      */
     void (*done)(void *arg, enum outcome outcome, const char *differences, struct error *err);
     void *arg;
-    struct cluster_gaps *gaps; /**< The engine may fill it before done(). */
+    struct cluster_gaps *gaps; /**< The engine may add to this list before it calls done(). */
 };
 
-/** The backend's services for an engine. */
+/** What the backend provides to an engine. */
 struct cluster_host {
     uv_loop_t *loop;
-    const char *folder; /**< For files that nobody else may read. */
+    const char *folder; /**< A folder for files that nobody else may read. */
     const struct schema *schema;
     /**
-     * Something has changed.
-     * @param state Taken. One without an engine says that this engine does not run here.
+     * The engine calls this whenever the cluster's state has changed.
+     * @param state The new state, whose reference passes to the callee. If state->engine is NULL,
+     *     this engine does not run on this node.
      */
     void (*changed)(struct cluster_host *host, struct cluster_state *state);
-    /** All handles of an engine that was closed are gone. */
+    /** The engine calls this after close(), once all its libuv handles are closed. */
     void (*closed)(struct cluster_host *host);
-    void *arg;        /**< The host's own. */
-    int64_t answered; /**< The engine sets it to milliseconds_now() at each real answer. */
+    void *arg; /**< Private data of the backend. */
+    /** The engine sets this to milliseconds_now() whenever the cluster really replies. */
+    int64_t answered;
 };
 
-/** An engine. */
+/** The properties and operations of a cluster engine. */
 struct cluster_engine {
-    const char *name; /**< In the type engine of noria-cluster. */
-    bool by_files;    /**< Its resources are in files: it need not run to be configured. */
-    const char *key;  /**< The file with the key that its nodes share. */
-    /** Turn what the engine is configured to do into configuration: as in struct backend_ops. */
+    const char *name; /**< The engine's name in the YANG type 'engine' of noria-cluster. */
+    /** The engine keeps its resources in files, so it can be configured while it is stopped. */
+    bool by_files;
+    const char *key; /**< The path of the key file that the cluster's nodes share. */
+    /**
+     * Convert the engine's own configuration into Noria's configuration, like adopt in struct
+     * backend_ops.
+     */
     enum outcome (*adopt)(const struct schema *schema, struct lyd_node **tree, struct error *err);
-    /** Begin to watch; changed() comes later, and again and again. @return NULL: no memory. */
+    /**
+     * Start watching the cluster. The host's changed() is called later, and again after each
+     * change.
+     * @return The engine's instance, or NULL if out of memory.
+     */
     void *(*open)(struct cluster_host *host);
-    /** Ask the cluster for its state without an event. NULL: the engine does that by itself. */
+    /**
+     * Query the cluster's state without waiting for an event. NULL if the engine polls by itself.
+     */
     void (*ask)(void *engine);
-    /** Carry an order out. */
+    /** Carry out an order. */
     void (*command)(void *engine, const struct cluster_command *command);
-    /** Check a change of configuration without the cluster; may refuse. */
+    /**
+     * Validate a change of the configuration without contacting the cluster. May reject the change.
+     */
     enum outcome (*check)(const struct schema *schema, const struct change_set *changes,
                           struct error *err);
-    /** Check it against the cluster, before configure() gets it; may refuse. May be NULL. */
+    /**
+     * Validate a change against the live cluster, before it is passed to configure(). May reject
+     * the change. This callback may be NULL.
+     */
     void (*review)(void *engine, const struct cluster_review *review);
     /**
-     * What a later agent needs, beside both configurations, to take the last reviewed change back.
-     * May be NULL.
-     * @return Valid until the next review; NULL: nothing.
+     * Return the data that a later run of the agent needs, besides the old and the new
+     * configuration, to roll back the last reviewed change. This callback may be NULL.
+     * @return A string that is valid until the next review, or NULL if nothing is needed.
      */
     const char *(*base)(void *engine);
-    /** Whether a change has to wait a moment, as for moving resources. May be NULL. */
+    /**
+     * Return whether a change has to wait briefly, for example because resources are moving. This
+     * callback may be NULL.
+     */
     bool (*is_busy)(void *engine);
     /**
-     * Have the cluster hold what has changed; all of it, or nothing.
+     * Apply a change to the cluster, either completely or not at all.
      * @param changes Valid until done() is called.
-     * @param back Take the change back.
-     * @param done Called once, at once or from the loop. The error is the callee's to take or
-     * leave.
+     * @param back Roll the change back instead.
+     * @param done Called once, either immediately or from the event loop. It may take over the
+     *     error, or leave it.
      */
     void (*configure)(void *engine, const struct change_set *changes, bool back,
                       struct cluster_peers peers,
                       void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
-    /** Answer a question; the cluster is not changed. */
+    /** Predict the effects of a change, without modifying the cluster. */
     void (*preview)(void *engine, const struct cluster_question *question);
-    /** Answer whether the cluster differs; it is not changed. One at a time. */
+    /**
+     * Compare the cluster with the configuration, without modifying the cluster. Only one
+     * comparison may run at a time.
+     */
     void (*compare)(void *engine, const struct cluster_check *check);
-    /** End. Orders that are on their way fail at once; closed() is called once, later. */
+    /**
+     * Stop watching the cluster. Pending orders fail immediately. The host's closed() is called
+     * once, later.
+     */
     void (*close)(void *engine);
 };
 

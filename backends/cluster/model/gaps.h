@@ -1,5 +1,6 @@
 /*
- * What configured resources lack of that which their agents require or advise. Plain values.
+ * A gap is something that a resource agent requires or advises, and that the configured resource
+ * lacks. These types are plain values.
  */
 #ifndef NORIA_CLUSTER_MODEL_GAPS_H
 #define NORIA_CLUSTER_MODEL_GAPS_H
@@ -10,11 +11,11 @@
 /** What a resource lacks. */
 enum cluster_gap_kind { CLUSTER_GAP_PARAMETER, CLUSTER_GAP_MONITOR, CLUSTER_GAP_TIMEOUT };
 
-/** One gap. It owns its texts. */
+/** One shortcoming of a resource's configuration. The struct owns its strings. */
 struct cluster_gap {
     enum cluster_gap_kind kind;
     char *resource;
-    char *text; /**< A sentence for a person. */
+    char *text; /**< A sentence that describes the gap to the operator. */
 };
 
 /** A list of gaps. Zero-initialise it, and end it with cluster_gaps_clear(). */
@@ -23,7 +24,7 @@ struct cluster_gaps {
     size_t count, room;
 };
 
-/** Add a gap; the texts are copied. @return false for want of memory. */
+/** Add a gap to the list. The strings are copied. @return false if out of memory. */
 bool cluster_gaps_add(struct cluster_gaps *gaps, enum cluster_gap_kind kind, const char *resource,
                       const char *text);
 

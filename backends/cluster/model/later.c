@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 struct later {
-    uv_timer_t timer; /* first */
+    uv_timer_t timer; /* Must be first, as the timer is cast to this struct. */
     void (*run)(void *arg);
     void *arg;
 };

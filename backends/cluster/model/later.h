@@ -1,6 +1,6 @@
 /*
- * Calling a function once, after some time: for daemons that take no orders yet when they are
- * started.
+ * Calls a function once after a delay. This is for daemons that do not accept commands right after
+ * their start.
  */
 #ifndef NORIA_CLUSTER_MODEL_LATER_H
 #define NORIA_CLUSTER_MODEL_LATER_H
@@ -10,9 +10,9 @@
 #include <uv.h>
 
 /**
- * Call a function from the event loop. It cannot be taken back. Core thread.
- * @param arg Has to live until then.
- * @return false for want of memory: it is not called.
+ * Call run(arg) from the event loop after a delay. The call cannot be cancelled. Core thread.
+ * @param arg Must stay valid until the call.
+ * @return false if out of memory, in which case run is never called.
  */
 bool call_later(uv_loop_t *loop, uint64_t milliseconds, void (*run)(void *arg), void *arg);
 

@@ -1,5 +1,5 @@
 /*
- * Where the data of noria-cluster is.
+ * The path of the top-level container of the YANG module noria-cluster.
  */
 #ifndef NORIA_CLUSTER_MODEL_PATHS_H
 #define NORIA_CLUSTER_MODEL_PATHS_H

@@ -1,20 +1,37 @@
 /*
- * The part that other members of a device group have in a change of the cluster.
+ * How a change of the cluster is divided between this node and the other members of its device
+ * group.
  */
 #ifndef NORIA_CLUSTER_MODEL_PEERS_H
 #define NORIA_CLUSTER_MODEL_PEERS_H
 
 #include <stdbool.h>
 
-/** A plain value. Zeroed: the node is in no group. */
+/**
+ * This node's role in a change, relative to the other members. A plain value, which is all zero if
+ * the node is in no device group.
+ */
 struct cluster_peers {
     bool grouped;
-    bool together;       /**< All nodes of the cluster run, and get the change for good. */
-    bool spares_manager; /**< This node leaves the resource manager's part to other members. */
-    bool founds;         /**< The change starts a new cluster with resources (founding.h). */
-    bool spares_nodes;   /**< Only the resource manager's part is to be made now. */
-    bool catches_up;     /**< Other members have had the change, perhaps long ago. */
-    bool before, after;  /**< As peer_before and peer_after of the step. */
+    /**
+     * All nodes of the cluster are running and receive the change, and the commit is not an
+     * unconfirmed one.
+     */
+    bool together;
+    /** This node leaves the change of the resource manager to other members. */
+    bool spares_manager;
+    bool founds; /**< The change starts a new cluster with resources (founding.h). */
+    /** Change only the resource manager in this step, and leave the nodes' configuration alone. */
+    bool spares_nodes;
+    /**
+     * This node is catching up: other members have already applied the change, perhaps long ago.
+     */
+    bool catches_up;
+    /**
+     * Another member has applied the change before this one, or will apply it afterwards (see
+     * struct backend_step).
+     */
+    bool before, after;
 };
 
 #endif

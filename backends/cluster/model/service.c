@@ -1,5 +1,5 @@
 /*
- * Finding out whether systemd runs here, as sd_booted(3) does.
+ * Detects whether systemd runs on this node, in the same way as sd_booted(3).
  */
 #include "backends/cluster/model/service.h"
 

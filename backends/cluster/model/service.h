@@ -5,9 +5,9 @@
 #define NORIA_CLUSTER_MODEL_SERVICE_H
 
 /**
- * Choose a command, as an argument vector.
- * @param systemd For a node whose services systemd starts and stops.
- * @param alone For any other node.
+ * Return one of two commands (argument vectors), depending on whether systemd runs on this node.
+ * @param systemd The command to use under systemd.
+ * @param alone The command to use without systemd.
  */
 char *const *service_command(char *const *systemd, char *const *alone);
 

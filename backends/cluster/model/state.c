@@ -8,7 +8,7 @@
 
 #include "base/array.h"
 
-/* Texts are kept in blocks, which are freed together. */
+/* A state's strings are stored in blocks of this size, which are all freed with the state. */
 #define BLOCK_SIZE 8192
 
 struct cluster_texts {
@@ -71,7 +71,10 @@ const char *cluster_text(struct cluster_state *state, const char *text)
     return copy;
 }
 
-/* One more element of an array of the state, zeroed. */
+/*
+ * Append a zeroed element to one of the state's arrays. Yields the element, or NULL if out of
+ * memory.
+ */
 #define ADD(array, count, room)                                                                    \
     (array_grow(&(array), count, &(room), sizeof(*(array)))                                        \
          ? memset(&(array)[(count)++], 0, sizeof(*(array)))                                        \
@@ -161,7 +164,7 @@ const struct cluster_node *cluster_node_by_id(const struct cluster_state *state,
 const struct cluster_resource *cluster_resource_find(const struct cluster_state *state,
                                                      const char *name)
 {
-    /* Most are looked for in the order in which they were added, or just after it. */
+    /* Search from the end, because most lookups are for a resource that has just been added. */
     for (size_t i = state && name ? state->resource_count : 0; i--;)
         if (!strcmp(state->resources[i].name, name))
             return &state->resources[i];

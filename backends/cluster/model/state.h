@@ -1,9 +1,9 @@
 /*
- * The state of a cluster, in the words that all engines share.
+ * The state of a cluster, in a form that is common to all engines.
  *
- * An engine makes a new state whenever something has changed, fills it, and hands it over; from
- * then on it is immutable and counted by reference, so that readers on any thread take it as it is.
- * All its texts and arrays belong to it.
+ * After each change, an engine creates a new state, fills it in and passes it to the backend. From
+ * then on the state is immutable and reference-counted, so any thread can read it without copying.
+ * The state owns all its strings and arrays.
  */
 #ifndef NORIA_CLUSTER_MODEL_STATE_H
 #define NORIA_CLUSTER_MODEL_STATE_H
@@ -16,7 +16,10 @@
 /** Yes, no, or not reported. */
 enum cluster_truth { CLUSTER_UNTOLD = 0, CLUSTER_NO, CLUSTER_YES };
 
-/** State of a part of an engine on this node: type service-state of noria-cluster. */
+/**
+ * The state of an engine's component on this node, as in the YANG type service-state of
+ * noria-cluster.
+ */
 enum cluster_service {
     CLUSTER_SERVICE_UNKNOWN = 0,
     CLUSTER_SERVICE_STOPPED,
@@ -24,7 +27,7 @@ enum cluster_service {
     CLUSTER_SERVICE_RUNNING,
 };
 
-/** Type node-state of noria-cluster. */
+/** The state of a node, as in the YANG type node-state of noria-cluster. */
 enum cluster_node_state {
     CLUSTER_NODE_UNKNOWN = 0,
     CLUSTER_NODE_OFFLINE,
@@ -35,7 +38,10 @@ enum cluster_node_state {
     CLUSTER_NODE_UNCLEAN,
 };
 
-/** Type resource-state of noria-cluster, in an order in which more is done. */
+/**
+ * The state of a resource, as in the YANG type resource-state of noria-cluster. The order matters:
+ * a higher value means more activity.
+ */
 enum cluster_resource_state {
     CLUSTER_RESOURCE_UNKNOWN = 0,
     CLUSTER_RESOURCE_STOPPED,
@@ -50,68 +56,69 @@ enum cluster_resource_state {
 /** A link from this node to another one. */
 struct cluster_link {
     unsigned number;
-    const char *address; /**< Of the other node; or NULL. */
+    const char *address; /**< The other node's address, or NULL. */
     bool connected;
-    uint32_t mtu; /**< Octets; 0: not reported. */
+    uint32_t mtu; /**< In bytes. 0 if not reported. */
 };
 
-/** A node. */
+/** A node of the cluster. */
 struct cluster_node {
     const char *name;
-    uint32_t id; /**< 0: it has none. */
+    uint32_t id; /**< 0 if the node has no ID. */
     bool local;
     enum cluster_truth member;
     enum cluster_node_state state;
-    bool planned;       /**< It is offline as it was stopped, not as it failed. */
-    bool fenced;        /**< It is offline as it was fenced. */
-    bool leaving;       /**< It is shutting down. */
-    const char *unfit;  /**< The fault for which it takes no resources, or NULL. Static. */
-    bool remote;        /**< It runs resources without being a member. */
-    bool managed;       /**< The resource manager knows it. */
-    uint32_t votes;     /**< 0: not told. */
-    uint32_t resources; /**< That run there. */
+    bool planned; /**< The node is offline because it was stopped, and not because it failed. */
+    bool fenced;  /**< The node is offline because it was fenced. */
+    bool leaving; /**< The node is shutting down. */
+    /** A static string that names the fault that bars the node from running resources, or NULL. */
+    const char *unfit;
+    bool remote;        /**< The node runs resources without being a cluster member. */
+    bool managed;       /**< The resource manager knows the node. */
+    uint32_t votes;     /**< 0 if not reported. */
+    uint32_t resources; /**< The number of resources that run on the node. */
     struct cluster_link *links;
     size_t link_count, link_room;
 };
 
-/** A resource on a node. */
+/** The state of a resource on one node. */
 struct cluster_place {
     const char *node;
     enum cluster_resource_state state;
     uint32_t fail_count;
-    const char *last_failure; /**< YANG's date-and-time; or NULL. */
+    const char *last_failure; /**< A YANG date-and-time, or NULL. */
 };
 
-/** A resource that is no container of others. */
+/** A primitive resource, as opposed to a container such as a group or a clone. */
 struct cluster_resource {
     const char *name, *agent;
-    uint32_t number;       /**< Its row in MIBs. The backend's to give, not the engine's. */
-    const char *member_of; /**< Group, clone or bundle; or NULL. */
+    uint32_t number; /**< The row index in the MIB table. The backend assigns it, not the engine. */
+    const char *member_of; /**< The group, clone or bundle that contains the resource, or NULL. */
     enum cluster_resource_state state;
     bool disabled, managed, failed, blocked, orphaned;
-    bool demoted;       /**< It is to have no primary. */
+    bool demoted;       /**< The resource is ordered to have no primary. */
     bool twice;         /**< One instance runs on several nodes. */
-    uint32_t instances; /**< How many the resource manager may run; 0: not told. */
+    uint32_t instances; /**< How many instances the resource manager may run. 0 if not reported. */
     struct cluster_place *places;
     size_t place_count, place_room;
 };
 
 /** An operation that has failed. */
 struct cluster_failure {
-    uint32_t code; /**< Exit status of the resource's agent. */
+    uint32_t code; /**< The exit status of the resource agent. */
     const char *operation, *node;
-    const char *result, *reason; /**< Or NULL. */
-    const char *time;            /**< YANG's date-and-time; or NULL. */
+    const char *result, *reason; /**< Either may be NULL. */
+    const char *time;            /**< A YANG date-and-time, or NULL. */
 };
 
 /** A location constraint that keeps a resource, a group or a clone off a node. */
 struct cluster_ban {
     const char *resource, *node;
-    bool primary_only; /**< The resource may run there, but not as the primary. */
-    bool ordered;      /**< It is an operator's ban or move. */
+    bool primary_only; /**< The resource may run on the node, but not as the primary. */
+    bool ordered;      /**< The constraint comes from an operator's ban or move. */
 };
 
-/** An act of fencing. All but the target may be NULL. */
+/** A fencing attempt. Every field except target may be NULL. */
 struct cluster_fencing {
     const char *target, *action, *client, *origin, *delegate, *result, *reason, *time;
 };
@@ -119,17 +126,21 @@ struct cluster_fencing {
 /** The state of a cluster. */
 struct cluster_state {
     atomic_uint refs;
-    const char *engine; /**< As the type engine names it; NULL: there is none. */
+    /** The engine's name as in the YANG type 'engine', or NULL if no engine runs. */
+    const char *engine;
     const char *name;
     enum cluster_service membership, manager;
-    const char *reason;  /**< Why one of them is unknown, or NULL. */
+    const char *reason;  /**< Why membership or manager is unknown, or NULL. */
     const char *differ;  /**< Names of files that differ between the nodes, or NULL. */
     int64_t last_change; /**< Nanoseconds since 1970 UTC. */
     enum cluster_truth quorate;
-    uint32_t votes_expected, votes_total, votes_needed; /**< 0: not told. */
-    const char *quorum_device;                          /**< Or NULL. */
-    const char *device_state; /**< As quorum-device-state has it, a static string; NULL: none. */
-    const char *coordinator;  /**< Or NULL. */
+    uint32_t votes_expected, votes_total, votes_needed; /**< 0 if not reported. */
+    const char *quorum_device;                          /**< May be NULL. */
+    /**
+     * A static string with a value of the YANG type quorum-device-state, or NULL if there is none.
+     */
+    const char *device_state;
+    const char *coordinator; /**< The coordinating node, or NULL. */
     enum cluster_truth maintenance, fencing;
     bool stops_all; /**< All resources are to be stopped. */
     bool opt_in;    /**< Resources run only where a constraint allows it. */
@@ -141,29 +152,36 @@ struct cluster_state {
     size_t resource_count, resource_room;
     struct cluster_failure *failures;
     size_t failure_count, failure_room;
-    struct cluster_fencing *fencings; /**< The newest first. */
+    struct cluster_fencing *fencings; /**< Sorted with the newest first. */
     size_t fencing_count, fencing_room;
-    struct cluster_texts *texts; /**< Where the texts are. */
+    struct cluster_texts *texts; /**< The memory that holds the state's strings. */
 };
 
-/** An empty state, with one reference. @return NULL for want of memory. */
+/** Create an empty state with a reference count of 1. @return NULL if out of memory. */
 struct cluster_state *cluster_state_new(void);
 
-/** A new state with the nodes, links and votes of another one. @return NULL for want of memory. */
+/**
+ * Create a state that has a copy of the nodes, links and votes of another state.
+ * @return NULL if out of memory.
+ */
 struct cluster_state *cluster_state_copy_membership(const struct cluster_state *from);
 
-/** One more reference. @return The state. */
+/** Take another reference to a state, and return the state. */
 struct cluster_state *cluster_state_ref(struct cluster_state *state);
 
-/** Give a reference back; NULL is legal. */
+/** Release a reference. The state may be NULL. */
 void cluster_state_unref(struct cluster_state *state);
 
-/** A copy of a text that belongs to the state; NULL for none, an empty one, or want of memory. */
+/**
+ * Copy a string into memory that the state owns.
+ * @return The copy, or NULL if the string is NULL or empty, or if out of memory.
+ */
 const char *cluster_text(struct cluster_state *state, const char *text);
 
 /*
- * Each of these finds what has the name, and adds it if there is none of it. The texts are copied.
- * What is returned is valid until the next one is added; NULL for want of memory or of a name.
+ * Each of these functions returns the element with the given name or number, and adds it first if
+ * it is missing. Strings are copied. The pointer is valid until the next element is added. The
+ * result is NULL if out of memory, or if the name is NULL or empty.
  */
 struct cluster_node *cluster_node(struct cluster_state *state, const char *name);
 struct cluster_resource *cluster_resource(struct cluster_state *state, const char *name);
@@ -171,12 +189,12 @@ struct cluster_place *cluster_place(struct cluster_state *state, struct cluster_
                                     const char *node);
 struct cluster_link *cluster_link(struct cluster_node *node, unsigned number);
 
-/** Add one, zeroed. @return NULL for want of memory. */
+/** Append a zeroed element to the state, and return it. @return NULL if out of memory. */
 struct cluster_failure *cluster_failure_add(struct cluster_state *state);
 struct cluster_ban *cluster_ban_add(struct cluster_state *state);
 struct cluster_fencing *cluster_fencing_add(struct cluster_state *state);
 
-/* Find an element, or NULL. The state may be NULL. */
+/* These functions return the matching element, or NULL if there is none. The state may be NULL. */
 const struct cluster_node *cluster_node_find(const struct cluster_state *state, const char *name);
 const struct cluster_node *cluster_node_by_id(const struct cluster_state *state, uint32_t id);
 const struct cluster_resource *cluster_resource_find(const struct cluster_state *state,
@@ -184,7 +202,7 @@ const struct cluster_resource *cluster_resource_find(const struct cluster_state 
 const struct cluster_place *cluster_place_find(const struct cluster_resource *resource,
                                                const char *node);
 
-/* The names in the YANG module. Static strings. */
+/* These functions return the name that a value has in the YANG module, as a static string. */
 const char *cluster_service_name(enum cluster_service state);
 const char *cluster_node_state_name(enum cluster_node_state state);
 const char *cluster_resource_state_name(enum cluster_resource_state state);

@@ -1,5 +1,5 @@
 /*
- * Adopting the CIB: where its configuration goes.
+ * Queries the CIB with cibadmin, and builds a YANG tree from what the CIB reader finds in it.
  */
 #include "backends/cluster/pacemaker/adopt.h"
 
@@ -45,7 +45,8 @@ static bool add_leaf(void *arg, const xmlNode *element, struct lyd_node *parent,
                      const char *value, bool secret)
 {
     struct lyd_node *former = (struct lyd_node *)child_node(parent, name);
-    if (former && former->schema->nodetype == LYS_LEAF) /* two options can say the same */
+    /* Two CIB options can map to the same leaf. */
+    if (former && former->schema->nodetype == LYS_LEAF)
         lyd_free_tree(former);
     if (!lyd_new_term(parent, NULL, name, value, 0, NULL))
         return true;
@@ -67,7 +68,7 @@ enum outcome cib_adopt(const struct schema *schema, struct lyd_node **tree, stru
     const struct lys_module *module = ly_ctx_get_module_implemented(schema->ctx, "noria-cluster");
     if (!program_run(&options, NULL))
         return fail_memory(err);
-    if (!document) /* no cluster runs here */
+    if (!document) /* No cluster runs on this node. */
         return DONE;
     enum outcome outcome =
         lyd_new_inner(NULL, module, "cluster", 0, tree) ? fail_memory(err) : DONE;

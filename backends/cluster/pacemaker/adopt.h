@@ -7,8 +7,8 @@
 #include "agent/schema/schema.h"
 
 /**
- * Read the CIB; as adopt() of struct backend_ops. What the model does not have is left out, and
- * named in the log. A thread that may wait.
+ * Read the live CIB and convert it to configuration, like adopt() in struct backend_ops. Whatever
+ * the YANG model cannot express is left out and logged. Call it on a thread that may block.
  */
 enum outcome cib_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err);
 

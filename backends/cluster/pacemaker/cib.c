@@ -1,6 +1,6 @@
 /*
- * Making fragments of the CIB by the table of shapes. The member 'extra' of an element says how it
- * is found in a CIB.
+ * Generates CIB fragments from the table of shapes (cib_shape.h), which maps YANG nodes to XML
+ * elements. The field 'extra' of each xmlNode holds its enum cib_match.
  */
 #include "backends/cluster/pacemaker/cib.h"
 
@@ -11,7 +11,10 @@
 #include "backends/cluster/pacemaker/cib_shape.h"
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/* All functions here take NULL for an element; 'well' says whether memory was short. */
+/*
+ * The state of the fragment writer. 'well' becomes false when an allocation fails. All functions in
+ * this file therefore accept a NULL element.
+ */
 struct writer {
     bool well;
 };
@@ -35,7 +38,7 @@ static xmlNode *add(struct writer *writer, xmlNode *parent, const char *name, en
     return element;
 }
 
-/* The only element of a kind in another one; made if there is none. */
+/* Return the parent's only child with this tag and match kind, and create it if it is missing. */
 static xmlNode *only(struct writer *writer, xmlNode *parent, const char *name, enum cib_match match)
 {
     CIB_EACH(child, parent)
@@ -158,7 +161,10 @@ static void fill_alert(struct writer *writer, xmlNode *element, const struct lyd
     }
 }
 
-/* Devices that fence a node together, in their order. */
+/*
+ * Set the attribute 'devices' of a fencing level: the devices that together fence a node, in order
+ * and separated by commas.
+ */
 static void fill_level(struct writer *writer, xmlNode *element, const struct lyd_node *node)
 {
     xmlChar *devices = NULL;

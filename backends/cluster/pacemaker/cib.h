@@ -1,5 +1,5 @@
 /*
- * Configuration as pacemaker's CIB has it. Pure functions; any thread.
+ * Converts configuration entries into XML fragments of pacemaker's CIB. Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_H
@@ -9,29 +9,34 @@
 
 #include "agent/datastore/snapshot.h"
 
-/** How the counterpart of an element of a fragment is found in a CIB. */
+/** How an element of a generated XML fragment is matched with its counterpart in the live CIB. */
 enum cib_match {
-    CIB_MATCH_ID = 0,    /**< By its identifier, which the user has given. */
-    CIB_MATCH_KIND,      /**< By its tag: the parent has only one such element. */
-    CIB_MATCH_PAIRS,     /**< It stands for all sets of its kind without a name and a rule. */
-    CIB_MATCH_OPERATION, /**< By its name and its interval; its role decides among several. */
-    CIB_MATCH_ROLE,      /**< By the operation's name, interval and role. */
+    CIB_MATCH_ID = 0, /**< Match by the ID, which the user has chosen. */
+    CIB_MATCH_KIND,   /**< Match by the tag, since the parent has only one such element. */
+    /**
+     * The element represents all name-value sets of its kind that have neither a name nor a rule.
+     */
+    CIB_MATCH_PAIRS,
+    /** Match by the operation's name and interval. The role decides between several matches. */
+    CIB_MATCH_OPERATION,
+    CIB_MATCH_ROLE, /**< Match by the operation's name, interval and role. */
 };
 
-/** Whether entries of a unit are in the CIB. */
+/** Return whether the entries of a configuration unit are stored in the CIB. */
 bool cib_has(const struct unit *unit);
 
-/** Whether some of the changes are of the CIB. */
+/** Return whether any of the changes affects the CIB. */
 bool cib_has_changes(const struct change_set *changes);
 
 /**
- * The fragment of an entry: its section or its node, with nothing but its element in it.
- * Identifiers that the user has not given are those that pcs would give.
- * @return To be freed with xmlFreeNode(); NULL for want of memory.
+ * Generate the XML fragment of a configuration entry: the enclosing CIB section or node element,
+ * with only the entry's own element in it. IDs that the user has not chosen are generated as pcs
+ * would generate them.
+ * @return A tree to free with xmlFreeNode(), or NULL if out of memory.
  */
 xmlNode *cib_fragment(const struct entry *entry);
 
-/** How an element of a fragment is found. */
+/** Return how an element of a fragment is matched with the live CIB. */
 enum cib_match cib_match_of(const xmlNode *element);
 
 #endif

@@ -10,13 +10,16 @@
 #include "backends/cluster/pacemaker/cib_value.h"
 #include "backends/cluster/pacemaker/primitive.h"
 
-/* A walk through configured primitives. It ends at the first error or missing agent. */
+/*
+ * The state of an iteration over the configured primitives. It stops at the first error, or at the
+ * first agent whose metadata are missing.
+ */
 struct walk {
     void (*visit)(struct walk *walk, struct primitive *primitive,
                   const struct lyd_node *configured);
     struct cib *cib;
     const struct cib_advice *advice;
-    struct cib before, base; /* only their resources, by index_resources() */
+    struct cib before, base; /* Only their resources are indexed, by index_resources(). */
     struct cluster_gaps *gaps;
     enum outcome outcome;
     struct error *err;
@@ -33,7 +36,11 @@ static void index_below(struct cib *cib, const xmlNode *parent)
     }
 }
 
-/* Cheaper than cib_open(), as it makes no copy. @param document May be NULL. */
+/*
+ * Index the resources of a CIB document by ID. This is cheaper than cib_open(), because it does not
+ * copy the document.
+ * @param document May be NULL.
+ */
 static bool index_resources(struct cib *cib, const xmlDoc *document)
 {
     cib->configuration = (xmlNode *)xml_find(xmlDocGetRootElement(document), "configuration");
@@ -52,7 +59,10 @@ static bool is_promotable(const xmlNode *resource)
            (cib_is_resource(resource->parent) && is_promotable(resource->parent));
 }
 
-/* A set with a rule counts, too: an advised time-out would hide it. */
+/*
+ * Return whether op_defaults sets a timeout. A set that depends on a rule counts too, because an
+ * advised timeout would override it.
+ */
 static bool has_default_timeout(const struct cib *cib)
 {
     CIB_EACH(set, xml_find(cib->configuration, "op_defaults"))
@@ -115,7 +125,7 @@ static void check_parameters(struct walk *walk, struct primitive *primitive,
     char text[PRIMITIVE_TEXT_SIZE];
     if (!primitive_find_mistake(primitive, former, text))
         return;
-    look_up(walk, primitive, true); /* the agent may have been upgraded */
+    look_up(walk, primitive, true); /* The resource agent may have been upgraded. */
     char *path = lyd_path(configured, LYD_PATH_STD, NULL, 0);
     walk->outcome = refuse(walk->err, TAG_INVALID_VALUE, path,
                            "%s If the agent's metadata are wrong, give the resource "
@@ -160,7 +170,7 @@ static void advise(struct walk *walk, struct primitive *primitive,
         primitive_advise(walk->cib, primitive, configured);
 }
 
-/* Whether a change can affect resources whose entries stay as they are. */
+/* Return whether a change can also affect resources whose own configuration is unchanged. */
 static bool affects_all(const struct walk *walk, const struct change_set *changes)
 {
     for (size_t i = 0; i < changes->count; i++)

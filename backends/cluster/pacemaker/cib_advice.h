@@ -1,7 +1,8 @@
 /*
- * The configured resources of a CIB, held against the metadata of their agents.
+ * Checks the configured resources in a CIB against the metadata of their resource agents.
  *
- * A result counts only if the cache names no missing agent afterwards (metadata.h). Core thread.
+ * A result is valid only if the metadata cache reports no missing agent afterwards (see
+ * metadata.h). Core thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_ADVICE_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_ADVICE_H
@@ -10,29 +11,38 @@
 #include "backends/cluster/pacemaker/cib_plan.h"
 #include "backends/cluster/pacemaker/metadata.h"
 
-/** What cib_advise() needs beside the change. All is borrowed. */
+/** The inputs of cib_advise(), other than the change itself. All pointers are borrowed. */
 struct cib_advice {
     struct metadata *metadata;
-    int64_t since;        /**< New resources and refusals need metadata of this time or later. */
-    const xmlDoc *before; /**< The CIB without the change. */
-    bool follows;         /**< Another member has made the change, so advice is only added. */
-    bool checks;          /**< Refuse the wrong parameters that the change brings. */
+    /**
+     * Metadata must be at least this recent to be used for a new resource or to reject a change.
+     */
+    int64_t since;
+    const xmlDoc *before; /**< The CIB before the change. */
+    /**
+     * Another member has already made the change, so advised operations are added but never
+     * removed.
+     */
+    bool follows;
+    bool checks; /**< Reject the change if it introduces wrong parameters. */
     /** As in struct cluster_question; may be NULL. */
     void (*lacks_agent)(void *arg, const char *resource, const char *agent);
     void *arg;
 };
 
 /**
- * Follow cib_plan(): check parameters, and give new resources the advised operations.
- * @return REFUSED for an unknown parameter, or a required one that is absent.
+ * Check the resources' parameters, and add the operations that the resource agents advise to new
+ * resources. Call it after cib_plan().
+ * @return REFUSED if a parameter is unknown, or if a required parameter is missing.
  */
 enum outcome cib_advise(struct cib *cib, const struct cib_change *change,
                         const struct cib_advice *advice, struct error *err);
 
 /**
- * Find what configured resources lack. The CIB is not changed.
- * @param since Older metadata are read again.
- * @param[out] gaps Emptied first.
+ * Find what the configured resources lack according to their agents' metadata. The CIB is not
+ * changed.
+ * @param since Metadata older than this time are read again.
+ * @param[out] gaps The findings. The list is emptied first.
  */
 enum outcome cib_find_gaps(const struct cib *cib, const struct schema *schema,
                            const struct snapshot *wanted, struct metadata *metadata, int64_t since,

@@ -3,7 +3,10 @@
 #include "backends/cluster/pacemaker/cib_node_order.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
 
-/* Note the end of an order that stays. @return Whether the order is overdue instead. */
+/*
+ * Return whether an order that expires at 'end' has expired by 'time'. If it expires later, update
+ * *first, the earliest future expiry.
+ */
 static bool is_overdue(long long end, long long time, long long *first)
 {
     if (end > time && (!*first || end < *first))

@@ -1,5 +1,6 @@
 /*
- * Without fencing, a node that fails can take the data with it: that takes an explicit word.
+ * Without fencing, a failing node can corrupt the data. So giving up fencing requires the user's
+ * explicit consent.
  */
 #include "backends/cluster/pacemaker/cib_fencing.h"
 
@@ -33,7 +34,7 @@ static void count_devices(const struct cib *cib, const xmlNode *parent, struct c
     }
 }
 
-/* Pacemaker 3.0.2 has renamed the options. */
+/* Both the new and the old option names are read, because Pacemaker 3.0.2 renamed the options. */
 struct cib_fencing cib_fencing_of(const struct cib *cib)
 {
     const xmlNode *options = xml_find(cib->configuration, "crm_config");
@@ -54,7 +55,10 @@ static bool is_off(const struct lyd_node *option)
     return cib_turns_fencing_off(leaf_value(option, "name"), leaf_value(option, "value"));
 }
 
-/* Whether an entry turns fencing off, now or when its rule is true. */
+/*
+ * Return whether a configuration entry turns fencing off, either at once or when its rule becomes
+ * true.
+ */
 static bool turns_off(const struct entry *entry)
 {
     if (entry && !strcmp(entry->unit->path, CLUSTER_TOP "/option"))

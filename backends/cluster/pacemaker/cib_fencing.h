@@ -1,5 +1,6 @@
 /*
- * The means of fencing that a CIB has, and the guard against their loss. Any thread.
+ * Finds out which means of fencing a CIB has, and rejects changes that would remove them. Any
+ * thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_FENCING_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_FENCING_H
@@ -7,24 +8,28 @@
 #include "agent/datastore/snapshot.h"
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** How a cluster can fence. */
+/** The means by which a cluster can fence a node. */
 struct cib_fencing {
-    bool enabled;     /**< No option turns it off. */
-    bool watchdog;    /**< A node that is lost ends itself, by sbd. */
-    size_t devices;   /**< Resources of the class stonith. */
-    size_t unstopped; /**< Those of them that are to run. */
+    bool enabled;     /**< No cluster option turns fencing off. */
+    bool watchdog;    /**< A lost node fences itself, through sbd. */
+    size_t devices;   /**< The number of resources of the class stonith. */
+    size_t unstopped; /**< How many of the devices are meant to run. */
 };
 
-/** Look at a CIB. */
+/** Return the means of fencing that a CIB has. */
 struct cib_fencing cib_fencing_of(const struct cib *cib);
 
-/** Whether an element, which may be NULL, is a device, by itself or by its template. */
+/**
+ * Return whether an element is a fencing device, either by its own class or by that of its
+ * template. The element may be NULL.
+ */
 bool cib_is_device(const struct cib *cib, const xmlNode *element);
 
 /**
- * Refuse a change that ends fencing, unless its configuration has 'without-fencing'.
- * @param cib With the change.
- * @param before What it had without the change.
+ * Reject a change that would leave the cluster without fencing, unless the new configuration sets
+ * 'without-fencing'.
+ * @param cib The CIB with the change applied.
+ * @param before The means of fencing before the change.
  */
 enum outcome cib_fencing_guard(const struct cib *cib, struct cib_fencing before,
                                const struct schema *schema, const struct change_set *changes,

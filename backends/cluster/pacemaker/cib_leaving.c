@@ -10,11 +10,13 @@
 
 #define MARK "noria-leaving."
 
-/* Seconds beside the time-outs of stops, for resources that depend on those that leave. */
+/*
+ * The seconds added to the stop timeouts, to allow for resources that depend on the removed ones.
+ */
 #define SPARE_S 120
 #define LONGEST_S 1800
 
-/* pacemaker's time-out of an operation that names none. */
+/* pacemaker's default timeout for an operation. */
 #define USUAL_TIMEOUT "20s"
 
 static const xmlNode *section_of(const xmlDoc *document, const char *name)
@@ -22,7 +24,10 @@ static const xmlNode *section_of(const xmlDoc *document, const char *name)
     return xml_find(xml_find(xmlDocGetRootElement(document), "configuration"), name);
 }
 
-/* A fencing device has to work until the others have stopped. */
+/*
+ * Return whether a resource has to be stopped before its removal. Fencing devices are exempt,
+ * because they must work until the other resources have stopped.
+ */
 static bool is_service(const xmlNode *resource)
 {
     return xml_is(resource, "bundle") ||
@@ -40,7 +45,10 @@ static unsigned stop_seconds(const xmlNode *resource)
     return seconds < LONGEST_S ? (unsigned)seconds : LONGEST_S;
 }
 
-/* Note the services below an element that another CIB lacks. */
+/*
+ * Add to 'absent' the primitives and bundles below 'parent' that the other CIB lacks. Fencing
+ * devices are skipped.
+ */
 static void find_absent(const xmlNode *parent, struct cib *other, struct cib_leaving *absent)
 {
     CIB_EACH(resource, parent) {
@@ -68,7 +76,10 @@ static xmlNode *add_part(struct cib *cib, xmlNode *parent, const char *tag, cons
     return part;
 }
 
-/* pacemaker stops an orphan also if it was unmanaged. */
+/*
+ * Mark a resource to stop until the given end date. The mark also makes it managed, because
+ * pacemaker stops an orphan even if it was unmanaged.
+ */
 static void mark(struct cib *cib, xmlNode *resource, const char *end)
 {
     static const char *const options[][2] = {{CIB_TARGET_ROLE, "Stopped"}, {"is-managed", "true"}};
@@ -86,7 +97,7 @@ static void mark(struct cib *cib, xmlNode *resource, const char *end)
     }
 }
 
-/* Give the resources below an element the marks that they should have, and no others. */
+/* Remove all old stop marks below 'parent', and mark the resources that 'leaving' lists. */
 static void set_marks(struct cib *cib, const xmlNode *parent, const struct cib_leaving *leaving,
                       const char *end)
 {

@@ -1,38 +1,51 @@
 /*
- * Resources that a change takes out of the CIB. pacemaker stops such orphans in no order, and
- * probes new resources meanwhile. So they are first marked to stop, while their constraints hold.
+ * Handles the resources that a change removes from the CIB. pacemaker would stop such orphans in
+ * arbitrary order, and probe new resources in the meantime. So they are first marked to stop, while
+ * their constraints still apply.
  *
- * A mark is a set of options of its own, which hides no order and no setting. It has a rule with an
- * end, so a resource starts again if the agent dies. Pure functions; one thread for each CIB.
+ * A mark is a separate set of options, which overwrites no order and no setting. Its rule has an
+ * end date, so the resource starts again if the agent dies. Pure functions. Use each CIB on one
+ * thread only.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_LEAVING_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_LEAVING_H
 
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** What leaves. Zero-initialise it, and end it with cib_leaving_clear(). */
+/**
+ * The resources that a change removes. Zero-initialise the struct, and free it with
+ * cib_leaving_clear().
+ */
 struct cib_leaving {
-    xmlHashTable *names; /**< Of primitives and bundles; NULL: nothing has to stop first. Owned. */
-    unsigned seconds;    /**< How long their stops may take together. */
-    bool replaced;       /**< The change also adds a resource. */
+    /**
+     * The names of the primitives and bundles, or NULL if nothing has to stop first. The struct
+     * owns the table.
+     */
+    xmlHashTable *names;
+    unsigned seconds; /**< The total time allowed for stopping the resources. */
+    bool replaced;    /**< The change also adds a resource. */
 };
 
 /**
- * Find what a plan removes. If that has to stop first, the plan is replaced by one that only marks.
- * @param cib The plan. Want of memory is noted in it.
- * @param before The CIB that the plan was made against.
- * @param now Seconds since 1970 UTC.
+ * Find the resources that a planned CIB removes. If they have to stop first, replace the plan with
+ * one that only marks them to stop.
+ * @param cib The planned CIB. An allocation failure is recorded in cib->failed.
+ * @param before The CIB that the plan is based on.
+ * @param now The time in seconds since 1970 UTC.
  */
 void cib_leaving_mark(struct cib *cib, const xmlDoc *before, long long now,
                       struct cib_leaving *leaving);
 
-/** Remove all marks. */
+/** Remove from the CIB all marks that cib_leaving_mark() has set. */
 void cib_leaving_unmark(struct cib *cib);
 
-/** Whether a resource leaves. @param name May be that of an instance, "db:1"; or NULL. */
+/**
+ * Return whether the named resource is among those being removed.
+ * @param name May be the name of a clone instance, such as "db:1", and may be NULL.
+ */
 bool cib_leaving_has(const struct cib_leaving *leaving, const char *name);
 
-/** Free what it owns, and empty it. */
+/** Free the struct's contents, and reset it to zero. */
 void cib_leaving_clear(struct cib_leaving *leaving);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * Finding counterparts: by identifiers where the user has given them, else by what they are.
+ * Elements are matched by their ID if the user has chosen it, and otherwise by their kind and
+ * content.
  */
 #include "backends/cluster/pacemaker/cib_match.h"
 
@@ -52,14 +53,20 @@ static xmlNode *find_operation(const xmlNode *parent, const xmlNode *like, bool 
         if (!xml_is(child, "op") || !has_same(child, like, "name") ||
             !has_same(child, like, "interval"))
             continue;
-        /* one with another role will do, unless the fragment has its own for that role */
+        /*
+         * An operation with a different role also matches, unless the fragment has a separate
+         * operation for that role.
+         */
         if (by_role ? has_same(child, like, "role") : !find_operation(like->parent, child, true))
             return child;
     }
     return NULL;
 }
 
-/* A recipient that others have made has its name as its identifier. */
+/*
+ * Return whether a child has the ID of the fragment's element. An alert recipient that another tool
+ * has created has just its name as its ID, without the generated prefix.
+ */
 static bool has_id(const xmlNode *child, const xmlNode *like)
 {
     const char *id = xml_value_or(child, "id", ""), *wanted = xml_value(like, "id");

@@ -1,6 +1,6 @@
 /*
- * Which elements of a fragment (cib.h) and of a CIB, or of two fragments, are the same thing. Pure
- * functions; any thread.
+ * Matches the elements of a generated XML fragment (cib.h) with those of a CIB, or of another
+ * fragment. Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_MATCH_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_MATCH_H
@@ -8,29 +8,35 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
-/** Whether two elements are of one kind; a master is a clone. */
+/** Return whether two elements have the same tag. <master> counts as <clone>. */
 bool cib_same_kind(const xmlNode *one, const xmlNode *other);
 
-/** Whether two elements have the same attributes, letter by letter. */
+/** Return whether two elements have the same attributes, comparing the values as plain strings. */
 bool cib_same_attributes(const xmlNode *one, const xmlNode *other);
 
-/** Whether two elements are the same with all that is in them. */
+/** Return whether two elements are equal, including all their descendants. */
 bool cib_same_tree(const xmlNode *one, const xmlNode *other);
 
 /**
- * The child of an element that stands for an element of a fragment.
+ * Return the child of 'parent' that corresponds to the fragment's element 'like'.
  * @param parent May be NULL.
- * @return NULL: there is none.
+ * @return NULL if no child corresponds.
  */
 xmlNode *cib_counterpart(const xmlNode *parent, const xmlNode *like);
 
-/** Whether the place of an element of a fragment among others of its kind matters. */
+/**
+ * Return whether the position of a fragment's element among its siblings of the same kind is
+ * significant.
+ */
 bool cib_has_order(const xmlNode *element);
 
-/** The next element of that kind whose place matters, or NULL. */
+/** Return the next sibling of the same kind whose position is significant, or NULL. */
 const xmlNode *cib_next_ordered(const xmlNode *element);
 
-/** Whether two elements of fragments have the same such children in the same order. */
+/**
+ * Return whether two fragment elements have the same position-sensitive children (see
+ * cib_has_order()) in the same order.
+ */
 bool cib_same_order(const xmlNode *one, const xmlNode *other);
 
 #endif

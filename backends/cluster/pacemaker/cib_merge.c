@@ -1,6 +1,6 @@
 /*
- * The merge. 'live' is an element of the CIB; 'before' and 'after' are of fragments, and may be
- * NULL. Elements are nested a few levels deep.
+ * In this file, 'live' is an element of the CIB. 'before' and 'after' are the matching elements of
+ * the old and the new fragment, and may be NULL. The recursion is only a few levels deep.
  */
 #include "backends/cluster/pacemaker/cib_merge.h"
 
@@ -16,14 +16,17 @@
 static void merge_element(struct cib_merge *merge, xmlNode *live, const xmlNode *before,
                           const xmlNode *after);
 
-/* Note a difference. @return Whether it is to be ended. */
+/*
+ * Record that a difference was found.
+ * @return Whether to change the CIB, which is false in a dry run.
+ */
 static bool changes(struct cib_merge *merge)
 {
     merge->differs = true;
     return !merge->dry;
 }
 
-/* The same for a difference that has a name. */
+/* Like changes(), but in a dry run also record the details of the first difference. */
 static bool changes_at(struct cib_merge *merge, const xmlNode *owner, const char *kind,
                        const char *name)
 {
@@ -44,7 +47,10 @@ static const char *value_of(const xmlNode *element, const char *attribute)
     return element ? xml_value(element, attribute) : NULL;
 }
 
-/* An element as it was before the reverted change; NULL: it did not exist. */
+/*
+ * In a rollback, return an element as it was before the change. Return NULL if it did not exist
+ * then, or if this is no rollback.
+ */
 static const xmlNode *in_base(const struct cib_merge *merge, const xmlNode *live)
 {
     if (!merge->base || live == merge->cib->configuration)
@@ -59,15 +65,21 @@ static const xmlNode *in_base(const struct cib_merge *merge, const xmlNode *live
     return NULL;
 }
 
-/* The same, if its values are to come back in place of the configured ones. */
+/*
+ * Like in_base(), but return NULL unless the rollback restores the base CIB's values instead of the
+ * configured ones.
+ */
 static const xmlNode *original_of(const struct cib_merge *merge, const xmlNode *live)
 {
     return merge->exact ? in_base(merge, live) : NULL;
 }
 
-/* Attributes. */
+/* Merging XML attributes. */
 
-/* An attribute as pacemaker reads it, which knows older words, too. */
+/*
+ * Return an attribute's value as pacemaker interprets it, which includes legacy attribute names and
+ * defaults.
+ */
 static const char *read_attribute(const xmlNode *live, const char *name)
 {
     const char *value = xml_value(live, name), *score = xml_value(live, "score");
@@ -94,7 +106,10 @@ static void set_attribute(struct cib_merge *merge, xmlNode *live, const char *na
             cib_set(merge->cib, live, older[i][1], NULL);
 }
 
-/* Attributes that say what an element is: they cannot stay beside those of another form. */
+/*
+ * Remove the attributes that select an element's variant, such as class or template, unless the new
+ * fragment has them. The attributes of different variants cannot coexist.
+ */
 static void drop_other_form(struct cib_merge *merge, xmlNode *live, const xmlNode *after)
 {
     static const char *const names[] = {"class",
@@ -145,7 +160,7 @@ static void merge_attributes(struct cib_merge *merge, xmlNode *live, const xmlNo
         drop_other_form(merge, live, after);
 }
 
-/* Names and values. */
+/* Merging name-value pairs (nvpair). */
 
 bool cib_is_node_order(const char *name)
 {
@@ -153,9 +168,10 @@ bool cib_is_node_order(const char *name)
 }
 
 /*
- * @param set Of a fragment.
- * @param value NULL: the pair is removed.
- * @param is_new The configuration has not had this name before.
+ * Set or remove one name-value pair of a CIB element.
+ * @param set The pair's set in the fragment.
+ * @param value The new value, or NULL to remove the pair.
+ * @param is_new The old configuration did not have this name.
  */
 static void merge_pair(struct cib_merge *merge, xmlNode *owner, const xmlNode *set,
                        const char *name, const char *value, bool is_new)
@@ -168,7 +184,7 @@ static void merge_pair(struct cib_merge *merge, xmlNode *owner, const xmlNode *s
         (merge->dry || (is_new && cib_is_true(present))))
         return;
     if (merge->dry && is_option && cib_is_resource(owner) && !strcmp(name, CIB_TARGET_ROLE))
-        return; /* the orders to stop and to start of all tools change it */
+        return; /* The stop and start commands of all tools change target-role. */
     if (is_option && xml_is(owner, "master") && !strcmp(name, "promotable")) {
         if (!cib_is_true(value) && !in_base(merge, owner) && changes(merge)) {
             xmlNodeSetName(owner, BAD_CAST "clone");
@@ -196,7 +212,10 @@ static void merge_pair(struct cib_merge *merge, xmlNode *owner, const xmlNode *s
         cib_pairs_remove(merge->cib, sets, name);
 }
 
-/* The value that a name had in the base, without orders that end by themselves; or NULL. */
+/*
+ * Return the value that a pair had in the base CIB, ignoring timed orders. Return NULL if it had
+ * none.
+ */
 static const char *former_value(const struct cib_merge *merge, const xmlNode *owner,
                                 const xmlNode *set, const char *name)
 {
@@ -227,7 +246,7 @@ static void merge_pairs(struct cib_merge *merge, xmlNode *owner, const xmlNode *
     }
 }
 
-/* Elements. */
+/* Merging elements. */
 
 static bool is_section(const struct cib_merge *merge, const xmlNode *live)
 {
@@ -242,7 +261,10 @@ static xmlNode *find_child(const struct cib_merge *merge, xmlNode *live, const x
     return found && found->parent == live && cib_same_kind(found, like) ? found : NULL;
 }
 
-/* Copy an element of another CIB, without the resources in it. The target may be NULL. */
+/*
+ * Copy the attributes and children of an element from another CIB, except for nested resources. The
+ * target may be NULL.
+ */
 static void copy_element(struct cib *cib, xmlNode *target, const xmlNode *source)
 {
     for (const xmlAttr *one = source->properties; one; one = one->next)
@@ -252,7 +274,10 @@ static void copy_element(struct cib *cib, xmlNode *target, const xmlNode *source
             copy_element(cib, cib_add(cib, target, (const char *)child->name), child);
 }
 
-/* A resource whose deletion is taken back gets its orders again, and what others had set. */
+/*
+ * When a rollback recreates a deleted resource, restore its orders and whatever other tools had set
+ * on it.
+ */
 static void revive(struct cib_merge *merge, xmlNode *live)
 {
     struct cib *cib = merge->cib;
@@ -290,7 +315,10 @@ static xmlNode *create(struct cib_merge *merge, xmlNode *parent, const xmlNode *
     return live;
 }
 
-/* An element that only holds others may have some of other tools. */
+/*
+ * Remove an element from the CIB. A pure container, such as <operations>, loses only the configured
+ * children, because it may also hold children from other tools.
+ */
 static void remove_element(struct cib_merge *merge, xmlNode *live, const xmlNode *before)
 {
     static const char *const holders[] = {"operations", "storage", "select", NULL};
@@ -305,7 +333,10 @@ static void remove_element(struct cib_merge *merge, xmlNode *live, const xmlNode
         cib_drop(merge->cib, live);
 }
 
-/* Resources are found wherever they are. */
+/*
+ * Look up a resource by ID in an index of fragments, whichever entry contains it. Return NULL if it
+ * is missing or of another kind.
+ */
 
 static const xmlNode *listed(xmlHashTable *resources, const xmlNode *like)
 {
@@ -313,7 +344,10 @@ static const xmlNode *listed(xmlHashTable *resources, const xmlNode *like)
     return found && cib_same_kind(found, like) ? found : NULL;
 }
 
-/* A resource that was stopped with its group stays stopped, unless that was configured. */
+/*
+ * Move a resource to a new parent. If its old group had stopped it, it stays stopped, unless that
+ * stop came from the configuration.
+ */
 static void move_resource(struct cib_merge *merge, xmlNode *live, xmlNode *parent)
 {
     const xmlNode *cause = cib_stop_cause(live);
@@ -324,7 +358,10 @@ static void move_resource(struct cib_merge *merge, xmlNode *live, xmlNode *paren
                       CIB_TARGET_ROLE, "Stopped");
 }
 
-/* Where others have put a resource it stays, unless the change is about its place. */
+/*
+ * Return whether a resource has to move to another parent. A resource that somebody else has moved
+ * stays where it is, unless the change itself affects its parent.
+ */
 static bool has_to_move(const xmlNode *live, const xmlNode *parent, const xmlNode *before,
                         const xmlNode *after)
 {
@@ -341,14 +378,17 @@ static xmlNode *find_resource(const struct cib_merge *merge, xmlNode *parent, co
 {
     xmlNode *found = cib_find(merge->cib, xml_value(like, "id"));
     if (!found && xml_is(like, "group") && cib_is_resource(parent)) {
-        found = (xmlNode *)xml_find(parent, "group"); /* that of a clone, by another name */
+        found = (xmlNode *)xml_find(parent, "group"); /* The clone's group may have another name. */
         if (found && (listed(merge->before, found) || listed(merge->after, found)))
             return NULL;
     }
     return found && cib_same_kind(found, like) ? found : NULL;
 }
 
-/* Whether a resource and all its members were absent, so that the way back must not start them. */
+/*
+ * Return whether a resource and all its members were absent from the base CIB. The rollback must
+ * then not start them.
+ */
 static bool was_absent(const struct cib_merge *merge, const xmlNode *resource)
 {
     CIB_EACH(member, resource)
@@ -357,7 +397,11 @@ static bool was_absent(const struct cib_merge *merge, const xmlNode *resource)
     return merge->base && merge->exact && !cib_find(merge->base, xml_value(resource, "id"));
 }
 
-/* @param all Its parent has just been made. @return Whether it was not there before. */
+/*
+ * Merge one resource of the new fragment into the CIB.
+ * @param all The parent has just been created.
+ * @return Whether the resource is new under this parent.
+ */
 static bool merge_resource(struct cib_merge *merge, xmlNode *parent, const xmlNode *after, bool all)
 {
     const xmlNode *before = listed(merge->before, after);
@@ -385,13 +429,13 @@ void cib_merge_remove_resources(struct cib_merge *merge, const xmlNode *before)
     xmlNode *section = (xmlNode *)xml_find(merge->cib->configuration, "resources");
     CIB_EACH(member, in_base(merge, live) ? NULL : live) {
         bool is_empty = xml_is(member, "group") && !xml_find(member, "primitive");
-        if (cib_is_resource(member) && !is_empty) /* somebody else has put it there */
+        if (cib_is_resource(member) && !is_empty) /* Somebody else has added this member. */
             move_resource(merge, member, section);
     }
     remove_element(merge, live, before);
 }
 
-/* Children. */
+/* Merging the children of an element. */
 
 static bool is_ahead(const xmlNode *one, const xmlNode *other)
 {
@@ -400,7 +444,10 @@ static bool is_ahead(const xmlNode *one, const xmlNode *other)
     return one;
 }
 
-/* From the last one to the first; those of others keep their places. */
+/*
+ * Sort the children of a CIB element into the fragment's order, working from last to first.
+ * Children that other tools have added keep their positions.
+ */
 static void put_in_order(struct cib_merge *merge, xmlNode *live, const xmlNode *after)
 {
     for (const xmlNode *child = after->last; child; child = child->prev) {
@@ -412,7 +459,10 @@ static void put_in_order(struct cib_merge *merge, xmlNode *live, const xmlNode *
     }
 }
 
-/* Parts that say what an element is: with more of them it would be another one. */
+/*
+ * Remove the children that define an element's meaning, such as rules and resource sets, unless the
+ * new fragment has them. Extra children of these kinds would change the meaning.
+ */
 static void drop_other_parts(struct cib_merge *merge, xmlNode *live, const xmlNode *after)
 {
     static const char *const names[] = {
@@ -433,7 +483,11 @@ static bool is_plain_set(const xmlNode *element)
     return cib_match_of(element) == CIB_MATCH_PAIRS && !xml_is(element, "nvpair");
 }
 
-/* Bring an element back as the base has it, or not at all. @return Whether that is settled. */
+/*
+ * In an exact rollback, restore a child element from the base CIB, or leave it absent if the base
+ * lacks it too.
+ * @return Whether the child has been dealt with. If not, the caller creates it from the fragment.
+ */
 static bool restore(struct cib_merge *merge, xmlNode *parent, const xmlNode *after)
 {
     const xmlNode *original = original_of(merge, parent);
@@ -449,7 +503,11 @@ static bool restore(struct cib_merge *merge, xmlNode *parent, const xmlNode *aft
     return true;
 }
 
-/* An element that others removed comes back if the change affects it. @return Whether it is new. */
+/*
+ * Merge one child element. A child that somebody else has removed is recreated only if the change
+ * affects it.
+ * @return Whether the child is new.
+ */
 static bool merge_child(struct cib_merge *merge, xmlNode *parent, const xmlNode *before,
                         const xmlNode *after)
 {

@@ -1,47 +1,68 @@
 /*
- * Merging the change of an entry into a CIB. Three things meet: the fragments (cib.h) of the entry
- * before and after, and what the CIB has. What differs between the fragments is changed in the CIB,
- * unless it means the same there already; all else stays. One thread for each CIB.
+ * Merges the change of a configuration entry into a CIB. This is a three-way merge of the entry's
+ * old and new XML fragments (cib.h) with the CIB. Whatever differs between the two fragments is
+ * changed in the CIB, unless the CIB already has an equivalent value. Everything else is left
+ * alone. Use each CIB on one thread only.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_MERGE_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_MERGE_H
 
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** How the identifiers of constraints begin that orders to move and to ban make. */
+/** The ID prefix of the constraints that move and ban orders create. */
 #define CIB_ORDERED "cli-"
 
-/** A merge of one or more entries. All is borrowed. */
+/** The context for merging one or more configuration entries. All pointers are borrowed. */
 struct cib_merge {
     struct cib *cib;
-    /** Where a change is taken back: the CIB before that change, whose things stay. Or NULL. */
+    /**
+     * In a rollback, the CIB as it was before the change; whatever it contained is kept. Otherwise
+     * NULL.
+     */
     const struct cib *base;
-    bool exact; /**< The base has none of that change: its values come back, not configured ones. */
-    long long now; /**< Seconds since 1970: stops of the base that end by then do not come back. */
-    xmlHashTable *apart; /**< Identifiers of the sets that are configured by name. */
-    /** Resources of all fragments before and after, by their identifiers; or NULL: none. */
+    /**
+     * The base CIB contains no part of the change, so the rollback restores its values instead of
+     * the configured ones.
+     */
+    bool exact;
+    /**
+     * The time in seconds since 1970. Stop orders in the base CIB that have expired by then are not
+     * restored.
+     */
+    long long now;
+    xmlHashTable *apart; /**< The IDs of the name-value sets that are configured by name. */
+    /** The resources of all old and of all new fragments, indexed by ID. NULL if there are none. */
     xmlHashTable *before, *after;
-    bool dry;     /**< Nothing is changed, and what orders set is no difference. */
-    bool differs; /**< Something was changed, or would be. */
-    /** The first difference, for a person. The texts live as long as the CIB and the fragments. */
+    bool dry;     /**< A dry run: change nothing, and ignore the values that orders set. */
+    bool differs; /**< The merge has changed something, or would have in a dry run. */
+    /**
+     * The first difference found, for a message to the operator. The strings are valid as long as
+     * the CIB and the fragments.
+     */
     struct cib_difference {
-        const char *kind;  /**< "parameter"; "": an attribute; NULL: nothing more is known. */
-        const char *name;  /**< Of the value, or of the element that is missing. */
-        const char *owner; /**< Identifier of the element that has the value; NULL: it has none. */
+        /** A word such as "parameter", "" for an XML attribute, or NULL if no details are known. */
+        const char *kind;
+        const char *name; /**< The name of the value that differs, or of the missing element. */
+        /** The ID of the element that holds the value, or NULL if there is no such ID. */
+        const char *owner;
     } first;
 };
 
 /**
- * Merge two fragments into their section or node; each may be NULL. Resources are not removed, as
- * another entry may have them now.
+ * Merge the difference between an entry's old and new fragment into their CIB section or node
+ * element. Either fragment may be NULL. This does not remove resources, because they may have moved
+ * to another entry.
  */
 void cib_merge(struct cib_merge *merge, xmlNode *section, const xmlNode *before,
                const xmlNode *after);
 
-/** Remove those resources of a fragment that no entry has any more, once all are merged. */
+/**
+ * Remove from the CIB those resources of an old fragment that no entry contains after the change.
+ * Call it after all entries are merged.
+ */
 void cib_merge_remove_resources(struct cib_merge *merge, const xmlNode *before);
 
-/** Whether an attribute of a node is one that orders set. */
+/** Return whether a node attribute is one that orders set: standby or maintenance. */
 bool cib_is_node_order(const char *name);
 
 #endif

@@ -28,7 +28,10 @@ static xmlNode *find_node(const struct cib *cib, const char *name)
     return NULL;
 }
 
-/* Only a remote node lacks an element, until it has an attribute. */
+/*
+ * Add a <node> element for a remote node. Only remote nodes can lack one, until they get their
+ * first attribute.
+ */
 static xmlNode *add_node(struct cib *cib, const char *name)
 {
     xmlNode *node = cib_add(cib, (xmlNode *)xml_find(cib->configuration, "nodes"), "node");

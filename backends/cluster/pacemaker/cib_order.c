@@ -1,5 +1,6 @@
 /*
- * A move or a ban is a constraint. Its end is a rule in it: it ends in time without any agent.
+ * A move or a ban is stored as a location constraint. Its expiry is a rule in the constraint, so it
+ * ends on time even if no agent runs.
  */
 #include "backends/cluster/pacemaker/cib_order.h"
 
@@ -34,7 +35,10 @@ static bool is_clone(const xmlNode *element)
 
 #define STAYS "Somebody else has ordered that before: it stays so until that order has ended, too."
 
-/* Add a sentence to the warning, but once: an order may be planned several times. */
+/*
+ * Append a sentence to the order's warning, unless it is already there. An order may be planned
+ * several times.
+ */
 static void warn(const struct cluster_command *order, const char *sentence)
 {
     if (!order->warning || strstr(order->warning, sentence))
@@ -77,7 +81,10 @@ static void end_timed_stop(struct cib *cib, xmlNode *resource, const struct clus
     cib_stop_end(cib, resource, order->until / SECOND);
 }
 
-/* The group in a clone takes no orders itself. */
+/*
+ * Cancel the stop of a resource, or refuse if its container is stopped. The group inside a clone
+ * takes no orders of its own, so it is handled through the clone.
+ */
 static enum outcome start(struct cib *cib, xmlNode *resource, struct error *err)
 {
     const xmlNode *cause = cib_stop_cause(resource->parent);
@@ -102,7 +109,7 @@ static enum outcome start(struct cib *cib, xmlNode *resource, struct error *err)
 
 /* Moving and banning. */
 
-/* Rounded up, so that no order is shorter than it was meant. */
+/* Format a time for the CIB. It is rounded up to a whole second, so that no order ends early. */
 static const char *time_text(int64_t nanoseconds, char text[TIME_SIZE])
 {
     const time_t seconds = (time_t)(nanoseconds / SECOND + (nanoseconds % SECOND > 0));
@@ -112,7 +119,10 @@ static const char *time_text(int64_t nanoseconds, char text[TIME_SIZE])
     return text;
 }
 
-/* Whether a constraint has an end that was written here, at a time or before it. */
+/*
+ * Return whether a constraint has an end date in this file's format that is at or before the given
+ * time.
+ */
 static bool ends_by(const xmlNode *constraint, int64_t time)
 {
     char text[TIME_SIZE];
@@ -129,7 +139,10 @@ static const char *node_of(const xmlNode *constraint)
                         expression ? xml_value_or(expression, "value", "") : "");
 }
 
-/* Whether an order takes the place of a former one on the same resource, or ends it. */
+/*
+ * Return whether a new order replaces or cancels the constraint of an earlier order on the same
+ * resource.
+ */
 static bool is_ended_by(const xmlNode *constraint, const struct cluster_command *order, int64_t now)
 {
     const bool moves = !strncmp(xml_value(constraint, "id"), PREFER, strlen(PREFER));
@@ -141,7 +154,7 @@ static bool is_ended_by(const xmlNode *constraint, const struct cluster_command 
                             (!order->until || ends_by(constraint, order->until)));
 }
 
-/* Whether a constraint says what an order does, and for longer. */
+/* Return whether a constraint already has the same effect as an order, and lasts longer. */
 static bool outlasts(const xmlNode *constraint, const struct cluster_command *order)
 {
     const bool moves = !strncmp(xml_value(constraint, "id"), PREFER, strlen(PREFER));
@@ -181,7 +194,10 @@ static void add_rule(struct cib *cib, xmlNode *constraint, const char *id, const
     cib_set(cib, when, "end", time_text(order->until, end));
 }
 
-/* Of a promotable clone, the primary moves. */
+/*
+ * Return the role that an order's constraint applies to. A move of a promotable clone moves its
+ * primary.
+ */
 static const char *role_of(const struct cib *cib, const xmlNode *resource, enum cluster_verb verb)
 {
     bool promotable = xml_is(resource, "master") ||
@@ -219,7 +235,10 @@ static bool is_within(const xmlNode *element, const xmlNode *resource)
     return element;
 }
 
-/* A constraint cannot be about a member of a clone or a bundle. */
+/*
+ * Return the resource that a constraint has to name. For a member of a clone or a bundle, that is
+ * the clone or the bundle, because constraints cannot name their members.
+ */
 static const xmlNode *placed_as(const xmlNode *resource)
 {
     const xmlNode *top = resource;
@@ -228,7 +247,11 @@ static const xmlNode *placed_as(const xmlNode *resource)
     return xml_is(top, "group") ? resource : top;
 }
 
-/* A move ends another move, and a ban from its node. Its own end would not bring them back. */
+/*
+ * A move cancels an earlier move, and any ban from its destination. Add a warning about the
+ * cancelled constraint. Reject a timed move that would cancel a longer-lasting constraint, because
+ * its expiry would not restore that constraint.
+ */
 static enum outcome check_displaced(const xmlNode *constraint, const struct cluster_command *order,
                                     int64_t now, struct error *err)
 {
@@ -251,8 +274,9 @@ static enum outcome check_displaced(const xmlNode *constraint, const struct clus
 }
 
 /*
- * The members of a group run together: a move of one of them ends that of the others. Only a
- * person's 'clear' of a group ends the bans of its members.
+ * Carry out a move, a ban or a clear. The members of a group run together, so moving one member
+ * cancels the moves of the others. The bans of a group's members are cancelled only by an
+ * operator's 'clear' of the group.
  */
 static enum outcome place(struct cib *cib, const xmlNode *resource,
                           const struct cluster_command *order, int64_t now, struct error *err)

@@ -1,7 +1,7 @@
 /*
- * Orders on resources, groups, clones and bundles, as changes of a CIB. They leave there what
- * crm_resource(8) would, so that pacemaker's tools show and end them; what holds already is not
- * changed. One thread for each CIB.
+ * Carries out orders on resources, groups, clones and bundles by changing a CIB. The result is what
+ * crm_resource(8) would write, so pacemaker's tools can show and cancel the orders. An order that
+ * is already in force changes nothing. Use each CIB on one thread only.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_ORDER_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_ORDER_H
@@ -9,13 +9,16 @@
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** Whether an order is such a change. Timed orders on nodes are, too (cib_node_order.h). */
+/**
+ * Return whether an order is carried out by changing the CIB. This includes timed orders on nodes
+ * (cib_node_order.h).
+ */
 bool cib_takes_order(const struct cluster_command *order);
 
 /**
- * Make the change.
- * @param now Nanoseconds since 1970 UTC.
- * @return REFUSED if the order could have no effect, with what to do.
+ * Apply an order to the CIB.
+ * @param now The time in nanoseconds since 1970 UTC.
+ * @return REFUSED if the order could have no effect. The error then says what to do.
  */
 enum outcome cib_order(struct cib *cib, const struct cluster_command *order, int64_t now,
                        struct error *err);

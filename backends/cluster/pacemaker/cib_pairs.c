@@ -36,7 +36,7 @@ static long rank(const xmlNode *set)
                                                                : CIB_INFINITY + 1;
 }
 
-/* Of sets with the same score the last one holds, and in a set the first pair. */
+/* Among sets with equal scores, the last set wins. Within a set, the first pair wins. */
 xmlNode *cib_pairs_find(struct cib_sets sets, const char *name)
 {
     xmlNode *found = NULL;
@@ -60,7 +60,10 @@ const char *cib_option(const xmlNode *owner, const char *name)
     return cib_pair_value(cib_pairs_find(sets, name));
 }
 
-/* @param value NULL: the pairs are removed. @return Whether there were any. */
+/*
+ * Set the value of all nvpairs with this name, or remove them if value is NULL.
+ * @return Whether there were any such pairs.
+ */
 static bool change_all(struct cib *cib, struct cib_sets sets, const char *name, const char *value)
 {
     bool any = false;
@@ -79,7 +82,10 @@ static bool change_all(struct cib *cib, struct cib_sets sets, const char *name, 
     return any;
 }
 
-/* A set that is made comes first, where those with a rule take precedence over it. */
+/*
+ * Return the set to add a new pair to, creating one if needed. A new set is placed first, so that
+ * the sets with a rule take precedence over it.
+ */
 static xmlNode *find_room(struct cib *cib, struct cib_sets sets, const char *id)
 {
     xmlNode *owner = (xmlNode *)sets.owner, *found = NULL, *first = NULL;

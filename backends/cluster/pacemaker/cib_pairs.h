@@ -1,44 +1,52 @@
 /*
- * Names and values in the sets of a CIB: parameters, options, attributes of nodes. A value is found
- * by its name, whatever the identifiers of its pair and its set are. Sets with a rule are left
- * alone. One thread for each CIB.
+ * Reads and changes the name-value pairs in a CIB: parameters, options and node attributes. A value
+ * is found by its name, regardless of the IDs of its pair and its set. Sets with a rule are left
+ * alone. Use each CIB on one thread only.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_PAIRS_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_PAIRS_H
 
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** The set whose options of the cluster take precedence over all others. */
+/** The ID of the set of cluster options that takes precedence over all other sets. */
 #define CIB_OPTION_SET "cib-bootstrap-options"
 
-/** The sets of one kind in an element. */
+/** Selects the name-value sets with a given tag among the children of one element. */
 struct cib_sets {
-    const xmlNode *owner; /**< May be NULL: there are none. */
-    const char *kind;     /**< "meta_attributes". */
-    xmlHashTable *apart;  /**< Identifiers of sets that do not count; or NULL. */
+    const xmlNode *owner; /**< The parent element. NULL selects no sets. */
+    const char *kind;     /**< The tag of the sets, such as "meta_attributes". */
+    xmlHashTable *apart;  /**< The IDs of sets to ignore, or NULL. */
 };
 
-/** The name of a pair, which may refer to another one; "" if it has none. */
+/**
+ * Return the name of an nvpair, following its id-ref if it has one. Return "" if it has no name.
+ */
 const char *cib_pair_name(const xmlNode *pair);
 
-/** The value of such a pair, or NULL: it says nothing. The pair may be NULL. */
+/**
+ * Return the value of an nvpair, following its id-ref if it has one. Return NULL if the pair is
+ * NULL or has no value.
+ */
 const char *cib_pair_value(const xmlNode *pair);
 
-/** The pair whose value holds for a name, or NULL. */
+/** Return the nvpair that gives the effective value for a name, or NULL. */
 xmlNode *cib_pairs_find(struct cib_sets sets, const char *name);
 
-/** The value that holds for an option of an element, which may be NULL; or NULL. */
+/**
+ * Return the effective value of an element's option, or NULL if it is not set. The owner may be
+ * NULL.
+ */
 const char *cib_option(const xmlNode *owner, const char *name);
 
 /**
- * Give all pairs of a name a value, or add one.
- * @param set_id For the set, if one has to be made; NULL: as pcs would name it.
- * @return The pair whose value holds; NULL: memory was short.
+ * Set the value of all nvpairs with this name, or add a pair if there is none.
+ * @param set_id The ID for the set, if one has to be created. NULL names it as pcs would.
+ * @return The pair that gives the effective value, or NULL if out of memory.
  */
 xmlNode *cib_pairs_set(struct cib *cib, struct cib_sets sets, const char *set_id, const char *name,
                        const char *value);
 
-/** Remove all pairs of a name. */
+/** Remove all nvpairs with this name. */
 void cib_pairs_remove(struct cib *cib, struct cib_sets sets, const char *name);
 
 #endif

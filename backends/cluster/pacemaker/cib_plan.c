@@ -1,5 +1,6 @@
 /*
- * Entries become fragments, which are merged into the CIB one after the other.
+ * Each changed configuration entry is converted to XML fragments, which are then merged into the
+ * CIB one by one.
  */
 #include "backends/cluster/pacemaker/cib_plan.h"
 
@@ -17,12 +18,12 @@
 #include "backends/cluster/pacemaker/cib_verify.h"
 #include "backends/cluster/pacemaker/schema.h"
 
-/* The fragments of an entry that changes. */
+/* The old and the new XML fragment of a changed entry. */
 struct step {
     xmlNode *before, *after;
 };
 
-/* Note the sets with a name, and the resources, of a fragment. */
+/* Index a fragment's named sets and its resources by ID. The table of resources may be NULL. */
 static void note(const xmlNode *parent, xmlHashTable *sets, xmlHashTable *resources)
 {
     CIB_EACH(child, parent) {
@@ -37,7 +38,7 @@ static void note(const xmlNode *parent, xmlHashTable *sets, xmlHashTable *resour
     }
 }
 
-/* The sets of options and defaults that are entries of their own. */
+/* Index the sets of cluster options and of defaults that are configured as separate entries. */
 static void note_named_sets(const struct schema *schema, const struct snapshot *snapshot,
                             xmlHashTable *sets)
 {
@@ -51,7 +52,10 @@ static void note_named_sets(const struct schema *schema, const struct snapshot *
     }
 }
 
-/* A remote node has an element once it has an attribute. */
+/*
+ * Return the CIB's <node> element for a fragment, or NULL. A remote node has no element until it
+ * gets an attribute, so one is created if 'make' is true.
+ */
 static xmlNode *find_node(struct cib *cib, const xmlNode *fragment, bool make)
 {
     const char *key = xml_value(fragment, "id") ? "id" : "uname", *name = xml_value(fragment, key);
@@ -69,7 +73,10 @@ static xmlNode *find_node(struct cib *cib, const xmlNode *fragment, bool make)
     return node;
 }
 
-/* The section or the node of a fragment. @param make It may be added. */
+/*
+ * Return the CIB section or <node> element that a fragment belongs in.
+ * @param make Create the element if it is missing.
+ */
 static xmlNode *find_section(struct cib *cib, const xmlNode *fragment, bool make)
 {
     if (xml_is(fragment, "node"))
@@ -94,7 +101,7 @@ static enum outcome merge_step(struct cib_merge *merge, const struct step *step,
                   "The cluster has no node %s.", xml_value(either, "uname"));
 }
 
-/* Orders to move and to ban a resource go with it. */
+/* Remove the move and ban constraints of the resources that the change has deleted. */
 static void drop_orders(struct cib *cib)
 {
     CIB_EACH(constraint, xml_find(cib->configuration, "constraints")) {
@@ -178,7 +185,7 @@ enum outcome cib_plan(struct cib *cib, const struct cib_change *change, struct e
     return outcome == DONE ? cib_verify(cib, err) : outcome;
 }
 
-/* Whether two elements differ in values at most. */
+/* Return whether two elements have the same structure, so that only their values can differ. */
 static bool same_shape(const xmlNode *one, const xmlNode *other)
 {
     const xmlAttr *a = one->properties, *b = other->properties;
@@ -210,7 +217,7 @@ bool cib_needs_base(const struct change_set *changes)
 
 #define SETTING_SIZE 128
 
-/* Name a difference, without repeating the name of its entry. */
+/* Describe a difference in words, without repeating the name of its configuration entry. */
 static void describe(struct cib_difference first, const struct entry *entry,
                      char text[SETTING_SIZE])
 {

@@ -1,6 +1,7 @@
 /*
- * Plans against a CIB: what a change of the configuration makes of it, and where it differs from a
- * configuration. No cluster is asked. Core thread, as the schemas of pacemaker are kept (schema.h).
+ * Computes the CIB that results from a change of the configuration, and the differences between a
+ * CIB and a configuration. The cluster is not contacted. Core thread, because pacemaker's schemas
+ * are cached (schema.h).
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_PLAN_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_PLAN_H
@@ -8,32 +9,42 @@
 #include "agent/datastore/snapshot.h"
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** A change. All is borrowed. */
+/** A change of the configuration to apply to a CIB. All pointers are borrowed. */
 struct cib_change {
     const struct schema *schema;
     const struct change_set *changes;
-    bool back;    /**< It is taken back instead. */
+    bool back;    /**< Roll the change back instead of applying it. */
     bool guarded; /**< Refuse risky changes that lack explicit consent. */
-    /** Where the plan returns to an earlier configuration: the CIB of that time; or NULL. */
+    /**
+     * If the plan returns to an earlier configuration, this is the CIB from that time. Otherwise
+     * NULL.
+     */
     const xmlDoc *base;
-    long long now; /**< Seconds since 1970 UTC, for the orders in the base. */
-    bool exact;    /**< The base surely has no part of the change, so that its values come back. */
+    /** The time in seconds since 1970 UTC, to find the expired orders in the base CIB. */
+    long long now;
+    /** The base CIB is known to contain no part of the change, so its values can be restored. */
+    bool exact;
 };
 
 /**
- * Make a change in a CIB, and check the result.
- * @return REFUSED with what the cluster would not take. The CIB is of no use then.
+ * Apply a change to a CIB in memory, and validate the result.
+ * @return REFUSED if the cluster would not accept the result. The error then says why, and the CIB
+ *     must be discarded.
  */
 enum outcome cib_plan(struct cib *cib, const struct cib_change *change, struct error *err);
 
-/** Whether a change adds or removes something, so that its way back needs a base. */
+/**
+ * Return whether a change adds or removes anything. If so, its rollback needs the earlier CIB as a
+ * base.
+ */
 bool cib_needs_base(const struct change_set *changes);
 
 /**
- * Name each entry of a configuration that a CIB lacks, or has otherwise. What others have added,
- * and what orders set, is no difference. The CIB is not changed.
- * @param found Gets the entry's first setting that differs, or "". Never a value: it may be secret.
- * @return false for want of memory.
+ * Report each configuration entry that is missing from a CIB, or differs there. Additions by other
+ * tools, and values that orders set, do not count as differences. The CIB is not changed.
+ * @param found Called with the entry and the name of its first differing setting, or "". It never
+ *     gets the value, which may be secret.
+ * @return false if out of memory.
  */
 bool cib_differences(struct cib *cib, const struct schema *schema, const struct snapshot *wanted,
                      void (*found)(void *arg, const struct entry *entry, const char *setting),

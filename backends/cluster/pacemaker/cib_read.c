@@ -1,5 +1,5 @@
 /*
- * The sections of a CIB.
+ * Reads a CIB section by section.
  */
 #include "backends/cluster/pacemaker/cib_read.h"
 
@@ -8,7 +8,10 @@
 #include "backends/cluster/pacemaker/cib_merge.h"
 #include "backends/cluster/pacemaker/cib_reader.h"
 
-/* Which nodes there are is corosync's matter, and pacemaker notes it by itself. */
+/*
+ * Read the sets of the <node> elements. The nodes themselves are not read, because corosync defines
+ * them and pacemaker records them automatically.
+ */
 static void read_nodes(struct cib_reader *reader, const xmlNode *nodes,
                        const struct cib_pair_shape *shape)
 {

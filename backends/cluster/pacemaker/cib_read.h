@@ -1,6 +1,7 @@
 /*
- * Turning a CIB into configuration: for the adoption of a running cluster, and for noria-import.
- * Each has its own way to make nodes of the tree, and to tell what the model does not have.
+ * Converts a CIB into Noria's configuration. Both the adoption of a running cluster and
+ * noria-import use this. Each supplies its own callbacks to create tree nodes, and to report what
+ * the YANG model cannot express.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_READ_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_READ_H
@@ -9,32 +10,42 @@
 #include <libyang/libyang.h>
 #include <stdbool.h>
 
-/** The most keys that a list has. */
+/** The maximum number of keys of a YANG list. */
 #define CIB_KEYS 3
 
-/** Where configuration goes. The element of each call is what it is made of. */
+/**
+ * The callbacks that receive the configuration. Each gets the XML element that the data come from.
+ */
 struct cib_sink {
     void *arg;
-    /** The configuration is for the cluster itself, whose orders are no part of it. */
+    /**
+     * A running cluster is being adopted, so operators' orders in the CIB are left out of the
+     * configuration.
+     */
     bool adopts;
     /**
-     * Make an entry of a list, or a container.
-     * @param keys The entry's keys, then NULL; all NULL for a container.
-     * @return NULL if there is such an entry, or the keys are wrong; that is told.
+     * Create a list entry or a container.
+     * @param keys The entry's keys, followed by NULL. For a container, all are NULL.
+     * @return NULL if the entry already exists or the keys are invalid. The callback reports that
+     *     itself.
      */
     struct lyd_node *(*entry)(void *arg, const xmlNode *element, struct lyd_node *parent,
                               const char *name, const char *const keys[CIB_KEYS]);
-    /** Set a leaf, or add to a leaf-list. @return false if the value is wrong; that is reported. */
+    /**
+     * Set a leaf, or add a value to a leaf-list.
+     * @return false if the value is invalid. The callback reports that itself.
+     */
     bool (*leaf)(void *arg, const xmlNode *element, struct lyd_node *parent, const char *name,
                  const char *value, bool secret);
-    /** Something is left out. No secret is in the text. */
+    /** Report that a part of the CIB is left out. The text never contains a secret. */
     void (*left)(void *arg, const xmlNode *element, const char *text);
 };
 
 /**
- * Read a configuration.
- * @param configuration The element of this name; its members '_private' are used.
- * @param top The container of the cluster.
+ * Read the configuration section of a CIB into a YANG tree.
+ * @param configuration The <configuration> element. The reader writes to the '_private' fields of
+ *     its XML nodes.
+ * @param top The YANG container 'cluster' to fill.
  */
 void cib_read(const struct cib_sink *sink, const xmlNode *configuration, struct lyd_node *top);
 

@@ -1,5 +1,6 @@
 /*
- * Elements that have a shape: resources, constraints, rules, alerts.
+ * Reads the CIB elements that the table of shapes (cib_shape.h) describes: resources, constraints,
+ * rules and alerts.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +21,10 @@ static bool is_key(const struct lyd_node *node, const char *leaf)
     return found && lysc_is_key(found->schema);
 }
 
-/* @return Whether all are taken. */
+/*
+ * Convert an element's XML attributes to leaves.
+ * @return false if any attribute had to be left out.
+ */
 static bool read_attributes(struct cib_reader *reader, const xmlNode *element,
                             struct lyd_node *node, const struct cib_shape *shape)
 {
@@ -44,7 +48,10 @@ static bool read_attributes(struct cib_reader *reader, const xmlNode *element,
     return reader->left == before;
 }
 
-/* Whether another role has an operation with this name and this interval. */
+/*
+ * Return whether the resource already has an operation with this name and interval, but for another
+ * role.
+ */
 static bool has_operation(const struct lyd_node *resource, const char *name, const char *interval,
                           const char *role)
 {
@@ -74,7 +81,10 @@ static struct lyd_node *begin_operation(struct cib_reader *reader, const xmlNode
                      keys);
 }
 
-/* Identifiers that the agent itself would give are made of the names of alert and recipient. */
+/*
+ * Return the name of an alert recipient: its ID, without the prefix "ALERT-recipient-" that Noria
+ * puts into generated IDs.
+ */
 static const char *name_of_recipient(const xmlNode *element)
 {
     char prefix[CIB_ID_SIZE];
@@ -96,7 +106,10 @@ static struct lyd_node *begin(struct cib_reader *reader, const xmlNode *element,
     return cib_entry(reader, element, parent, shape->node, keys);
 }
 
-/* @return Whether all members are taken. */
+/*
+ * Read those children of an element that have the given shape.
+ * @return false if a member resource had to be left out.
+ */
 static bool read_children(struct cib_reader *reader, const xmlNode *element, struct lyd_node *node,
                           const struct cib_shape *part)
 {
@@ -144,7 +157,10 @@ static bool read_clone(struct cib_reader *reader, const xmlNode *element, struct
     return read_children(reader, group, clone, &cib_member);
 }
 
-/* Without names of attributes, an alert is for all of them. */
+/*
+ * Read the kinds of events that an alert selects. Names of attributes are not read, and without
+ * them an alert applies to all attributes.
+ */
 static void read_events(struct cib_reader *reader, const xmlNode *element, struct lyd_node *alert)
 {
     static const char prefix[] = "select_";
@@ -154,7 +170,10 @@ static void read_events(struct cib_reader *reader, const xmlNode *element, struc
                      (const char *)event->name + strlen(prefix));
 }
 
-/* A resource of a template is taken for a device. */
+/*
+ * Return whether a fencing device with this name exists. A resource that takes its class from a
+ * template is assumed to be a device.
+ */
 static bool has_device(const xmlNode *parent, const char *name)
 {
     CIB_EACH(resource, parent) {
@@ -180,7 +199,10 @@ static void read_devices(struct cib_reader *reader, const xmlNode *element, stru
     free(copy);
 }
 
-/* Settings that pacemaker reads differently from the model, or under older names. */
+/*
+ * Read the settings that need special handling, because pacemaker interprets them differently from
+ * the YANG model, or accepts legacy names.
+ */
 static void read_others(struct cib_reader *reader, const xmlNode *element, struct lyd_node *node,
                         const struct cib_shape *shape)
 {
@@ -190,7 +212,7 @@ static void read_others(struct cib_reader *reader, const xmlNode *element, struc
     else if (is(shape, "colocation") && !score)
         cib_leaf(reader, element, node, "score", "0");
     else if (is(shape, "rule") && !cib_model_has(node, "score"))
-        cib_take(element, "score"); /* old schemas want one; it has no effect here */
+        cib_take(element, "score"); /* Old schemas require a score, which has no effect here. */
     else if (is(shape, "rule") && !score && !xml_value(element, "score-attribute"))
         cib_leave(reader, element, "it has no score");
     else if (cib_model_has(node, "promoted-max") && !xml_value(element, "promoted-max"))
@@ -202,8 +224,9 @@ static void read_others(struct cib_reader *reader, const xmlNode *element, struc
 }
 
 /*
- * A resource without its agent or without one of its members would be another one, and so would a
- * part of a constraint.
+ * Some elements are imported completely or not at all, because a partial copy would mean something
+ * else: a resource without its agent or one of its members, or a constraint without one of its
+ * parts.
  */
 struct lyd_node *cib_read_element(struct cib_reader *reader, const xmlNode *element,
                                   struct lyd_node *parent, const struct cib_shape *shape)

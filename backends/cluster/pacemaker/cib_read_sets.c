@@ -1,5 +1,6 @@
 /*
- * Sets of names and values. Of sets without a rule, the model has the values that hold.
+ * Reads the name-value sets of a CIB. From the sets without a rule, only the effective values are
+ * imported.
  */
 #include <string.h>
 #include <strings.h>
@@ -11,15 +12,18 @@
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
 
-/* Where pairs go. */
+/* The YANG list that receives the name-value pairs. */
 struct target {
     struct lyd_node *node;
     const char *list;
-    const char *host; /* the first key of an attribute of a node, or NULL */
-    bool has_timeout; /* as CIB_TIMEOUT */
+    const char *host; /* For node attributes, the node's name (the first key). Otherwise NULL. */
+    bool has_timeout; /* The option "timeout" is a leaf (see CIB_TIMEOUT). */
 };
 
-/* A parameter that names a program which says the password holds none itself. */
+/*
+ * A parameter that ends in "_script" names a program that prints the password, so it is not a
+ * secret itself.
+ */
 bool cib_is_secret(const char *name)
 {
     size_t length = strlen(name);
@@ -29,7 +33,7 @@ bool cib_is_secret(const char *name)
            strcasestr(name, "community") || strcasestr(name, "token") || !strcasecmp(name, "pass");
 }
 
-/* Options that pacemaker sets by itself. */
+/* Return whether a pair is a cluster option that is set automatically, such as dc-version. */
 static bool is_own(const xmlNode *pair, const char *name)
 {
     static const char *const names[] = {"dc-version",    "cluster-infrastructure", "cluster-name",
@@ -40,7 +44,11 @@ static bool is_own(const xmlNode *pair, const char *name)
     return false;
 }
 
-/* Some options are leaves of the model. @return Whether this one is. */
+/*
+ * Some CIB options are leaves of their own in the YANG model. If this pair is one of them, set the
+ * leaf.
+ * @return Whether the pair was handled.
+ */
 static bool take_as_leaf(struct cib_reader *reader, const xmlNode *pair, const char *value,
                          const struct target *target)
 {
@@ -58,7 +66,10 @@ static bool take_as_leaf(struct cib_reader *reader, const xmlNode *pair, const c
     return seconds;
 }
 
-/* Operators' orders on the cluster itself are not configuration. */
+/*
+ * Import one name-value pair. When a running cluster is adopted, pairs that operators' orders have
+ * set are not imported as configuration.
+ */
 static void take_pair(struct cib_reader *reader, const xmlNode *pair, const struct target *target)
 {
     const char *name = cib_pair_name(pair), *value = cib_pair_value(pair);
@@ -90,8 +101,9 @@ static const xmlNode *first_of_name(const xmlNode *set, const char *name)
 }
 
 /*
- * A pair without a value says nothing, and so does one that another repeats.
- * @param rivals The sets that it competes with; no owner: none.
+ * Import the effective pairs of a set. A pair that has no value, or only duplicates another pair,
+ * is skipped silently.
+ * @param rivals The sets that can override this set. If rivals.owner is NULL, there are none.
  */
 static void read_pairs(struct cib_reader *reader, const xmlNode *set, struct cib_sets rivals,
                        const struct target *target)
@@ -126,7 +138,7 @@ static void read_plain_sets(struct cib_reader *reader, struct cib_sets sets,
     }
 }
 
-/* Read a set into an entry with its name. */
+/* Import a set as a list entry of its own, named after the set's ID. */
 static void read_named_set(struct cib_reader *reader, const xmlNode *set, struct lyd_node *node,
                            const struct cib_shape *shape, xmlHashTable *apart)
 {
@@ -138,8 +150,9 @@ static void read_named_set(struct cib_reader *reader, const xmlNode *set, struct
 }
 
 /*
- * Beside a set with a rule, the ranks of the others matter. Those that rank as the plain values of
- * the model do, first and with the score 0, are read as these.
+ * Import an element's sets of one kind. If any of them has a rule, their precedence matters, so
+ * they are imported as named sets. The leading sets with a score of 0 are the exception: they have
+ * the precedence of the model's plain values, and are imported as plain values.
  */
 static void read_sets(struct cib_reader *reader, const xmlNode *owner, const char *kind,
                       bool has_rule_sets, const struct target *target)
@@ -190,11 +203,14 @@ static void read_capacity(struct cib_reader *reader, const xmlNode *node,
     if (!entry)
         return;
     read_sets(reader, node, shape->kind, false, &(struct target){entry, shape->kind, NULL, false});
-    if (!lyd_child(entry)->next) /* its values were deleted */
+    if (!lyd_child(entry)->next) /* Only the key is left, since its values were deleted. */
         lyd_free_tree(entry);
 }
 
-/* Sets of defaults keep their names; of the cluster's options, those with a rule do. */
+/*
+ * Sets of defaults are imported under their own names. Sets of cluster options are imported by name
+ * only if they have a rule.
+ */
 void cib_read_section_sets(struct cib_reader *reader, const xmlNode *owner,
                            const struct cib_pair_shape *shape)
 {

@@ -1,5 +1,6 @@
 /*
- * Marks, which are in the member '_private' of elements and attributes, and the way to the sink.
+ * Marks elements and attributes as read, in their '_private' field, and passes the results on to
+ * the callbacks of struct cib_sink.
  */
 #include "backends/cluster/pacemaker/cib_reader.h"
 
@@ -56,7 +57,7 @@ void cib_leave(struct cib_reader *reader, const xmlNode *element, const char *fo
     reader->sink->left(reader->sink->arg, element, text);
 }
 
-/* Values are not reported, as they may be secrets. */
+/* The reports give only names, because values may be secrets. */
 void cib_sweep(struct cib_reader *reader, const xmlNode *element)
 {
     if (!element->_private) {

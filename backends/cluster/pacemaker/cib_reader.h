@@ -1,8 +1,8 @@
 /*
- * What the files share that read a CIB.
+ * Declarations shared by the source files of the CIB reader.
  *
- * Each element and attribute that is read gets a mark, and what has none in the end is listed: so
- * nothing is lost without a word, also what a later pacemaker adds.
+ * The reader marks each element and attribute that it reads, and finally reports whatever is
+ * unmarked. So nothing is dropped silently, even if a later pacemaker adds new elements.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_READER_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_READER_H
@@ -16,22 +16,28 @@ struct cib_reader {
     const struct cib_sink *sink;
     const xmlNode *configuration;
     struct lyd_node *top;
-    size_t left; /**< How much was left out. */
+    size_t left; /**< The number of things left out so far. */
 };
 
-/** Mark an element, which may be NULL, and its identifier as read. @return The element. */
+/** Mark an element and its ID as read, and return the element. The element may be NULL. */
 const xmlNode *cib_mark(const xmlNode *element);
 
-/** Mark an element with its content: it has no effect, or is reported elsewhere. */
+/**
+ * Mark an element and all its content as read. Use it for an element that has no effect, or is
+ * reported elsewhere.
+ */
 void cib_mark_all(const xmlNode *element);
 
-/** Mark an attribute. @return Its value, or NULL. */
+/** Mark an attribute as read. @return The attribute's value, or NULL. */
 const char *cib_take(const xmlNode *element, const char *attribute);
 
-/** Mark an element and its reference. @return What it refers to, which is marked; or itself. */
+/**
+ * Mark an element as read, and follow its id-ref if it has one.
+ * @return The referenced element, which is marked too, or else the element itself.
+ */
 const xmlNode *cib_follow(const xmlNode *element);
 
-/** Report the unmarked parts of an element, and mark them. */
+/** Report the parts of an element that have not been read, and mark them as read. */
 void cib_sweep(struct cib_reader *reader, const xmlNode *element);
 
 /** Report that an element, or a part of it, is left out. */
@@ -39,31 +45,40 @@ void cib_leave(struct cib_reader *reader, const xmlNode *element, const char *fo
     __attribute__((format(printf, 3, 4)));
 
 /**
- * Make an entry.
- * @param keys Ended by NULL; none: a container.
- * @return NULL: the whole element is left out, and reported.
+ * Create a list entry or a container for a CIB element.
+ * @param keys The keys, as a NULL-terminated array. It is empty for a container.
+ * @return NULL if the whole element is left out, which has then been reported.
  */
 struct lyd_node *cib_entry(struct cib_reader *reader, const xmlNode *element,
                            struct lyd_node *parent, const char *list, const char *const *keys);
 
-/** Set a leaf, unless the value is NULL. @return false: the leaf is left out, and reported. */
+/**
+ * Set a leaf, unless the value is NULL.
+ * @return false if the leaf is left out, which has then been reported.
+ */
 bool cib_leaf(struct cib_reader *reader, const xmlNode *element, struct lyd_node *parent,
               const char *name, const char *value);
 
-/** Whether the model has something of a name in a node. */
+/** Return whether the YANG schema allows the node a child with this name. */
 bool cib_model_has(const struct lyd_node *node, const char *name);
 
-/** Read an element into a new entry. cib_read_element.c. @return NULL: it is left out. */
+/**
+ * Read a CIB element into a new list entry. Defined in cib_read_element.c.
+ * @return NULL if the element is left out.
+ */
 struct lyd_node *cib_read_element(struct cib_reader *reader, const xmlNode *element,
                                   struct lyd_node *parent, const struct cib_shape *shape);
 
-/* Sets of names and values. cib_read_sets.c */
+/* Reading name-value sets (cib_read_sets.c). */
 
-/** Read the sets of an element, or its own pairs if it is a set, into the lists of its entry. */
+/**
+ * Read an element's name-value sets into the lists of its YANG node. If the element is itself a
+ * set, read its pairs.
+ */
 void cib_read_lists(struct cib_reader *reader, const xmlNode *element, struct lyd_node *node,
                     unsigned lists);
 
-/** Read the sets of a section or of a node, which may be NULL. */
+/** Read the name-value sets of a CIB section or of a <node> element. The owner may be NULL. */
 void cib_read_section_sets(struct cib_reader *reader, const xmlNode *owner,
                            const struct cib_pair_shape *shape);
 

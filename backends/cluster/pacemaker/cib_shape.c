@@ -1,5 +1,5 @@
 /*
- * The table of elements.
+ * The table of shapes, which maps YANG nodes to the CIB's XML elements.
  */
 #include "backends/cluster/pacemaker/cib_shape.h"
 
@@ -13,7 +13,7 @@
 #define PARTS(...) (const struct cib_shape *const[]){__VA_ARGS__, NULL}
 /* clang-format on */
 
-/* A leaf whose attribute has the same name. */
+/* Map a leaf to the XML attribute of the same name. */
 #define SAME(name) {name, name, false}
 #define SECONDS(name) {name, name, true}
 
@@ -62,7 +62,10 @@ static const struct cib_shape operation_expression = {
     .attributes = ATTRIBUTES({"operation", "name", false}, SECONDS("interval")),
 };
 
-/* A rule without a score. The YANG module says which parts it has where, and how deep it goes. */
+/*
+ * A rule without a score. The YANG module restricts which parts it may have in each place, and how
+ * deeply it may nest.
+ */
 static const struct cib_shape condition = {
     .node = "rule",
     .element = "rule",
@@ -78,7 +81,7 @@ static const struct cib_shape rule = {
     .parts = PARTS(&expression, &date, &condition),
 };
 
-/* Sets of names and values that have a name. */
+/* Named sets of name-value pairs. */
 
 #define NAMED_SET(NODE, ELEMENT, SECTION)                                                          \
     {.node = (NODE),                                                                               \
@@ -142,7 +145,7 @@ const struct cib_shape cib_inner_group = {
     .attributes = ATTRIBUTES(SAME("description")),
 };
 
-/* Its members may be in a group, so that they are not among its parts. */
+/* A clone's members are not listed in .parts, because they may be wrapped in a group. */
 static const struct cib_shape clone = {
     .node = "clone",
     .element = "clone",
@@ -249,7 +252,7 @@ static const struct cib_shape ticket = {
     .parts = PARTS(&set),
 };
 
-/* The other sections. */
+/* The remaining CIB sections: tags, alerts and fencing levels. */
 
 static const struct cib_shape tagged = {
     .node = "reference", .element = "obj_ref", .naming = CIB_BY_VALUE};

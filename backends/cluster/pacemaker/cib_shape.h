@@ -1,81 +1,104 @@
 /*
- * How lists of the YANG module and elements of the CIB correspond: one table, by which cib.c writes
- * and cib_read.c reads.
+ * Maps the lists of the YANG module to the XML elements of the CIB. Each mapping is called a shape.
+ * One table of shapes drives both the writer (cib.c) and the reader (cib_read.c).
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_SHAPE_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_SHAPE_H
 
 #include <stdbool.h>
 
-/** Identifiers of the sets that Noria makes for defaults. */
+/**
+ * The IDs of the name-value sets that Noria creates for resource defaults and operation defaults.
+ */
 #define CIB_RESOURCE_SET "rsc_defaults-meta_attributes"
 #define CIB_OPERATION_SET "op_defaults-meta_attributes"
 
-/** A leaf, and the attribute that has its value. */
+/** Maps a YANG leaf to an XML attribute. */
 struct cib_attribute_shape {
-    const char *leaf; /**< NULL: the end of a table. */
+    const char *leaf; /**< NULL marks the end of a table. */
     const char *attribute;
-    bool seconds; /**< The leaf is a number of seconds, the attribute a time with its unit. */
+    /** The leaf is a number of seconds, while the attribute is a time with a unit. */
+    bool seconds;
 };
 
-/** Where the identifier of an element comes from. */
+/** How the ID of an XML element is formed. */
 enum cib_naming {
-    CIB_BY_NAME = 0,  /**< The key of its entry. */
-    CIB_BY_VALUE,     /**< The value in a leaf-list. */
-    CIB_BY_OWNER,     /**< That of the element around it, and the name of its container. */
-    CIB_BY_NOTHING,   /**< It has none. */
-    CIB_BY_OPERATION, /**< Its resource, its name and its interval. */
-    CIB_BY_RECIPIENT, /**< Its alert, and the key of its entry. */
+    CIB_BY_NAME = 0,  /**< From the key of the list entry. */
+    CIB_BY_VALUE,     /**< From the value in a leaf-list. */
+    CIB_BY_OWNER,     /**< From the parent element's ID and the YANG container's name. */
+    CIB_BY_NOTHING,   /**< The element has no ID. */
+    CIB_BY_OPERATION, /**< From the resource, and the operation's name and interval. */
+    CIB_BY_RECIPIENT, /**< From the alert's ID and the key of the list entry. */
 };
 
-/** How an element has names and values; the YANG module says in which lists. */
+/**
+ * Flags that say how an element holds name-value pairs. The YANG module determines which lists they
+ * map to.
+ */
 enum cib_lists {
     CIB_HAS_SETS = 1,
     CIB_TIMEOUT = 2,  /**< The option 'timeout' is a leaf. */
-    CIB_IS_A_SET = 4, /**< It is a set itself, with the pairs in it. */
+    CIB_IS_A_SET = 4, /**< The element is itself a set, and holds the pairs directly. */
 };
 
-/** A list, a container or a leaf-list, and its element. */
+/** Maps a YANG list, container or leaf-list ('node') to an XML element ('element'). */
 struct cib_shape {
     const char *node;
     const char *element;
-    /** The element that all of its kind are in: of a list of the cluster, the section. Or NULL. */
+    /**
+     * The tag of the element that encloses all elements of this kind, or NULL. For a top-level
+     * list, this is the CIB section.
+     */
     const char *within;
     enum cib_naming naming;
-    unsigned lists;                               /**< Of enum cib_lists. */
-    bool whole;                                   /**< A part of it would mean something else. */
-    const struct cib_attribute_shape *attributes; /**< Or NULL. */
-    const struct cib_shape *const *parts;         /**< Ended by NULL; or NULL: there are none. */
+    unsigned lists; /**< Flags from enum cib_lists. */
+    /** Import the element completely or not at all, since a part would mean something else. */
+    bool whole;
+    const struct cib_attribute_shape *attributes; /**< May be NULL. */
+    /** The shapes of the children, as a NULL-terminated array. NULL if there are none. */
+    const struct cib_shape *const *parts;
 };
 
-/** The lists of the cluster whose entries are elements with their names, ended by NULL. */
+/**
+ * The shapes of the cluster's top-level lists whose entries map to named XML elements. The array is
+ * NULL-terminated.
+ */
 extern const struct cib_shape *const cib_entries[];
 
-/** A member of a group, a clone or a bundle. */
+/** The shape of a member of a group, a clone or a bundle. */
 extern const struct cib_shape cib_member;
 
-/** The group in a clone, without its members. */
+/** The shape of the group inside a clone, without its members. */
 extern const struct cib_shape cib_inner_group;
 
-/** A set of a resource that has a name; its element depends on what it holds. */
+/**
+ * The shape of a resource's named name-value set. Its XML tag depends on whether it holds options
+ * or parameters.
+ */
 extern const struct cib_shape cib_rule_set;
 
-/** An operation with the name and the interval of another one. */
+/**
+ * The shape of an operation that differs from another operation only in its role, and not in its
+ * name or interval.
+ */
 extern const struct cib_shape cib_role_operation;
 
-/** A list of the cluster whose entries are names and values in the sets of a section. */
+/** Maps a top-level YANG list to the name-value pairs in the sets of a CIB section. */
 struct cib_pair_shape {
-    const char *node;    /**< NULL: the end of the table. */
-    const char *section; /**< "node": each entry names its node. */
-    const char *kind;    /**< Of the sets. */
-    const char *set_id;  /**< Of the set that Noria makes; NULL: it is named after its node. */
-    const char *named;   /**< The list for other sets of the section; or NULL. */
+    const char *node;    /**< The YANG list. NULL marks the end of the table. */
+    const char *section; /**< The CIB section, or "node" if each entry names a cluster node. */
+    const char *kind;    /**< The XML tag of the sets. */
+    const char *set_id;  /**< The ID of the set that Noria creates. NULL names it after its node. */
+    const char *named;   /**< The YANG list for the section's other sets, or NULL. */
 };
 
-/** These lists. */
+/** The table of all YANG lists that map to name-value pairs. */
 extern const struct cib_pair_shape cib_pair_lists[];
 
-/** The shape with a list among some, which may be NULL. @return NULL: there is none. */
+/**
+ * Find the shape for a YANG node name in a NULL-terminated array. The array may be NULL.
+ * @return NULL if no shape matches.
+ */
 const struct cib_shape *cib_shape_find(const struct cib_shape *const *shapes, const char *node);
 
 #endif

@@ -10,7 +10,10 @@
 
 #define STAMP_SIZE 17
 
-/* Members may hold siblings in different orders, so these are summed unless their order counts. */
+/*
+ * Return the digest of a subtree. The children's digests are summed, because members may store
+ * siblings in different orders. The position is included only for user-ordered lists.
+ */
 static uint64_t digest_of(const struct lyd_node *node, uint64_t place)
 {
     const char *value = lyd_get_value(node);

@@ -1,8 +1,9 @@
 /*
- * The stamp of a CIB: a digest of the configuration that a device group has last written into it.
- * A member that catches up learns from it that another member has made its change already.
+ * The stamp of a CIB is a digest of the configuration that a device group last wrote into it. From
+ * the stamp, a member that is catching up can see that another member has already applied the
+ * change.
  *
- * Pure functions; one thread for each CIB.
+ * Pure functions. Use each CIB on one thread only.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_STAMP_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_STAMP_H
@@ -10,13 +11,13 @@
 #include "agent/datastore/snapshot.h"
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** The option of the cluster that holds the stamp. pacemaker ignores it. */
+/** The cluster option that holds the stamp. pacemaker ignores it. */
 #define CIB_STAMP "noria-configuration"
 
-/** Give a CIB the stamp of a configuration. */
+/** Store the digest of a configuration in a CIB. */
 void cib_stamp(struct cib *cib, const struct snapshot *configuration);
 
-/** Whether a CIB has the stamp of a configuration. */
+/** Return whether the digest stored in a CIB matches a configuration. */
 bool cib_has_stamp(const struct cib *cib, const struct snapshot *configuration);
 
 #endif

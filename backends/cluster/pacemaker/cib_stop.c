@@ -1,7 +1,7 @@
 /*
- * The identifier of an order is "noria-stop.own.Started.web": whether it is the resource's own or
- * that of what it is in, the role that it hides, and the resource. A timed order has its end behind
- * the role: "noria-stop.own.Started-1798282800.web".
+ * The ID of a stop order looks like "noria-stop.own.Started.web". It says whether the order is the
+ * resource's own or inherited from its container, then the role that the order hides, and then the
+ * resource. A timed order has its expiry after the role: "noria-stop.own.Started-1798282800.web".
  */
 #include "backends/cluster/pacemaker/cib_stop.h"
 
@@ -37,7 +37,7 @@ bool cib_stop_is_order(const xmlNode *pair)
     return is_marked(pair, OWN) || is_marked(pair, INHERITED);
 }
 
-/* The role that a text begins with. */
+/* Return the role name that a text begins with, as a static string, or NULL. */
 static const char *known_role(const char *text)
 {
     static const char *const roles[] = {"Started", "Stopped", "Promoted", "Unpromoted"};
@@ -52,7 +52,7 @@ const char *cib_stop_hidden(const xmlNode *pair)
     return known_role(xml_value(pair, "id") + strlen(OWN));
 }
 
-/* When an order ends, in seconds; 0: never. */
+/* Return the expiry time in a stop order's ID, in seconds since 1970, or 0 if it has none. */
 static long long end_of(const xmlNode *pair)
 {
     const char *behind = strpbrk(xml_value(pair, "id") + strlen(OWN), "-.");

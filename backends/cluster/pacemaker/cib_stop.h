@@ -1,47 +1,65 @@
 /*
- * Orders to stop a resource, as the CIB keeps them. One thread for each CIB.
+ * Stores orders to stop a resource in the CIB. Use each CIB on one thread only.
  *
- * An order sets the option target-role, as pacemaker's tools do, so that these can end it. The
- * identifier of that pair says that it is an order, and which value it hides: so its end, a commit
- * and the agents of other nodes all know what holds without it.
+ * A stop order sets the option target-role, as pacemaker's tools do, so those tools can cancel it.
+ * The ID of that nvpair marks it as an order, and records the previous role, which the order hides.
+ * So the order's expiry, a commit and the agents of other nodes all know which role applies without
+ * the order.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_STOP_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_STOP_H
 
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** The option. */
+/** The resource option that a stop order sets. */
 #define CIB_TARGET_ROLE "target-role"
 
-/** Whether a pair, which may be NULL, is an order to stop. */
+/** Return whether an nvpair is a stop order. The pair may be NULL. */
 bool cib_stop_is_order(const xmlNode *pair);
 
-/** The role that such a pair hides. @return A static string; NULL: there was none. */
+/**
+ * Return the target-role that a stop order hides, as a static string, or NULL if there was none.
+ */
 const char *cib_stop_hidden(const xmlNode *pair);
 
-/** Change the role that such a pair hides; NULL: none. */
+/**
+ * Change the target-role that a stop order hides, and that returns when the order ends. NULL means
+ * no role.
+ */
 void cib_stop_hide(struct cib *cib, xmlNode *pair, const char *role);
 
-/** The resource, or what it is in, whose option keeps it stopped; NULL: none does. */
+/**
+ * Return the element whose target-role keeps a resource stopped: the resource itself, or one of its
+ * containers. Return NULL if the resource is not stopped.
+ */
 const xmlNode *cib_stop_cause(const xmlNode *resource);
 
 /**
- * Order a resource to stop, with all that is in it.
- * @param end In seconds; 0: never.
- * @param yields An order that lasts longer stays as it is.
+ * Order a resource and all its members to stop.
+ * @param end The expiry time in seconds since 1970, or 0 for none.
+ * @param yields Leave an existing order in place if it lasts longer.
  */
 void cib_stop_begin(struct cib *cib, xmlNode *resource, long long end, bool yields);
 
-/** When the order of a resource ends, in seconds; 0: never, or it has none. */
+/**
+ * Return the expiry time of a resource's stop order, in seconds since 1970. Return 0 if the order
+ * is permanent, or if there is none.
+ */
 long long cib_stop_until(const xmlNode *resource);
 
-/** End the order of a resource if its time is over. @param now In seconds. */
+/** End a resource's stop order if it has expired. @param now The time in seconds since 1970. */
 void cib_stop_expire(struct cib *cib, xmlNode *resource, long long now);
 
-/** End that order, and nothing else. @param end Not 0: only an order that has this end. */
+/**
+ * End a resource's stop order. A stop that is not an order is left alone.
+ * @param end If not 0, end the order only if it has exactly this expiry time.
+ */
 void cib_stop_end(struct cib *cib, xmlNode *resource, long long end);
 
-/** Have an order on a group, a clone or a bundle hold for members that have a role of their own. */
+/**
+ * Propagate the stop order of a group, a clone or a bundle to those members that have a target-role
+ * of their own.
+ */
 void cib_stop_spread(struct cib *cib, xmlNode *resource);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Changing a CIB in memory. The member 'extra' of an element says whether it was touched.
+ * Edits a CIB in memory. The field 'extra' of each xmlNode records whether the element was changed.
  */
 #include "backends/cluster/pacemaker/cib_tree.h"
 
@@ -12,7 +12,7 @@
 
 #define OPTIONS (XML_PARSE_NONET | XML_PARSE_NOBLANKS | XML_PARSE_NOERROR | XML_PARSE_NOWARNING)
 
-/* The first schema with the present names of roles. */
+/* The first schema version (3.7) that has the role names Promoted and Unpromoted. */
 #define PRESENT_ROLES 3007
 
 static xmlDoc *parse(const char *text, size_t size)
@@ -59,7 +59,10 @@ const char *cib_role_in(const struct cib *cib, const char *role)
     return strcmp(role, "Unpromoted") ? role : "Slave";
 }
 
-/* Nodes and users have names of their own; the others here name another element. */
+/*
+ * The IDs of nodes and ACL users are in name spaces of their own. In the other elements listed
+ * here, 'id' refers to another element.
+ */
 const char *cib_id(const xmlNode *element)
 {
     static const char *const others[] = {"node", "resource_ref", "obj_ref", "role", "acl_target"};
@@ -124,7 +127,7 @@ static const xmlNode *search(const xmlNode *parent, const char *name, const char
     return NULL;
 }
 
-/* Few CIBs have references, so they are looked for without an index. */
+/* The target is searched for without an index, because few CIBs have references. */
 const xmlNode *cib_resolve(const xmlNode *element)
 {
     const char *id = element->doc ? xml_value(element, "id-ref") : NULL;
@@ -248,7 +251,7 @@ xmlNode *cib_unshare(struct cib *cib, xmlNode *element)
         return element;
     }
     cib_move(copy, element->parent, element);
-    if (xml_value(element, "name")) /* a pair may take the value of one with another name */
+    if (xml_value(element, "name")) /* An nvpair may refer to a pair with a different name. */
         cib_set(cib, copy, "name", xml_value(element, "name"));
     cib_drop(cib, element);
     rename_all(cib, copy);

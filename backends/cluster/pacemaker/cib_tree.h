@@ -1,8 +1,9 @@
 /*
- * A CIB in memory that is being changed. It finds elements by their identifiers, and knows which of
- * them were touched. One thread at a time.
+ * An editable copy of a CIB in memory. It indexes the elements by ID, and tracks which of them were
+ * changed. Only one thread may use it at a time.
  *
- * Want of memory is noted in the CIB, and ends nothing: look at 'failed' when all is done.
+ * An allocation failure does not abort an operation, but sets 'failed'. Check that flag after the
+ * last change.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_TREE_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_TREE_H
@@ -13,88 +14,118 @@
 
 #include "base/xml_element.h"
 
-/** Room for an identifier that is made of others. */
+/** The buffer size for an ID that is composed of other IDs. */
 #define CIB_ID_SIZE 640
 
-/** The first schema in which a rule needs no score. */
+/** The first CIB schema version (3.9) in which a rule needs no score. */
 #define CIB_PLAIN_RULES 3009
 
-/** For loops over the elements in another one, which may be NULL. The body may drop its element. */
+/**
+ * Loop over the child elements of PARENT, which may be NULL. The loop body may remove the current
+ * child.
+ */
 #define CIB_EACH(CHILD, PARENT)                                                                    \
     for (xmlNode *CHILD = (xmlNode *)xml_first(PARENT), *CHILD##_next = cib_following(CHILD);      \
          CHILD; CHILD = CHILD##_next, CHILD##_next = cib_following(CHILD))
 
-/** The next element beside one that may be NULL; or NULL. */
+/** Return the next sibling element, or NULL. The argument may be NULL. */
 static inline xmlNode *cib_following(const xmlNode *element)
 {
     return element ? (xmlNode *)xml_next(element) : NULL;
 }
 
-/** A CIB. End it with cib_close(). */
+/** An editable CIB. Free it with cib_close(). */
 struct cib {
-    xmlDoc *document;       /**< Owned. */
-    xmlNode *configuration; /**< In the document. */
-    xmlHashTable *elements; /**< By their identifiers. */
-    xmlHashTable *dropped;  /**< Identifiers of elements that were taken out. */
-    unsigned version;       /**< Of its schema: 3009 is pacemaker-3.9; UINT_MAX: it names none. */
-    bool failed;            /**< Memory was short. */
+    xmlDoc *document;       /**< The struct owns the document. */
+    xmlNode *configuration; /**< The document's <configuration> element. */
+    xmlHashTable *elements; /**< The elements, indexed by ID. */
+    xmlHashTable *dropped;  /**< The IDs of the elements that were removed. */
+    /** The schema version, such as 3009 for pacemaker-3.9. UINT_MAX if the CIB names none. */
+    unsigned version;
+    bool failed; /**< An allocation has failed. */
 };
 
 /**
- * Read what 'cibadmin --query' prints.
- * @param with_status false: the status, which is large, is left out.
- * @return To be freed with xmlFreeDoc(); NULL: it is no CIB.
+ * Parse the output of 'cibadmin --query'.
+ * @param with_status If false, the large status section is skipped.
+ * @return A document to free with xmlFreeDoc(), or NULL if the text is not a CIB.
  */
 xmlDoc *cib_parse(const char *text, size_t size, bool with_status);
 
-/** Print an element. @return To be freed; NULL for want of memory. */
+/**
+ * Serialise an element as XML.
+ * @return A string that the caller frees, or NULL if out of memory.
+ */
 char *cib_print(const xmlNode *element);
 
-/** Begin with a copy of what cib_parse() has made. @return false for want of memory. */
+/**
+ * Initialise a struct cib with a copy of a document from cib_parse().
+ * @return false if out of memory.
+ */
 bool cib_open(struct cib *cib, const xmlDoc *document);
 
-/** Free what it owns. A zeroed one is legal. */
+/** Free the contents of a struct cib. The struct may be all zero. */
 void cib_close(struct cib *cib);
 
-/** The name that a role has in the schema of a CIB. @return The role, or a static string. */
+/**
+ * Translate a role name for the CIB's schema version, such as "Promoted" to "Master" for an old
+ * schema.
+ * @return The argument itself, or a static string.
+ */
 const char *cib_role_in(const struct cib *cib, const char *role);
 
-/** The identifier that an element has for itself; NULL: none, or it only refers to another one. */
+/**
+ * Return an element's own ID. Return NULL if it has none, or if its 'id' only refers to another
+ * element.
+ */
 const char *cib_id(const xmlNode *element);
 
-/** The element with an identifier, or NULL. The identifier may be NULL. */
+/** Return the element with the given ID, or NULL. The ID may be NULL. */
 xmlNode *cib_find(const struct cib *cib, const char *id);
 
-/** The element that one with 'id-ref' stands for; else, or if there is none, the element itself. */
+/**
+ * Return the element that an 'id-ref' attribute refers to. Without such an attribute, or if the
+ * target is missing, return the element itself.
+ */
 const xmlNode *cib_resolve(const xmlNode *element);
 
-/** Whether an element is a primitive, a template, a group, a clone or a bundle. NULL is legal. */
+/**
+ * Return whether an element is a primitive, a template, a group, a clone or a bundle. The element
+ * may be NULL.
+ */
 bool cib_is_resource(const xmlNode *element);
 
-/** Whether an element, or something in it, was changed. */
+/** Return whether an element or one of its descendants was changed. */
 bool cib_is_touched(const xmlNode *element);
 
-/** Note that an element was changed. */
+/** Mark an element and its ancestors as changed. */
 void cib_touch(xmlNode *element);
 
-/** Give an attribute a value; NULL removes it. The element may be NULL. */
+/** Set an attribute, or remove it if the value is NULL. The element may be NULL. */
 void cib_set(struct cib *cib, xmlNode *element, const char *attribute, const char *value);
 
-/** Give an element an identifier that is like the wanted one, and that nothing else has. */
+/** Give an element a valid and unique ID that is derived from the wanted one. */
 void cib_set_new_id(struct cib *cib, xmlNode *element, const char *wanted);
 
-/** Add an element at the end of another one, which may be NULL. @return NULL: memory was short. */
+/**
+ * Append a new child element to the parent, which may be NULL.
+ * @return The child, or NULL if out of memory.
+ */
 xmlNode *cib_add(struct cib *cib, xmlNode *parent, const char *name);
 
-/** Move an element into another one: before a child of that; NULL: to the end. */
+/**
+ * Move an element under a new parent, in front of the child 'next'. If next is NULL, move it to the
+ * end.
+ */
 void cib_move(xmlNode *element, xmlNode *parent, xmlNode *next);
 
-/** Take an element out, and free it. */
+/** Remove an element from the CIB, and free it. */
 void cib_drop(struct cib *cib, xmlNode *element);
 
 /**
- * Put a copy of what an element refers to in its place, so that a change affects no others.
- * @return The copy; the element itself if it refers to nothing.
+ * Replace an id-ref element with a copy of its target, so that changing it does not affect the
+ * target's other users.
+ * @return The copy, or the element itself if it refers to nothing.
  */
 xmlNode *cib_unshare(struct cib *cib, xmlNode *element);
 

@@ -1,6 +1,6 @@
 /*
- * The values are those of "Pacemaker Explained", versions 2.1 and 3.0. An option of another name is
- * legal, as resource agents and rules can read it.
+ * The valid values come from "Pacemaker Explained", versions 2.1 and 3.0. Unknown option names are
+ * accepted, because resource agents and rules can read them.
  */
 #include "backends/cluster/pacemaker/cib_typos.h"
 
@@ -13,10 +13,11 @@
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_value.h"
 
-/* Options that take the same values. Both lists are separated by ", ". */
+/* A group of options that accept the same values. Both strings are lists separated by ", ". */
 struct options {
     const char *names, *values;
-    bool (*takes)(const char *value); /* NULL: the values are a list of all */
+    /* Validates a value. If NULL, 'values' lists all valid values. */
+    bool (*takes)(const char *value);
 };
 
 static bool is_listed(const char *word, const char *list)
@@ -34,7 +35,9 @@ static bool is_flag(const char *value)
     return cib_is_true(value) || cib_is_false(value);
 }
 
-/* Pacemaker reads the digits that a score begins with, so 1.0 is 1. */
+/*
+ * Return whether a value is a valid score. Pacemaker reads only the leading digits, so 1.0 means 1.
+ */
 static bool is_score(const char *value)
 {
     char *end;
@@ -43,7 +46,7 @@ static bool is_score(const char *value)
            is_listed(value, "INFINITY, +INFINITY, -INFINITY, red, yellow, green");
 }
 
-/* Pacemaker cuts a fraction off. */
+/* Return whether a value is a valid time. A fraction is allowed, since Pacemaker truncates it. */
 static bool is_time(const char *value)
 {
     const size_t digits = strspn(value, "0123456789");
@@ -115,7 +118,10 @@ static enum outcome check_pair(const xmlNode *pair, struct error *err)
                   *of ? " of " : "", of, options->takes ? "" : "one of: ", options->values);
 }
 
-/* Whether a resource makes a node of this name: a remote node, a guest, or one of a bundle. */
+/*
+ * Return whether a resource below 'parent' creates a node with this name: a remote node, a guest
+ * node or a bundle's node.
+ */
 static bool makes_node(const xmlNode *parent, const char *name)
 {
     CIB_EACH(resource, parent) {

@@ -1,5 +1,5 @@
 /*
- * Words for true, times, scores and roles, as in pacemaker's lib/common.
+ * Parses booleans, times, scores and roles in the same way as pacemaker's lib/common.
  */
 #include "backends/cluster/pacemaker/cib_value.h"
 
@@ -10,7 +10,7 @@
 #include <string.h>
 #include <strings.h>
 
-/* Larger numbers in times would overflow. */
+/* Limits for the numbers in a time, which prevent overflow. */
 #define NUMBER_MAX 100000000000
 #define DURATION_MAX 100000000
 
@@ -34,7 +34,10 @@ bool cib_is_false(const char *value)
     return is_among(value, words);
 }
 
-/* Parse the text after the "P". Pacemaker takes hours and seconds without a "T" before them. */
+/*
+ * Parse an ISO 8601 duration after its "P". Pacemaker accepts hours and seconds even without a
+ * preceding "T".
+ */
 static int64_t read_duration(const char *text)
 {
     static const char units[] = "YMWDHS";
@@ -60,7 +63,7 @@ static int64_t read_duration(const char *text)
 
 int64_t cib_milliseconds(const char *value, bool interval)
 {
-    /* Pacemaker looks at the beginning of a unit alone: "secs" and "minutes" are units. */
+    /* Pacemaker checks only the beginning of a unit, so "secs" and "minutes" are valid too. */
     static const struct {
         const char *unit;
         int64_t factor, divisor;
@@ -140,7 +143,7 @@ bool cib_option_same(const char *name, const char *one, const char *other)
            cib_value_same(name, one, other);
 }
 
-/* Pacemaker 3.0.2 has renamed the option. */
+/* Several names are checked, because Pacemaker 3.0.2 renamed the option. */
 bool cib_turns_fencing_off(const char *name, const char *value)
 {
     static const char *const names[] = {"stonith-enabled", "stonith_enabled", "fencing-enabled",

@@ -1,5 +1,5 @@
 /*
- * Names and references. What was wrong before, and is not touched, is no reason to refuse.
+ * Checks IDs and references. An existing mistake that the change does not touch is not rejected.
  */
 #include "backends/cluster/pacemaker/cib_verify.h"
 
@@ -11,7 +11,7 @@
 #include "backends/cluster/pacemaker/cib_shape.h"
 #include "backends/cluster/pacemaker/schema.h"
 
-/* The word of the configuration for an element. */
+/* Return the name that Noria's configuration uses for a kind of CIB element, for messages. */
 static const char *word_for(const xmlNode *element)
 {
     for (const struct cib_shape *const *shape = cib_entries; *shape; shape++)
@@ -49,7 +49,10 @@ static bool was_dropped(const struct cib *cib, const char *id)
     return xmlHashLookup(cib->dropped, BAD_CAST id);
 }
 
-/* @param top The child of a section that has the element. */
+/*
+ * Reject a reference to a missing ID, if the change has caused it.
+ * @param top The direct child of a CIB section that contains the element.
+ */
 static enum outcome verify_reference(const struct cib *cib, const xmlNode *top,
                                      const xmlNode *element, const char *id, struct error *err)
 {
@@ -73,7 +76,10 @@ static enum outcome verify_reference(const struct cib *cib, const xmlNode *top,
     return DONE;
 }
 
-/* A level always fails without one of its devices. */
+/*
+ * Check that all devices of a fencing level exist. With a missing device, the level would always
+ * fail.
+ */
 static enum outcome verify_level(const struct cib *cib, const xmlNode *level, struct error *err)
 {
     char *copy = strdup(xml_value_or(level, "devices", "")), *rest = copy;

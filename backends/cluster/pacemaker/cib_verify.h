@@ -1,6 +1,6 @@
 /*
- * Checking what was changed in a CIB before pacemaker does, which would not say what is wrong. Core
- * thread.
+ * Validates the changed parts of a CIB before pacemaker sees them, because pacemaker would not say
+ * what is wrong. Core thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_VERIFY_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_VERIFY_H
@@ -8,10 +8,10 @@
 #include "backends/cluster/pacemaker/cib_tree.h"
 #include "base/outcome.h"
 
-/** Refuse a name that two things have. Afterwards cib_find() knows all that was added. */
+/** Reject an ID that two elements share. This also indexes all added elements for cib_find(). */
 enum outcome cib_verify_names(struct cib *cib, struct error *err);
 
-/** Refuse references to what is not there, and what the CIB's own schema does not allow. */
+/** Reject dangling references, and anything that the CIB's schema does not allow. */
 enum outcome cib_verify(const struct cib *cib, struct error *err);
 
 #endif

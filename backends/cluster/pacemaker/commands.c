@@ -1,5 +1,6 @@
 /*
- * An order is a plan against the CIB (cib_order.h) or some programs, and then a program that waits.
+ * An order is carried out either by changing the CIB (cib_order.h) or by running pacemaker's tools.
+ * Afterwards, crm_resource --wait may wait for the cluster to settle.
  */
 #include "backends/cluster/pacemaker/commands.h"
 
@@ -11,28 +12,38 @@
 #include "backends/cluster/pacemaker/cib_order.h"
 #include "base/clock.h"
 
-/* The most programs that an order needs, and their arguments. */
+/* The maximum number of programs for one order, and of arguments for one program. */
 #define STEPS 4
 #define STEP_ARGUMENTS 5
 
-/* A tool that takes longer hangs, with pacemaker; a device for fencing has longer. */
+/*
+ * The time limit for a tool. A tool that takes longer is hanging, along with pacemaker. Fencing
+ * gets a longer limit.
+ */
 #define LIMIT_MS 30000
 #define FENCE_LIMIT_MS 180000
 
-/* Other tools can set an attribute of a node for so long, beside the lasting one. */
+/*
+ * Selects a node attribute that lasts until the next reboot. Other tools can set one in addition to
+ * the permanent attribute.
+ */
 #define UNTIL_REBOOT "--lifetime=reboot"
 
 struct pacemaker_command {
     struct pacemaker_commands *commands;
     struct pacemaker_command *next;
-    struct cluster_command order; /**< Its strings are owned. */
-    unsigned number;              /**< For pacemaker_commands_answer(), once all is carried out. */
+    struct cluster_command order; /**< A copy of the order, which owns its strings. */
+    /**
+     * The sequence number to await from pacemaker_commands_answer(), set once the order is carried
+     * out.
+     */
+    unsigned number;
     bool carried_out, settled;
 };
 
 /*
- * The programs of each order. %t is the target. What comes
- * from outside is behind "=", so that it is no option.
+ * The command lines of each order, where %t stands for the target. The target always follows "=",
+ * so that it cannot be mistaken for an option.
  */
 static const char *const steps[][STEPS][STEP_ARGUMENTS] = {
     [CLUSTER_STANDBY] = {{"crm_attribute", "--node=%t", "--name=standby", "--update=on"}},
@@ -62,7 +73,7 @@ static void command_free(struct pacemaker_command *command)
     free(command);
 }
 
-/* Takes the command out of the list, and frees it. */
+/* Remove a command from the list, report its outcome, and free it. */
 static void finish(struct pacemaker_command *command, enum outcome outcome, struct error *err)
 {
     struct pacemaker_command **at = &command->commands->first;
@@ -83,7 +94,10 @@ static void carried_out(struct pacemaker_command *command)
         finish(command, DONE, &err);
 }
 
-/* The last line of standard error says what was wrong. */
+/*
+ * Return an error message for a failed tool, with the last line of its standard error as the
+ * reason.
+ */
 static char *explain(const char *name, const struct program_result *result)
 {
     const char *errors = result->errors.text;

@@ -1,5 +1,6 @@
 /*
- * Operators' orders, carried out by a patch of the CIB, or by pacemaker's tools with a time limit.
+ * Carries out operators' orders, either by patching the CIB or by running pacemaker's tools with a
+ * time limit.
  *
  * Core thread.
  */
@@ -10,29 +11,32 @@
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/live.h"
 
-/** The orders that are on their way. */
+/** The list of pending orders. */
 struct pacemaker_commands {
     uv_loop_t *loop;
     struct cib_live *live;
-    struct command_runner runner; /**< Set up by the first order. */
+    struct command_runner runner; /**< Initialised when the first order arrives. */
     struct pacemaker_command *first;
     /**
-     * An order was carried out.
-     * @return The number that pacemaker_commands_answer() is to have at least before it is
-     * answered.
+     * Called when an order has been carried out.
+     * @return A sequence number. The order gets its reply once pacemaker_commands_answer() is
+     *     called with this number or a higher one.
      */
     unsigned (*carried_out)(void *arg);
     void *arg;
 };
 
-/** Begin one. */
+/** Start carrying out an order. */
 void pacemaker_commands_begin(struct pacemaker_commands *commands,
                               const struct cluster_command *order);
 
-/** The state is as new as a number says: answer those that waited for it. */
+/**
+ * Report that the cluster state is up to date as of a sequence number, and reply to the orders that
+ * were waiting for it.
+ */
 void pacemaker_commands_answer(struct pacemaker_commands *commands, unsigned number);
 
-/** End all that are on their way; they fail. The live CIB has to have ended before. */
+/** Fail all pending orders. The struct cib_live must be ended before this call. */
 void pacemaker_commands_end(struct pacemaker_commands *commands);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Comparing corosync.conf by its text, and the CIB by a plan that changes nothing.
+ * corosync.conf is compared as text. The CIB is compared by a dry run of the merge.
  */
 #include "backends/cluster/pacemaker/compare.h"
 
@@ -21,10 +21,13 @@
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define CONF_MAX ((size_t)1 << 20)
 
-/* Agents are upgraded seldom, and each question costs a process. */
+/*
+ * How long cached metadata of resource agents stay valid. Agents are rarely upgraded, and each
+ * query costs a process.
+ */
 #define METADATA_MS 600000
 
-/* The most differences that are named; the others are counted. */
+/* The maximum number of differences that are listed by name. The rest are only counted. */
 #define NAMED 5
 
 static void note(struct comparison *comparison, const char *kind, const char *name)
@@ -35,7 +38,10 @@ static void note(struct comparison *comparison, const char *kind, const char *na
                  length ? ", " : "", kind, *name ? " " : "", name);
 }
 
-/* Without nodes, corosync.conf is somebody else's. */
+/*
+ * Compare corosync.conf and the key file. If no nodes are configured, Noria does not manage these
+ * files, and skips them.
+ */
 static void compare_conf(struct comparison *comparison)
 {
     size_t count;
@@ -93,7 +99,7 @@ static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *
         comparison->check.done(comparison->check.arg, outcome, comparison->text, err);
 }
 
-/* Whether the configuration has anything for the CIB. */
+/* Return whether the configuration has any entries that belong in the CIB. */
 static bool has_elements(const struct comparison *comparison)
 {
     size_t count = 0;

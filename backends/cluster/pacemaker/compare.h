@@ -1,7 +1,8 @@
 /*
- * Comparing the cluster with a configuration: corosync.conf, and the CIB. Nothing is changed.
+ * Compares corosync.conf and the CIB with a configuration, without changing anything.
  *
- * What the configuration does not have is somebody else's, and no difference.
+ * Anything that the configuration does not mention belongs to somebody else, and does not count as
+ * a difference.
  *
  * Core thread.
  */
@@ -11,22 +12,24 @@
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/live.h"
 
-/** A comparison. Zeroed: none is on its way. */
+/** The state of a comparison. It is all zero before the first one starts. */
 struct comparison {
     const struct schema *schema;
     struct cib_live *live;
-    struct cluster_check check; /**< Its snapshot is referenced. */
-    int64_t begun;              /**< By milliseconds_now(). */
-    size_t count;               /**< Of the differences. */
-    char text[768];             /**< Those that are named. */
-    bool watchdog;              /**< The CIB that was seen last fences by a watchdog. */
-    long long first_end;        /**< Of the timed orders in that CIB, in seconds; or 0. */
+    struct cluster_check check; /**< The request. A reference to its snapshot is held. */
+    int64_t begun;              /**< The start time, from milliseconds_now(). */
+    size_t count;               /**< The number of differences. */
+    char text[768];             /**< The names of the first few differences. */
+    bool watchdog;              /**< The most recently read CIB uses watchdog fencing. */
+    /** The earliest expiry of a timed order in the CIB, in seconds since 1970, or 0. */
+    long long first_end;
 };
 
 /**
- * Begin one; as compare() of struct cluster_engine. It ends with the end of the live CIB.
- * @param live NULL: pacemaker does not run here, and its part is left out.
- * @param always Look at the CIB also where nothing of it is configured.
+ * Start a comparison. This implements compare() of struct cluster_engine. Ending the struct
+ * cib_live aborts the comparison.
+ * @param live NULL if pacemaker does not run on this node. The CIB is then not compared.
+ * @param always Read the CIB even if the configuration has nothing that belongs in it.
  */
 void compare_begin(struct comparison *comparison, const struct schema *schema,
                    struct cib_live *live, const struct cluster_check *check, bool always);

@@ -1,5 +1,5 @@
 /*
- * Reviewing a change and making it are the same plan.
+ * The review of a change and its application run the same planning function.
  */
 #include "backends/cluster/pacemaker/configure.h"
 
@@ -14,12 +14,16 @@
 #include "base/clock.h"
 #include "base/milliseconds.h"
 
-/* Commits that wait for the disk at one time, and may yet be reverted. */
+/*
+ * The number of commits that can be waiting to be written to disk at the same time, and so may
+ * still be reverted.
+ */
 #define WAITING 2
 
 /*
- * Begins the base of a trial. That of another commit may have values of the commit before it, which
- * was not stored either.
+ * The prefix of the stored base CIB of an unconfirmed commit, which is known to be exact. The base
+ * of an ordinary commit may contain values from the previous commit, which had not been stored
+ * either.
  */
 #define UNCONFIRMED_MARK "<!--trial-->"
 
@@ -28,12 +32,12 @@ struct configuration {
     struct cluster_review review;
     enum cib_purpose purpose;
     bool back;
-    xmlDoc *past; /* the CIB that the change was planned against, or NULL */
-    struct error
-        failure; /* while a change is taken back whose end nobody has heard, or its marks */
+    xmlDoc *past;         /* The CIB that the change was planned against, or NULL. */
+    struct error failure; /* The original error, kept while a change with an unknown result is
+                             rolled back, or while its stop marks are removed. */
     struct cib_leaving leaving;
     struct stopping stopping;
-    bool stopped; /* what leaves has stopped */
+    bool stopped; /* The resources that the change removes have stopped. */
 };
 
 static void forget_past(struct cib_commits *commits, size_t i)
@@ -55,7 +59,10 @@ void cib_commits_clear(struct cib_commits *commits)
     commits->seen = NULL;
 }
 
-/* A long trial keeps its beginning. */
+/*
+ * Save the CIB from before this commit, for a later rollback. In a long series of unconfirmed
+ * commits, the earliest CIBs are kept and a later one is dropped.
+ */
 static void keep_past(struct configuration *configuration)
 {
     struct cib_commits *commits = configuration->commits;
@@ -81,7 +88,10 @@ static bool is_same_for_cib(const struct snapshot *one, const struct snapshot *o
     return same;
 }
 
-/* The CIB of the time when a configuration was left last, or NULL. */
+/*
+ * Return the CIB as it was just before the latest commit that replaced the given configuration, or
+ * NULL.
+ */
 static const xmlDoc *find_past(const struct cib_commits *commits, const struct snapshot *snapshot)
 {
     for (size_t i = commits->past_count; i-- > 0;)
@@ -90,7 +100,10 @@ static const xmlDoc *find_past(const struct cib_commits *commits, const struct s
     return NULL;
 }
 
-/* Without it, a later agent would remove what the change has only taken over or overwritten. */
+/*
+ * Save the current CIB as text, as the base for a rollback after a restart. Without it, a later run
+ * of the agent would remove elements that the change has only taken over or overwritten.
+ */
 static bool keep_base(struct configuration *configuration, const struct cib *cib)
 {
     struct cib_commits *commits = configuration->commits;
@@ -107,7 +120,9 @@ static bool keep_base(struct configuration *configuration, const struct cib *cib
     return commits->base;
 }
 
-/* A member after the first finds the change made, so its way back leads to the CIB of its review.
+/*
+ * Save a copy of the CIB for a rollback. A member that applies the change after another member
+ * finds it already made, so it saves the CIB from its review instead.
  */
 static void note_document(struct configuration *configuration, xmlDoc *document)
 {
@@ -123,7 +138,10 @@ static void note_document(struct configuration *configuration, xmlDoc *document)
     }
 }
 
-/* A member after the first may have an agent that the first one lacks. */
+/*
+ * Plan the change, and add the advised operations. Later members add them too, since they may have
+ * a resource agent that the first member lacks.
+ */
 static enum outcome make_change(const struct configuration *configuration, struct cib *cib,
                                 const struct cib_change *change, struct error *err)
 {
@@ -184,7 +202,10 @@ static void finish(struct configuration *configuration, enum outcome outcome, st
         failure->tag = TAG_ROLLBACK_FAILED;
     if (failure->outcome != DONE)
         err = failure;
-    /* others have changed the cluster since the review */
+    /*
+     * The review has passed, so a rejection means that somebody else has changed the cluster since
+     * then. Report it as a failure.
+     */
     if (configuration->purpose == CIB_CHANGE && err->outcome != DONE)
         outcome = err->outcome = FAILED;
     configuration->review.done(configuration->review.arg, outcome, err);
@@ -205,7 +226,10 @@ static void on_unmarked(void *arg, enum outcome outcome, bool unsure, struct err
     finish(arg, outcome, err);
 }
 
-/* The change has failed, so the resources that it has stopped may run again. */
+/*
+ * Remove the stop marks after the change has failed, so that the resources that it stopped can run
+ * again.
+ */
 static void unmark(struct configuration *configuration, struct error *err)
 {
     if (configuration->failure.outcome == DONE)
@@ -253,7 +277,10 @@ static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *
 
 static void begin(struct configuration *configuration)
 {
-    /* the base of a trial must have what others have set a moment ago */
+    /*
+     * An unconfirmed commit needs a freshly read CIB, because its rollback base must include the
+     * latest changes by others.
+     */
     const bool looks = configuration->purpose == CIB_TRY && configuration->review.unconfirmed;
     const struct cib_request request = {looks ? CIB_LOOK : configuration->purpose, plan, on_done,
                                         configuration};
@@ -284,7 +311,10 @@ void cib_review(struct cib_commits *commits, const struct cluster_review *review
     commits->base = NULL;
     xmlFreeDoc(commits->seen);
     commits->seen = NULL;
-    /* A cached CIB may lack what the change takes over, and the way back would remove that. */
+    /*
+     * Drop the cached CIB. It may lack elements that the change takes over, and a rollback would
+     * then remove those.
+     */
     if (review->peers.grouped && cib_has_changes(review->changes))
         cib_live_forget(commits->live);
     run(&(struct configuration){.commits = commits, .review = *review, .purpose = CIB_TRY});

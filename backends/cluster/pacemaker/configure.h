@@ -1,6 +1,6 @@
 /*
- * Changing pacemaker's configuration: one atomic patch of the CIB for each transaction. An
- * earlier patch stops the resources that the transaction removes (cib_leaving.h).
+ * Changes pacemaker's configuration, with one atomic patch of the CIB for each transaction. If the
+ * transaction removes resources, a preceding patch stops them (cib_leaving.h).
  *
  * Core thread.
  */
@@ -10,39 +10,47 @@
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/commands.h"
 
-/** The most commits of a trial for which the cluster's earlier content is kept. */
+/** The maximum number of unconfirmed commits for which the previous CIB is kept. */
 #define CIB_PASTS 8
 
 /**
- * What commits share. A commit may take over what the cluster has, and taking it back must not
- * remove that: so the CIB before each commit that can be taken back is kept.
+ * The state that is kept between commits. A commit may take over elements that the cluster already
+ * has, and its rollback must not remove those. So the previous CIB is kept for each commit that can
+ * still be rolled back.
  */
 struct cib_commits {
     struct cib_live *live;
     const struct schema *schema;
     struct pacemaker_commands *commands;
-    struct lyd_node *const *status; /**< Where the engine keeps the last answer of crm_mon. */
-    struct cluster_review reviewed; /**< The last one; its changes are only compared. */
-    int64_t reviewed_at;            /**< By milliseconds_now(). */
-    char *base; /**< The CIB of that review if its way back needs one, else NULL. Owned. */
-    xmlDoc
-        *seen; /**< In a device group, the CIB of that review: no member had patched it. Owned. */
+    /** Points to where the engine keeps the latest output of crm_mon. */
+    struct lyd_node *const *status;
+    /** The latest review. Its 'changes' pointer is only compared, never dereferenced. */
+    struct cluster_review reviewed;
+    int64_t reviewed_at; /**< The time of the latest review, from milliseconds_now(). */
+    /**
+     * The CIB at the latest review, as text, if a rollback would need it. Otherwise NULL. The
+     * struct owns it.
+     */
+    char *base;
+    xmlDoc *seen; /**< In a device group, the CIB at the latest review, before any member patched
+                     it. The struct owns it. */
     struct cib_past {
-        struct snapshot *configuration; /**< Before a commit. Referenced. */
-        xmlDoc *cib;                    /**< Of that time. Owned. */
-    } pasts[CIB_PASTS];                 /**< The oldest first. */
+        /** The configuration before a commit. A reference is held. */
+        struct snapshot *configuration;
+        xmlDoc *cib;    /**< The CIB before the commit. The struct owns it. */
+    } pasts[CIB_PASTS]; /**< Sorted with the oldest first. */
     size_t past_count;
 };
 
-/** Plan a change without making it; as review() of struct cluster_engine. */
+/** Plan a change without applying it. This implements review() of struct cluster_engine. */
 void cib_review(struct cib_commits *commits, const struct cluster_review *review);
 
-/** Have a change made, or taken back; as configure() of struct cluster_engine. */
+/** Apply a change, or roll it back. This implements configure() of struct cluster_engine. */
 void cib_configure(struct cib_commits *commits, const struct change_set *changes, bool back,
                    struct cluster_peers peers,
                    void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
 
-/** Free what is kept. */
+/** Free the saved CIBs, and release the saved snapshots. */
 void cib_commits_clear(struct cib_commits *commits);
 
 #endif

@@ -23,7 +23,10 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring, u
     memcpy(corosync->members, members, count * sizeof(*members));
 }
 
-/* That something has come is all that is to be known: the state is read anew. */
+/*
+ * The callback is empty because only the event's arrival matters: the whole state is then read
+ * again.
+ */
 
 static void on_link(cmap_handle_t handle, cmap_track_handle_t track, int32_t event, const char *key,
                     struct cmap_notify_value now, struct cmap_notify_value before, void *arg)
@@ -38,8 +41,8 @@ static void on_key(cmap_handle_t handle, cmap_track_handle_t track, int32_t even
 }
 
 /*
- * Each link of each node: corosync tells changes of single keys alone. Only the transport
- * knet has these keys.
+ * Subscribe to the "connected" key of each link of each node, since corosync reports these changes
+ * only for individual keys. Only the knet transport has these keys.
  */
 static void track_links(struct corosync *corosync)
 {
@@ -119,13 +122,18 @@ void corosync_descriptors(const struct corosync *corosync, struct pollfd fds[COR
     library->cmap_fd_get(corosync->statistics, &fds[2].fd);
 }
 
-/* Whether a dispatch has found an event, or none while the connection stands. */
+/*
+ * Return whether a dispatch succeeded: it either handled an event, or found none on a working
+ * connection.
+ */
 static bool is_well(cs_error_t error, const struct pollfd *fd)
 {
     return error == CS_OK || (error == CS_ERR_TRY_AGAIN && fd->revents == POLLIN);
 }
 
-/* One event of each kind: while corosync has many of one, the others do not wait for their end. */
+/*
+ * Handle only one event from each source, so that a burst on one source does not delay the others.
+ */
 bool corosync_dispatch(struct corosync *corosync, const struct pollfd fds[COROSYNC_DESCRIPTORS])
 {
     const struct corosync_library *library = corosync->library;
@@ -151,9 +159,12 @@ bool corosync_ping(struct corosync *corosync, bool *news)
     return corosync->library->quorum_getquorate(corosync->quorum, &quorate) == CS_OK;
 }
 
-/* Reading. */
+/* Reading corosync's state. */
 
-/* Before each question: a change of members does not wait for the answers to all of them. */
+/*
+ * Handle a pending quorum event. This is called before each query, so that a membership change does
+ * not have to wait until all queries are done.
+ */
 static void attend(struct corosync *corosync)
 {
     const struct corosync_library *library = corosync->library;
@@ -171,7 +182,10 @@ static uint32_t number_of(struct corosync *corosync, cmap_handle_t map, const ch
     return corosync->library->cmap_get_uint32(map, key, &number) == CS_OK ? number : 0;
 }
 
-/* @return Belongs to the state. */
+/*
+ * Return the string value of a key in corosync's configuration map, or NULL. The state owns the
+ * string.
+ */
 static const char *text_of(struct corosync *corosync, struct cluster_state *state, const char *key)
 {
     char *text = NULL;
@@ -183,7 +197,10 @@ static const char *text_of(struct corosync *corosync, struct cluster_state *stat
     return copy;
 }
 
-/* The next key of a node, "PREFIX<number>.<what>". @return Whether there is one. */
+/*
+ * Advance the iterator to the next key of the form "PREFIX<number>.<what>", and store its number.
+ * @return Whether there is such a key.
+ */
 static bool next_key(struct corosync *corosync, cmap_handle_t map, cmap_iter_handle_t iterator,
                      const char *prefix, const char *what, uint32_t *number)
 {
@@ -198,7 +215,7 @@ static bool next_key(struct corosync *corosync, cmap_handle_t map, cmap_iter_han
     return false;
 }
 
-/* Nodes without a name are called by their number, as long as nobody knows better. */
+/* Add a node to the state. Until its name is known, its ID serves as its name. */
 static struct cluster_node *add_node(struct cluster_state *state, uint32_t id, const char *name)
 {
     char number[16];
@@ -258,7 +275,9 @@ static void read_members(struct corosync *corosync, struct cluster_state *state)
     library->cmap_iter_finalize(corosync->map, iterator);
 }
 
-/* A node has no link to itself. Transports without statistics say of links what of nodes is said.
+/*
+ * Read the state of the links to the other nodes. If the transport has no link statistics, a link
+ * counts as connected while its node is a member.
  */
 static void read_links(struct corosync *corosync, struct cluster_state *state)
 {
@@ -280,7 +299,10 @@ static void read_links(struct corosync *corosync, struct cluster_state *state)
     }
 }
 
-/* Its daemon registers with the corosync of this node, and has to answer it again and again. */
+/*
+ * Read the state of the quorum device. The device's daemon registers with the local corosync, and
+ * must keep replying to it to count as alive.
+ */
 static void read_device(struct corosync *corosync, struct cluster_state *state,
                         const struct votequorum_info *info)
 {
@@ -296,7 +318,7 @@ static void read_device(struct corosync *corosync, struct cluster_state *state,
     }
 }
 
-/* Votes of the whole cluster: one question. */
+/* Read the vote totals of the whole cluster, with a single votequorum query. */
 static void read_totals(struct corosync *corosync, struct cluster_state *state)
 {
     struct votequorum_info info;
@@ -325,7 +347,7 @@ static void read_votes(struct corosync *corosync, struct cluster_state *state)
     }
 }
 
-/* Add the members and their quorum, as last reported. */
+/* Set the membership and the quorum in the state from the latest quorum event. */
 static void add_reported(const struct corosync *corosync, struct cluster_state *state)
 {
     if (!corosync->known)
@@ -379,7 +401,7 @@ struct cluster_state *corosync_read(struct corosync *corosync)
     return state;
 }
 
-#else /* built without the headers of corosync */
+#else /* Built without corosync's headers. */
 
 bool corosync_connect(struct corosync *corosync)
 {

@@ -1,5 +1,5 @@
 /*
- * Both files are read for what the nodes have to agree on.
+ * Parses the old and the new corosync.conf for the settings that all nodes must agree on.
  */
 #include "backends/cluster/pacemaker/corosync_change.h"
 
@@ -22,12 +22,12 @@ struct conf_node {
 };
 
 struct conf {
-    char *text; /* has all values; owned */
+    char *text; /* An owned copy of the file, which the other strings point into. */
     const char *settings[SETTINGS];
     struct conf_node *nodes;
     size_t count, room;
     bool two_node, tie_breaker, device;
-    const char *device_votes; /* or NULL */
+    const char *device_votes; /* May be NULL. */
 };
 
 static char *trim(char *text)
@@ -78,7 +78,7 @@ static void take(struct conf *conf, const char *section, const char *key, const 
             conf->settings[i] = value;
 }
 
-/* As in corosync.conf(5). */
+/* Fill in the missing settings with the defaults from corosync.conf(5). */
 static void add_defaults(struct conf *conf)
 {
     const char *secauth = conf->settings[SECAUTH];
@@ -91,7 +91,7 @@ static void add_defaults(struct conf *conf)
             conf->settings[i] = defaults[i];
 }
 
-/* @return false for want of memory. */
+/* Parse the text of a corosync.conf. @return false if out of memory. */
 static bool read_conf(const char *text, struct conf *conf)
 {
     const char *section = "";
@@ -126,7 +126,7 @@ static void conf_clear(struct conf *conf)
     free(conf->nodes);
 }
 
-/* A node without a name is called by its first address. */
+/* Return a node's name, or its first address if it has no name. */
 static const char *name_of(const struct conf_node *node)
 {
     return node->name ? node->name : node->addresses[0] ? node->addresses[0] : "";
@@ -137,7 +137,9 @@ static unsigned long id_of(const struct conf_node *node)
     return node->id ? strtoul(node->id, NULL, 10) : 0;
 }
 
-/* By its name; else by its number. */
+/*
+ * Find the matching node in another file, by name or else by node ID. Return NULL if there is none.
+ */
 static const struct conf_node *find_node(const struct conf *conf, const struct conf_node *like)
 {
     const struct conf_node *found = NULL;
@@ -150,7 +152,10 @@ static const struct conf_node *find_node(const struct conf *conf, const struct c
     return found;
 }
 
-/* Whether corosync says that a node is a member; without its word, none is known to be. */
+/*
+ * Return the node's state if corosync reports it as a member. Otherwise, or if corosync's view is
+ * unknown, return NULL.
+ */
 static const struct cluster_node *find_member(const struct corosync_change *change,
                                               const struct conf_node *node)
 {
@@ -158,7 +163,10 @@ static const struct cluster_node *find_member(const struct corosync_change *chan
     return found && found->member == CLUSTER_YES ? found : NULL;
 }
 
-/* A host's name is left to corosync, which refuses another address for a link. */
+/*
+ * Return whether a link's IP address changes. Host names are not compared here, since corosync
+ * itself rejects a new address for a link.
+ */
 static bool is_other_address(const char *present, const char *wanted)
 {
     unsigned char one[16] = {0}, other[16] = {0};
@@ -191,7 +199,10 @@ static enum outcome refuse_key(const struct corosync_change *change, struct erro
                   change->stop);
 }
 
-/* corosync can change its key as it runs, if all nodes have the new one in their files. */
+/*
+ * Reject changes of the totem settings that would split the cluster. A running corosync can change
+ * its key only if all nodes have the new key in their files.
+ */
 static enum outcome check_totem(const struct corosync_change *change, const struct conf *present,
                                 const struct conf *wanted, struct error *err)
 {
@@ -220,7 +231,10 @@ static enum outcome check_totem(const struct corosync_change *change, const stru
     return DONE;
 }
 
-/* Whether a link that both files have carries packets to a member. */
+/*
+ * Return whether a member stays reachable: if the change removes one of its links, a working link
+ * must remain that both files have.
+ */
 static bool stays_linked(const struct conf_node *present, const struct conf_node *wanted,
                          const struct cluster_node *member)
 {
@@ -274,9 +288,10 @@ struct votes {
 };
 
 /*
- * As calculate_quorum() and are_we_quorate() of corosync's votequorum.c. A reload takes two_node,
- * but auto_tie_breaker stays as it was at the start.
- * @param without A member that does not count, or NULL.
+ * Compute the votes and the quorum after a reload, like calculate_quorum() and are_we_quorate() in
+ * corosync's votequorum.c. A reload applies two_node, but auto_tie_breaker keeps its value from the
+ * start.
+ * @param without A member whose votes are not counted, or NULL.
  */
 static struct votes count_votes(const struct corosync_change *change, const struct conf *present,
                                 const struct conf *wanted, const char *without)
@@ -344,7 +359,10 @@ enum cluster_truth corosync_change_quorum(const struct corosync_change *change, 
 {
     struct conf present = {0}, wanted = {0};
     enum cluster_truth quorate = change->members->quorate;
-    /* With wait_for_all or last_man_standing, the file alone does not decide. */
+    /*
+     * Predict only if the calculation matches the actual quorum for the current file. With
+     * wait_for_all or last_man_standing, the file alone does not determine the quorum.
+     */
     if (read_conf(change->present, &present) && read_conf(change->wanted, &wanted) &&
         count_votes(change, &present, &present, NULL).quorate == (quorate == CLUSTER_YES))
         quorate =

@@ -1,7 +1,7 @@
 /*
- * Which changes of corosync.conf a corosync that runs can take from one node. Each node reads its
- * own file, and switches at once: nodes that then disagree split, and each part runs all resources.
- * Pure functions; any thread.
+ * Decides which changes of corosync.conf can be made on a single node while corosync runs. Each
+ * node reads its own file and applies it at once. If the nodes then disagree, the cluster splits,
+ * and each part runs all resources. Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_COROSYNC_CHANGE_H
 #define NORIA_CLUSTER_PACEMAKER_COROSYNC_CHANGE_H
@@ -10,23 +10,27 @@
 #include "backends/cluster/model/state.h"
 #include "base/outcome.h"
 
-/** A change. All is borrowed. */
+/** A change of corosync.conf. All pointers are borrowed. */
 struct corosync_change {
-    const char *present;                 /**< The file that corosync has read; anybody's. */
-    const char *wanted;                  /**< The file that is to take its place. */
-    bool other_key;                      /**< The key in corosync's usual place changes. */
-    const struct cluster_state *members; /**< corosync's view of the nodes; or NULL. */
+    const char *present; /**< The text of the file that corosync has loaded, whoever wrote it. */
+    const char *wanted;  /**< The text of the new file. */
+    bool other_key;      /**< The key file at corosync's default path changes. */
+    const struct cluster_state *members; /**< corosync's view of the nodes, or NULL. */
     const char *stop;                    /**< The command that stops the cluster on a node. */
-    struct cluster_peers peers;          /**< Nodes that are together can change key and cipher. */
-    bool adopts;                         /**< Somebody else has written the present file. */
+    struct cluster_peers peers; /**< If peers.together is set, the key and the cipher may change. */
+    bool adopts;                /**< The current file was not written by Noria. */
 };
 
-/** @return REFUSED with the steps that bring the change about. */
+/**
+ * Check that a running corosync can safely apply the change.
+ * @return REFUSED if it cannot. The error then lists the steps for making the change safely.
+ */
 enum outcome corosync_change_check(const struct corosync_change *change, struct error *err);
 
 /**
- * Whether the members, which must be known, have quorum after the change.
- * @param without A member that leaves, too; or NULL.
+ * Predict whether the current members have quorum after the change. change->members must not be
+ * NULL.
+ * @param without A member that is assumed to leave as well, or NULL.
  */
 enum cluster_truth corosync_change_quorum(const struct corosync_change *change,
                                           const char *without);

@@ -1,5 +1,5 @@
 /*
- * Writing corosync.conf(5), each brace and each setting on a line of its own.
+ * Writes corosync.conf(5), with each brace and each setting on a line of its own.
  */
 #include "backends/cluster/pacemaker/corosync_conf.h"
 
@@ -57,7 +57,10 @@ const struct lyd_node *corosync_conf_device(const struct lyd_node *top)
     return child_node(child_node(top, "quorum"), "device");
 }
 
-/* The votes are those that corosync-qdevice(8) wants for the algorithm. */
+/*
+ * Write the quorum device's section, with the number of votes that corosync-qdevice(8) requires for
+ * the algorithm.
+ */
 static void put_device(FILE *stream, const struct lyd_node *device)
 {
     static const char *const names[][2] = {{"host", "host"},
@@ -80,7 +83,10 @@ static void put_quorum(FILE *stream, const struct lyd_node *top)
                                            {"quorum/last-man-standing", "last_man_standing"}};
     fputs("quorum {\n  provider: corosync_votequorum\n", stream);
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
-        /* wait-for-all alone may be absent: two_node turns it on (votequorum(5)) */
+        /*
+         * Only wait-for-all can be unset. It then follows two_node, which turns it on (see
+         * votequorum(5)).
+         */
         const char *leaf = leaf_value(top, names[i][0]) ? names[i][0] : "quorum/two-node";
         fprintf(stream, "  %s: %d\n", names[i][1], leaf_is(top, leaf, "true"));
     }

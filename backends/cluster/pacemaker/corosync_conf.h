@@ -1,5 +1,5 @@
 /*
- * corosync.conf out of the configuration. Pure functions; any thread.
+ * Generates corosync.conf from the configuration. Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_COROSYNC_CONF_H
 #define NORIA_CLUSTER_PACEMAKER_COROSYNC_CONF_H
@@ -8,24 +8,30 @@
 
 #include "agent/datastore/snapshot.h"
 
-/** How each file begins that the agent has written. */
+/** The text at the start of every corosync.conf that the agent has written. */
 #define COROSYNC_CONF_MARK "# Written by noriad"
 
-/** The container of the cluster in a snapshot. Borrowed. */
+/** Return the top-level container 'cluster' of a snapshot. The snapshot owns it. */
 const struct lyd_node *corosync_conf_top(const struct schema *schema,
                                          const struct snapshot *snapshot);
 
-/** The nodes in a snapshot. @return The first one's index; *count is how many follow. */
+/**
+ * Locate the configured nodes among a snapshot's entries.
+ * @return The index of the first node's entry. *count is set to the number of nodes.
+ */
 size_t corosync_conf_nodes(const struct schema *schema, const struct snapshot *snapshot,
                            size_t *count);
 
-/** The quorum device that a container of the cluster has, or NULL. Borrowed. */
+/**
+ * Return the quorum device that is configured in the container 'cluster', or NULL. The container
+ * owns it.
+ */
 const struct lyd_node *corosync_conf_device(const struct lyd_node *top);
 
 /**
- * The file.
- * @param key_file Where the key is; NULL: where corosync looks for it.
- * @return To be freed; NULL for want of memory.
+ * Generate the text of corosync.conf.
+ * @param key_file The path of the key, or NULL for corosync's default path.
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *corosync_conf_make(const struct schema *schema, const struct snapshot *snapshot,
                          const char *key_file);

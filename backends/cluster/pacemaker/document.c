@@ -1,5 +1,5 @@
 /*
- * XML without a schema.
+ * Parses XML without a schema, as libyang's opaque nodes.
  */
 #include "backends/cluster/pacemaker/document.h"
 
@@ -7,7 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* libyang takes elements of a namespace alone, which pacemaker's lack: they are put into one. */
+/*
+ * libyang accepts only elements in a namespace, and pacemaker's XML has none. So the text is
+ * wrapped in an element that declares one.
+ */
 #define OPENING "<document xmlns=\"urn:noria:document\">"
 #define CLOSING "</document>"
 

@@ -1,7 +1,7 @@
 /*
- * The XML that pacemaker's tools write and read, without a schema. Pure functions; any thread.
+ * Parses the XML of pacemaker's tools, without a schema. Pure functions. Any thread.
  *
- * Elements are libyang's opaque nodes: a tree is freed with lyd_free_all().
+ * The elements are libyang's opaque nodes, so free a tree with lyd_free_all().
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_DOCUMENT_H
 #define NORIA_CLUSTER_PACEMAKER_DOCUMENT_H
@@ -9,22 +9,28 @@
 #include <libyang/libyang.h>
 #include <stdbool.h>
 
-/** Read a text. @return NULL if it is no XML, or for want of memory. */
+/**
+ * Parse an XML text, and return its root element.
+ * @return NULL if the text is not XML, or if out of memory.
+ */
 struct lyd_node *document_parse(const struct ly_ctx *context, const char *text);
 
-/** The name of an element. */
+/** Return the tag name of an element. */
 const char *document_name(const struct lyd_node *element);
 
-/** The value of an attribute, or NULL. The element may be NULL. */
+/** Return the value of an attribute, or NULL if it is missing. The element may be NULL. */
 const char *document_attribute(const struct lyd_node *element, const char *name);
 
-/** Whether an attribute is "true". */
+/** Return whether an attribute has the value "true". */
 bool document_says(const struct lyd_node *element, const char *name);
 
-/** A number in an attribute, or 0; "INFINITY" is pacemaker's 1000000. */
+/**
+ * Return an attribute's value as a number, or 0 if it is missing. "INFINITY" gives 1000000, as in
+ * pacemaker.
+ */
 uint32_t document_number(const struct lyd_node *element, const char *name);
 
-/** The first child of a name, or NULL. The element may be NULL. */
+/** Return the first child with the given tag name, or NULL. The element may be NULL. */
 const struct lyd_node *document_child(const struct lyd_node *element, const char *name);
 
 #endif

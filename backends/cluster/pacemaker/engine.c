@@ -1,9 +1,9 @@
 /*
- * Watching corosync and pacemaker.
+ * Watches corosync and pacemaker.
  *
- * corosync tells its changes itself (membership.h). Of pacemaker's, a crm_mon that runs for long
- * tells that there are some; then a short one says what is, as XML. Both are processes of their
- * own, as pacemaker's libraries wait for as long as pacemaker hangs.
+ * corosync reports its changes by itself (membership.h). For pacemaker, a long-running crm_mon
+ * signals that something has changed, and a one-shot crm_mon then fetches the state as XML. Both
+ * are separate processes, because pacemaker's libraries block for as long as pacemaker hangs.
  */
 #include "backends/cluster/pacemaker/engine.h"
 
@@ -28,56 +28,66 @@
 #include "base/clock.h"
 #include "base/milliseconds.h"
 
-/* Changes within this time are asked for together. */
+/* Changes within this time are covered by a single query. */
 #define GATHER_MS 50
 
-/* A crm_mon that ended, or got no answer, is tried again after this time. */
+/* The delay before crm_mon is retried, after it has exited or got no reply. */
 #define RETRY_MS 10000
 
 /*
- * The crm_mon that runs for long reads the state, and then subscribes to changes. One that comes
- * between the two is not told: for so long after a pacemaker begins to answer, it is asked anew.
+ * The long-running crm_mon first reads the state, and then subscribes to changes, so it misses a
+ * change in between. The state is therefore queried again this long after pacemaker begins to
+ * reply.
  */
 #define SUBSCRIBE_MS 3000
 
-/* A crm_mon that takes longer hangs, with pacemaker. */
+/* The time limit for a query. A crm_mon that takes longer is hanging, along with pacemaker. */
 #define LIMIT_MS 15000
 
-/* The agent that was given a timed order has so long to end it, before any other agent does. */
+/*
+ * The agent that received a timed order has this many seconds after its expiry to end it. After
+ * that, any agent ends it.
+ */
 #define OVERDUE_S 5
 
-/* Of the state of 10,000 resources. */
+/* The limit for crm_mon's output, which is enough for the state of 10,000 resources. */
 #define OUTPUT_MAX ((size_t)32 << 20)
 
-/* crm_mon's exit status where pacemaker does not run (CRM_EX_DISCONNECT). */
+/* crm_mon's exit status if pacemaker is not running (CRM_EX_DISCONNECT). */
 #define NOT_CONNECTED 102
 
 struct pacemaker {
     struct cluster_host *host;
     struct membership *membership;
-    enum cluster_service corosync; /**< As last reported. */
-    struct program *watch;         /**< The crm_mon that runs for long, or NULL. */
-    bool to_file;                  /**< It has to be told to run for long. */
-    uint64_t watch_due;            /**< Not before that it is started again, by uv_now(). */
-    struct program *query;         /**< The short one, or NULL. */
-    unsigned queries;              /**< How many there were. */
-    bool stale;                    /**< Something has changed since it was started. */
-    bool routine;                  /**< No event has caused it. */
-    int64_t last_change;           /**< Of the state, by clock_now(). */
-    uv_timer_t due;                /**< Starts them. */
-    uint64_t subscribed;           /**< When the long one surely has subscribed, by uv_now(). */
-    struct lyd_node *result;       /**< The result of the last query, or NULL. */
-    bool answered;                 /**< There was a query, and pacemaker runs, or does not. */
-    char reason[PROGRAM_ENDING_SIZE + 32]; /**< Why nothing is known of pacemaker; or "". */
-    char last_line[64];                    /**< Of the long one. */
+    enum cluster_service corosync; /**< corosync's state, as last reported. */
+    struct program *watch;         /**< The long-running crm_mon, or NULL. */
+    /** crm_mon needs an interval and an output file to keep running (pacemaker 3). */
+    bool to_file;
+    /** The earliest time to restart the long-running crm_mon, on the clock of uv_now(). */
+    uint64_t watch_due;
+    struct program *query; /**< The one-shot crm_mon that queries the state, or NULL. */
+    unsigned queries;      /**< The number of queries started so far. */
+    bool stale;            /**< Something has changed since the latest query started. */
+    bool routine;          /**< The latest query is a periodic poll, and not caused by an event. */
+    int64_t last_change;   /**< When the cluster state last changed, from clock_now(). */
+    uv_timer_t due;        /**< The timer that starts both crm_mon processes. */
+    /**
+     * The time by which the long-running crm_mon has certainly subscribed, on the clock of
+     * uv_now().
+     */
+    uint64_t subscribed;
+    struct lyd_node *result; /**< The result of the last query, or NULL. */
+    bool answered;           /**< The latest query has shown whether pacemaker is running. */
+    char reason[PROGRAM_ENDING_SIZE + 32]; /**< Why pacemaker's state is unknown, or "". */
+    char last_line[64]; /**< The last line that the long-running crm_mon printed. */
     struct pacemaker_commands commands;
     struct previews previews;
     struct cib_live live;
     struct cib_commits commits;
     struct comparison comparison;
-    struct cluster_check check; /**< Of that comparison. */
-    bool lacks_device;          /**< No device for fencing runs. */
-    bool by_watchdog;           /**< A watchdog fences, as last reported. */
+    struct cluster_check check; /**< The request that started the comparison. */
+    bool lacks_device;          /**< No fencing device is running. */
+    bool by_watchdog;           /**< The latest comparison found watchdog fencing. */
     bool quorate;               /**< The cluster has quorum and a coordinator. */
     bool ordered;               /**< A node or a resource may have a timed order. */
     struct program *manager;    /**< A pacemakerd that the agent has started itself, or NULL. */
@@ -85,7 +95,10 @@ struct pacemaker {
     unsigned handles;
 };
 
-/* The tools say times in UTC then, and read no CIB but that of the cluster. */
+/*
+ * The environment of pacemaker's tools. It makes them print times in UTC, and has no variable that
+ * would redirect them to another CIB.
+ */
 static const struct program_variable variables[] = {{"TZ", "UTC"}, {"LC_ALL", "C"}, {NULL, NULL}};
 
 static bool shows_orders(const struct cluster_state *state)
@@ -98,7 +111,9 @@ static bool shows_orders(const struct cluster_state *state)
     return found;
 }
 
-/* Hand over what is known. */
+/*
+ * Combine what is known about corosync and pacemaker into a new state, and pass it to the backend.
+ */
 static void publish_state(struct pacemaker *pacemaker)
 {
     struct cluster_state *known = membership_take(pacemaker->membership);
@@ -111,7 +126,8 @@ static void publish_state(struct pacemaker *pacemaker)
     if (state->membership == CLUSTER_SERVICE_RUNNING) {
         status_add(pacemaker->result, state);
         pacemaker->lacks_device = state->fencing == CLUSTER_NO;
-        if (pacemaker->lacks_device && pacemaker->by_watchdog) /* crm_mon does not say so */
+        /* crm_mon does not report watchdog fencing. */
+        if (pacemaker->lacks_device && pacemaker->by_watchdog)
             state->fencing = CLUSTER_YES;
         if (!pacemaker->result && pacemaker->answered)
             state->manager = CLUSTER_SERVICE_STOPPED;
@@ -196,7 +212,10 @@ static void start_query(struct pacemaker *pacemaker)
     pacemaker->query = program_start(pacemaker->host->loop, &options);
 }
 
-/* One that waits for pacemaker says the same again and again. */
+/*
+ * Schedule a query when the long-running crm_mon prints a line. While it waits for pacemaker to
+ * start, it keeps repeating one line, which is ignored.
+ */
 static void on_line(void *arg, const char *line)
 {
     struct pacemaker *pacemaker = arg;
@@ -227,9 +246,10 @@ static void on_watch_end(void *arg, const struct program_result *result)
 }
 
 /*
- * That of pacemaker 2 runs for long by itself, and writes to a pipe when it has much to tell, not
- * when it loses pacemaker; stdbuf changes that. That of pacemaker 3 says the state once and ends,
- * unless it has an interval and writes to a file. Then it writes at once.
+ * Start the long-running crm_mon. In pacemaker 2 it keeps running by default, but it buffers its
+ * output to a pipe, so the loss of pacemaker would go unnoticed without stdbuf. In pacemaker 3 it
+ * prints the state once and exits, unless it has an interval and writes to a file. Its output is
+ * then not delayed.
  */
 static void start_watch(struct pacemaker *pacemaker)
 {
@@ -262,11 +282,11 @@ static void start(uv_timer_t *timer)
         start_watch(pacemaker);
     if (!pacemaker->query)
         start_query(pacemaker);
-    if (!pacemaker->watch || !pacemaker->query) /* it has just ended, or no memory */
+    if (!pacemaker->watch || !pacemaker->query) /* crm_mon has just exited, or memory ran out. */
         ask_in(pacemaker, RETRY_MS);
 }
 
-/* corosync has news. pacemaker runs beside it only. */
+/* Called when corosync's state has changed. pacemaker can run only while corosync runs. */
 static void on_membership(void *arg)
 {
     struct pacemaker *pacemaker = arg;
@@ -291,7 +311,10 @@ static void on_membership(void *arg)
     publish_state(pacemaker);
 }
 
-/* An order was carried out. It is answered when a query that begins from now on has its answer. */
+/*
+ * Called when an order has been carried out. Return the number of the next query, whose result the
+ * order's reply has to wait for.
+ */
 static unsigned on_command(void *arg)
 {
     struct pacemaker *pacemaker = arg;
@@ -303,7 +326,10 @@ static unsigned on_command(void *arg)
     return pacemaker->queries + 1;
 }
 
-/* A pacemaker that hangs sends no event. Nor does a crm_mon that hangs. */
+/*
+ * Poll pacemaker's state. This is needed because neither a hanging pacemaker nor a hanging crm_mon
+ * causes an event.
+ */
 static void pacemaker_ask(void *engine)
 {
     struct pacemaker *pacemaker = engine;
@@ -326,7 +352,7 @@ static enum outcome pacemaker_check(const struct schema *schema, const struct ch
     return outcome == DONE ? cib_check(changes, err) : outcome;
 }
 
-/* What corosync says of the nodes, with one reference; NULL if it does not run. */
+/* Return a new reference to corosync's view of the nodes, or NULL if corosync is not running. */
 static struct cluster_state *take_members(const struct pacemaker *pacemaker)
 {
     const bool runs = pacemaker->corosync == CLUSTER_SERVICE_RUNNING;
@@ -362,11 +388,15 @@ static const char *pacemaker_base(void *engine)
     return ((const struct pacemaker *)engine)->commits.base;
 }
 
-/* First the nodes, then what runs there. */
+/*
+ * A change in progress. The nodes (corosync's files) are configured first, and then the resources
+ * (the CIB).
+ */
 struct configuring {
     struct cib_commits *commits;
     struct nodes_change nodes;
-    struct error failure; /**< While the nodes are taken back, or why they stay. */
+    /** The original error while the nodes are rolled back, or the reason why they cannot be. */
+    struct error failure;
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
@@ -414,7 +444,10 @@ static void on_nodes(void *arg, enum outcome outcome, struct error *err)
         end_configuring(configuring, outcome, err);
 }
 
-/* Whether a rollback leaves corosync's files alone. The resources go back all the same. */
+/*
+ * Return whether a rollback has to leave corosync's files unchanged. The resources are rolled back
+ * in any case.
+ */
 static bool keeps_files(const struct pacemaker *pacemaker, struct configuring *configuring)
 {
     const struct nodes_change *nodes = &configuring->nodes;
@@ -488,7 +521,11 @@ static void on_overdue(void *arg, enum outcome outcome, bool unsure, struct erro
                     error_message(err));
 }
 
-/* Each new state brings a new comparison. Without quorum, the CIB may be an old copy. */
+/*
+ * End the expired orders that the latest comparison found, or schedule a query for the next expiry,
+ * since each new state triggers a comparison. Do nothing without quorum, because the CIB may then
+ * be stale.
+ */
 static void end_overdue(struct pacemaker *pacemaker)
 {
     const long long end = pacemaker->comparison.first_end, time = overdue_time();

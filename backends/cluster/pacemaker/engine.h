@@ -1,5 +1,5 @@
 /*
- * The engine "corosync with pacemaker".
+ * The cluster engine for corosync with pacemaker.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_ENGINE_H
 #define NORIA_CLUSTER_PACEMAKER_ENGINE_H

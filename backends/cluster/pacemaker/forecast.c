@@ -14,7 +14,10 @@ bool forecast_add(struct forecast *forecast, struct cluster_move move)
     return true;
 }
 
-/* The action of an element; without one if nothing would happen. */
+/*
+ * Parse one action from crm_simulate's output. The result's 'action' is NULL if nothing would
+ * happen.
+ */
 static struct cluster_move read_move(const struct lyd_node *element)
 {
     const char *node = document_attribute(element, "node");
@@ -23,7 +26,7 @@ static struct cluster_move read_move(const struct lyd_node *element)
                                 .action = document_attribute(element, "action"),
                                 .from = document_attribute(element, "source"),
                                 .to = document_attribute(element, "dest")};
-    /* "Fence (on)" lets a node use its disks again. */
+    /* "Fence (on)" is unfencing, which lets a node use its disks again. */
     if (task && !strncmp(task, "Fence", strlen("Fence")) && !strstr(task, "(on)"))
         return (struct cluster_move){.action = "fence", .from = node};
     if (!move.resource || !move.action || document_says(element, "blocked"))
@@ -34,7 +37,10 @@ static struct cluster_move read_move(const struct lyd_node *element)
     return move;
 }
 
-/* The instances of a clone get other numbers in each step, so their nodes tell them apart. */
+/*
+ * Return whether a stop and a start concern the same resource instance. Clone instances are
+ * renumbered in each step, so they are matched by their node.
+ */
 static bool is_stop_before(const struct cluster_move *stop, const struct cluster_move *start)
 {
     const size_t length = strcspn(start->resource, ":");
@@ -43,7 +49,10 @@ static bool is_stop_before(const struct cluster_move *stop, const struct cluster
            (!start->resource[length] || !strcmp(stop->from, start->to));
 }
 
-/* Join a start with a stop among the first actions. @return Whether there was one. */
+/*
+ * If the action is a start, merge it with a matching stop among the first 'earlier' actions.
+ * @return Whether there was such a stop.
+ */
 static bool join(struct forecast *forecast, size_t earlier, const struct cluster_move *move)
 {
     for (size_t i = 0; i < earlier && move->resource && !strcmp(move->action, "start"); i++) {
@@ -63,7 +72,10 @@ static bool names_node(const struct cluster_move *move, const char *node)
     return named && !strcmp(named, node);
 }
 
-/* A resource that runs on several nodes stops on all, but its restart or move names only one. */
+/*
+ * Add the missing stops of a resource that runs on several nodes. It stops on all of them, but
+ * crm_simulate's restart or move names only one.
+ */
 static bool add_other_stops(struct forecast *forecast, size_t first,
                             const struct lyd_node *resource)
 {

@@ -13,7 +13,7 @@ static const struct library_function quorum[] = {QUORUM_FUNCTIONS(LIBRARY_FUNCTI
 static const struct library_function votequorum[] = {
     VOTEQUORUM_FUNCTIONS(LIBRARY_FUNCTION){NULL, NULL}};
 
-/* Of corosync 3, by their versions. */
+/* The libraries of corosync 3, by their versioned file names. */
 static struct library libraries[] = {
     {.file = "libcmap.so.4", .package = NORIA_PACKAGE_LIBCMAP, .functions = cmap},
     {.file = "libquorum.so.5", .package = NORIA_PACKAGE_LIBQUORUM, .functions = quorum},

@@ -1,8 +1,9 @@
 /*
- * The client libraries of corosync, which are opened when the agent runs: a node without corosync
- * needs none of them.
+ * Loads corosync's client libraries at run time, so that a node without corosync does not need
+ * them.
  *
- * The functions are those of the headers, under the same names. Constant once it is open.
+ * The function pointers have the same names as the functions in corosync's headers. They do not
+ * change once the libraries are loaded.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_LIBRARY_H
 #define NORIA_CLUSTER_PACEMAKER_LIBRARY_H
@@ -18,7 +19,7 @@
 
 #include "base/library.h"
 
-/** The functions that are used of each library (base/library.h). */
+/** The functions that Noria uses from each library (see base/library.h). */
 #define CMAP_FUNCTIONS(X)                                                                          \
     X(corosync, cmap_initialize_map)                                                               \
     X(corosync, cmap_finalize)                                                                     \
@@ -47,7 +48,7 @@
     X(corosync, votequorum_finalize)                                                               \
     X(corosync, votequorum_getinfo)
 
-/** The functions. */
+/** Pointers to the functions of corosync's libraries. */
 struct corosync_library {
     CMAP_FUNCTIONS(LIBRARY_MEMBER)
     QUORUM_FUNCTIONS(LIBRARY_MEMBER)
@@ -55,8 +56,9 @@ struct corosync_library {
 };
 
 /**
- * Open the libraries, once. One thread.
- * @return NULL if they are not installed; else it stays.
+ * Load corosync's libraries, unless they are already loaded. Call it from one thread only.
+ * @return The function pointers, which stay valid for ever, or NULL if the libraries are not
+ *     installed.
  */
 const struct corosync_library *corosync_library(void);
 #endif

@@ -1,5 +1,6 @@
 /*
- * Query, plan and patch, again and again while others are quicker.
+ * Each request queries the CIB, plans its change and sends a patch. It starts again if somebody
+ * else has changed the CIB first.
  */
 #include "backends/cluster/pacemaker/live.h"
 
@@ -10,27 +11,33 @@
 #include "agent/program/program.h"
 #include "backends/cluster/pacemaker/patch.h"
 
-/* cibadmin waits for all nodes; one that takes longer hangs, with pacemaker. */
+/*
+ * The time limit for cibadmin, which waits for all nodes. One that takes longer is hanging, along
+ * with pacemaker.
+ */
 #define LIMIT_MS 30000
 #define OUTPUT_MAX ((size_t)64 << 20)
 
-/* The lifetime of a cached CIB: with changes reported since, and without. */
+/*
+ * How long a cached CIB may be used: RECENT_MS if a change has been reported since it was read, and
+ * QUIET_MS otherwise.
+ */
 #define RECENT_MS 3000
 #define QUIET_MS 300000
 
-/* So often a patch may come too late. */
+/* The maximum number of attempts for a patch that keeps losing the race against other changes. */
 #define TRIES 20
 
 struct cib_job {
     struct cib_live *live;
     struct cib_job *next;
     struct cib_request request;
-    struct program *program; /* the one that runs, or NULL */
-    struct cib planned;      /* while its patch is on its way */
-    bool conditional;        /* that patch is */
-    unsigned long epoch;     /* that it was planned against */
+    struct program *program; /* The running program, or NULL. */
+    struct cib planned;      /* The planned CIB, kept while its patch is pending. */
+    bool conditional;        /* The pending patch applies only to the planned CIB version. */
+    unsigned long epoch;     /* The CIB epoch that the patch was planned against. */
     unsigned tries;
-    struct agent_name agent; /* whose metadata are being read */
+    struct agent_name agent; /* The resource agent whose metadata are being read. */
 };
 
 static void query(struct cib_job *job);
@@ -74,7 +81,10 @@ static void fail_by(struct cib_job *job, const char *what, const struct program_
     finish(job, FAILED, unsure, &err);
 }
 
-/* The cluster has just what was planned, as its next version. */
+/*
+ * Cache the planned CIB with the next epoch. After a successful conditional patch, that is exactly
+ * what the cluster has.
+ */
 static void know_planned(struct cib_job *job)
 {
     char epoch[24];
@@ -104,7 +114,7 @@ static void on_patched(void *arg, const struct program_result *result)
     }
 }
 
-/* @param patch Taken. */
+/* Send a patch to the cluster with cibadmin. This function frees the patch. */
 static void send_patch(struct cib_job *job, char *patch)
 {
     char *arguments[] = {"cibadmin", "--patch", "--xml-pipe", NULL};
@@ -143,9 +153,12 @@ static void read_metadata(struct cib_job *job)
 }
 
 /*
- * A patch that has failed though the version is still the same has another fault, or pacemaker does
- * not understand the condition: it is sent once more without one, and that answer counts.
- * @param present The CIB is the one that the cluster has.
+ * Run the request's plan() on the cached CIB, and send the resulting patch, if any.
+ *
+ * If a patch has failed although the CIB version is unchanged, then it has some other fault, or
+ * pacemaker does not understand its version condition. It is then sent once more without the
+ * condition, and that result is final.
+ * @param present The cached CIB is known to be current.
  */
 static void plan(struct cib_job *job, bool present)
 {

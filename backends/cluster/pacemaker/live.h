@@ -1,9 +1,9 @@
 /*
- * The CIB of the cluster that runs: looking at it, and changing it by one patch.
+ * Reads the CIB of the running cluster, and changes it with a single patch.
  *
- * A patch holds only for the version that it was planned against, so no change of others is lost
- * between the look and the patch. That also allows to plan against the CIB that was seen last, and
- * to ask the cluster only when that plan comes to nothing.
+ * A patch applies only to the CIB version that it was planned against, so a concurrent change by
+ * somebody else is never lost. This also makes it safe to plan against the cached CIB, and to query
+ * the cluster only if that plan fails or changes nothing.
  *
  * Core thread.
  */
@@ -16,44 +16,60 @@
 #include "backends/cluster/pacemaker/metadata.h"
 #include "base/outcome.h"
 
-/** The cached CIB and the requests in progress. Zero all but the loop. */
+/** The cached CIB and the pending requests. To initialise it, set 'loop' and zero the rest. */
 struct cib_live {
     uv_loop_t *loop;
-    xmlDoc *known; /**< Without its status; or NULL. */
-    uint64_t seen; /**< When it was known to be the cluster's, by uv_now(). */
-    bool stale;    /**< Something has changed since then. The owner sets it. */
+    xmlDoc *known; /**< The cached CIB without its status section, or NULL. */
+    uint64_t seen; /**< When the cached CIB was last known to be current, from uv_now(). */
+    /** The cluster has changed since the CIB was cached. The struct's owner sets this. */
+    bool stale;
     bool ended;
     struct cib_job *first;
-    struct metadata metadata; /**< A plan that misses an agent here is made again with it. */
+    /**
+     * The cached metadata of resource agents. If a plan misses an agent here, its metadata are read
+     * and the plan is repeated.
+     */
+    struct metadata metadata;
 };
 
 /** The purpose of a request. */
 enum cib_purpose {
-    CIB_LOOK,   /**< plan() gets the present CIB. */
-    CIB_TRY,    /**< The same, but the CIB may be some seconds old if plan() does not refuse. */
-    CIB_CHANGE, /**< The cluster gets what plan() has changed. */
+    CIB_LOOK, /**< Only read: plan() gets the current CIB. */
+    /**
+     * A dry run: plan() may get a CIB that is some seconds old, but a refusal is rechecked against
+     * the current CIB.
+     */
+    CIB_TRY,
+    CIB_CHANGE, /**< The changes that plan() makes are sent to the cluster. */
 };
 
-/** A request. */
+/** A request to read or change the live CIB. */
 struct cib_request {
     enum cib_purpose purpose;
-    /** Work on a copy of the CIB. May be called several times; the last one counts. */
+    /**
+     * Read or edit a copy of the CIB. This may be called several times, and only the last call
+     * counts.
+     */
     enum outcome (*plan)(void *arg, struct cib *cib, struct error *err);
     /**
-     * Called once, at once or from the loop. The error is the callee's to take or leave.
-     * @param unsure The cluster may have taken the patch, though it has not said so.
+     * Called once, either immediately or from the event loop. The callback may take over the error,
+     * or leave it.
+     * @param unsure The cluster may have applied the patch, although it has not confirmed it.
      */
     void (*done)(void *arg, enum outcome outcome, bool unsure, struct error *err);
     void *arg;
 };
 
-/** Begin a request, which is copied. */
+/** Start a request. The struct is copied. */
 void cib_live_request(struct cib_live *live, const struct cib_request *request);
 
-/** Forget what is known: after a change of members, its version may be that of another CIB. */
+/**
+ * Drop the cached CIB. This is needed after a membership change, when a different CIB may have the
+ * same version number.
+ */
 void cib_live_forget(struct cib_live *live);
 
-/** End; requests that are on their way fail. */
+/** Shut down, and fail all pending requests. */
 void cib_live_end(struct cib_live *live);
 
 #endif

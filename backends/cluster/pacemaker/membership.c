@@ -10,32 +10,44 @@
 #include "backends/cluster/pacemaker/corosync.h"
 #include "base/clock.h"
 
-/* How often corosync is looked for where it does not run, and asked whether it answers. */
+/*
+ * Polling intervals: for connecting while corosync is not running, for loading its libraries while
+ * they are missing, and for checking that it replies.
+ */
 #define ABSENT_MS 2000
 #define MISSING_MS 60000
 #define PING_MS 10000
 
-/* Events that come so soon after each other are read together, but not for longer than that. */
+/*
+ * Events that are less than GATHER_MS apart are covered by one reading of the state. That reading
+ * is delayed by at most GATHER_MAX_NS.
+ */
 #define GATHER_MS 100
 #define GATHER_MAX_NS UINT64_C(1000000000)
 
-/* A call that takes longer hangs. */
+/* A call into corosync that takes longer than this counts as hanging. */
 #define HANG_MS 5000
 
-/* The libraries of corosync take events into a megabyte on the stack. */
+/*
+ * The thread needs a large stack, because corosync's libraries receive events into a 1 MB buffer on
+ * the stack.
+ */
 #define STACK_SIZE ((size_t)4 << 20)
 
-/* Shared by the thread and the loop: the last of the two that ends frees it. */
+/* The state that the watching thread and the event loop share. Whichever finishes last frees it. */
 struct membership {
     atomic_uint refs;
     atomic_bool ending;
-    _Atomic uint64_t busy; /**< When the thread began its calls, by uv_hrtime(); 0: it waits. */
-    int wake;              /**< An eventfd that ends the thread's waiting. */
-    uv_mutex_t lock;       /**< Guards what follows. */
+    /**
+     * When the thread began its current calls into corosync, from uv_hrtime(). 0 while it is idle.
+     */
+    _Atomic uint64_t busy;
+    int wake;        /**< An eventfd that wakes the thread. */
+    uv_mutex_t lock; /**< Guards 'latest' and 'gone'. */
     struct cluster_state *latest;
-    bool gone; /**< The handles are closed: nobody is to be told. */
+    bool gone; /**< The libuv handles are closed, so the thread must not signal the loop. */
 
-    /* The loop's alone: */
+    /* Only the event loop uses the following fields. */
     uv_async_t news;
     uv_timer_t watchdog;
     bool hangs;
@@ -55,7 +67,10 @@ static void unref(struct membership *membership)
     free(membership);
 }
 
-/* Takes state; NULL is legal. */
+/*
+ * Make a state the latest, and signal the event loop. This takes over the reference. If state is
+ * NULL, nothing happens.
+ */
 static void publish(struct membership *membership, struct cluster_state *state)
 {
     if (!state)
@@ -78,8 +93,9 @@ static void publish_stopped(struct membership *membership)
 }
 
 /*
- * Wait for events.
- * @return Whether the connection stands. *news: there were some.
+ * Wait up to 'limit' milliseconds for corosync's events, and handle them. Set *news if there were
+ * any.
+ * @return Whether the connection is still up.
  */
 static bool wait_for_events(struct membership *membership, struct corosync *corosync, int limit,
                             bool *news)
@@ -96,7 +112,10 @@ static bool wait_for_events(struct membership *membership, struct corosync *coro
     return count > 0 ? corosync_dispatch(corosync, fds) : corosync_ping(corosync, news);
 }
 
-/* A node that joined or left meanwhile is told before the next question, which may take long. */
+/*
+ * Called before each query to corosync, which may take long. Publish first any membership change
+ * that has arrived in the meantime.
+ */
 static void on_question(struct corosync *corosync, void *arg)
 {
     struct membership *membership = arg;
@@ -105,13 +124,13 @@ static void on_question(struct corosync *corosync, void *arg)
 }
 
 /*
- * One connection, from its beginning to its end. Members are told at once; the rest takes many
- * questions, and is read when corosync has been silent for a moment.
+ * Follow one connection to corosync until it ends. Membership changes are published at once. The
+ * rest of the state takes many queries, so it is read once corosync has been quiet for a moment.
  */
 static void follow(struct membership *membership, struct corosync *corosync)
 {
     bool news = true, stands = true, stale = true;
-    uint64_t since = 0; /* the first reading does not wait */
+    uint64_t since = 0; /* 0 makes the first reading happen at once. */
     while (stands && !atomic_load(&membership->ending)) {
         if (stale && (!news || uv_hrtime() - since > GATHER_MAX_NS)) {
             publish(membership, corosync_read(corosync));
@@ -152,7 +171,7 @@ static void run(void *arg)
     unref(membership);
 }
 
-/* The loop's side. */
+/* The functions below run on the event loop's thread. */
 
 static void on_news(uv_async_t *handle)
 {
@@ -191,9 +210,9 @@ struct membership *membership_open(uv_loop_t *loop, void (*changed)(void *arg), 
     uv_timer_init(loop, &membership->watchdog);
     membership->news.data = membership->watchdog.data = membership;
     uv_timer_start(&membership->watchdog, on_watchdog, HANG_MS, HANG_MS);
-    atomic_fetch_add(&membership->refs, 1); /* the thread's */
+    atomic_fetch_add(&membership->refs, 1); /* The thread's reference. */
     if (uv_thread_create_ex(&thread, &options, run, membership))
-        atomic_fetch_sub(&membership->refs, 1); /* nothing will be known */
+        atomic_fetch_sub(&membership->refs, 1); /* Without the thread, no state is ever reported. */
     else
         pthread_detach(thread);
     return membership;

@@ -1,9 +1,9 @@
 /*
- * What corosync says: nodes, members, links, votes and quorum.
+ * Watches corosync's view of the cluster: nodes, members, links, votes and quorum.
  *
- * A call of corosync's libraries waits for as long as corosync hangs. So all of them are made on a
- * thread of their own, which waits for events, and hands each new state over. The core thread never
- * waits for it.
+ * Calls into corosync's libraries block for as long as corosync hangs. So they are all made on a
+ * dedicated thread, which waits for events and publishes each new state. The core thread never
+ * waits for that thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_MEMBERSHIP_H
 #define NORIA_CLUSTER_PACEMAKER_MEMBERSHIP_H
@@ -15,20 +15,25 @@
 struct membership;
 
 /**
- * Begin to watch corosync; it need not run.
- * @param changed Called on the loop's thread when membership_take() has something new.
- * @return To be ended with membership_close(); NULL for want of memory or threads.
+ * Start watching corosync, which need not be running.
+ * @param changed Called on the loop's thread when membership_take() has a new state.
+ * @return A handle to close with membership_close(), or NULL if out of memory or file descriptors.
+ *     If the thread cannot be started, no state is ever reported.
  */
 struct membership *membership_open(uv_loop_t *loop, void (*changed)(void *arg), void *arg);
 
 /**
- * The newest state, with what corosync knows alone. Its membership is stopped where corosync does
- * not run, and unknown, with a reason, where it does not answer. The loop's thread.
- * @return With one reference; NULL: nothing is known yet.
+ * Return the latest state, which holds only corosync's data. Its field 'membership' is stopped if
+ * corosync is not running, and unknown, with a reason, if corosync does not reply. Call it on the
+ * loop's thread.
+ * @return A new reference, or NULL if nothing is known yet.
  */
 struct cluster_state *membership_take(struct membership *membership);
 
-/** End; closed() is called from the loop. A thread that hangs is left behind. */
+/**
+ * Stop watching. closed() is called later from the event loop. If the watching thread hangs, it is
+ * abandoned.
+ */
 void membership_close(struct membership *membership, void (*closed)(void *arg), void *arg);
 
 #endif

@@ -16,13 +16,13 @@
 #define OUTPUT_MAX ((size_t)1 << 20)
 
 struct answer {
-    xmlDoc *document; /* NULL: the agent has given no metadata */
+    xmlDoc *document; /* NULL if the resource agent gave no metadata. */
     int64_t time;
 };
 
 const xmlNode *metadata_find(struct metadata *metadata, const char *agent, int64_t since)
 {
-    if (strstr(agent, "..")) /* such a name could lead out of the agents' folder */
+    if (strstr(agent, "..")) /* A name with ".." could escape from the agents' directory. */
         return NULL;
     const struct answer *answer = xmlHashLookup(metadata->answers, BAD_CAST agent);
     if (answer && answer->time >= since)

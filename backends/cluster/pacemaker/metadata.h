@@ -1,8 +1,8 @@
 /*
- * A cache of what resource agents say of themselves: 'crm_resource --show-metadata'.
+ * A cache of the metadata of resource agents, as printed by 'crm_resource --show-metadata'.
  *
- * A plan does not wait for a program. It notes the first agent whose metadata it lacks; its caller
- * reads these, and plans again. Core thread.
+ * Planning code never waits for a program. Instead, the cache records the first agent whose
+ * metadata are missing. The caller then reads those metadata, and plans again. Core thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_METADATA_H
 #define NORIA_CLUSTER_PACEMAKER_METADATA_H
@@ -12,42 +12,46 @@
 
 #include "agent/program/program.h"
 
-/** An agent's name: "ocf:heartbeat:IPaddr2", "systemd:nginx". */
+/** The name of a resource agent, such as "ocf:heartbeat:IPaddr2" or "systemd:nginx". */
 struct agent_name {
     char text[528];
 };
 
-/** The cache. Zero-initialise it, and end it with metadata_clear(). */
+/** The metadata cache. Zero-initialise it, and free it with metadata_clear(). */
 struct metadata {
-    xmlHashTable *answers;     /**< By the agents' names. Owned. */
-    struct agent_name missing; /**< The agent that has to be read next; "": none. */
+    xmlHashTable *answers; /**< The cached metadata, indexed by agent name. The struct owns them. */
+    struct agent_name missing; /**< The resource agent whose metadata must be read next, or "". */
 };
 
 /**
- * Look an agent up, and note it as missing if there is no answer.
- * @param since An answer from before this time, by milliseconds_now(), does not count.
- * @return Its element resource-agent, valid until the next answer is stored. NULL: it is missing,
- *         or not installed.
+ * Look up a resource agent's metadata. If they are not cached, record the agent as missing.
+ * @param since Ignore metadata that were cached before this time, on the clock of
+ *     milliseconds_now().
+ * @return The <resource-agent> element, which is valid until the next metadata_store(). NULL if the
+ *     metadata are not cached, or the agent is not installed.
  */
 const xmlNode *metadata_find(struct metadata *metadata, const char *agent, int64_t since);
 
 /**
- * Start the program that reads the missing agent, which is no longer noted then.
- * @param[out] agent Its name, which done() passes to metadata_store().
- * @return As program_start().
+ * Start crm_resource to read the metadata of the missing agent, and clear metadata->missing.
+ * @param[out] agent The agent's name, which done() should pass to metadata_store().
+ * @return The result of program_start().
  */
 struct program *metadata_read(struct metadata *metadata, uv_loop_t *loop, struct agent_name *agent,
                               void (*done)(void *arg, const struct program_result *result),
                               void *arg);
 
-/** Store an answer, also that of a failed program. @return false for want of memory. */
+/**
+ * Cache the result of reading an agent's metadata. A failure is cached too.
+ * @return false if out of memory.
+ */
 bool metadata_store(struct metadata *metadata, const char *agent,
                     const struct program_result *result);
 
 /** Whether this node has the file of a systemd unit. pacemaker gives metadata for any such name. */
 bool metadata_has_unit(const char *name);
 
-/** Free all answers. */
+/** Free all cached metadata. */
 void metadata_clear(struct metadata *metadata);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Writing corosync's files and starting it.
+ * Writes corosync's files, and starts or reloads corosync.
  */
 #include "backends/cluster/pacemaker/nodes.h"
 
@@ -32,26 +32,30 @@
 
 #define LIMIT_MS 60000
 
-/* A corosync that has just started takes no connections yet: its quorum device's daemon, which ends
- * then, is started again after a moment, so many times. */
+/*
+ * A corosync that has just started does not accept connections yet, which makes the quorum device's
+ * daemon exit. So the daemon's start is retried after AGAIN_MS, up to TRIES times.
+ */
 #define AGAIN_MS 500
 #define TRIES 20
 
-/* A file of corosync.conf's length, and more. */
+/* The size limit for reading a file, which is ample for corosync.conf. */
 #define FILE_MAX ((size_t)1 << 20)
 
-/* What is done, one after the other. */
+/* The stages of a change, in the order in which they run. */
 enum stage { STAGE_TRY, STAGE_RELOAD, STAGE_START, STAGE_DEVICE };
 
 struct nodes {
     struct nodes_change change;
     const struct snapshot *wanted;
-    const char *device; /**< What becomes of the quorum device's daemon; NULL: it stays. */
+    /** The action for the quorum device's daemon, "stop" or "restart". NULL leaves it alone. */
+    const char *device;
     enum stage stage;
-    unsigned tries; /**< Of the last stage. */
-    bool joint;     /**< All nodes have to read them at once, and a device group sees to it. */
-    bool written;   /**< corosync's files are others now. */
-    struct error failure; /**< While it is taken back. */
+    unsigned tries; /**< The number of failed attempts at STAGE_DEVICE. */
+    /** All nodes must reload their files at the same time, which the device group coordinates. */
+    bool joint;
+    bool written;         /**< corosync's files have been overwritten. */
+    struct error failure; /**< The original error, kept during the rollback. */
 };
 
 static bool concerns(const struct schema *schema, const struct change_set *changes)
@@ -64,7 +68,7 @@ static bool concerns(const struct schema *schema, const struct change_set *chang
     return false;
 }
 
-/* Whether there is a corosync.conf that somebody else has written. */
+/* Return whether a corosync.conf exists that Noria has not written. */
 static bool is_foreign(void)
 {
     char *text = NULL;
@@ -105,7 +109,10 @@ static const struct lyd_node *key_of(const struct schema *schema, const struct s
     return child_node(child_node(corosync_conf_top(schema, snapshot), "totem"), "key");
 }
 
-/* Where the agent may not read the key that corosync has, it is the one that was configured. */
+/*
+ * Return whether the wanted key differs from corosync's key file. If the agent cannot read that
+ * file, compare with the previously configured key instead.
+ */
 static bool is_other_key(const struct lyd_node *wanted, const struct lyd_node *former)
 {
     struct lyd_value_binary *value;
@@ -224,7 +231,7 @@ static void on_undone(void *arg, enum outcome outcome, struct error *err)
 static void finish(struct nodes *nodes, enum outcome outcome, struct error *err)
 {
     if (outcome != DONE && nodes->written && !nodes->change.back) {
-        /* nobody else takes back what has failed here */
+        /* Roll the files back here, since the caller does not revert a failed step. */
         struct nodes_change back = nodes->change;
         back.back = true;
         back.done = on_undone;
@@ -254,7 +261,10 @@ static enum outcome write_file(const char *name, const void *data, size_t size, 
                : fail_file(name, err);
 }
 
-/* The key is a binary leaf: its value is base64, of which libyang keeps the octets. */
+/*
+ * Write the key file. The key is a binary leaf, whose decoded bytes libyang keeps alongside the
+ * base64 value.
+ */
 static enum outcome write_key(const struct lyd_node *top, const char *name, struct error *err)
 {
     const struct lyd_node *key = child_node(child_node(top, "totem"), "key");
@@ -265,7 +275,10 @@ static enum outcome write_key(const struct lyd_node *top, const char *name, stru
     return write_file(name, value->data, value->size, err);
 }
 
-/* Write the key and the configuration under some names: the latter last, as it needs the former. */
+/*
+ * Write the key and corosync.conf under the given file names. The key comes first, because
+ * corosync.conf depends on it.
+ */
 static enum outcome write_files(const struct nodes *nodes, const char *name, const char *key,
                                 struct error *err)
 {
@@ -297,11 +310,14 @@ static void on_manager_done(void *arg, const struct program_result *result)
     *(struct program **)arg = NULL;
 }
 
-/* systemd starts pacemaker, too; else the agent does. */
+/*
+ * systemd starts both corosync and pacemaker. Without systemd, this starts only corosync, and the
+ * agent then starts pacemakerd itself.
+ */
 static char *start_all[] = {"systemctl", "start", "corosync.service", "pacemaker.service", NULL};
 static char *start_alone[] = {"corosync", NULL};
 
-/* pacemaker goes on without the agent. */
+/* Start pacemakerd, which keeps running when the agent exits. */
 static bool start_manager(struct nodes *nodes)
 {
     char *arguments[] = {"pacemakerd", NULL};
@@ -325,7 +341,10 @@ static void run_device(void *nodes)
     run(nodes, STAGE_DEVICE);
 }
 
-/* @return Whether the daemon of the quorum device is tried again. */
+/*
+ * Schedule another start of the quorum device's daemon, if a retry is allowed.
+ * @return Whether a retry was scheduled.
+ */
 static bool try_again(struct nodes *nodes)
 {
     return nodes->stage == STAGE_DEVICE && !nodes->change.running && ++nodes->tries < TRIES &&
@@ -333,8 +352,9 @@ static bool try_again(struct nodes *nodes)
 }
 
 /*
- * What is next, once a stage is done and its files are written. A reload has all nodes read their
- * files, so the last member asks for that of a joint change. Members revert in no order.
+ * Start the next stage after one has succeeded. A reload makes all nodes read their files, so for a
+ * change that all nodes must apply together, only the last member triggers it. Members revert in no
+ * fixed order, so a revert cannot do this.
  */
 static void go_on(struct nodes *nodes)
 {
@@ -393,7 +413,10 @@ static void run(struct nodes *nodes, enum stage stage)
     command_start(nodes->change.loop, options, NULL);
 }
 
-/* The daemon of the quorum device reads its configuration at its start alone. */
+/*
+ * Return the action for the quorum device's daemon: "stop", "restart" or NULL. The daemon reads its
+ * configuration only when it starts.
+ */
 static const char *next_of_device(const struct schema *schema, const struct snapshot *from,
                                   const struct snapshot *to)
 {

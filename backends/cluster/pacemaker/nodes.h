@@ -1,5 +1,5 @@
 /*
- * The nodes of the cluster: corosync's files, and the start of corosync and pacemaker.
+ * Configures the cluster's nodes: writes corosync's files, and starts corosync and pacemaker.
  *
  * Core thread.
  */
@@ -15,53 +15,68 @@
 struct nodes_undo;
 struct program;
 
-/** A change of nodes. */
+/** A request to apply a change of the configuration to corosync's files. */
 struct nodes_change {
     uv_loop_t *loop;
     const struct schema *schema;
     const struct change_set *changes;
-    bool back;        /**< Take it back. */
-    bool running;     /**< corosync runs here. */
-    bool interrupted; /**< As in struct cluster_review. */
+    bool back;    /**< Roll the change back. */
+    bool running; /**< corosync is running on this node. */
+    /**
+     * The change rolls back a commit from an earlier run of the agent (see struct cluster_review).
+     */
+    bool interrupted;
     struct cluster_peers peers;
-    struct program **manager; /**< Where a pacemakerd that the agent starts itself is kept. */
-    struct nodes_undo *undo;  /**< Where the state before the first nodes is kept. */
+    /** Where to store the handle of a pacemakerd that the agent starts itself. */
+    struct program **manager;
+    /** Where to save the previous files, when nodes are configured for the first time. */
+    struct nodes_undo *undo;
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
 
-/** Check that the nodes are fit for this node, and that the file is the agent's. */
+/**
+ * Check that this host is one of the configured nodes, and that the agent may overwrite
+ * corosync.conf.
+ */
 enum outcome nodes_check(const struct schema *schema, const struct change_set *changes,
                          struct error *err);
 
 /**
- * Refuse what a corosync that runs here cannot take from this node alone.
- * @param members What corosync says of the nodes, or NULL.
+ * Reject a change that the running corosync cannot safely apply on this node alone.
+ * @param members corosync's view of the nodes, or NULL.
  */
 enum outcome nodes_review(const struct schema *schema, const struct change_set *changes,
                           const struct cluster_state *members, struct cluster_peers peers,
                           struct error *err);
 
-/** Whether the members have quorum after a change. @param without One that leaves, or NULL. */
+/**
+ * Predict whether the current members have quorum after a change.
+ * @param without A member that is assumed to leave as well, or NULL.
+ */
 enum cluster_truth nodes_foresee_quorum(const struct schema *schema,
                                         const struct change_set *changes,
                                         const struct cluster_state *members, const char *without);
 
-/** Refuse a trial that one node could not take back once corosync runs. */
+/** Reject a confirmed commit that a single node could not roll back once corosync is running. */
 enum outcome nodes_review_unconfirmed(const struct schema *schema, const struct change_set *changes,
                                       struct error *err);
 
 /**
- * Check a revert, or the end of a trial, while corosync runs here.
- * @return FAILED, as rollback-failed, if the files must stay as they are.
+ * Check whether corosync's files can be rolled back while corosync runs on this node. This applies
+ * both to a revert and to the rollback of an unconfirmed commit.
+ * @return FAILED, with the error tag rollback-failed, if the files must stay as they are.
  */
 enum outcome nodes_review_rollback(const struct nodes_change *change,
                                    const struct cluster_state *members, struct error *err);
 
-/** Whether corosync's key file holds another key than a configuration. */
+/** Return whether the key in corosync's key file differs from the key in a configuration. */
 bool nodes_lack_key(const struct schema *schema, const struct snapshot *snapshot);
 
-/** Write the files, and have corosync read them. Everything is copied but the change set. */
+/**
+ * Write corosync's files, and make corosync load them. The request is copied, except for the change
+ * set that it points to.
+ */
 void nodes_configure(const struct nodes_change *change);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * Putting files back, and stopping pacemaker and corosync, or having corosync read them.
+ * Restores corosync's files, and then either stops pacemaker and corosync, or makes corosync reload
+ * the files.
  */
 #include "backends/cluster/pacemaker/nodes_undo.h"
 
@@ -14,14 +15,14 @@
 #include "backends/cluster/model/service.h"
 #include "base/file.h"
 
-/* It is there for as long as corosync runs. */
+/* This file exists for as long as corosync runs. */
 #define COROSYNC_PID "/run/corosync.pid"
 
 #define LIMIT_MS 60000
 
 /*
- * A daemon that has just started takes no orders yet, so the order is repeated. pacemaker ends only
- * after its first election, which waits 20 s (dc-deadtime).
+ * A daemon that has just started does not accept commands yet, so the stop command is retried.
+ * pacemaker exits only after its first election, which waits for 20 s (dc-deadtime).
  */
 #define AGAIN_MS 250
 #define TRIES (LIMIT_MS / AGAIN_MS)
@@ -84,7 +85,9 @@ static bool try_again(struct undoing *undoing)
     return ++undoing->tries < TRIES && call_later(undoing->loop, AGAIN_MS, run_again, undoing);
 }
 
-/* A command, and whether it is given again until nobody is left who takes it. */
+/*
+ * A command to run. If until_gone is set, it is repeated until the daemon that it stops has exited.
+ */
 struct step {
     char *const *arguments;
     bool until_gone;

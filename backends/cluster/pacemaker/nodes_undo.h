@@ -1,6 +1,7 @@
 /*
- * Taking back the first commit that has nodes: corosync's files become as they were, and a cluster
- * that the commit has started is stopped. Later commits have a former configuration to return to.
+ * Rolls back the first commit that configures nodes. corosync's files are restored, and if the
+ * commit has started the cluster, the cluster is stopped. Later commits do not need this, because
+ * they have a previous configuration to return to.
  *
  * Core thread.
  */
@@ -16,13 +17,14 @@
 
 struct program;
 
-/** Files of corosync, in its folder. */
+/** corosync's folder, and the names of the files in it. */
 #define NODES_FOLDER "/etc/corosync"
 #define NODES_CONF "corosync.conf"
-#define NODES_KEPT NODES_CONF ".kept" /**< What somebody else has written. */
+/** The backup of a corosync.conf that Noria did not write. */
+#define NODES_KEPT NODES_CONF ".kept"
 #define NODES_KEY "authkey"
 
-/** How it was before that commit. Zeroed: nothing is known. */
+/** The state before the first commit that configures nodes. It is all zero if nothing was saved. */
 struct nodes_undo {
     bool started; /**< The commit has started corosync. */
     struct saved_file conf, key, kept;
@@ -32,14 +34,14 @@ struct nodes_undo {
 void nodes_undo_note(struct nodes_undo *undo);
 
 /**
- * Take the commit back.
- * @param manager Where a pacemakerd that the agent has started is kept.
- * @param done Called once, at once or from the loop.
+ * Roll back the first commit that configured nodes.
+ * @param manager Points to the handle of a pacemakerd that the agent has started.
+ * @param done Called once, either immediately or from the event loop.
  */
 void nodes_undo_run(struct nodes_undo *undo, uv_loop_t *loop, struct program **manager,
                     void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
 
-/** Free what is kept. */
+/** Free the saved files. */
 void nodes_undo_clear(struct nodes_undo *undo);
 
 #endif

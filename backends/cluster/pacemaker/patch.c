@@ -1,6 +1,6 @@
 /*
- * Making patches of the CIB. Pacemaker deletes and modifies first; then it creates, in the order of
- * the positions, which count comments, too.
+ * Generates CIB patches. Pacemaker applies the deletions and modifications first. It then applies
+ * the creations in the order of their positions, which count XML comments too.
  */
 #include "backends/cluster/pacemaker/patch.h"
 
@@ -13,10 +13,10 @@
 struct patch {
     xmlNode *root;
     size_t changes;
-    bool failed; /* memory was short */
+    bool failed; /* An allocation has failed. */
 };
 
-/* These two take NULL for an element. */
+/* add() and put() accept a NULL element, and then record a failure. */
 static xmlNode *add(struct patch *patch, xmlNode *parent, const char *name)
 {
     xmlNode *element = parent ? xmlNewChild(parent, NULL, BAD_CAST name, NULL) : NULL;
@@ -37,7 +37,10 @@ static void put_number(struct patch *patch, xmlNode *element, const char *name, 
     put(patch, element, name, text);
 }
 
-/* @param extended As of xmlDocCopyNode(). */
+/*
+ * Append a copy of an element to a parent in the patch.
+ * @param extended Passed to xmlDocCopyNode(): 1 copies the whole subtree, and 2 omits the children.
+ */
 static void add_copy(struct patch *patch, xmlNode *parent, const xmlNode *element, int extended)
 {
     xmlNode *copy = parent ? xmlDocCopyNode((xmlNode *)element, parent->doc, extended) : NULL;
@@ -56,7 +59,10 @@ static void print_path(FILE *stream, const xmlNode *element)
         fprintf(stream, "[@id='%s']", xml_value(element, "id"));
 }
 
-/* @param element What is changed; of a creation, what it is in. */
+/*
+ * Add a <change> element to the patch.
+ * @param element The CIB element to change. For a creation, this is the parent of the new element.
+ */
 static xmlNode *add_change(struct patch *patch, const char *operation, const xmlNode *element)
 {
     char *path = NULL;
@@ -102,7 +108,10 @@ static bool is_same_element(const xmlNode *one, const xmlNode *other)
            !strcmp(xml_value_or(one, "id", ""), xml_value_or(other, "id", ""));
 }
 
-/* Whether a path can name each child that changes: a reference has no identifier. */
+/*
+ * Return whether each changed child can be addressed by a path. An id-ref child has no ID, so the
+ * number of such children must be unchanged.
+ */
 static bool has_paths(const xmlNode *before, const xmlNode *after)
 {
     size_t references = 0;
@@ -113,7 +122,10 @@ static bool has_paths(const xmlNode *before, const xmlNode *after)
     return !references;
 }
 
-/* What stands for a child among those from one on. An element that has moved is made anew. */
+/*
+ * Find the old counterpart of a child, searching from 'old' onwards. Return NULL if there is none,
+ * so that a moved element is deleted and created again.
+ */
 static const xmlNode *find_from(const xmlNode *old, const xmlNode *child)
 {
     while (old && !is_same_element(old, child))
@@ -152,7 +164,10 @@ unsigned long patch_version(const xmlDoc *document, const char *part)
     return strtoul(xml_value_or(xmlDocGetRootElement(document), part, "0"), NULL, 10);
 }
 
-/* The number of updates is left out: it counts changes of the status, which do not matter. */
+/*
+ * Add the source and target versions that make the patch conditional. num_updates is left out,
+ * because it counts changes of the status section, which do not matter.
+ */
 static void add_versions(struct patch *patch, const xmlDoc *before)
 {
     xmlNode *versions = add(patch, patch->root, "version");

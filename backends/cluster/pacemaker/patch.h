@@ -1,5 +1,5 @@
 /*
- * Patches of the CIB, in the format that crm_diff(8) writes. Pure functions; any thread.
+ * Generates CIB patches in the format that crm_diff(8) writes. Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_PATCH_H
 #define NORIA_CLUSTER_PACEMAKER_PATCH_H
@@ -7,13 +7,17 @@
 #include "backends/cluster/pacemaker/cib_tree.h"
 
 /**
- * The smallest patch that makes of a CIB what its copy has become.
- * @param conditional Pacemaker refuses it if the configuration has changed since.
- * @return To be freed; "" if nothing differs; NULL for want of memory.
+ * Generate the smallest patch that turns a CIB into its edited copy.
+ * @param conditional Make pacemaker reject the patch if the configuration has changed in the
+ *     meantime.
+ * @return A string that the caller frees, which is "" if nothing differs. NULL if out of memory.
  */
 char *patch_make(const xmlDoc *before, const struct cib *after, bool conditional);
 
-/** A part of the version of a CIB: "admin_epoch", or "epoch", which each change raises. */
+/**
+ * Return one component of a CIB's version: "admin_epoch", or "epoch", which every change
+ * increments.
+ */
 unsigned long patch_version(const xmlDoc *document, const char *part);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * The preview takes the steps of a commit on a copy of the CIB. Where resources leave, crm_simulate
- * first plays their stop. The change is then planned against the state in which that ends.
+ * A preview performs the steps of a commit on a copy of the CIB. If the commit removes resources,
+ * crm_simulate first simulates their stop. The change itself is then planned against the resulting
+ * state.
  */
 #include "backends/cluster/pacemaker/preview.h"
 
@@ -27,15 +28,16 @@
 struct preview {
     struct previews *previews;
     struct preview *next;
-    struct program *program; /* the one that runs, or NULL */
+    struct program *program; /* The running program, or NULL. */
     const struct cluster_host *host;
     struct cluster_question question;
-    int64_t begun;              /* by milliseconds_now() */
-    enum cluster_truth quorate; /* after the change, if that is news */
-    xmlDoc *document;           /* the CIB with its status; owned */
-    struct agent_name agent;    /* whose metadata are being read */
-    char path[PATH_MAX];        /* of the copy; "": there is none */
-    bool stops;                 /* the simulation is that of the stops */
+    int64_t begun; /* The start time, from milliseconds_now(). */
+    /* The quorum after the change, or CLUSTER_UNTOLD if it is unchanged. */
+    enum cluster_truth quorate;
+    xmlDoc *document;        /* The CIB with its status section. The struct owns it. */
+    struct agent_name agent; /* The resource agent whose metadata are being read. */
+    char path[PATH_MAX];     /* The file with the copy of the CIB, or "". */
+    bool stops;              /* The current simulation is of the stop of the removed resources. */
     struct forecast forecast;
 };
 
@@ -57,7 +59,10 @@ static void finish(struct preview *preview, enum outcome outcome, struct error *
     free(preview);
 }
 
-/* The copy has all secrets of the cluster: it is the agent's alone. */
+/*
+ * Write the copy of the CIB to a file that only the agent can read, since it contains all the
+ * cluster's secrets.
+ */
 static enum outcome write_copy(struct preview *preview, const char *text, struct error *err)
 {
     if (*preview->path)
@@ -77,7 +82,10 @@ static enum outcome write_copy(struct preview *preview, const char *text, struct
 static void run(struct preview *preview, char *const *arguments,
                 void (*done)(void *arg, const struct program_result *result))
 {
-    /* crm_simulate makes another copy, by default in a folder that the sandbox has read-only. */
+    /*
+     * crm_simulate makes a shadow copy of the CIB. Its default folder for that is read-only in the
+     * agent's sandbox.
+     */
     const struct program_variable variables[] = {
         {"TZ", "UTC"}, {"CIB_shadow_dir", preview->host->folder}, {NULL, NULL}};
     const struct program_options options = {.arguments = arguments,
@@ -100,7 +108,10 @@ static enum outcome check_result(const char *name, const struct program_result *
                 result->errors.text);
 }
 
-/* Go on with the CIB that a program has given. @param text May be NULL. */
+/*
+ * Continue the preview with the CIB that the named program has produced.
+ * @param text The CIB as XML. NULL fails the preview.
+ */
 static void plan_against(struct preview *preview, const char *name, const char *text)
 {
     struct error err = {0};
@@ -152,7 +163,10 @@ static void simulate(struct preview *preview)
     arguments_free(&arguments);
 }
 
-/* Write the CIB of the next step, unless metadata are missing. */
+/*
+ * Plan the next step and write the resulting CIB to the file, unless a resource agent's metadata
+ * must be read first.
+ */
 static enum outcome write_step(struct preview *preview, struct cib *cib, struct error *err)
 {
     const struct cib_change change = {

@@ -1,5 +1,6 @@
 /*
- * What pacemaker would do if its configuration were changed: crm_simulate(8) on a copy of the CIB.
+ * Predicts what pacemaker would do after a change of its configuration, by running crm_simulate(8)
+ * on a copy of the CIB.
  *
  * Core thread.
  */
@@ -9,20 +10,20 @@
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/metadata.h"
 
-/** The questions that are on their way. Zero all but the cache. */
+/** The pending preview requests. To initialise the struct, set 'metadata' and zero the rest. */
 struct previews {
     struct preview *first;
     struct metadata *metadata; /**< Borrowed. */
 };
 
 /**
- * Answer a question: as preview() of struct cluster_engine.
- * @param members What corosync says of the nodes, or NULL. Borrowed for the call.
+ * Start a preview. This implements preview() of struct cluster_engine.
+ * @param members corosync's view of the nodes, or NULL. It is borrowed for the call.
  */
 void cib_preview(struct previews *previews, const struct cluster_host *host,
                  const struct cluster_state *members, const struct cluster_question *question);
 
-/** End all that are on their way; they fail. */
+/** Fail all pending previews. */
 void cib_previews_end(struct previews *previews);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * A primitive resource of a CIB, held against the metadata of its agent (OCF Resource Agent API
- * 1.1). Pure functions; one thread for each CIB.
+ * Checks a primitive resource in a CIB against the metadata of its resource agent (OCF Resource
+ * Agent API 1.1). Pure functions. Use each CIB on one thread only.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_PRIMITIVE_H
 #define NORIA_CLUSTER_PACEMAKER_PRIMITIVE_H
@@ -10,48 +10,56 @@
 #include "backends/cluster/pacemaker/cib_tree.h"
 #include "backends/cluster/pacemaker/metadata.h"
 
-/** Room for a sentence on a primitive. */
+/** The buffer size for a message about a primitive. */
 #define PRIMITIVE_TEXT_SIZE 1024
 
-/** A primitive. All is borrowed. */
+/** A primitive resource in a CIB. All pointers are borrowed. */
 struct primitive {
-    xmlNode *element;        /**< NULL: the CIB does not have it. */
-    const xmlNode *template; /**< Or NULL. */
+    xmlNode *element;        /**< NULL if the CIB does not contain the primitive. */
+    const xmlNode *template; /**< May be NULL. */
     struct agent_name agent;
-    const xmlNode *metadata; /**< NULL: they are not known. */
+    const xmlNode *metadata; /**< The resource agent's metadata, or NULL if unknown. */
     bool promotable;
-    bool default_timeout; /**< The cluster has a default for the time-outs of operations. */
+    bool default_timeout; /**< The cluster has a default timeout for operations. */
 };
 
 /**
- * Find a parameter that the agent does not know, or a required one that is absent.
- * primitive_parameters.c
- * @param former The primitive before a change, whose mistakes do not count; or NULL.
- * @param[out] text A sentence on the first mistake. It has no value of a parameter.
+ * Return whether a primitive has a parameter that its agent does not know, or lacks a required one.
+ * Defined in primitive_parameters.c.
+ * @param former The primitive before the change, whose existing mistakes are ignored. May be NULL.
+ * @param[out] text A sentence about the first mistake. It never contains a parameter's value.
  */
 bool primitive_find_mistake(const struct primitive *primitive, const struct primitive *former,
                             char text[PRIMITIVE_TEXT_SIZE]);
 
-/* primitive_operations.c has the following. */
+/* The following functions are defined in primitive_operations.c. */
 
-/** Whether primitive_advise() has given it an operation. */
+/** Return whether primitive_advise() has added an operation to the primitive. */
 bool primitive_is_advised(const struct primitive *primitive);
 
 /**
- * Add the monitors and time-outs that the agent advises, where the primitive has none of its own.
- * @param configured Its node in the configuration.
+ * Add the monitors and timeouts that the resource agent advises, where the primitive has none of
+ * its own.
+ * @param configured The primitive's YANG node in the configuration.
  */
 void primitive_advise(struct cib *cib, const struct primitive *primitive,
                       const struct lyd_node *configured);
 
-/** Take back what primitive_advise() has added. */
+/** Remove what primitive_advise() has added. */
 void primitive_drop_advice(struct cib *cib, const struct primitive *primitive,
                            const struct lyd_node *configured);
 
-/** Whether it lacks a recurring monitor. @param[out] text A sentence that says so. */
+/**
+ * Return whether a primitive lacks a recurring monitor.
+ * @param[out] text A sentence that describes the problem.
+ */
 bool primitive_lacks_monitor(const struct primitive *primitive, char text[PRIMITIVE_TEXT_SIZE]);
 
-/** Whether pacemaker's default gives an operation less time than advised. The text is as above. */
+/**
+ * Return whether pacemaker's default timeout gives an operation less time than the resource agent
+ * advises.
+ * @param[out] text A sentence that describes the problem.
+ */
 bool primitive_lacks_timeouts(const struct primitive *primitive, char text[PRIMITIVE_TEXT_SIZE]);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * The operations of a primitive, against the actions that its agent advises. An operation that
- * follows from the advice is known by its identifier.
+ * Compares a primitive's operations with the actions that its resource agent advises. An operation
+ * that Noria has added on that advice is recognised by the prefix of its ID.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -13,19 +13,19 @@
 
 #define MARK "noria-advised."
 
-/* pacemaker's time-out of an operation that names none. */
+/* pacemaker's default timeout for an operation. */
 #define USUAL_TIMEOUT_S 20
 
-/* The interval of a monitor for which the agent advises none, as pcs has it. */
+/* The monitor interval to use if the resource agent advises none. pcs uses the same value. */
 #define USUAL_INTERVAL_S 60
 
-/* What an operation is for. A primitive needs one operation for each purpose at most. */
+/* The purposes that an operation can have. A primitive needs at most one operation for each. */
 static const struct purpose {
     const char *name;
     bool recurs;
-    bool promoted;      /* only a promotable clone needs it */
-    bool rare;          /* it is left out if pacemaker's time-out is enough */
-    const char *option; /* pacemaker runs it only with this option; or NULL */
+    bool promoted;      /* Only a promotable clone needs the operation. */
+    bool rare;          /* The operation is left out if pacemaker's default timeout is enough. */
+    const char *option; /* The option without which pacemaker never runs the operation, or NULL. */
 } purposes[] = {
     {.name = "monitor", .recurs = true},
     {.name = "monitor", .recurs = true, .promoted = true},
@@ -39,7 +39,10 @@ static const struct purpose {
     {.name = NULL},
 };
 
-/* A time in whole seconds. 0: the element, which may be NULL, has none. */
+/*
+ * Return a time attribute in seconds, rounded up. Return 0 if the element is NULL or has no such
+ * time.
+ */
 static int64_t seconds_of(const xmlNode *element, const char *attribute)
 {
     const char *value = element ? xml_value(element, attribute) : NULL;
@@ -54,7 +57,10 @@ static void set_seconds(struct cib *cib, xmlNode *operation, const char *attribu
     cib_set(cib, operation, attribute, text);
 }
 
-/* @param element An operation of the CIB, or an action of the metadata. */
+/*
+ * Return whether an element has the given purpose.
+ * @param element An operation in the CIB, or an action in the agent's metadata.
+ */
 static bool serves(const xmlNode *element, const struct purpose *purpose)
 {
     const char *role = cib_role(xml_value_or(element, "role", "Started"));
@@ -65,7 +71,10 @@ static bool serves(const xmlNode *element, const struct purpose *purpose)
             strcmp(role, "Stopped") != 0 && purpose->promoted == !strcmp(role, "Promoted"));
 }
 
-/* The agent's advice, or NULL. Of several monitors, the one with the lowest depth counts. */
+/*
+ * Return the action that the resource agent advises for a purpose, or NULL. Of several monitors,
+ * the one with the lowest depth is chosen.
+ */
 static const xmlNode *find_action(const struct primitive *primitive, const struct purpose *purpose)
 {
     const xmlNode *found = NULL;
@@ -83,7 +92,10 @@ static const xmlNode *operations_of(const xmlNode *owner)
     return operations ? cib_resolve(operations) : NULL;
 }
 
-/* An operation of the primitive or of its template, or NULL. @param except May be NULL. */
+/*
+ * Return the operation that the primitive or its template has for a purpose, or NULL.
+ * @param except An operation to skip. May be NULL.
+ */
 static const xmlNode *find_operation(const struct primitive *primitive,
                                      const struct purpose *purpose, const xmlNode *except)
 {
@@ -108,7 +120,10 @@ static bool has_timeout(const xmlNode *operation)
     return operation && (xml_value(operation, "timeout") || cib_option(operation, "timeout"));
 }
 
-/* The advised time-out; 0: there is none, or the cluster's default holds. */
+/*
+ * Return the timeout that the resource agent advises, in seconds. Return 0 if it advises none, or
+ * if the cluster's default applies.
+ */
 static int64_t advised_timeout(const struct primitive *primitive, const struct purpose *purpose)
 {
     return primitive->default_timeout ? 0 : seconds_of(find_action(primitive, purpose), "timeout");
@@ -119,7 +134,10 @@ static bool is_marked(const xmlNode *operation)
     return !strncmp(xml_value_or(operation, "id", ""), MARK, strlen(MARK));
 }
 
-/* An operation's node in the configuration, or NULL. It may have taken a marked operation over. */
+/*
+ * Return the configured operation that matches an operation in the CIB, or NULL. A configured
+ * operation may have taken over one that was added as advice.
+ */
 static const struct lyd_node *find_setting(const struct lyd_node *configured,
                                            const xmlNode *operation)
 {
@@ -139,7 +157,10 @@ bool primitive_is_advised(const struct primitive *primitive)
     return false;
 }
 
-/* pacemaker tells the monitors of a resource apart by their intervals. */
+/*
+ * Choose an interval that no other operation of the resource has, because pacemaker distinguishes
+ * monitors by their intervals.
+ */
 static int64_t choose_interval(const struct primitive *primitive, const struct purpose *purpose)
 {
     const int64_t advised = seconds_of(find_action(primitive, purpose), "interval");

@@ -1,5 +1,5 @@
 /*
- * The parameters of a primitive, against those that its agent declares.
+ * Checks a primitive's parameters against those that its resource agent declares.
  */
 #include <stdio.h>
 #include <string.h>
@@ -8,7 +8,7 @@
 #include "backends/cluster/pacemaker/cib_value.h"
 #include "backends/cluster/pacemaker/primitive.h"
 
-/* The list of an agent's parameters ends after so many characters of a sentence. */
+/* The list of an agent's parameters in a message is cut off once the message is this long. */
 #define LIST_END 600
 
 static bool begins_with(const char *text, const char *prefix)
@@ -16,7 +16,10 @@ static bool begins_with(const char *text, const char *prefix)
     return !strncmp(text, prefix, strlen(prefix));
 }
 
-/* Whether pacemaker or the agents' library reads a parameter, or sets it. */
+/*
+ * Return whether a parameter is valid for every agent, because pacemaker or the agents' shared
+ * library reads or sets it.
+ */
 static bool is_common(const struct primitive *primitive, const char *name)
 {
     static const char *const of_devices[] = {"action",
@@ -54,7 +57,10 @@ static bool has_parameter(const xmlNode *owner, const char *name)
     return false;
 }
 
-/* A primitive inherits the parameters of its template, its group and its clone. */
+/*
+ * Return whether a primitive has a parameter, either directly or inherited from its template, its
+ * group or its clone.
+ */
 static bool is_given(const struct primitive *primitive, const char *name)
 {
     for (const xmlNode *owner = primitive->element; cib_is_resource(owner); owner = owner->parent)
@@ -73,7 +79,10 @@ static bool is_deprecated(const xmlNode *parameter)
     return cib_is_true(xml_value(parameter, "deprecated")) || xml_find(parameter, "deprecated");
 }
 
-/* Fence agents say 'obsoletes', and OCF 1.1 says 'replaced-with'. */
+/*
+ * Return whether a parameter replaces an older one. Fence agents declare this with 'obsoletes', and
+ * OCF 1.1 agents with 'replaced-with'.
+ */
 static bool replaces(const xmlNode *parameter, const xmlNode *older)
 {
     CIB_EACH(successor, xml_find(older, "deprecated"))
@@ -104,7 +113,9 @@ static bool is_declared(const struct primitive *primitive, const char *name)
     return is_common(primitive, name);
 }
 
-/* The first name among an element's parameters that the agent does not know, or NULL. */
+/*
+ * Return the name of an element's first parameter that the resource agent does not know, or NULL.
+ */
 static const char *find_unknown(const struct primitive *primitive, const struct primitive *former,
                                 const xmlNode *owner)
 {
@@ -145,7 +156,7 @@ bool primitive_find_mistake(const struct primitive *primitive, const struct prim
     const xmlNode *parameters = xml_find(primitive->metadata, "parameters");
     const bool is_script = begins_with(primitive->agent.text, "ocf:") ||
                            begins_with(primitive->agent.text, "stonith:");
-    /* Many home-made agents read parameters, and declare none. */
+    /* Many home-made agents read parameters without declaring any, so they are not checked. */
     if (!primitive->metadata || (is_script && !xml_first(parameters)))
         return false;
     const char *unknown = find_unknown(primitive, former, primitive->element);

@@ -1,5 +1,5 @@
 /*
- * A whole CIB takes long to check: elements are checked in one that has nothing else.
+ * Validating a whole CIB is slow, so each element is validated in an otherwise empty CIB.
  */
 #include "backends/cluster/pacemaker/schema.h"
 
@@ -19,7 +19,10 @@
 #define FILE_NAME NORIA_PACEMAKER_SCHEMAS "/pacemaker-%u.%u.rng"
 #define MESSAGE_SIZE 256
 
-/* The schemas pacemaker-3.N allow most: pacemaker-4.0 has removed what older CIBs still have. */
+/*
+ * The range of versions to search for the most permissive schema. That is pacemaker-3.N, because
+ * pacemaker-4.0 has removed features that older CIBs still use.
+ */
 #define WIDEST_FIRST 3000
 #define WIDEST_LAST 3020
 
@@ -29,7 +32,7 @@ static bool find_file(unsigned version, char path[64])
     return !access(path, R_OK);
 }
 
-/* @return 0: none is installed. */
+/* Return the version of the most permissive installed schema, or 0 if none is installed. */
 static unsigned find_widest(void)
 {
     static unsigned found;
@@ -41,8 +44,9 @@ static unsigned find_widest(void)
 }
 
 /*
- * The first message of a check is kept. References to elements that are not checked are no fault:
- * libxml2 tells them to a function of this kind alone, or else to stderr.
+ * Keep libxml2's first error message. IDREF errors are ignored, since the referenced elements are
+ * not part of the check. libxml2 reports those errors only to a printf-style handler like this one,
+ * or else to stderr.
  */
 __attribute__((format(printf, 2, 3))) static void on_error(void *arg, const char *format, ...)
 {
@@ -70,16 +74,16 @@ static xmlRelaxNG *read_schema(unsigned version)
     return schema;
 }
 
-/* Two are kept: the widest, and that of the CIB. */
+/* Two schemas are cached: the most permissive one, and the one that the CIB names. */
 static struct {
     unsigned version;
     xmlRelaxNG *schema;
 } kept[2];
 
-/* The reading of the widest one by a helper thread. */
+/* The state of the helper thread that loads the most permissive schema. */
 static struct {
     uv_work_t work;
-    unsigned version; /* 0: none is being read */
+    unsigned version; /* 0 if no schema is being loaded. */
     xmlRelaxNG *schema;
 } loading;
 
@@ -108,7 +112,10 @@ bool cib_schema_load(uv_loop_t *loop)
     return false;
 }
 
-/* @return NULL: it is not installed, or the helper thread is still reading. */
+/*
+ * Return the schema of a version, loading it if necessary.
+ * @return NULL if it is not installed, or if the helper thread is still loading.
+ */
 static xmlRelaxNG *schema_of(unsigned version)
 {
     if (loading.version)
@@ -122,7 +129,7 @@ static xmlRelaxNG *schema_of(unsigned version)
     return kept[i].schema;
 }
 
-/* A CIB with nothing but the sections that all have. @return NULL for want of memory. */
+/* Create a CIB that has only the mandatory sections, all empty. @return NULL if out of memory. */
 static xmlDoc *make_empty(unsigned version)
 {
     char text[256];
@@ -135,8 +142,10 @@ static xmlDoc *make_empty(unsigned version)
 }
 
 /*
- * @param element A child of a section.
- * @param[out] message What the schema says; "": nothing, also where memory is short.
+ * Validate one element against a schema version.
+ * @param element A direct child of a CIB section.
+ * @param[out] message The validation error. It is "" if the element is valid, and also if out of
+ *     memory.
  */
 static void check_element(unsigned version, const xmlNode *element, char message[MESSAGE_SIZE])
 {
@@ -158,7 +167,10 @@ static void check_element(unsigned version, const xmlNode *element, char message
     xmlFreeDoc(document);
 }
 
-/* Pacemaker writes a tab as four spaces, and other control characters with a backslash. */
+/*
+ * Return the first node of a subtree whose value has a control character, or NULL. Pacemaker would
+ * turn a tab into four spaces, and other control characters into backslash escapes.
+ */
 static const struct lyd_node *find_control(const struct lyd_node *node)
 {
     for (const char *c = lyd_get_value(node); c && *c; c++)

@@ -1,8 +1,8 @@
 /*
- * Checking configuration against pacemaker's own schemas, before anything is changed. Where a
- * schema is not installed, pacemaker alone is left to check.
+ * Validates configuration against pacemaker's own RELAX NG schemas, before anything is changed. If
+ * a schema is not installed, the validation is left to pacemaker.
  *
- * One thread: a schema is read when it is first needed, and kept.
+ * Use it from one thread only, because each schema is loaded on first use and then cached.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_SCHEMA_H
 #define NORIA_CLUSTER_PACEMAKER_SCHEMA_H
@@ -13,18 +13,22 @@
 #include "backends/cluster/pacemaker/cib_tree.h"
 
 /**
- * Have a helper thread read the usual schema, which opens hundreds of files.
- * @return Whether that is done.
+ * Start loading the most commonly used schema on a helper thread, because loading it opens hundreds
+ * of files.
+ * @return Whether the loading has finished.
  */
 bool cib_schema_load(uv_loop_t *loop);
 
-/** Refuse entries that a change adds or alters and that no schema allows. */
+/** Reject added or changed entries that even the most permissive schema does not allow. */
 enum outcome cib_check(const struct change_set *changes, struct error *err);
 
-/** Refuse such entries with text that a CIB cannot carry. */
+/** Reject added or changed entries that contain control characters, which a CIB cannot preserve. */
 enum outcome cib_check_text(const struct change_set *changes, struct error *err);
 
-/** Check what was touched in a CIB against the schema that it names. @return REFUSED with why. */
+/**
+ * Validate the changed elements of a CIB against the schema that the CIB names.
+ * @return REFUSED if an element is invalid. The error then says why.
+ */
 enum outcome cib_check_touched(const struct cib *cib, struct error *err);
 
 #endif

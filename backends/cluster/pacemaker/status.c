@@ -11,9 +11,9 @@
 #include "backends/cluster/pacemaker/document.h"
 
 /*
- * A time as YANG has it. crm_mon runs in UTC and writes "Tue Dec 22 04:44:33 2026" or
- * "2026-12-22 04:44:33Z"; other zones are written as " +01:00". From 2.1.6 on, fencing events have
- * microseconds, which are kept: they tell two events of one second apart.
+ * Convert a time from crm_mon to a YANG date-and-time. crm_mon runs in UTC, and prints "Tue Dec 22
+ * 04:44:33 2026" or "2026-12-22 04:44:33Z". Other time zones appear as " +01:00". Since 2.1.6,
+ * fencing events have microseconds, which are kept to distinguish events within one second.
  */
 static const char *time_of(struct cluster_state *state, const char *text)
 {
@@ -37,7 +37,10 @@ static const char *time_of(struct cluster_state *state, const char *text)
     return cluster_text(state, whole);
 }
 
-/* Whether an attribute is true, by its name in pacemaker 3.0.2 or by its earlier one. */
+/*
+ * Return whether an attribute is true. Use its name from pacemaker 3.0.2 if that is present, and
+ * otherwise its earlier name.
+ */
 static bool says_either(const struct lyd_node *element, const char *name, const char *earlier)
 {
     return document_says(element, document_attribute(element, name) ? name : earlier);
@@ -49,7 +52,10 @@ static bool has(const struct lyd_node *element, const char *attribute, const cha
     return found && !strcmp(found, value);
 }
 
-/* Until there is a coordinator, crm_mon calls nodes unclean that nobody has asked yet. */
+/*
+ * Return a node's state. Until there is a coordinator, crm_mon calls nodes unclean that have merely
+ * not been contacted yet, so these count as pending.
+ */
 static enum cluster_node_state node_state(const struct lyd_node *node, bool coordinated)
 {
     if (document_says(node, "unclean"))
@@ -63,7 +69,10 @@ static enum cluster_node_state node_state(const struct lyd_node *node, bool coor
     return document_says(node, "maintenance") ? CLUSTER_NODE_MAINTENANCE : CLUSTER_NODE_ONLINE;
 }
 
-/* corosync may know a node by its number alone. */
+/*
+ * Find or add the node for a crm_mon element. It is matched by ID first, because corosync may not
+ * know its name.
+ */
 static struct cluster_node *find_node(struct cluster_state *state, const struct lyd_node *element)
 {
     const char *name = document_attribute(element, "name");
@@ -121,7 +130,10 @@ static enum cluster_resource_state resource_state(const struct lyd_node *element
     return CLUSTER_RESOURCE_UNKNOWN;
 }
 
-/* An instance of a resource: clones have several of one name. */
+/*
+ * Add one instance of a resource to the state. A clone has several instances with the same name,
+ * which are merged.
+ */
 static void add_resource(const struct lyd_node *element, const char *member_of, bool disabled,
                          struct cluster_state *state)
 {
@@ -146,7 +158,8 @@ static void add_resource(const struct lyd_node *element, const char *member_of, 
     resource->twice = resource->twice || document_number(element, "nodes_running_on") > 1;
     if (!says_either(element, "removed", "orphaned"))
         resource->instances++;
-    else if (found != CLUSTER_RESOURCE_STOPPED) /* a clone that has shrunk keeps stopped ones */
+    /* Stopped orphans are ignored, since a clone that has shrunk keeps some. */
+    else if (found != CLUSTER_RESOURCE_STOPPED)
         resource->orphaned = true;
     LY_LIST_FOR(lyd_child(element), node)
     {
@@ -157,7 +170,10 @@ static void add_resource(const struct lyd_node *element, const char *member_of, 
     }
 }
 
-/* Containers may hold others: a clone of a group, a bundle with its replicas. */
+/*
+ * Add the resources in a container, recursively. Containers can nest, as in a clone of a group, or
+ * a bundle with its replicas.
+ */
 static void add_resources(const struct lyd_node *container, const char *member_of, bool disabled,
                           struct cluster_state *state)
 {
@@ -215,10 +231,13 @@ static void add_failures(const struct lyd_node *failures, struct cluster_state *
     }
 }
 
-/* Exit statuses of a probe that crm_mon does not list as a failure. */
+/* The exit statuses for which crm_mon does not list a probe as failed. */
 enum { INVALID_PARAMETER = 2, NOT_INSTALLED = 5 };
 
-/* Such a probe of a resource, in the history of a node; or NULL. */
+/*
+ * Search a node's history for a probe of the resource that exited with INVALID_PARAMETER or
+ * NOT_INSTALLED. Return the probe, or NULL.
+ */
 static const struct lyd_node *find_failed_probe(const struct lyd_node *history, const char *node,
                                                 const char *resource)
 {
@@ -239,7 +258,10 @@ static const struct lyd_node *find_failed_probe(const struct lyd_node *history, 
     return NULL;
 }
 
-/* A resource has failed if its probe has on all online nodes: it can run nowhere. */
+/*
+ * Mark a resource as failed if its probe has failed on every online node, because it can then run
+ * nowhere.
+ */
 static void add_failed_probe(const struct lyd_node *history, struct cluster_resource *resource,
                              struct cluster_state *state)
 {
@@ -257,7 +279,7 @@ static void add_failed_probe(const struct lyd_node *history, struct cluster_reso
     snprintf(operation, sizeof(operation), "%s_monitor_0", resource->name);
     for (size_t i = 0; probe && i < state->failure_count; i++)
         if (state->failures[i].operation && !strcmp(state->failures[i].operation, operation))
-            return; /* earlier versions of crm_mon list it */
+            return; /* Older versions of crm_mon list the failure themselves. */
     struct cluster_failure *failure = probe ? cluster_failure_add(state) : NULL;
     if (!failure)
         return;
@@ -289,7 +311,10 @@ static void add_fencings(const struct lyd_node *history, struct cluster_state *s
     }
 }
 
-/* Orders of pacemaker's tools and of the agent have an id that begins with "cli-". */
+/*
+ * Add the bans to the state. A ban comes from an order, of pacemaker's tools or of the agent, if
+ * its ID begins with "cli-".
+ */
 static void add_bans(const struct lyd_node *bans, struct cluster_state *state)
 {
     const struct lyd_node *element;
@@ -306,7 +331,7 @@ static void add_bans(const struct lyd_node *bans, struct cluster_state *state)
     }
 }
 
-/* Whether a device for fencing runs. */
+/* Return whether a fencing device is running. */
 static bool can_fence(const struct cluster_state *state)
 {
     for (size_t i = 0; i < state->resource_count; i++) {
@@ -318,7 +343,10 @@ static bool can_fence(const struct cluster_state *state)
     return false;
 }
 
-/* The state of pacemakerd is an element of its own in 2.1.5, and part of the summary later. */
+/*
+ * Return the state of pacemakerd. crm_mon 2.1.5 reports it in a separate element, and later
+ * versions in the summary.
+ */
 static enum cluster_service manager_state(const struct lyd_node *result)
 {
     const struct lyd_node *stack = document_child(document_child(result, "summary"), "stack");

@@ -1,5 +1,5 @@
 /*
- * What pacemaker says: the output of "crm_mon --output-as=xml". Pure functions; any thread.
+ * Converts the output of "crm_mon --output-as=xml" to a cluster state. Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_STATUS_H
 #define NORIA_CLUSTER_PACEMAKER_STATUS_H
@@ -8,12 +8,12 @@
 
 #include "backends/cluster/model/state.h"
 
-/** So many acts of fencing are told, the newest. */
+/** The maximum number of fencing attempts to report. The newest are kept. */
 #define STATUS_FENCINGS 50
 
 /**
- * Add it to a state that has what corosync says.
- * @param result The top element; NULL: nothing is known of pacemaker.
+ * Add crm_mon's output to a state that already holds corosync's data.
+ * @param result The root element of the output, or NULL if pacemaker's state is unknown.
  */
 void status_add(const struct lyd_node *result, struct cluster_state *state);
 

@@ -6,18 +6,24 @@
 #include "backends/cluster/pacemaker/document.h"
 #include "base/milliseconds.h"
 
-/* Most stops are quick. Later looks follow 'crm_resource --wait', which polls every 2 seconds. */
+/*
+ * The first QUICK_LOOKS polls happen without delay, since most stops are quick. Each later poll
+ * first runs 'crm_resource --wait', which itself polls every 2 seconds.
+ */
 #define QUICK_LOOKS 4
 #define WAIT_S 2
 
-/* The leaving resources that still run. */
+/* A summary of the resources that are to be removed, but are still running. */
 struct active {
-    const char *name; /* of one of them, or NULL */
+    const char *name; /* The name of one such resource, or NULL if all have stopped. */
     bool several;
-    bool managed; /* pacemaker can act on one of them */
+    bool managed; /* pacemaker can act on at least one of the resources. */
 };
 
-/* crm_mon shows no node for a resource whose stop or probe is under way. */
+/*
+ * Return whether a resource has not fully stopped. The role and 'pending' are checked too, because
+ * crm_mon shows no node while a stop or a probe is in progress.
+ */
 static bool is_active(const struct lyd_node *resource)
 {
     const char *role = document_attribute(resource, "role");
@@ -43,7 +49,10 @@ static void find_active(const struct lyd_node *parent, const struct cib_leaving 
 
 static void look(struct stopping *stopping);
 
-/* A single resource that is blocked or in maintenance needs no order, and may leave as it is. */
+/*
+ * Check a new state, and either finish or poll again. A single resource that is blocked or in
+ * maintenance may be removed while it runs, since no stop sequence has to be observed.
+ */
 static void on_state(void *arg, enum outcome outcome, bool settled, struct error *err)
 {
     struct stopping *stopping = arg;

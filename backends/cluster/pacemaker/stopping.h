@@ -1,5 +1,5 @@
 /*
- * Waiting until the resources that leave the CIB have stopped. Core thread.
+ * Waits until the resources that a change removes from the CIB have stopped. Core thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_STOPPING_H
 #define NORIA_CLUSTER_PACEMAKER_STOPPING_H
@@ -7,20 +7,28 @@
 #include "backends/cluster/pacemaker/cib_leaving.h"
 #include "backends/cluster/pacemaker/commands.h"
 
-/** One wait. It and all that it points to live until done() is called. */
+/**
+ * A request to wait for resources to stop. The struct and everything that it points to must stay
+ * valid until done() is called.
+ */
 struct stopping {
     struct pacemaker_commands *commands;
-    struct lyd_node *const *status; /**< Where the engine keeps the last answer of crm_mon. */
+    /** Points to where the engine keeps the latest output of crm_mon. */
+    struct lyd_node *const *status;
     const struct cib_leaving *leaving;
-    /** Called once. FAILED: the resources must not be removed. The error is the callee's to take.
+    /**
+     * Called once. If the outcome is FAILED, the resources must not be removed. The callback may
+     * take over the error.
      */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
-    unsigned looks;   /**< For stopping.c; begins as 0. */
-    int64_t deadline; /**< For stopping.c. */
+    unsigned looks;   /**< The number of polls so far. Private to stopping.c; initialise it to 0. */
+    int64_t deadline; /**< Private to stopping.c. */
 };
 
-/** Begin to wait, once the CIB has the marks. */
+/**
+ * Start waiting. Call it after the marks from cib_leaving_mark() have been written to the live CIB.
+ */
 void stopping_wait(struct stopping *stopping);
 
 #endif

@@ -1,10 +1,11 @@
 /*
- * What is shown of the cluster: who belongs to it, and where what runs.
+ * Defines how the command line and the status page show the cluster: its nodes, and where each
+ * resource runs.
  */
 #include "view/data.h"
 #include "view/table.h"
 
-/* "node-1 (promoted), node-2 (unpromoted)" */
+/* Print where a resource runs, as in "node-1 (promoted), node-2 (unpromoted)". */
 static void write_places(FILE *out, const struct view_row *row)
 {
     const char *before = "";

@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-/* A row has the number that it keeps in the state. */
+/* Return the row's index, which is the leaf 'number' in the operational state. */
 static uint32_t number(const struct entry *entry, const struct lyd_node *row)
 {
     const char *text = leaf_value(row, "number");
@@ -81,7 +81,7 @@ const struct snmp_table *const compute_tables[] = {
     NULL,
 };
 
-/* Numbers below noriaNotificationObjects. */
+/* The OID numbers of the objects under noriaNotificationObjects. */
 enum {
     NORIA_COMPUTE_NODE = 60,
     NORIA_COMPUTE_STATE,

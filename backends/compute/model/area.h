@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 
-extern struct log_area compute_area; /**< backend.c */
+extern struct log_area compute_area; /**< Defined in backend.c. */
 #define AREA_COMPUTE (&compute_area)
 
 #endif

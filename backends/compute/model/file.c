@@ -1,5 +1,5 @@
 /*
- * Statements of a slurm.conf.
+ * Splits a slurm.conf into statements.
  */
 #include "backends/compute/model/file.h"
 
@@ -20,19 +20,22 @@
 #define KEY "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_."
 #define INCLUDE "Include"
 
-/* Limits that end files which include each other. */
+/* Limits that stop endless recursion when files include each other. */
 #define DEPTH_MAX 16
 #define FILES_MAX 4096
 
-/* What is being read. */
+/* The state of the parser. */
 struct reader {
     struct conf_file *file;
-    bool follows; /* included files are read, too */
+    bool follows; /* Included files are read too. */
     unsigned depth;
     struct error *err;
 };
 
-/* Add one line without its comment. @return Whether a backslash announces another line. */
+/*
+ * Append one line to 'pairs', without its comment.
+ * @return Whether the line ends with a continuation backslash.
+ */
 static bool add_line(struct text *pairs, const char *line, size_t length)
 {
     size_t end = 0, slashes = 0;
@@ -52,7 +55,7 @@ static bool add_line(struct text *pairs, const char *line, size_t length)
     return slashes % 2;
 }
 
-/* Cut the first statement from a text. @return Its length. */
+/* Extract the first statement from a text. @return The statement's length in the text. */
 static size_t cut(const char *text, struct conf_statement *statement, unsigned *line)
 {
     struct text pairs = {0};
@@ -109,7 +112,10 @@ enum outcome conf_text_read(const char *name, char **text, struct error *err)
                   "%s has zero bytes, which Slurm cannot read. Save the file as UTF-8.", name);
 }
 
-/* Add the name of the cluster, as the statements up to now have it. */
+/*
+ * Append the cluster name to a path, in lower case. It comes from the latest ClusterName statement
+ * read so far.
+ */
 static void add_cluster_name(const struct conf_file *file, struct text *path)
 {
     struct conf_pair pair;
@@ -123,7 +129,10 @@ static void add_cluster_name(const struct conf_file *file, struct text *path)
     }
 }
 
-/* A relative path begins at the including file; %c is the name of the cluster. */
+/*
+ * Return the path that an Include names. A relative path starts at the including file's directory,
+ * and %c stands for the cluster name.
+ */
 static char *included_path(const struct conf_file *file, const struct conf_statement *statement)
 {
     struct text path = {0};
@@ -144,7 +153,10 @@ static char *included_path(const struct conf_file *file, const struct conf_state
 
 static enum outcome read_text(struct reader *reader, const char *name, const char *text);
 
-/* @param statement A copy: the statements move when more are added. */
+/*
+ * Read the file that an Include names.
+ * @param statement Passed by value, because the array of statements moves when it grows.
+ */
 static enum outcome include(struct reader *reader, struct conf_statement statement)
 {
     char *path = included_path(reader->file, &statement), *text = NULL;
@@ -169,7 +181,7 @@ static enum outcome include(struct reader *reader, struct conf_statement stateme
     return outcome;
 }
 
-/* Whether a line is a mark of the block, with any line end. */
+/* Return whether a line is the given marker of the agent's block, whatever its line ending. */
 static bool is_mark(const char *text, const char *mark)
 {
     return !strncmp(text, mark, strlen(mark) - 1);
@@ -236,7 +248,8 @@ bool conf_next_pair(const char **at, struct conf_pair *pair)
     size_t name = strspn(text, KEY);
     const char *value = text + name + strspn(text + name, SPACE);
     *at = text;
-    value += *value && strchr("+-*/", *value); /* slurm.conf ignores these operators */
+    /* Slurm ignores an operator before the "=", as in "+=". */
+    value += *value && strchr("+-*/", *value);
     if (!name || *value != '=')
         return false;
     value += 1 + strspn(value + 1, SPACE);

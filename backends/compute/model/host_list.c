@@ -1,5 +1,5 @@
 /*
- * Lists of host names.
+ * Expands Slurm's host lists, and manages lists of names.
  */
 #include "backends/compute/model/host_list.h"
 
@@ -10,11 +10,11 @@
 
 #include "base/array.h"
 
-/* Of one name, and of the digits of a number in it. */
+/* The buffer size for one name, and the maximum number of digits of a number in a range. */
 #define NAME_SIZE 256
 #define DIGITS_MAX 9
 
-/* What is being expanded. */
+/* The state of expanding a host list. */
 struct expansion {
     struct host_names *names;
     const char *path;
@@ -51,7 +51,7 @@ static enum outcome bad_range(const struct expansion *expansion, const char *at)
 static enum outcome expand(struct expansion *expansion, const char *done, const char *rest,
                            size_t length);
 
-/* One number or range in brackets: "01-32". */
+/* Expand one number or range from inside brackets, such as "01-32". */
 static enum outcome expand_range(struct expansion *expansion, const char *done, const char *range,
                                  const char *rest, size_t length)
 {
@@ -78,7 +78,10 @@ static enum outcome expand_range(struct expansion *expansion, const char *done, 
     return outcome;
 }
 
-/* One word of a list: what is before its next bracket is known, what follows is not. */
+/*
+ * Expand one item of a host list, recursively. 'done' is the prefix that is already expanded, and
+ * 'rest' is the remaining 'length' bytes.
+ */
 static enum outcome expand(struct expansion *expansion, const char *done, const char *rest,
                            size_t length)
 {

@@ -11,42 +11,45 @@
 
 #include "base/outcome.h"
 
-/** The most names that all lists of a pool may have. */
+/** The maximum total number of host names in a pool. */
 #define HOST_NAMES_MAX 65533
 
-/** Names. Zero-initialise it, and end it with host_names_free(). */
+/** A list of names. Zero-initialise it, and free it with host_names_free(). */
 struct host_names {
-    char **names; /**< Owned, and each of them. */
+    char **names; /**< The struct owns the array and its strings. */
     size_t count, room;
 };
 
 /**
- * Add the names of a list.
- * @param path Of the leaf that has the list, for the error.
- * @return REFUSED if a range is wrong or there are too many; FAILED for want of memory.
+ * Expand a Slurm host list, and append its names to 'names'.
+ * @param path The path of the YANG leaf that holds the list, for the error.
+ * @return REFUSED if a range is invalid or there are too many names. FAILED if out of memory.
  */
 enum outcome host_list_expand(const char *list, const char *path, struct host_names *names,
                               struct error *err);
 
-/** Add one name. @return false for want of memory. */
+/** Append a copy of one name. @return false if out of memory. */
 bool host_names_add(struct host_names *names, const char *name);
 
-/** Put names in order, so that host_names_has() finds them. */
+/** Sort the names, which host_names_has() requires. */
 void host_names_sort(struct host_names *names);
 
-/** Put names in order, and leave each of them once. */
+/** Sort the names, and remove duplicates. */
 void host_names_unique(struct host_names *names);
 
-/** Write an IPv6 address as RFC 5952 does, unless that is longer. Other text stays. */
+/**
+ * Rewrite an IPv6 address in place in the form of RFC 5952, unless that form is longer. Any other
+ * text is left unchanged.
+ */
 void host_address_normalize(char *address);
 
-/** The place of a name in a sorted list; the count of the list if it lacks the name. */
+/** Return the index of a name in a sorted list, or names->count if the name is missing. */
 size_t host_names_find(const struct host_names *names, const char *name);
 
-/** Whether a sorted list has a name. */
+/** Return whether a sorted list contains a name. */
 bool host_names_has(const struct host_names *names, const char *name);
 
-/** Free what it owns, and empty it. */
+/** Free all names, and leave the list empty. */
 void host_names_free(struct host_names *names);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * The jobs that a change ends.
+ * Finds the jobs that a change of slurm.conf would kill.
  */
 #include "backends/compute/model/impact.h"
 
@@ -16,7 +16,10 @@ static bool becomes(const struct conf_node *from, const struct conf_node *to, co
     return conf_node_is(to, state) && !conf_node_is(from, state);
 }
 
-/* The change of a node that ends its jobs, or NULL. */
+/*
+ * If a node changes in a way that kills its jobs, return a phrase that describes the change.
+ * Otherwise return NULL.
+ */
 static const char *node_impact(const struct conf_node *from, const struct conf_node *to)
 {
     uint64_t cores[2], cpus[2];
@@ -79,15 +82,22 @@ bool conf_needs_restart(const struct conf_pool *from, const struct conf_pool *to
     return false;
 }
 
-/* Jobs. */
+/* Finding the affected jobs. */
 
-/* What becomes of one job: the causes are "" while there is none. */
+/*
+ * The reasons why one job would be killed ('ended'), or needs something kept ('kept'). Each is ""
+ * until a reason is found.
+ */
 struct causes {
     struct conf_impact *impact;
     char ended[CONF_CAUSE_SIZE], kept[CONF_CAUSE_SIZE];
 };
 
-/* @param kept The names of what stays for the job; NULL: the job ends. */
+/*
+ * Record that the change of a node or a partition affects the current job.
+ * @param kept The list to add the name to, if it is kept for the job. NULL if the job would be
+ *     killed.
+ */
 static void note(struct causes *causes, struct host_names *kept, const char *kind, const char *name,
                  const char *impact)
 {
@@ -118,7 +128,8 @@ static void judge_node(struct causes *causes, const char *name)
     if (cause)
         note(causes, former && node_impact(former, wanted) ? NULL : &impact->nodes, "node", name,
              cause);
-    else if (!wanted && !conf_top(impact->wanted, "MaxNodeCount")) /* else it has added itself */
+    /* With MaxNodeCount, the node may have registered itself dynamically. */
+    else if (!wanted && !conf_top(impact->wanted, "MaxNodeCount"))
         note(causes, NULL, "node", name, "is no longer in the file");
 }
 
@@ -162,7 +173,8 @@ void conf_impact_add(struct conf_impact *impact, const struct conf_job *job)
         count(&impact->ended, job, causes.ended);
     else if (*causes.kept)
         count(&impact->kept, job, causes.kept);
-    impact->ended.first[strcspn(impact->ended.first, "_+")] = '\0'; /* the whole array */
+    /* Cut the ID down to that of the whole job array. */
+    impact->ended.first[strcspn(impact->ended.first, "_+")] = '\0';
 }
 
 void conf_impact_add_reservation(struct conf_impact *impact, const char *name,

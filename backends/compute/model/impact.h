@@ -1,70 +1,94 @@
 /*
- * The impact of a new slurm.conf on the controller and on the jobs of the pool.
+ * Determines how a new slurm.conf affects the controller and the pool's jobs.
  *
- * Slurm ends a job whose partition is gone, a job that has or names a node that is gone, and a job
- * whose node has other cores or generic resources, or is down (_sync_jobs_to_conf() in
- * src/slurmctld/read_config.c). Pure functions; any thread.
+ * Slurm kills a job if its partition is gone, if it uses or names a node that is gone, or if its
+ * node is down or has changed its cores or generic resources (see _sync_jobs_to_conf() in
+ * src/slurmctld/read_config.c). Pure functions. Any thread.
  */
 #ifndef NORIA_COMPUTE_MODEL_IMPACT_H
 #define NORIA_COMPUTE_MODEL_IMPACT_H
 
 #include "backends/compute/model/pool.h"
 
-/** Room for the cause of a harm, and for the numbers of some jobs. */
+/** The buffer size for the reason why a job is affected, and for a list of job IDs. */
 #define CONF_CAUSE_SIZE 200
 
-/** A job that waits or runs. Everything is borrowed. */
+/** A pending or running job. All strings are borrowed. */
 struct conf_job {
     const char *id;
-    const char *partitions; /**< With commas between them. */
-    const char *nodes;      /**< Those that it has. */
-    const char *named;      /**< Those that it asks for, or excludes. */
-    bool ending;            /**< Its processes are being ended. */
+    const char *partitions; /**< The job's partitions, separated by commas. */
+    const char *nodes;      /**< The nodes that are allocated to the job. */
+    const char *named;      /**< The nodes that the job requests or excludes. */
+    bool ending;            /**< The job's processes are being terminated. */
 };
 
-/** Some jobs, or some reservations. */
+/** A summary of the jobs, or the reservations, that a change affects. */
 struct conf_jobs {
     size_t count, ending;
-    char first[CONF_CAUSE_SIZE]; /**< The number or name of the first one. */
-    char ids[CONF_CAUSE_SIZE];   /**< "12, 13", and "..." when there is no more room. */
-    char cause[CONF_CAUSE_SIZE]; /**< Of the first one: "the partition short is removed". */
+    /** The ID of the first job, or the name of the first reservation. */
+    char first[CONF_CAUSE_SIZE];
+    /** A list such as "12, 13". It ends with "..." if it is truncated. */
+    char ids[CONF_CAUSE_SIZE];
+    /** Why the first one is affected, such as "the partition short is removed". */
+    char cause[CONF_CAUSE_SIZE];
 };
 
 /**
- * The jobs that a change would end. Set the pools and zero the rest; end it with
- * conf_impact_free().
+ * The jobs that a change would kill. To initialise the struct, set the pools and zero the rest.
+ * Free it with conf_impact_free().
  */
 struct conf_impact {
     const struct conf_pool *disk, *wanted;
-    /** The file before a person's commit: what differs from it is asked for. NULL: nothing is. */
+    /**
+     * For a user's commit, the pool as it was before the commit. Whatever differs from it was
+     * requested by the user. NULL if there is no such commit.
+     */
     const struct conf_pool *former;
-    /** Jobs that end by what is asked for, or by what the file on disk cannot prevent. */
+    /**
+     * The jobs that would be killed because of what the user has requested, or that keeping lines
+     * of the current file cannot save.
+     */
     struct conf_jobs ended;
-    /** The others; they go on if these nodes and partitions are kept as they are. */
+    /**
+     * The other affected jobs. They survive if the 'nodes' and 'partitions' below stay in the file
+     * unchanged.
+     */
     struct conf_jobs kept;
-    /** The same for reservations: Slurm deletes one whose partition or any node is gone. */
+    /**
+     * Like 'ended' and 'kept', but for reservations. Slurm deletes a reservation if its partition
+     * or any of its nodes is gone.
+     */
     struct conf_jobs ended_reservations, kept_reservations;
     struct host_names nodes, partitions;
-    bool failed; /**< Memory has run out. */
+    bool failed; /**< An allocation has failed. */
 };
 
-/** Count a job. */
+/** Determine how the change affects a job, and record the result. */
 void conf_impact_add(struct conf_impact *impact, const struct conf_job *job);
 
-/** Count a reservation. @param partition, nodes "" if it has none. */
+/**
+ * Determine how the change affects a reservation, and record the result.
+ * @param partition, nodes Each is "" if the reservation has none.
+ */
 void conf_impact_add_reservation(struct conf_impact *impact, const char *name,
                                  const char *partition, const char *nodes);
 
-/** Put the names in order, after the last job. */
+/**
+ * Sort the names of the kept nodes and partitions, and remove duplicates. Call it after the last
+ * job.
+ */
 void conf_impact_end(struct conf_impact *impact);
 
-/** Free what it owns, and forget the jobs. The pools stay. */
+/** Free the struct's contents, and reset its counts. The pointers to the pools are kept. */
 void conf_impact_free(struct conf_impact *impact);
 
-/** Whether a change would end some job, if the pool had jobs everywhere. */
+/** Return whether a change could kill a job, assuming that every node and partition has jobs. */
 bool conf_can_end_jobs(const struct conf_pool *from, const struct conf_pool *to);
 
-/** Whether slurmctld has to be started anew: it reads some settings at its start alone. */
+/**
+ * Return whether a change requires a restart of slurmctld, which reads some settings only when it
+ * starts.
+ */
 bool conf_needs_restart(const struct conf_pool *from, const struct conf_pool *to);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Settings of slurm.conf and their leaves.
+ * The tables that map the settings of slurm.conf to YANG leaves.
  */
 #include "backends/compute/model/leaves.h"
 

@@ -1,5 +1,5 @@
 /*
- * The interpretation of a slurm.conf.
+ * Interprets the statements of a slurm.conf as settings, nodes, partitions and controllers.
  */
 #include "backends/compute/model/pool.h"
 
@@ -11,10 +11,10 @@
 
 #include "base/array.h"
 
-/* Slurm knows fewer names for one line. */
+/* The maximum number of settings in one line. This is more than Slurm knows. */
 #define SETTINGS_MAX 128
 
-/* Values. */
+/* Parsing values. */
 
 static bool is_any(const char *value, const char *const *words)
 {
@@ -69,7 +69,10 @@ bool conf_minutes(const char *value, uint64_t *minutes)
         if (*end != ':')
             return false;
     }
-    /* Hours come first after days, and in hours:minutes:seconds; else minutes do. */
+    /*
+     * The first field is hours if it follows a number of days, or in the form
+     * hours:minutes:seconds. Otherwise it is minutes.
+     */
     uint64_t seconds =
         has_days || count == 3 ? part[0] * 3600 + part[1] * 60 + part[2] : part[0] * 60 + part[1];
     *minutes = days * 1440 + (seconds + 59) / 60;
@@ -85,7 +88,7 @@ const char *conf_partition_state(const char *value)
     return NULL;
 }
 
-/* Look-ups. */
+/* Looking up settings, nodes and partitions. */
 
 bool conf_named(const struct conf_setting *setting, const char *name)
 {
@@ -148,7 +151,10 @@ bool conf_node_is(const struct conf_node *node, const char *state)
     return strcasestr(conf_value(node->entry, "State", ""), state);
 }
 
-/* @return 0 if the entry has no such number. */
+/*
+ * Return a setting of a node line as a count. Return the fallback if the setting is missing, zero
+ * or invalid.
+ */
 static uint64_t count_of(const struct conf_entry *entry, const char *name, uint64_t fallback)
 {
     uint64_t number;
@@ -172,7 +178,7 @@ void conf_node_size(const struct conf_entry *entry, uint64_t *cores, uint64_t *c
         *cpus = *cores * threads;
 }
 
-/* Entries. */
+/* Reading the node lines and the partition lines. */
 
 static struct conf_setting **place_of(const struct conf_entry *entry, const char *name)
 {
@@ -190,7 +196,10 @@ static void drop(struct conf_entry *entry, const char *name)
                 (size_t)(entry->settings + --entry->count - place) * sizeof(struct conf_setting *));
 }
 
-/* A later value replaces an earlier one, also where it is a list. */
+/*
+ * Add a setting to a line. It replaces an earlier setting of the same name, even if the value is a
+ * list.
+ */
 static enum outcome put(struct conf_entry *entry, struct conf_setting *setting, struct error *err)
 {
     drop(entry, setting->name);
@@ -203,7 +212,10 @@ static enum outcome put(struct conf_entry *entry, struct conf_setting *setting, 
     return DONE;
 }
 
-/* Leave the one that counts where two names are for one thing. */
+/*
+ * Where a line has two names for the same setting, such as CPUs and Procs, keep only the one that
+ * Slurm uses.
+ */
 static void settle(struct conf_entry *entry)
 {
     struct conf_setting **one = place_of(entry, "Feature"), **many = place_of(entry, "Features");
@@ -217,7 +229,7 @@ static void settle(struct conf_entry *entry)
         drop(entry, "PriorityTier");
 }
 
-/* Slurm reads these in the line of a partition alone. */
+/* The settings that Slurm reads only from a partition's own line, and not from a DEFAULT line. */
 static const char *const not_inherited[] = {"DisableRootJobs", "ExclusiveUser",
                                             "SelectTypeParameters", "SuspendTime", NULL};
 
@@ -244,7 +256,7 @@ static enum outcome add_entry(struct conf_pool *pool, struct conf_setting *head,
     return outcome;
 }
 
-/* Of several default partitions, the last one is it. */
+/* If several partitions are marked as the default, keep the mark only on the last one. */
 static void settle_default(struct conf_entries *partitions)
 {
     bool found = false;
@@ -283,7 +295,7 @@ static enum outcome read_entries(struct conf_pool *pool, struct error *err)
     return outcome;
 }
 
-/* Nodes. */
+/* Expanding the node lines into nodes. */
 
 static enum outcome add_node(struct conf_pool *pool, const struct conf_entry *entry, size_t place,
                              const char *name, const char *address, struct error *err)
@@ -301,7 +313,10 @@ static enum outcome add_node(struct conf_pool *pool, const struct conf_entry *en
     return DONE;
 }
 
-/* @param[in,out] spare Counts the addresses that no node gets. */
+/*
+ * Add the nodes of one NodeName line to the pool.
+ * @param[in,out] spare A running count of surplus addresses, which no node gets.
+ */
 static enum outcome add_nodes(struct conf_pool *pool, const struct conf_entry *entry, size_t *spare,
                               struct error *err)
 {
@@ -350,9 +365,13 @@ static enum outcome read_nodes(struct conf_pool *pool, struct error *err)
     return DONE;
 }
 
-/* Controllers. */
+/* Reading the controllers. */
 
-/* @param head "name" or "name(address)". @param second The address, or NULL. */
+/*
+ * Add a controller to the pool.
+ * @param head The setting whose value is "name" or "name(address)".
+ * @param second A separate setting with the address, or NULL.
+ */
 static enum outcome add_controller(struct conf_pool *pool, struct conf_setting *head,
                                    struct conf_setting *second, struct error *err)
 {
@@ -371,7 +390,10 @@ static enum outcome add_controller(struct conf_pool *pool, struct conf_setting *
     return controller->name && (controller->address || !(open || second)) ? DONE : fail_memory(err);
 }
 
-/* The older settings count only without SlurmctldHost. */
+/*
+ * Read the controllers. Legacy settings such as ControlMachine are used only if there is no
+ * SlurmctldHost.
+ */
 static enum outcome read_controllers(struct conf_pool *pool, struct error *err)
 {
     enum outcome outcome = DONE;

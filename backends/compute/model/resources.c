@@ -5,7 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The number that an item ends with, where K is 1024; without a number, 1. */
+/*
+ * Return the count at the end of a Gres item, where the suffix K means 1024. An item without a
+ * count gives 1.
+ */
 static uint64_t count_in_item(const char *item, size_t length)
 {
     static const char units[] = "KMGTP";

@@ -1,6 +1,6 @@
 /*
- * Lists of a node's generic resources (Gres): "gpu:tesla:4,bandwidth:no_consume:4G".
- * Pure functions; any thread.
+ * Handles lists of a node's generic resources (Gres), such as
+ * "gpu:tesla:4,bandwidth:no_consume:4G". Pure functions. Any thread.
  */
 #ifndef NORIA_COMPUTE_MODEL_RESOURCES_H
 #define NORIA_COMPUTE_MODEL_RESOURCES_H
@@ -8,13 +8,13 @@
 #include <stdbool.h>
 
 /**
- * Whether two lists have the same number of each kind. Types do not count: slurmd adds those of
- * its gres.conf.
- * @param kinds The value of GresTypes; Slurm ignores other kinds.
+ * Return whether two Gres lists have the same count of each kind, such as gpu. Types such as tesla
+ * are ignored, because slurmd adds them from its gres.conf.
+ * @param kinds The value of GresTypes. Slurm ignores all other kinds.
  */
 bool conf_resources_equal(const char *kinds, const char *one, const char *other);
 
-/** Whether a value of GresTypes names all kinds of a list. */
+/** Return whether 'kinds', a value of GresTypes, includes every kind in a Gres list. */
 bool conf_resources_known(const char *kinds, const char *list);
 
 /** Remove the sockets that scontrol prints, in place: "gpu:4(S:0,1)" becomes "gpu:4". */

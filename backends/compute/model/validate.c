@@ -1,5 +1,6 @@
 /*
- * Names that have to fit together, and lines of others that must not be lost.
+ * Checks that the configured names are consistent, and that no lines that others have written in
+ * slurm.conf would be lost.
  */
 #include "backends/compute/model/validate.h"
 
@@ -11,10 +12,10 @@
 
 #define FILE_LEAF COMPUTE_TOP "/configuration-file"
 
-/* What the checks of entries share. */
+/* The context that is passed to the check of each entry. */
 struct walk {
-    struct host_names names;        /* of all configured nodes */
-    const struct conf_pool *wanted; /* the new file */
+    struct host_names names;        /* The names of all configured nodes. */
+    const struct conf_pool *wanted; /* The new slurm.conf. */
     struct error *err;
 };
 
@@ -91,7 +92,7 @@ static enum outcome check_partition(void *arg, const struct lyd_node *node, cons
     return outcome;
 }
 
-/* The lines of others. */
+/* Checking the lines that others have written. */
 
 static enum outcome lacks(const struct conf_setting *setting, const char *what, const char *name,
                           struct error *err)
@@ -102,7 +103,10 @@ static enum outcome lacks(const struct conf_setting *setting, const char *what, 
                   setting->statement->line, what, name);
 }
 
-/* Whether somebody has said in the configuration what is to become of a setting. */
+/*
+ * Return whether the configuration accounts for a setting in the file, so that replacing the line
+ * loses nothing by accident.
+ */
 static bool is_configured(const struct lyd_node *node, const struct conf_leaf *leaves,
                           const struct conf_setting *setting)
 {
@@ -177,7 +181,7 @@ static enum outcome check_settings(const struct lyd_node *top, const struct conf
     return DONE;
 }
 
-/* Nothing may be lost that somebody else has written. */
+/* Reject a configuration that would lose a setting that somebody else has written in slurm.conf. */
 static enum outcome check_file(const struct conf_subject *subject, const struct conf_pool *disk,
                                struct error *err)
 {
@@ -191,7 +195,10 @@ static enum outcome check_file(const struct conf_subject *subject, const struct 
     return outcome == DONE ? check_settings(top, disk, err) : outcome;
 }
 
-/* Without a name there is no pool, and nothing of it. */
+/*
+ * Check that a pool has both a name and a controller. Without cluster-name, no other part of a pool
+ * may be configured.
+ */
 static enum outcome check_top(const struct conf_subject *subject, struct error *err)
 {
     const struct schema *schema = subject->schema;

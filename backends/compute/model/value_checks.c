@@ -1,8 +1,8 @@
 /*
- * Values that Slurm would read in another way than they are meant, or not use.
+ * Rejects values that Slurm would misread or ignore.
  *
- * Only the entries that a person's commit changes are checked: an earlier version may have stored
- * such values.
+ * Only the entries that a user's commit changes are checked, because an earlier version of Noria
+ * may have stored such values.
  */
 #include <ctype.h>
 #include <limits.h>
@@ -14,7 +14,7 @@
 #include "backends/compute/model/leaves.h"
 #include "backends/compute/model/validate.h"
 
-/* Slurm counts the seconds of a time in an int. */
+/* The longest time in minutes. Slurm stores a time as seconds in an int. */
 #define MINUTES_MAX (INT_MAX / 60 - 1)
 
 static enum outcome check_leaf(const struct conf_leaf *leaf, const char *value, const char *path,
@@ -102,7 +102,7 @@ enum outcome conf_check_values(const struct conf_subject *subject, struct error 
     return outcome;
 }
 
-/* What the new file means, read back. */
+/* The context for checking how Slurm would interpret the generated file. */
 
 struct effect {
     const struct conf_subject *subject;
@@ -187,7 +187,10 @@ static enum outcome check_default(void *arg, const struct lyd_node *node, const 
     return DONE;
 }
 
-/* Whether a setting of somebody else lacks a word: "GresTypes=gpu,mps". */
+/*
+ * Return whether a setting that somebody else has written lacks a word in its comma-separated
+ * value, as in "GresTypes=gpu,mps".
+ */
 static bool lacks_word(const struct conf_setting *setting, const char *word)
 {
     size_t length = strlen(word);
@@ -210,7 +213,10 @@ static enum outcome needs_word(const struct conf_setting *setting, const char *w
                   setting->statement->file);
 }
 
-/* The agent enables what new nodes need, unless the setting is somebody else's. */
+/*
+ * Check that GresTypes and CommunicationParameters enable what the new nodes need. The agent writes
+ * these settings itself, unless somebody else has written them.
+ */
 static enum outcome check_enabled(const struct effect *effect)
 {
     const struct conf_setting *types = conf_top(effect->wanted, "GresTypes");

@@ -1,5 +1,5 @@
 /*
- * Making a slurm.conf.
+ * Generates slurm.conf: the agent's own block, and around it the lines that others have written.
  */
 #include "backends/compute/model/wanted_conf.h"
 
@@ -35,9 +35,12 @@ const struct lyd_node *compute_top(const struct schema *schema, const struct sna
     return lookup_container(schema, running, COMPUTE_TOP);
 }
 
-/* The pieces of the block. */
+/* Writing the agent's block of slurm.conf. */
 
-/* Slurm takes ALL alone, and a count ("n[1-4]:2") is of all names before it. */
+/*
+ * Write a leaf-list as NAME=a,b. In a host list, Slurm accepts ALL only on its own. Items with a
+ * count ("n[1-4]:2") are written first, because a count applies to all names before it.
+ */
 static void write_list(FILE *out, const char *before, const struct lyd_node *node,
                        const struct conf_leaf *leaf)
 {
@@ -94,7 +97,10 @@ static void write_entries(FILE *out, const struct schema *schema, const struct s
     }
 }
 
-/* Whether somebody else has set something: anywhere, or in an included file. */
+/*
+ * Return whether a line outside the agent's block has the setting `name`. With `included`, only the
+ * lines of included files count.
+ */
 static bool is_set(const struct conf_pool *pool, const char *name, bool included)
 {
     for (size_t i = 0; i < pool->setting_count; i++) {
@@ -110,7 +116,7 @@ static void write_top(FILE *out, const struct lyd_node *top, const struct conf_p
 {
     const struct lyd_node *saving = child_node(top, "power-saving");
     fprintf(out, "ClusterName=%s\n", leaf_value(top, "cluster-name"));
-    /* Slurm does not start with a controller that is named twice. */
+    /* Skip the controllers if an included file names any: Slurm does not start with a duplicate. */
     CHILDREN(is_set(disk, "SlurmctldHost", true) ? NULL : top, "controller", controller) {
         const char *address = leaf_value(controller, "address");
         fprintf(out, "SlurmctldHost=%s%s%s%s\n", leaf_value(controller, "name"), address ? "(" : "",
@@ -124,9 +130,9 @@ static void write_top(FILE *out, const struct lyd_node *top, const struct conf_p
     }
 }
 
-/* Settings that follow from the nodes. */
+/* Global settings that are derived from the nodes. */
 
-/* Add the kinds of "gpu:2,disk:1". */
+/* Add the resource kinds of a Gres list to `kinds`: "gpu:2,disk:1" adds "gpu" and "disk". */
 static bool add_kinds(const char *list, struct host_names *kinds)
 {
     char kind[256];
@@ -149,8 +155,9 @@ bool conf_kinds(const struct conf_pool *pool, struct host_names *kinds)
 }
 
 /*
- * Slurm ignores generic resources of kinds that GresTypes does not name. A kind that it has ignored
- * until now stays so: else an adoption would change the pool.
+ * Write the GresTypes line. Slurm ignores generic resources whose kind is not in GresTypes. A kind
+ * that the file on disk uses but does not list stays unlisted, because adopting the file into the
+ * configuration must not change the pool.
  */
 static bool write_kinds(FILE *out, const struct schema *schema, const struct snapshot *running,
                         const struct conf_pool *disk)
@@ -175,7 +182,10 @@ static bool write_kinds(FILE *out, const struct schema *schema, const struct sna
     return whole;
 }
 
-/* Slurm uses IPv6 only if it is told so. Addresses that it has ignored until now stay so. */
+/*
+ * Return whether the block must set EnableIPv6, without which Slurm ignores IPv6 addresses. If the
+ * file on disk already has IPv6 addresses that Slurm ignores, they stay ignored.
+ */
 static bool needs_ipv6(const struct schema *schema, const struct snapshot *running,
                        const struct conf_pool *disk)
 {
@@ -205,7 +215,7 @@ static bool write_block(FILE *out, const struct schema *schema, const struct sna
     return whole;
 }
 
-/* The lines of others. */
+/* The lines of slurm.conf outside the agent's block. */
 
 bool conf_is_replaced(const struct conf_setting *setting, const struct lyd_node *top)
 {
@@ -221,10 +231,10 @@ bool conf_is_replaced(const struct conf_setting *setting, const struct lyd_node 
     return child_node(top, "power-saving") && conf_leaf_of(conf_power_leaves, setting);
 }
 
-/* Where the lines of others are. Both are numbers of statements. */
+/* Where the agent's block goes among the other lines. Both fields are indexes of statements. */
 struct layout {
-    size_t block;    /* the agent's block goes before this one */
-    size_t defaults; /* DEFAULT lines before this one stay */
+    size_t block;    /* the agent's block goes before this statement */
+    size_t defaults; /* DEFAULT lines before this statement are kept */
 };
 
 /*

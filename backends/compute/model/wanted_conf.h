@@ -1,7 +1,7 @@
 /*
- * The slurm.conf that a configuration asks for.
+ * Generates the slurm.conf that a configuration asks for.
  *
- * Pure functions; any thread.
+ * The functions are pure. Any thread.
  */
 #ifndef NORIA_COMPUTE_MODEL_WANTED_CONF_H
 #define NORIA_COMPUTE_MODEL_WANTED_CONF_H
@@ -9,22 +9,29 @@
 #include "agent/datastore/snapshot.h"
 #include "backends/compute/model/pool.h"
 
-/** The module's container. */
+/** The path of the top-level container of the module noria-compute. */
 #define COMPUTE_TOP "/noria-compute:compute-pool"
 
-/** What a new file begins with, where there is none: Slurm's settings that have no leaf. */
+/** The initial text of slurm.conf if the file does not exist: settings that have no YANG leaf. */
 extern const char conf_new[];
 
-/** The node of the container in a snapshot, or NULL. Borrowed. */
+/** Return the compute-pool container of a snapshot, or NULL. The node is borrowed. */
 const struct lyd_node *compute_top(const struct schema *schema, const struct snapshot *running);
 
-/** Whether a setting begins a line outside the agent's block that conf_make() leaves out. */
+/**
+ * Return whether conf_make() drops the line that begins with this setting. This applies to lines
+ * outside the agent's block that set something which the block sets instead.
+ */
 bool conf_is_replaced(const struct conf_setting *setting, const struct lyd_node *top);
 
-/** Add the kinds of generic resources that the nodes of a pool have, and put them in order. */
+/** Add the kinds of generic resources (Gres) of the pool's nodes to `kinds`, and sort them. */
 bool conf_kinds(const struct conf_pool *pool, struct host_names *kinds);
 
-/** Make the file's new text. @param disk What is there. @return To be freed; NULL: no memory. */
+/**
+ * Generate the new text of slurm.conf.
+ * @param disk The parsed file that is on disk.
+ * @return The text, which the caller frees, or NULL if out of memory.
+ */
 char *conf_make(const struct schema *schema, const struct snapshot *running,
                 const struct conf_pool *disk);
 

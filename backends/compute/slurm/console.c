@@ -1,8 +1,8 @@
 /*
- * After each command comes a word that scontrol does not know, with a number: the error line about
- * that word marks the end of the answer. The prompt and the echo of commands are left out.
+ * Each command is followed by a numbered keyword that scontrol does not know. The error line about
+ * that keyword marks the end of the reply. The prompt and the echo of commands are left out.
  *
- * Answers go to a file in memory, and error lines to a pipe: through a pipe, the answer about
+ * Replies go to a file in memory, and only error lines to a pipe. Through a pipe, the reply for
  * 10,000 nodes would wake the agent up 1,400 times.
  */
 #include "backends/compute/slurm/console.h"
@@ -18,11 +18,14 @@
 #include "base/file.h"
 #include "distribution.h"
 
-/* slurmctld has MessageTimeout, 10 seconds by default, and may be tried on several machines. */
+/*
+ * The timeout of a command. scontrol may try several controllers, and waits for each up to
+ * MessageTimeout (10 seconds by default).
+ */
 #define LIMIT_MS 25000
 #define LINE_MAX_SIZE 65536
 
-/* scontrol remembers all commands, so another one takes its place now and then. */
+/* scontrol keeps a history of all commands, so it is restarted after this number of commands. */
 #define COMMANDS_MAX 10000
 #define FAULT_SIZE 256
 #define ANSWER_MAX ((size_t)1 << 28)
@@ -33,14 +36,15 @@
 struct console {
     struct command_runner runner;
     uv_timer_t limit;
-    struct program *program;        /* NULL: none runs */
-    int input;                      /* where commands are written; -1: nowhere */
-    int output;                     /* the file with the answer; -1: none */
-    char *file;                     /* the slurm.conf that it has read */
-    bool renew;                     /* it has changed since */
-    unsigned number;                /* of the present command */
-    struct program_options command; /* its callbacks; done is NULL between commands */
-    char last_error[FAULT_SIZE];    /* of scontrol itself */
+    struct program *program; /* scontrol, or NULL if it is not running */
+    int input;               /* the pipe that commands are written to, or -1 */
+    int output;              /* the in-memory file that receives replies, or -1 */
+    char *file;              /* the path of the slurm.conf that scontrol has read */
+    bool renew;              /* restart scontrol before the next command */
+    unsigned number;         /* the serial number of the current command */
+    /* The callbacks of the current command. `done` is NULL between commands. */
+    struct program_options command;
+    char last_error[FAULT_SIZE]; /* scontrol's last error about itself */
 };
 
 static void leave(struct console *console)
@@ -64,7 +68,7 @@ static void end_command(struct console *console, const struct program_result *re
         command.done(command.arg, result);
 }
 
-/* End the command with what the file holds, and empty the file. */
+/* Complete the current command with the reply in the output file, and empty that file. */
 static void give_answer(struct console *console)
 {
     struct program_result result = {.output = {""}, .errors = {""}};
@@ -81,7 +85,7 @@ static void give_answer(struct console *console)
     free(text);
 }
 
-/* An error line of scontrol. */
+/* Handle a line of scontrol's standard error. */
 static void on_line(void *arg, const char *line)
 {
     struct console *console = arg;
@@ -96,7 +100,7 @@ static void on_line(void *arg, const char *line)
     }
 }
 
-/* The end of scontrol fails the present command, whatever the exit status. */
+/* When scontrol exits, fail the current command, whatever the exit status. */
 static void on_end(void *arg, const struct program_result *result)
 {
     struct console *console = arg;
@@ -130,7 +134,7 @@ static bool begin(struct console *console)
     int ends[2];
     char path[64];
     char *arguments[] = {"scontrol", "--verbose", "--all", "--future", NULL};
-    /* Times in UTC; no files of readline's; long lines as they are. */
+    /* Make scontrol print times in UTC, ignore readline's files, and not wrap long lines. */
     const struct program_variable variables[] = {{"SLURM_CONF", console->file},
                                                  {"TZ", "UTC"},
                                                  {"LC_ALL", "C.UTF-8"},
@@ -141,7 +145,7 @@ static bool begin(struct console *console)
     console->output = memfd_create("scontrol", MFD_CLOEXEC);
     if (console->output < 0 || pipe2(ends, O_CLOEXEC))
         return false;
-    /* It appends, wherever the agent reads. */
+    /* Reopen the file for scontrol in append mode, independent of the agent's read position. */
     snprintf(path, sizeof(path), "/proc/self/fd/%d", console->output);
     int answers = open(path, O_WRONLY | O_APPEND | O_CLOEXEC);
     const struct program_options options = {.arguments = arguments,
@@ -161,7 +165,7 @@ static bool begin(struct console *console)
     return console->program;
 }
 
-/* Commands are far shorter than what a pipe holds, so this never waits. */
+/* Send a command and its end marker. This never blocks: commands are far smaller than a pipe. */
 static bool send_command(struct console *console, const char *command)
 {
     char *text;
@@ -170,7 +174,7 @@ static bool send_command(struct console *console, const char *command)
         return false;
     bool said = file_write(console->input, text, (size_t)length);
     free(text);
-    return said || errno == EPIPE; /* its end is told */
+    return said || errno == EPIPE; /* on_end() reports scontrol's exit */
 }
 
 static bool feed(void *arg, const struct program_options *options)
@@ -206,7 +210,9 @@ struct console *console_new(uv_loop_t *loop, struct log_area *area)
     return console;
 }
 
-/* The program reads its file when it begins, so another file wants another program. */
+/*
+ * Select the slurm.conf. scontrol reads it only at its start, so a new path needs a new scontrol.
+ */
 static bool use_file(struct console *console, const char *file)
 {
     if (console->file && !strcmp(console->file, file))
@@ -230,7 +236,7 @@ void console_run_queue(struct console *console, const char *file, struct command
     }
     command_queue_free(queue);
     if (file)
-        command_queue_run(&console->runner, NULL, callbacks); /* fails for want of memory */
+        command_queue_run(&console->runner, NULL, callbacks); /* reports out of memory */
     else
         callbacks->done(callbacks->arg, &no_pool);
 }

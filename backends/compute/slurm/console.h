@@ -1,12 +1,12 @@
 /*
- * A scontrol that runs all the time, and is fed the commands of queues (agent/program/queue.h).
+ * A console is a long-running scontrol that executes queues of commands (agent/program/queue.h).
  *
- * So a command takes a message to slurmctld and no new process, and what has not changed since the
- * last reading is not sent again: scontrol keeps it. libslurm does the same within a process, but
- * ends it when slurm.conf is wrong, and blocks.
+ * A command therefore costs a message to slurmctld, not a new process. scontrol also caches its
+ * last reading, so slurmctld does not resend data that has not changed. libslurm could do both
+ * inside the agent, but it blocks, and it exits the process when slurm.conf is invalid.
  *
- * scontrol is started with the first command. One that takes too long, or whose scontrol ends, has
- * no answer; the next command starts another scontrol. Core thread.
+ * The first command starts scontrol. A command gets no reply if it times out or scontrol exits, and
+ * the next command then starts a new scontrol. Core thread.
  */
 #ifndef NORIA_COMPUTE_SLURM_CONSOLE_H
 #define NORIA_COMPUTE_SLURM_CONSOLE_H
@@ -15,26 +15,29 @@
 
 struct console;
 
-/** @return To be ended with console_free(); NULL for want of memory. */
+/** Create a console, to be freed with console_free(). Return NULL if out of memory. */
 struct console *console_new(uv_loop_t *loop, struct log_area *area);
 
 /**
- * Run a queue whose commands are one argument each: a line for scontrol. The queue waits for those
- * before it. A command that scontrol has answered succeeds, even if the answer is an error line.
- * @param file The slurm.conf. Another one than before is read by a new scontrol. NULL: the pool has
- *        been deleted since the caller began, and the queue fails.
+ * Run a queue of commands after the earlier queues have finished. Each command has one argument: a
+ * line for scontrol. A command succeeds if scontrol replies, even with an error line.
+ * @param file The path of slurm.conf. If the path has changed, a new scontrol is started. NULL
+ *     means that the pool has been deleted since the caller began, and makes the queue fail.
  */
 void console_run_queue(struct console *console, const char *file, struct command_queue *queue,
                        const struct command_callbacks *callbacks);
 
-/** The same for one command. @param text Without a line end; NULL: memory has run out. */
+/**
+ * Run a single command, like console_run_queue().
+ * @param text The command, without a newline. NULL means that the caller ran out of memory.
+ */
 void console_run(struct console *console, const char *file, const char *text,
                  const struct command_callbacks *callbacks);
 
-/** The file has changed: the next command is to be for a scontrol that has read it. */
+/** Make the next command start a new scontrol, which rereads slurm.conf. */
 void console_renew(struct console *console);
 
-/** End the console; each queue that waits gets a fault. NULL is legal. */
+/** Free the console, and fail all pending queues. `console` may be NULL. */
 void console_free(struct console *console);
 
 #endif

@@ -4,9 +4,10 @@
 #include <string.h>
 
 /*
- * The texts that Slurm 22.05 and 24.11 pass to drain_nodes(), set_node_down() and
- * stepd_drain_node(), and that of the usual HealthCheckProgram. slurmd signs as root, as an
- * operator does.
+ * A pattern for the reasons that mean a failure: the texts that Slurm 22.05 and 24.11 pass to
+ * drain_nodes(), set_node_down() and stepd_drain_node(), and the prefix of the usual
+ * HealthCheckProgram. The reason's user is no help here, as it is root for slurmd and operators
+ * alike.
  */
 #define FAILURES                                                                                   \
     "@(Prolog error|Epilog error|Prolog/Epilog failure|Job env setup error|Kill task failed|"      \
@@ -25,7 +26,7 @@ bool compute_reason_is_failure(const struct compute_node *node, const char *slur
     if (has_reason(node, REASON_OURS "*"))
         return !has_reason(node, REASON_HOST "*") && !has_reason(node, REASON_LEAVING) &&
                !has_reason(node, REASON_MAINTENANCE);
-    /* slurmctld also signs the reasons of reboots and of power saving. */
+    /* A reason set by slurmctld's user means a failure, except for reboots and power saving. */
     const bool by_controller = node->reason_user && !strcmp(node->reason_user, slurm_user) &&
                                strcmp(slurm_user, "root") != 0 &&
                                !(node->flags & (COMPUTE_OFF | COMPUTE_REBOOT)) &&
@@ -33,8 +34,10 @@ bool compute_reason_is_failure(const struct compute_node *node, const char *slur
     return by_controller || has_reason(node, FAILURES);
 }
 
-/* Slurm 24.11 keeps the reason of a reboot by order, and the next reboot, without an order, does
- * not replace it. No other node that answers is down with this reason. */
+/*
+ * Slurm 24.11 keeps the reason "reboot issued" after an ordered reboot, and a later unexpected
+ * reboot does not replace it. Only then is a responding node down with that reason.
+ */
 bool compute_reason_is_reboot(const struct compute_node *node)
 {
     return has_reason(node, "Node unexpectedly rebooted") ||

@@ -1,14 +1,18 @@
 /*
- * What the reason of a node says about its cause. Slurm has no flag for who has drained a node.
+ * Works out from a node's Reason text why the node is drained or down. Slurm has no flag that says
+ * who has drained a node.
  *
- * Pure functions; any thread.
+ * The functions are pure. Any thread.
  */
 #ifndef NORIA_COMPUTE_SLURM_REASON_H
 #define NORIA_COMPUTE_SLURM_REASON_H
 
 #include "backends/compute/slurm/state.h"
 
-/** The beginning of the agent's own reasons. All but those below are of failed health checks. */
+/**
+ * The prefix of the reasons that the agent sets. Except for the three below, they mean that a
+ * health check has failed.
+ */
 #define REASON_OURS "noria: "
 #define REASON_HOST REASON_OURS "host: "
 #define REASON_MAINTENANCE REASON_OURS "its member of the device group is in maintenance"
@@ -16,12 +20,12 @@
     REASON_OURS "it has left the configuration, and stays until its jobs have ended"
 
 /**
- * Whether Slurm or a health check has set the reason after a failure.
+ * Return whether Slurm or a health check has set the node's reason because of a failure.
  * @param slurm_user SlurmUser of slurm.conf, or "".
  */
 bool compute_reason_is_failure(const struct compute_node *node, const char *slurm_user);
 
-/** Whether the reason of a node that is down is a reboot that nobody has ordered. */
+/** Return whether a node that is down has the reason that it rebooted without an order. */
 bool compute_reason_is_reboot(const struct compute_node *node);
 
 #endif

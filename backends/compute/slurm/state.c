@@ -12,12 +12,12 @@
 #include "base/array.h"
 #include "base/clock.h"
 
-/* A setting that is wanted, and where its value goes. */
+/* A setting to extract from scontrol's output, and the struct member that receives its value. */
 struct wanted {
-    const char *name; /* with its '=' */
+    const char *name; /* includes the '=' */
     size_t length;
     enum {
-        FIRST, /* it begins a row */
+        FIRST, /* the setting begins a new node or partition */
         TEXT,
         ADDRESS,
         RESOURCES,
@@ -26,7 +26,7 @@ struct wanted {
         REASON,
         IGNORED
     } kind;
-    size_t place; /* of the member in the row */
+    size_t place; /* the offset of the member in the row's struct */
 };
 
 #define NODE(member) offsetof(struct compute_node, member)
@@ -53,7 +53,7 @@ static const struct wanted of_nodes[] = {
     {SETTING("Weight="), TEXT, NODE(weight)},
     {SETTING("CpuBind="), TEXT, NODE(binding)},
     {SETTING("Gres="), RESOURCES, NODE(resources)},
-    /* These have the rest of their line, which may look like settings. */
+    /* The values of these settings run to the end of the line, and may look like other settings. */
     {SETTING("OS="), IGNORED, 0},
     {SETTING("Comment="), IGNORED, 0},
     {SETTING("Extra="), IGNORED, 0},
@@ -103,7 +103,7 @@ static const struct wanted of_partitions[] = {
     {0},
 };
 
-/* A value, or NULL for one of Slurm's words for "nothing". */
+/* Return the value, or NULL if it is one of Slurm's words for "nothing". */
 static const char *known(const char *value)
 {
     static const char *const nothing[] = {"", "(null)", "None", "Unknown", "N/A", "n/a", "n/s"};
@@ -158,7 +158,7 @@ static const struct {
     {"dynamic-norm", 0},
     {"planned", 0},
     {"powering-up", 0},
-    {"reserved", 0}, /* it takes the jobs of the reservation; "maintenance" is a flag of its own */
+    {"reserved", 0}, /* Such a node takes the reservation's jobs. Maintenance has its own flag. */
     {"resume", 0},
 };
 
@@ -176,7 +176,7 @@ static unsigned flags_of(const char *state)
     return flags && strstr(state, "+powering-up") ? flags & ~(unsigned)COMPUTE_OFF : flags;
 }
 
-/* "disk is failing [root@2026-12-22T18:20:15]" */
+/* Split a value like "disk is failing [root@2026-12-22T18:20:15]" into reason, user and time. */
 static void read_reason(struct compute_node *node, char *value)
 {
     size_t length = strlen(value);
@@ -192,9 +192,10 @@ static void read_reason(struct compute_node *node, char *value)
 static void take_value(const struct wanted *wanted, void *row, char *value)
 {
     void *place = (char *)row + wanted->place;
-    if (wanted->kind == ADDRESS) /* real servers find their node by it */
+    if (wanted->kind == ADDRESS) /* real servers are matched to nodes by address */
         host_address_normalize(value);
-    if (wanted->kind == RESOURCES && known(value)) /* scontrol does not take them back */
+    /* scontrol does not accept socket lists as input */
+    if (wanted->kind == RESOURCES && known(value))
         conf_resources_drop_sockets(value);
     if (wanted->kind == NUMBER)
         *(uint32_t *)place = (uint32_t)strtoul(value, NULL, 10);
@@ -202,19 +203,19 @@ static void take_value(const struct wanted *wanted, void *row, char *value)
         read_reason(row, value);
     else if (wanted->kind == STATE)
         *(const char **)place = read_state(value);
-    else if (wanted->kind != IGNORED) /* a name may be any word */
+    else if (wanted->kind != IGNORED) /* a name may be any word, even "None" */
         *(const char **)place = wanted->kind == FIRST ? value : known(value);
 }
 
-/* Rows of one kind, as they are read. */
+/* The nodes or the partitions that have been parsed so far. */
 struct rows {
     const struct wanted *wanted;
-    bool initials[UCHAR_MAX + 1]; /* of what is wanted */
+    bool initials[UCHAR_MAX + 1]; /* the first letters of the wanted settings */
     void *array;
-    size_t size, count, room; /* the size is that of a row */
+    size_t size, count, room; /* `size` is the size of one row */
 };
 
-/* What is wanted and begins here, or NULL. */
+/* Return the wanted setting whose name begins at `at`, or NULL. */
 static const struct wanted *find(const struct rows *rows, const char *at)
 {
     if (rows->initials[(unsigned char)*at])
@@ -242,9 +243,9 @@ static void *add_row(struct rows *rows)
 }
 
 /*
- * Go through an answer word by word: of 10,000 nodes it has 400,000, of which a third is wanted.
- * The first line of a row begins with its name, the others with spaces; what scontrol says besides
- * does neither.
+ * Parse scontrol's output word by word. For 10,000 nodes it has 400,000 words, of which a third are
+ * wanted. A row's first line begins with its name, and its other lines begin with spaces. Lines
+ * that do neither are other messages of scontrol, and are skipped.
  */
 static bool read_rows(struct rows *rows, char *at)
 {
@@ -288,7 +289,7 @@ static bool read_texts(struct compute_state *state)
     return whole;
 }
 
-/* Rows keep the numbers that they had; most are where they were. */
+/* Give each node the row number that it had in `before`, where it is usually in the same place. */
 static void number_nodes(struct compute_state *state, const struct compute_state *before)
 {
     size_t count = before ? before->node_count : 0, hint = 0;
@@ -321,7 +322,7 @@ static void number_partitions(struct compute_state *state, const struct compute_
     }
 }
 
-/* Give the CPUs of a node to its partitions: "all,fast". */
+/* Add a node's CPUs to the sums of its partitions, which it lists as in "all,fast". */
 static void share_cpus(struct compute_state *state, const struct compute_node *node)
 {
     const char *name = node->partitions;
@@ -353,7 +354,9 @@ static bool is_sorted(const struct compute_state *state)
     return true;
 }
 
-/* Most often the order is that of the state before, which is quicker to see than to find. */
+/*
+ * Sort the nodes by address. Try the previous order first: it usually fits, which saves the sort.
+ */
 static bool index_addresses(struct compute_state *state, const struct compute_state *before)
 {
     bool same = before && before->node_count == state->node_count &&

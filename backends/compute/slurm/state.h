@@ -1,8 +1,8 @@
 /*
- * The state of a pool: what scontrol prints of its nodes and partitions, as values.
+ * The state of a Slurm pool: the parsed output of scontrol about its nodes and partitions.
  *
- * A state is immutable once it is parsed, and counted by reference: readers of all threads share
- * it. Its texts point into the answer of scontrol.
+ * A state is immutable once it is parsed, and reference-counted, so readers on all threads share
+ * it. Its strings point into scontrol's output.
  */
 #ifndef NORIA_COMPUTE_SLURM_STATE_H
 #define NORIA_COMPUTE_SLURM_STATE_H
@@ -12,27 +12,27 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** What holds for a node beside its state. */
+/** The flags that a node can have in addition to its base state. */
 enum compute_flag {
-    COMPUTE_DRAIN = 1,    /**< It gets no new jobs: it is drained, or expected to fail. */
-    COMPUTE_SILENT = 2,   /**< Its slurmd does not answer. */
-    COMPUTE_OFF = 4,      /**< It is switched off, or on its way. */
+    COMPUTE_DRAIN = 1,    /**< The node gets no new jobs: it is drained, or expected to fail. */
+    COMPUTE_SILENT = 2,   /**< The node's slurmd does not respond. */
+    COMPUTE_OFF = 4,      /**< The node is powered off, or a power change is pending. */
     COMPUTE_REBOOT = 8,   /**< A reboot is ordered. */
-    COMPUTE_UNFIT = 16,   /**< Its hardware is less than what is configured. */
-    COMPUTE_BARRED = 32,  /**< It takes no jobs for another reason, such as maintenance. */
-    COMPUTE_STRANGE = 64, /**< It has a flag that the agent does not know. */
+    COMPUTE_UNFIT = 16,   /**< The node has less hardware than is configured. */
+    COMPUTE_BARRED = 32,  /**< The node takes no jobs for another reason, such as maintenance. */
+    COMPUTE_STRANGE = 64, /**< The node has a flag that the agent does not know. */
 };
 
-/** What a node does, apart from its flags. */
+/** The base state of a node, without its flags. */
 enum compute_base { COMPUTE_OTHER, COMPUTE_DOWN, COMPUTE_IDLE, COMPUTE_MIXED, COMPUTE_ALLOCATED };
 
-/** A node. Texts are NULL where Slurm says nothing. */
+/** A compute node. A string is NULL if Slurm reports no value. */
 struct compute_node {
-    uint32_t number; /**< Of its row in a MIB. */
+    uint32_t number; /**< The index of the node's row in the MIB. */
     const char *name, *address;
-    const char *state; /**< "idle+drain": the state, then flags. */
+    const char *state; /**< The base state and then the flags, such as "idle+drain". */
     enum compute_base base;
-    unsigned flags;                                 /**< Those of enum compute_flag. */
+    unsigned flags;                                 /**< A bit set of enum compute_flag. */
     const char *reason, *reason_user, *reason_time; /**< The time is in UTC, without a zone. */
     uint32_t cpus, cpus_allocated;
     const char *load;
@@ -40,7 +40,7 @@ struct compute_node {
     const char *boot_time;
     const char *partitions, *features, *active_features;
     const char *host_name, *weight, *binding;
-    const char *resources; /**< Its Gres, without sockets. */
+    const char *resources; /**< The node's Gres value, without the socket lists. */
 };
 
 /** Settings of a partition. */
@@ -82,52 +82,53 @@ enum compute_rule {
     COMPUTE_RULES
 };
 
-/** A partition. CPUs are the sums of its nodes. */
+/** A partition. The CPU counts are sums over its nodes. */
 struct compute_partition {
     uint32_t number;
     const char *name, *state;
-    const char *members;              /**< Its nodes, as a list with ranges; or NULL. */
-    const char *rules[COMPUTE_RULES]; /**< As scontrol prints them; or NULL. */
+    const char *members;              /**< The nodes, as a host list with ranges, or NULL. */
+    const char *rules[COMPUTE_RULES]; /**< The settings as scontrol prints them, or NULL. */
     uint32_t nodes, cpus, cpus_allocated, cpus_idle;
 };
 
-/** A state of the pool. */
+/** The state of the pool at one poll. */
 struct compute_state {
     atomic_uint references;
     char *node_text, *partition_text; /**< Owned. */
-    struct compute_node *nodes;       /**< As Slurm orders them. Owned. */
+    struct compute_node *nodes;       /**< The nodes in Slurm's order. Owned. */
     size_t node_count;
-    size_t leaving_count;                   /**< Nodes that go off, or shall go off or on. */
-    const struct compute_node **by_address; /**< Those with an address, in its order. Owned. */
+    size_t leaving_count; /**< How many nodes are powering down, or are due to power down or up. */
+    /** The nodes that have an address, sorted by address. Owned. */
+    const struct compute_node **by_address;
     size_t address_count;
     struct compute_partition *partitions; /**< Owned. */
     size_t partition_count;
-    int64_t read;      /**< When, in nanoseconds since 1970 UTC. */
-    uint32_t duration; /**< How long it took, in microseconds. */
+    int64_t read;      /**< When the state was read, in nanoseconds since 1970 UTC. */
+    uint32_t duration; /**< How long the poll took, in microseconds. */
 };
 
 /**
- * Make a state of the answers to "show node" and "show partition".
- * @param nodes, partitions Taken. No partitions are asked for if they are NULL.
- * @param before The state before, whose rows keep their numbers; or NULL.
- * @return With one reference; NULL for want of memory.
+ * Parse the output of "show node" and "show partition" into a state.
+ * @param nodes, partitions The function takes ownership of both. `partitions` may be NULL.
+ * @param before The previous state, or NULL. Nodes and partitions keep their row numbers from it.
+ * @return The state with one reference, or NULL if out of memory.
  */
 struct compute_state *compute_state_parse(char *nodes, char *partitions,
                                           const struct compute_state *before);
 
-/** One reference more. Any thread. */
+/** Take another reference to a state. Any thread. */
 struct compute_state *compute_state_ref(struct compute_state *state);
 
-/** Give a reference back; NULL is legal. Any thread. */
+/** Release a reference to a state, which may be NULL. Any thread. */
 void compute_state_unref(struct compute_state *state);
 
-/** The node with a name, or NULL; state may be NULL. Borrowed. */
+/** Return the node with this name (borrowed), or NULL. `state` may be NULL. */
 const struct compute_node *compute_node_find(const struct compute_state *state, const char *name);
 
-/** A node by its address as Slurm has it, or NULL; state may be NULL. Borrowed. */
+/** Return the node that has this address in Slurm (borrowed), or NULL. `state` may be NULL. */
 const struct compute_node *compute_node_at(const struct compute_state *state, const char *address);
 
-/** The partition with a name, or NULL; state may be NULL. Borrowed. */
+/** Return the partition with this name (borrowed), or NULL. `state` may be NULL. */
 const struct compute_partition *compute_partition_find(const struct compute_state *state,
                                                        const char *name);
 

@@ -1,5 +1,5 @@
 /*
- * What is shown of the compute pool: its partitions, and the nodes that take no jobs.
+ * The status tables of the compute pool: its partitions, and the nodes that take no jobs.
  */
 #include "view/table.h"
 
@@ -14,7 +14,7 @@ static const struct view_column partition_columns[] = {
     {0},
 };
 
-/* The state and the flags are those of sinfo. */
+/* The columns for nodes. States and flags have the same names as in sinfo. */
 static const struct view_column node_columns[] = {
     {"NODE", "{name}", .ink = INK_NAME, .shrinks = SHRINK_CUT},
     {"STATE", "{state}", .ink = INK_STATE},
@@ -59,7 +59,7 @@ const struct view_section compute_view = {
     .areas = {"compute-pool"},
     .id = "pool",
     .title = "Compute pool",
-    /* Of the nodes only those that take no jobs: others may be very many. */
+    /* Fetch only the nodes that take no jobs, since there may be very many others. */
     .filter =
         "<compute-pool "
         "xmlns=\"urn:noria:yang:noria-compute\"><cluster-name/><status><known/><reason/>"

@@ -1,5 +1,5 @@
 /*
- * The checkers, each in a file of its own (check.h says what they do).
+ * The checkers: the implementations of each kind of health check. check.h defines their interface.
  */
 #ifndef NORIA_HEALTH_CHECKERS_H
 #define NORIA_HEALTH_CHECKERS_H
@@ -12,7 +12,7 @@ extern const struct checker ping_checker;    /**< ping.c */
 extern const struct checker http_checker;    /**< http.c */
 extern const struct checker https_checker;   /**< http.c */
 extern const struct checker command_checker; /**< command.c */
-extern const struct checker ftp_checker;     /**< protocols.c, as the next three */
+extern const struct checker ftp_checker;     /**< This and the next three are in protocols.c. */
 extern const struct checker smtp_checker;
 extern const struct checker imap_checker;
 extern const struct checker pop3_checker;
@@ -26,7 +26,7 @@ extern const struct checker postgresql_checker; /**< postgresql.c */
 extern const struct checker file_checker;       /**< file.c */
 extern const struct checker process_checker;    /**< process.c */
 extern const struct checker bfd_checker;        /**< bfd.c */
-extern const struct checker on_checker;         /**< fixed.c, as the next one */
+extern const struct checker on_checker;         /**< This and off_checker are in fixed.c. */
 extern const struct checker off_checker;
 
 #endif

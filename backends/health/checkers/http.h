@@ -1,15 +1,15 @@
 /*
- * HTTP and HTTPS: paths are asked for one after the other, and each answer's status and body are
- * held against what is expected.
+ * The HTTP and HTTPS checkers. They request the configured paths one after the other, and compare
+ * the status and body of each response with what is expected.
  *
- *     http.c          runs, and what is made of answers
- *     http_request.c  what is configured
- *     http_body.c     bodies of answers, and what is expected of them
- *     http_plain.c    asks without TLS, redirections and the like: HTTP/1 spoken by ourselves
- *     transfers.c     asks for all else: libcurl
- *     http_answer.c   reads answers for http_plain.c
+ *     http.c          runs the checks, and evaluates the responses
+ *     http_request.c  parses the configuration
+ *     http_body.c     collects response bodies, and matches them
+ *     http_plain.c    our own HTTP/1 client for plain requests: no TLS, redirections and the like
+ *     transfers.c     makes all other requests with libcurl
+ *     http_answer.c   parses responses for http_plain.c
  *
- * What is plain is what most checks are, and costs a quarter of a transfer. Core thread.
+ * Most checks are plain requests, which cost a quarter of a libcurl transfer. Core thread.
  */
 #ifndef NORIA_HEALTH_HTTP_H
 #define NORIA_HEALTH_HTTP_H
@@ -22,77 +22,80 @@
 #include "backends/health/messages/http_answer.h"
 #include "backends/health/messages/status_ranges.h"
 
-/** One path, and what is expected of the answer. */
+/** The request for one path, and what is expected of the response. */
 struct request {
     struct http *http;
-    char *url;                               /**< For messages. */
-    char *text;                              /**< What is sent, if it is plain; else NULL. */
-    size_t text_size;                        /**< Without its ending zero. */
-    struct transfer *transfer;               /**< If it is not plain; else NULL. */
-    struct curl_slist *connect_to, *headers; /**< Of the transfer. */
+    char *url;                 /**< Used in messages. */
+    char *text;                /**< The request text if http_plain.c sends it, otherwise NULL. */
+    size_t text_size;          /**< Excludes the terminating NUL. */
+    struct transfer *transfer; /**< The libcurl transfer, or NULL for a plain request. */
+    struct curl_slist *connect_to, *headers; /**< Options of the libcurl transfer. */
     struct status_ranges statuses;
     struct pattern *regex;
-    size_t regex_from, regex_to; /**< Where its match must begin. */
+    size_t regex_from, regex_to; /**< The range of the body in which the match must begin. */
     bool no_match;
     const EVP_MD *digest;
     unsigned char expected[EVP_MAX_MD_SIZE];
     EVP_MD_CTX *hash;
-    /* of one run: */
+    /* The remaining fields belong to the current run. */
     char *body;
     size_t size, room;
-    bool cut;       /**< The body is longer than what is looked at. */
-    bool no_memory; /**< There was none for it. */
+    bool cut;       /**< The body is longer than the part that is examined. */
+    bool no_memory; /**< Memory ran out while the body was handled. */
 };
 
-/** One check. */
+/** One configured HTTP or HTTPS check. */
 struct http {
-    struct check_job *job; /**< While it runs. */
+    struct check_job *job; /**< Set while the check runs. */
     bool secure, to_head;
     uint32_t max_body;
     size_t count, at;
     struct request *requests;
 };
 
-/** What runs of HTTP share. */
+/** The resources that all HTTP checks share. */
 struct http_shared {
     struct transfers *transfers;
     struct connections *connections;
 };
 
 /**
- * An answer is there, as far as it is looked at.
- * @param fault What is wrong with it, or NULL.
+ * Called when as much of a response has arrived as the check examines.
+ * @param fault What is wrong with the response, or NULL.
  */
 typedef void http_answered(struct request *request, unsigned status, const char *fault);
 
-/** A plain run, in job->state. */
+/** The state of a run that does not use libcurl. It is stored in job->state. */
 struct http_run {
-    struct connection *connection; /* first */
+    struct connection *connection; /* must be the first member */
     size_t sent;
     struct http_answer answer;
     http_answered *answered;
 };
 
-/** checker.parse() of both. */
+/** Implements checker.parse() for HTTP and HTTPS. */
 enum outcome http_parse(const struct lyd_node *config, struct check_target *target, bool secure,
                         void **parameters, struct error *err);
 
-/** checker.free_parameters(). */
+/** Implements checker.free_parameters(). */
 void http_free(void *parameters);
 
-/** Take a part of the body of an answer. @return Less than its size: no more is wanted. */
+/** Consume a chunk of a response body. Return less than `size` if no more data is wanted. */
 size_t http_take_body(void *request, const char *data, size_t size);
 
-/** Free what was kept of a body. */
+/** Free the stored part of the response body. */
 void http_forget_body(struct request *request);
 
-/** What is wrong with a body, or NULL; a static string. no_memory is set if it cannot be told. */
+/**
+ * Return a static string that says what is wrong with the body, or NULL. Sets `no_memory` if there
+ * is not enough memory to decide.
+ */
 const char *http_body_fault(struct request *request);
 
-/** Ask for a path by oneself. */
+/** Send a request with our own HTTP/1 client, without libcurl. */
 void http_plain_ask(struct request *request, http_answered *answered);
 
-/** Stop asking. */
+/** Cancel a request that http_plain_ask() has started. */
 void http_plain_cancel(struct request *request);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * What the checkers of database servers are told alike. Core thread.
+ * The login settings that the checkers of database servers share. Core thread.
  */
 #ifndef NORIA_HEALTH_SQL_LOGIN_H
 #define NORIA_HEALTH_SQL_LOGIN_H
@@ -10,21 +10,21 @@
 #include "base/outcome.h"
 #include "distribution.h"
 
-/** Whom a server's certificate is to be from where no ca-file is named. */
+/** The CA certificates that verify a server if no ca-file is configured. */
 #define SQL_SYSTEM_AUTHORITIES NORIA_AUTHORITIES
 
-/** A login, and a query; texts are owned, and NULL where nothing is said. */
+/** A database login and a query. The strings are owned, and NULL if they are not configured. */
 struct sql_login {
     char *username, *password, *database, *query;
     bool tls, verify;
     char *server_name, *ca_file, *certificate_file, *key_file;
 };
 
-/** Read one; what it owns is to be freed even if that fails. */
+/** Read a login from the configuration. Call sql_login_clear() afterwards, even on failure. */
 enum outcome sql_login_read(struct sql_login *login, const struct lyd_node *config,
                             struct error *err);
 
-/** Free what it owns. */
+/** Free the login's strings. */
 void sql_login_clear(struct sql_login *login);
 
 #endif

@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 
-extern struct log_area health_area; /**< backend.c */
+extern struct log_area health_area; /**< Defined in backend.c. */
 #define AREA_HEALTH (&health_area)
 
 #endif

@@ -1,19 +1,19 @@
 /*
- * The contract between the engine of the health checks and the checkers, of which each knows one
- * way to ask a server how it is. One file a checker; registry.c lists them.
+ * The interface between the health check engine and the checkers. Each checker implements one way
+ * to test a server. It has its own file, and registry.c lists it.
  *
- * A checker is told what to ask (parse), and then, again and again, to ask it (start). It works on
- * the core thread and must never block it: sockets are non-blocking and watched by the poller
- * (poller.h). A run ends with check_end(), at once or later from the event loop, just once. Before
- * that the engine may end it by cancel(): the time is over, or nobody wants to know any more.
- * Either way, all that the run has opened must be closed by then.
+ * The engine passes a checker its configuration once (parse), and then starts runs repeatedly
+ * (start). A checker works on the core thread and must never block: sockets are non-blocking and
+ * watched by the poller (poller.h). A run ends with exactly one call of check_end(), at once or
+ * later from the event loop. Before that, the engine may end the run with cancel(), if it has timed
+ * out or its result is not needed. In both cases the run must have closed all that it opened.
  *
- * The time-out is the engine's. So that its message says what was waited for, a checker keeps
- * job->phase up to date ("connecting", "waiting for the greeting"): a static string that fits
- * behind "timed out while".
+ * The engine handles the timeout. For its message, a checker keeps job->phase up to date
+ * ("connecting", "waiting for the greeting"). The phase is a static string that fits after "timed
+ * out while".
  *
- * To add a checker: a container in the choice 'type' of noria-health.yang, named as the checker; a
- * file here with a struct checker; a line in registry.c; a test in tests/system/test_health.py.
+ * A new checker needs a container of its name in the choice 'type' of noria-health.yang, a file
+ * with a struct checker, a line in registry.c, and a test in tests/system/test_health.py.
  */
 #ifndef NORIA_HEALTH_CHECK_H
 #define NORIA_HEALTH_CHECK_H
@@ -32,169 +32,180 @@ struct health_poller;
 struct silences;
 struct check_job;
 
-/** Room for what went wrong, with its ending zero. */
+/** The buffer size for a check's error message, including the terminating NUL. */
 #define CHECK_ERROR_SIZE 160
 
-/** An address with a port, of IPv4 or IPv6. */
+/** An IPv4 or IPv6 address with a port. */
 union check_address {
     struct sockaddr any;
     struct sockaddr_in v4;
     struct sockaddr_in6 v6;
 };
 
-/** Where a check goes to, and from where. */
+/** The destination and the source of a check's packets. */
 struct check_target {
     union check_address address;
-    union check_address source;  /**< Family AF_UNSPEC: the kernel's choice. */
-    char interface[IF_NAMESIZE]; /**< Or "": the kernel's choice. */
-    uint32_t mark;               /**< Of its packets; 0: none. */
+    union check_address source;  /**< With the family AF_UNSPEC, the kernel chooses. */
+    char interface[IF_NAMESIZE]; /**< If "", the kernel chooses. */
+    uint32_t mark;               /**< The firewall mark of the packets, or 0 for none. */
     /**
-     * Where packets go in truth, by way of a virtual address: the source is what the kernel takes
-     * for this address. Family AF_UNSPEC: to address.
+     * Where the packets really go if the check is addressed to a virtual address. The source
+     * address is then the one that the kernel selects for this destination. The family is AF_UNSPEC
+     * if the packets simply go to `address`.
      */
     union check_address toward;
-    const char *director; /**< Path of the network namespace to be in; NULL: our own. Borrowed. */
+    /** The path of the network namespace to use, or NULL for the agent's own. Borrowed. */
+    const char *director;
 };
 
 /** How a run ended. */
 enum check_ending {
     CHECK_PASSED,
-    CHECK_FAILED,    /**< The server is to blame, or the way to it. */
-    CHECK_UNDECIDED, /**< Nothing speaks for the server or against it: the check result stays. */
-    CHECK_UNABLE,    /**< We are: no descriptors, ports or memory. It says nothing of the server. */
+    CHECK_FAILED,    /**< The server, or the network path to it, is at fault. */
+    CHECK_UNDECIDED, /**< The run is inconclusive, so the check result does not change. */
+    /** This node is out of descriptors, ports or memory. It says nothing about the server. */
+    CHECK_UNABLE,
 };
 
-/** The weight that a check gives is the one that is configured. */
+/** The check gives no weight, so the configured weight applies. */
 #define CHECK_WEIGHT_NONE (-1)
 
-/** One way to ask. */
+/** One kind of health check, such as TCP or HTTP. */
 struct checker {
-    const char *name;        /**< Of its container in noria-health.yang. */
-    size_t state;            /**< Size of what a run keeps: job->state, zeroed before start(). */
-    bool portless;           /**< It needs no port. */
-    bool alone;              /**< Run for each real server of each virtual server, never shared. */
-    bool straight;           /**< Its library opens the connection: no way by a virtual address. */
-    struct library *library; /**< Opened before each run, if it is not yet; or NULL. */
-    bool reads;              /**< It reads what servers say: noria-checks runs it (child.h). */
+    const char *name; /**< The name of its container in noria-health.yang. */
+    size_t state;     /**< The size of job->state, which is zeroed before start(). */
+    bool portless;    /**< The check needs no port. */
+    /** The check is never shared: it runs for each real server of each virtual server. */
+    bool alone;
+    /** A library opens the connection, so the check cannot go through a virtual address. */
+    bool straight;
+    struct library *library; /**< A library to load before a run unless it is loaded, or NULL. */
+    bool reads; /**< The check parses data from servers, so noria-checks runs it (child.h). */
 
     /**
-     * Begin what all runs of the checker share, as a raw socket; called before its first check is
-     * parsed. May be NULL.
-     * @return What becomes job->shared; NULL for want of memory or descriptors.
+     * Create what all runs of the checker share, such as a raw socket. Called before the checker's
+     * first check is parsed. May be NULL.
+     * @return The value for job->shared, or NULL if out of memory or descriptors.
      */
     void *(*begin)(struct health_poller *poller, uv_loop_t *loop);
 
-    /** End what begin() made, after all runs; handles may close while the loop runs out. */
+    /** Free what begin() created, after all runs. The event loop may close handles later. */
     void (*end)(void *shared);
 
     /**
-     * Read what is to be asked. What YANG cannot refuse (a regular expression that does not
-     * compile) is to be refused here. May be NULL if there is nothing to read.
+     * Parse a check's configuration. Reject here what YANG cannot reject, such as a regular
+     * expression that does not compile. May be NULL if there is nothing to parse.
      * @param config The checker's container, validated, with its defaults.
-     * @param target May be changed.
-     * @param[out] parameters What start() needs, until free_parameters(). One check has them to
-     *        itself, so that what outlives a run may be kept there, too.
+     * @param target The function may change it.
+     * @param[out] parameters The data for start(), valid until free_parameters(). They belong to
+     *     one check, so they may also hold state that outlives a run.
      */
     enum outcome (*parse)(const struct lyd_node *config, struct check_target *target,
                           void **parameters, struct error *err);
 
-    /** Free what parse() made. NULL is never passed. May be NULL. */
+    /** Free the parameters from parse(), which are never NULL. The callback may be NULL. */
     void (*free_parameters)(void *parameters);
 
-    /** Begin to ask. May call check_end() at once. */
+    /** Start a run. May call check_end() at once. */
     void (*start)(struct check_job *job);
 
-    /** Stop asking and close all; no check_end(). Called only between start and check_end(). */
+    /**
+     * Abort a run and close all that it has opened, without calling check_end(). Called only
+     * between start() and check_end().
+     */
     void (*cancel)(struct check_job *job);
 };
 
-/** How a run has ended. */
+/** The result of one run. */
 struct check_result {
     enum check_ending ending;
-    int32_t weight;    /**< That the real server is to have, or CHECK_WEIGHT_NONE. */
-    int32_t adjust;    /**< What is to be added to its weight. */
-    const char *error; /**< Or NULL. Borrowed for the call. */
+    int32_t weight;    /**< The weight for the real server, or CHECK_WEIGHT_NONE. */
+    int32_t adjust;    /**< An amount to add to the real server's weight. */
+    const char *error; /**< The error message, or NULL. Borrowed for the call. */
 };
 
-/** Who runs checks: what the functions below do for a job. */
+/** The callbacks of whoever runs a check. check_end() and the functions after it call them. */
 struct check_runner {
     void (*ended)(struct check_job *job, const struct check_result *result);
-    void (*again)(struct check_job *job);   /**< check_again() */
-    void (*crowded)(struct check_job *job); /**< check_crowded() */
+    void (*again)(struct check_job *job);   /**< Implements check_again(). */
+    void (*crowded)(struct check_job *job); /**< Implements check_crowded(). */
 };
 
-/** One check, while it runs. A checker reads it, and writes phase and *state. */
+/** A running check. A checker reads this struct, and writes `phase` and `*state`. */
 struct check_job {
     const struct checker *checker;
     const struct check_runner *runner;
     struct health_poller *poller;
     uv_loop_t *loop;
     const struct check_target *target;
-    void *parameters;          /**< Of parse(). */
-    void *shared;              /**< Of begin(). */
-    const char *phase;         /**< What is waited for; static. Set to "connecting" before start. */
-    uint32_t timeout;          /**< Milliseconds in which the run is to end. */
-    enum check_ending silence; /**< What the time-out means; CHECK_FAILED before start. */
-    struct silences *silences; /**< What machines have said of closed UDP ports (silence.h). */
-    /* Why a run has failed, as far as that is known; false before start: */
-    bool unheard; /**< Nothing has come back yet. */
-    bool refused; /**< Nobody listens there. */
-    /* For checkers that are "alone", as configured: */
+    void *parameters; /**< The result of the checker's parse(). */
+    void *shared;     /**< The result of the checker's begin(). */
+    /** What the run is waiting for, as a static string. Initially "connecting". */
+    const char *phase;
+    uint32_t timeout;          /**< The time limit of the run, in milliseconds. */
+    enum check_ending silence; /**< How the run ends on a timeout. Initially CHECK_FAILED. */
+    struct silences *silences; /**< The recent ICMP errors about closed UDP ports (silence.h). */
+    /* The next two flags say why a run has failed, if that is known. Both are initially false. */
+    bool unheard; /**< Nothing has been received from the server yet. */
+    bool refused; /**< Nothing listens on the port. */
+    /* The configured names and addresses, for checkers that have the flag `alone`: */
     const char *server, *server_port; /**< The real server's address and port. */
     const char *virtual_name;
-    const char *virtual_address, *virtual_port; /**< Or the firewall mark, and "0". */
-    void *state;                                /**< checker->state bytes. */
+    /** The virtual server's address and port, or its firewall mark and "0". */
+    const char *virtual_address, *virtual_port;
+    void *state; /**< The run's own data, of checker->state bytes. */
 };
 
 /**
  * End a run. The job must not be touched afterwards. Core thread.
- * @param weight What a dynamic check wants the weight to be, or CHECK_WEIGHT_NONE.
- * @param format What went wrong, for printf, without secrets; NULL if nothing did. What does not
- *        fit in CHECK_ERROR_SIZE is cut off.
+ * @param weight The weight that a dynamic check requests, or CHECK_WEIGHT_NONE.
+ * @param format The printf format of the error message, or NULL if there is no error. The message
+ *     must not contain secrets, and is truncated to CHECK_ERROR_SIZE.
  */
 void check_end(struct check_job *job, enum check_ending ending, int32_t weight, const char *format,
                ...) __attribute__((format(printf, 4, 5)));
 
-/** End a run that was passed. */
+/** End a run as passed. */
 void check_pass(struct check_job *job);
 
-/** End a run that was passed, and have so much added to the weight of the real server. */
+/** End a run as passed, and add `adjust` to the weight of the real server. */
 void check_end_adjust(struct check_job *job, int32_t adjust);
 
 /**
- * Have it run now, not only when it is time; nothing happens while it runs. A checker may call it
- * from its first run on, until free_parameters().
+ * Run the check now, ahead of its schedule. Does nothing while the check is running. A checker may
+ * call this from its first run until free_parameters().
  */
 void check_again(struct check_job *job);
 
-/** Say that there was no descriptor, so that fewer checks are run at once. */
+/** Report that the descriptors have run out, so that fewer checks are run at once. */
 void check_crowded(struct check_job *job);
 
-/** End a run whose time is over: cancel it, and say what it waited for. For runners. */
+/**
+ * Cancel a run that has timed out, and end it with a message about its phase. Only runners call it.
+ */
 void check_time_out(struct check_job *job);
 
 /**
- * End a run for an errno of a call that asks nothing of the network, as socket(2), bind(2), open(2)
- * and epoll_ctl(2): that of what we lack (EMFILE, EACCES, ...) makes it CHECK_UNABLE, every other
- * one CHECK_FAILED.
- * @param what What was tried: "socket", "open".
+ * End a run with the errno of a local call, such as socket(2), bind(2), open(2) or epoll_ctl(2). A
+ * lack of resources or rights (EMFILE, EACCES, ...) gives CHECK_UNABLE, and any other error
+ * CHECK_FAILED.
+ * @param what The operation that failed, such as "socket" or "open".
  */
 void check_end_errno(struct check_job *job, const char *what, int error);
 
 /**
- * End a run for an errno that connect(2), send(2), recv(2) or SO_ERROR gave. A route or a packet
- * filter of this node that keeps packets from the server keeps those of clients from it, too: so
- * EACCES, EPERM and ENOBUFS are CHECK_FAILED here. CHECK_UNABLE remain a want of memory or of
- * ports, and an interface that is missing.
- * @param what What was tried: "connect", "send".
+ * End a run with an errno from connect(2), send(2), recv(2) or SO_ERROR. EACCES, EPERM and ENOBUFS
+ * give CHECK_FAILED here, because a local route or packet filter that blocks the check also blocks
+ * the clients. Only a lack of memory or ports, or a missing interface, gives CHECK_UNABLE.
+ * @param what The operation that failed, such as "connect" or "send".
  */
 void check_end_network(struct check_job *job, const char *what, int error);
 
-/** Whether check_end_network() makes an errno CHECK_UNABLE. */
+/** Return whether an errno is this node's fault, so that check_end_network() gives CHECK_UNABLE. */
 bool check_network_is_ours(int error);
 
 /**
- * A non-blocking socket, bound and marked as the target says, not connected yet.
+ * Open an unconnected, non-blocking socket, bound and marked as the target specifies.
  * @param type SOCK_STREAM, SOCK_DGRAM, ...
  * @return The descriptor, or -1 with errno set.
  */
@@ -206,41 +217,44 @@ const union check_address *check_destination(const struct check_target *target);
 /** Find the address that a check would start from now. Sends nothing. @return false: unknown. */
 bool check_find_source(const struct check_target *target, union check_address *source);
 
-/** Size of an address by its family. */
+/** Return the size of the socket address, which depends on its family. */
 socklen_t check_address_size(const union check_address *address);
 
-/** Port of an address, in host byte order. */
+/** Return the port of an address, in host byte order. */
 uint16_t check_address_port(const union check_address *address);
 
 /** Set the port of an address, in host byte order. */
 void check_address_set_port(union check_address *address, uint16_t port);
 
-/** Whether two addresses are the same but for their ports. */
+/** Return whether two addresses are equal, ignoring their ports. */
 bool check_address_same(const union check_address *a, const union check_address *b);
 
 /**
- * Read an address.
- * @param text IPv4 or IPv6, without a zone.
- * @return Whether it is one.
+ * Parse an IP address.
+ * @param text An IPv4 or IPv6 address, without a zone.
+ * @return Whether the text is a valid address.
  */
 bool check_address_parse(const char *text, uint16_t port, union check_address *address);
 
-/** An address as text without its port. @param text INET6_ADDRSTRLEN octets. @return text. */
+/** Format an address without its port into `text`, and return `text`. */
 const char *check_address_text(const union check_address *address, char text[INET6_ADDRSTRLEN]);
 
 /**
- * Refuse a target that says where a check is to come from, for checkers whose connections are
- * opened by a library that cannot do that.
- * @param may_bind It can have a source address, but no more.
+ * Reject a target that specifies the check's source. This is for checkers whose library opens the
+ * connection and cannot set the source.
+ * @param may_bind The library can set a source address, but nothing else.
  */
 enum outcome check_refuse_source(const struct lyd_node *config, const struct check_target *target,
                                  bool may_bind, struct error *err);
 
-/** Refuse a leaf of a check's configuration. @param name Path of the leaf below config. */
+/**
+ * Reject a leaf of a check's configuration with an error message.
+ * @param name The path of the leaf, relative to `config`.
+ */
 enum outcome check_refuse(const struct lyd_node *config, const char *name, struct error *err,
                           const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/** All checkers of this build, ended by NULL (registry.c). */
+/** All checkers of this build, terminated by NULL. Defined in registry.c. */
 extern const struct checker *const checker_registry[];
 
 #endif

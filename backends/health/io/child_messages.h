@@ -1,33 +1,43 @@
 /*
- * What the agent and noria-checks say to each other, as messages (ipc.h).
+ * The messages (ipc.h) between the agent and its child process noria-checks.
  *
- * The agent numbers the checks, and all runs, so that it recognises a result that comes too late.
+ * The agent numbers the checks and all runs, so that it recognises a result that comes too late.
  */
 #ifndef NORIA_HEALTH_CHILD_MESSAGES_H
 #define NORIA_HEALTH_CHILD_MESSAGES_H
 
-/** Kinds of messages. */
+/** The kinds of messages. Each message carries a number and a list of texts. */
 enum child_message {
-    /** Number: the check. Texts: checker, address, port, address and port to come from (or ""),
-     * interface (or ""), time-out in milliseconds, how many of them the result of a run may wait
-     * that is not awaited and tells nothing new, the checker's container as XML. */
+    /**
+     * Define a check. The message's number identifies it. The texts are:
+     * - the checker's name, the address and the port
+     * - the source address and port (or ""), and the interface (or "")
+     * - the timeout in milliseconds
+     * - the milliseconds by which a result may be delayed if it is not awaited and has nothing new
+     * - the checker's container as XML
+     */
     CHILD_CHECK = 1,
-    CHILD_FORGET, /**< Number: the check. */
-    CHILD_CANCEL, /**< Number: the check. */
-    CHILD_RUN,    /**< Texts: "CHECK RUN AWAITED", as many as fit; the last one is 0 or 1. */
-    /** From noria-checks. Two texts for each run: CHILD_RESULT_FORMAT, and what went wrong or "".
+    CHILD_FORGET, /**< Remove the check with the message's number. */
+    CHILD_CANCEL, /**< Cancel the run of the check with the message's number. */
+    CHILD_RUN,    /**< Start runs. Each text is "CHECK RUN AWAITED", where AWAITED is 0 or 1. */
+    /**
+     * Results from noria-checks. Each run has two texts: CHILD_RESULT_FORMAT, and the error message
+     * or "".
      */
     CHILD_RESULTS,
 };
 
-/** Check, run, enum check_ending, weight, adjust, microseconds, enum child_flag. */
+/**
+ * The fields of a result: check number, run number, enum check_ending, weight, weight adjustment,
+ * duration in microseconds, and bits of enum child_flag.
+ */
 #define CHILD_RESULT_FORMAT "%u %u %d %d %d %llu %d"
 #define CHILD_RESULT_FIELDS 7
 
-/** What else is known of a run. */
+/** The flags in the result of a run. */
 enum child_flag {
-    CHILD_UNHEARD = 1, /**< check_job.unheard */
-    CHILD_REFUSED = 2, /**< check_job.refused */
+    CHILD_UNHEARD = 1, /**< The value of check_job.unheard. */
+    CHILD_REFUSED = 2, /**< The value of check_job.refused. */
     CHILD_CROWDED = 4, /**< check_crowded() was called. */
     CHILD_HAS_ERROR = 8,
 };

@@ -1,10 +1,10 @@
 /*
- * Connections that are made thousands of times a second: those of plain TCP and HTTP checks.
+ * Cheap connections for plain TCP and HTTP checks, which connect thousands of times a second.
  *
- * A socket is used again and again: connect(2) to no address (AF_UNSPEC) resets its connection and
- * makes it as good as new, and it stays in the poller, which tells of changes alone (EPOLLET). So a
- * connection costs two system calls and a share of the others; making, watching and closing a
- * socket for each would cost five. Core thread.
+ * Sockets are reused. connect(2) with AF_UNSPEC resets a socket's connection and makes it as good
+ * as new. The socket also stays in the poller, which is edge-triggered (EPOLLET). A connection
+ * therefore costs two system calls and a share of the others. Creating, watching and closing a
+ * socket each time would cost five. Core thread.
  */
 #ifndef NORIA_HEALTH_CONNECTION_H
 #define NORIA_HEALTH_CONNECTION_H
@@ -13,30 +13,32 @@
 
 struct connections;
 
-/** Called when a connection is there, and whenever something has changed. @param events EPOLLIN...
+/**
+ * Called when the connection is established, and on each later event.
+ * @param events The epoll events, such as EPOLLIN.
  */
 typedef void connection_ready(struct check_job *job, uint32_t events);
 
-/** Begin: the sockets that wait to be used again. @return NULL for want of memory. */
+/** Create the pool of reusable sockets. Return NULL if out of memory. */
 struct connections *connections_new(struct health_poller *poller);
 
-/** End; none may be open. NULL is legal. */
+/** Free the pool of sockets, which may be NULL. No connection may be open. */
 void connections_free(struct connections *connections);
 
 /**
- * Connect to the job's target. The job's state begins with a pointer, which is the connection's. If
- * there cannot be one, the run is ended, at once or later, without a call of ready.
+ * Connect to the job's target. job->state must begin with a pointer, which this module uses for the
+ * connection. If connecting fails, the run is ended, at once or later, and `ready` is not called.
  */
 void connection_open(struct connections *connections, struct check_job *job,
                      connection_ready *ready);
 
-/** The socket, to be read and written until EAGAIN. */
+/** Return the job's socket. It is edge-triggered, so read and write it until EAGAIN. */
 int connection_socket(const struct check_job *job);
 
-/** Have ready called once more, though nothing changes. @return 0 or an errno. */
+/** Have the `ready` callback called once more, without a new event. Return 0 or an errno. */
 int connection_again(const struct check_job *job);
 
-/** Reset it; whether its run ends, is cancelled, or opens another one. */
+/** Reset the job's connection. Call it when the run ends, is cancelled, or connects again. */
 void connection_end(struct check_job *job);
 
 #endif

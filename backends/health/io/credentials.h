@@ -1,5 +1,5 @@
 /*
- * Names, passwords and certificates of checks. Core thread.
+ * User names, passwords and certificates that checks use. Core thread.
  */
 #ifndef NORIA_HEALTH_CREDENTIALS_H
 #define NORIA_HEALTH_CREDENTIALS_H
@@ -9,27 +9,27 @@
 #include "base/libcurl.h"
 #include "base/outcome.h"
 
-/** Room for a secret, with its ending zero. */
+/** The buffer size for a secret, including the terminating NUL. */
 #define SECRET_SIZE 256
 
 /**
- * Read a secret: a leaf of the configuration, or the first line of a file that another leaf names.
- * @param[out] secret "" if there is neither. To be overwritten by its reader.
- * @return Refuses a file that cannot be read.
+ * Read a secret from the leaf `leaf`, or from the first line of the file that `file_leaf` names.
+ * @param[out] secret "" if neither leaf is set. The caller must wipe it after use.
+ * @return REFUSED if the file cannot be read.
  */
 enum outcome credentials_secret(const struct lyd_node *config, const char *leaf,
                                 const char *file_leaf, char secret[SECRET_SIZE], struct error *err);
 
-/** Set the user and the password of a transfer. */
+/** Set the user name and the password of a libcurl transfer. */
 enum outcome credentials_set_login(CURL *easy, const struct lyd_node *config, struct error *err);
 
-/** Set what is checked of the server's certificate, and the one that is shown (grouping tls). */
+/** Set a transfer's server verification and client certificate from the YANG grouping "tls". */
 void credentials_set_tls(CURL *easy, const struct lyd_node *config);
 
-/** Overwrite and free a secret; NULL is legal. */
+/** Wipe and free a secret, which may be NULL. */
 void credentials_free(char *secret);
 
-/** Whether a check names a file with a secret, a user or a group of this node. */
+/** Return whether a check refers to something local to this node: a secret file, user or group. */
 bool credentials_need_node(const struct lyd_node *config);
 
 #endif

@@ -19,8 +19,8 @@ void datagram_end(struct check_job *job, const char *what, int error)
 }
 
 /*
- * Without these options Linux keeps to itself that a machine or a network is unreachable (ip(7),
- * IP_RECVERR): it tells of ports alone.
+ * Enable all ICMP errors. By default Linux reports only unreachable ports, and not unreachable
+ * hosts or networks (ip(7), IP_RECVERR).
  */
 static void hear_errors(int fd, sa_family_t family)
 {

@@ -1,7 +1,7 @@
 /*
- * Datagrams of checks: from a socket of their own that is connected, so that the kernel tells of
- * each ICMP error. Each function ends the run if it fails, after the checker's cancel(), which is
- * to close the watch. Core thread.
+ * Datagram I/O for checks. Each run has its own connected socket, so that the kernel reports every
+ * ICMP error. If a function fails, it calls the checker's cancel(), which must close the watch, and
+ * then ends the run. Core thread.
  */
 #ifndef NORIA_HEALTH_DATAGRAM_H
 #define NORIA_HEALTH_DATAGRAM_H
@@ -12,23 +12,23 @@
 #include "backends/health/io/poller.h"
 
 /**
- * Open a socket to the job's target, and watch for what comes.
- * @param watch With its ready and arg; its descriptor is set here.
- * @return Whether there is one; if not, the run has ended.
+ * Open a socket to the job's target, and watch it for input.
+ * @param watch The caller sets its `ready` and `arg`. This function sets its descriptor.
+ * @return false if that fails. The run has then ended.
  */
 bool datagram_open(struct check_job *job, struct health_watch *watch);
 
-/** End the run for what a call on the socket gave. @param what What was tried: "receive". */
+/**
+ * End the run with the errno of a call on the socket.
+ * @param what The operation that failed, such as "receive".
+ */
 void datagram_end(struct check_job *job, const char *what, int error);
 
-/** Send one. @return Whether it left; if not, the run has ended. */
+/** Send a datagram. Return false if that fails, in which case the run has ended. */
 bool datagram_send(struct check_job *job, const struct health_watch *watch, const void *data,
                    size_t size);
 
-/**
- * Receive one.
- * @return Its size; -1 if there is none (yet), or the run has ended.
- */
+/** Receive a datagram. @return Its size, or -1 if none has arrived yet or the run has ended. */
 ssize_t datagram_receive(struct check_job *job, const struct health_watch *watch, void *data,
                          size_t size);
 

@@ -1,7 +1,7 @@
 /*
- * Dialogues over TCP: something is sent, something is waited for, one step after the other. The
- * checker tcp has those of its configuration, others have their protocol's. What is said may be
- * secured by TLS from the beginning, or from a step on. Core thread.
+ * Send/expect dialogues over TCP, which run step by step. The tcp checker takes its steps from the
+ * configuration, and other checkers have the steps of their protocol. TLS may start at the
+ * beginning, or after a step. Core thread.
  */
 #ifndef NORIA_HEALTH_DIALOGUE_H
 #define NORIA_HEALTH_DIALOGUE_H
@@ -10,46 +10,49 @@
 #include "backends/health/io/pattern.h"
 #include "backends/health/io/stream.h"
 
-/** Something to send, then something to wait for; either may be missing. */
+/** One step: data to send, and then a reply to wait for. Both are optional. */
 struct dialogue_step {
-    char name[32]; /**< For messages: "step 1", "the greeting". */
+    char name[32]; /**< Used in messages, such as "step 1" or "the greeting". */
     unsigned char *send;
     size_t size;
-    struct pattern *expect; /**< Or NULL. */
-    /** The answer is one line: another one than expected fails at once, and is shown. */
+    struct pattern *expect; /**< The expected reply, or NULL. */
+    /** The reply is a single line. If it does not match, the run fails at once and quotes it. */
     bool line;
-    bool secures; /**< TLS begins after its answer. */
+    bool secures; /**< TLS starts after this step's reply. */
 };
 
 /** All steps, in their order. */
 struct dialogue {
-    size_t max_answer;        /**< Octets of an answer that are looked at. */
-    struct tls_settings *tls; /**< Or NULL: TLS is never spoken. Owned. */
+    size_t max_answer;        /**< How many bytes of a reply are examined. */
+    struct tls_settings *tls; /**< Owned. NULL if the dialogue does not use TLS. */
     bool tls_first;           /**< TLS begins before the first step. */
     size_t count;
     struct dialogue_step steps[];
 };
 
-/** A run of one, in job->state. */
+/** The state of a running dialogue. It is stored in job->state. */
 struct dialogue_run {
     struct stream stream;
     bool connected;
-    bool securing; /**< The handshake is to be done before anything else is. */
+    bool securing; /**< The TLS handshake must be completed before anything else. */
     size_t step, sent;
-    char *answer; /**< What has come since the step began. */
+    char *answer; /**< The data received since the step began. */
     size_t size;
 };
 
-/** Make one with room for so many steps, none there yet. @return NULL for want of memory. */
+/** Create an empty dialogue with space for `room` steps. Return NULL if out of memory. */
 struct dialogue *dialogue_new(size_t room, size_t max_answer);
 
-/** Free it; NULL is legal. What it would send may be a password, and is overwritten. */
+/** Free a dialogue, which may be NULL. The data to send is wiped, as it may hold a password. */
 void dialogue_free(struct dialogue *dialogue);
 
-/** checker.start(): job->parameters is a dialogue, job->state has room for a dialogue_run. */
+/**
+ * Implements checker.start(). job->parameters must be a struct dialogue, and job->state must have
+ * room for a struct dialogue_run.
+ */
 void dialogue_start(struct check_job *job);
 
-/** checker.cancel(). */
+/** Implements checker.cancel(). */
 void dialogue_cancel(struct check_job *job);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * The end of a run, whoever runs the check.
+ * The functions that end a run of a check, both in the agent and in noria-checks.
  */
 #include <stdarg.h>
 #include <stdio.h>
@@ -7,7 +7,7 @@
 
 #include "backends/health/io/check.h"
 
-/* What a server sent may be in it, and not every octet may be in XML. */
+/* Replace unprintable bytes. The text may quote a server, and XML cannot carry every byte. */
 static void make_printable(char *text)
 {
     for (; *text; text++)
@@ -55,7 +55,7 @@ void check_crowded(struct check_job *job)
 
 void check_time_out(struct check_job *job)
 {
-    job->checker->cancel(job); /* it may still say what it waits for */
+    job->checker->cancel(job); /* cancel() may still update job->phase */
     if (job->silence != CHECK_FAILED) {
         check_end(job, job->silence, CHECK_WEIGHT_NONE, NULL);
         return;

@@ -1,5 +1,5 @@
 /*
- * Whose fault an errno is: the server's (or that of the way to it), or our own.
+ * Decides whether an errno is the fault of the server (or the path to it), or of this node.
  */
 #include <errno.h>
 #include <string.h>
@@ -34,8 +34,8 @@ void check_end_errno(struct check_job *job, const char *what, int error)
 }
 
 /*
- * Linux has EADDRNOTAVAIL (TCP) and EAGAIN (UDP) where no port is free to connect from, EADDRINUSE
- * where the configured one is in use, and ENODEV where the interface has gone since bind(2).
+ * Linux returns EADDRNOTAVAIL (TCP) or EAGAIN (UDP) if no source port is free, EADDRINUSE if the
+ * configured port is in use, and ENODEV if the interface has disappeared since bind(2).
  */
 bool check_network_is_ours(int error)
 {
@@ -51,7 +51,7 @@ bool check_network_is_ours(int error)
     }
 }
 
-/* Where Linux has an errno from, if its text does not tell. */
+/* Return a hint at the cause of an errno whose standard text is no help, or "". */
 static const char *reason_of(int error)
 {
     switch (error) {

@@ -1,6 +1,7 @@
 /*
- * Patterns: what an answer is to look like. Perl-compatible regular expressions (pcre2pattern(3)),
- * whose work is limited, so that an expression that explodes fails instead of blocking the agent.
+ * Patterns for matching replies. They are Perl-compatible regular expressions (pcre2pattern(3))
+ * with a limit on the matching work, so that a pathological expression fails instead of blocking
+ * the agent.
  */
 #ifndef NORIA_HEALTH_PATTERN_H
 #define NORIA_HEALTH_PATTERN_H
@@ -13,14 +14,14 @@
 
 struct pattern;
 
-/** What a pattern makes of a text. */
+/** The result of matching a pattern. */
 enum pattern_match {
     PATTERN_NO,
     PATTERN_YES,
-    PATTERN_TOO_MUCH, /**< It would take too much work to tell. */
+    PATTERN_TOO_MUCH, /**< The match has exceeded the work limit. */
 };
 
-/** Compile. @return NULL with a message for the asker in error. */
+/** Compile a pattern. On failure, return NULL with a message for the user in `error`. */
 struct pattern *pattern_new(const char *text, char *error, size_t size);
 
 /**
@@ -30,13 +31,13 @@ struct pattern *pattern_new(const char *text, char *error, size_t size);
 enum outcome pattern_parse(const struct lyd_node *config, const char *leaf,
                            struct pattern **pattern, struct error *err);
 
-/** Free; NULL is legal. */
+/** Free a pattern, which may be NULL. */
 void pattern_free(struct pattern *pattern);
 
-/** Hold it against octets, which may be binary. */
+/** Match a pattern against data, which may be binary. */
 enum pattern_match pattern_match(const struct pattern *pattern, const char *data, size_t size);
 
-/** The same, but the match must begin from an offset on, and up to another one. */
+/** Like pattern_match(), but the match must begin between the offsets `from` and `to`. */
 enum pattern_match pattern_match_within(const struct pattern *pattern, const char *data,
                                         size_t size, size_t from, size_t to);
 

@@ -1,8 +1,9 @@
 /*
- * The poller: watches the descriptors of checks.
+ * The poller watches the descriptors of checks.
  *
- * A second epoll instance inside the event loop's own. A run of a check costs one epoll_ctl(2), and
- * nothing is allocated; libuv's handles would cost three and a closing callback. Core thread.
+ * It is a second epoll instance, nested in that of the event loop. A run of a check costs one
+ * epoll_ctl(2) and no allocation. A libuv handle would cost three calls and a close callback. Core
+ * thread.
  */
 #ifndef NORIA_HEALTH_POLLER_H
 #define NORIA_HEALTH_POLLER_H
@@ -12,41 +13,45 @@
 
 struct health_poller;
 
-/** A descriptor that is watched; a part of whoever watches it. */
+/** A watched descriptor. Its owner embeds this struct. */
 struct health_watch {
-    int fd; /**< Or -1: nothing is watched. */
-    /** @param events EPOLLIN, EPOLLOUT, EPOLLERR, EPOLLHUP (epoll_ctl(2)). */
+    int fd; /**< -1 if nothing is watched. */
+    /**
+     * Called with the events that occurred: EPOLLIN, EPOLLOUT, EPOLLERR, EPOLLHUP (epoll_ctl(2)).
+     */
     void (*ready)(struct health_watch *watch, uint32_t events);
-    void *arg; /**< The watcher's own. */
+    void *arg; /**< For the owner's use. */
 };
 
-/** Begin. @return NULL for want of memory or descriptors. */
+/** Create a poller. Return NULL if out of memory or descriptors. */
 struct health_poller *health_poller_new(uv_loop_t *loop);
 
-/** End; what is freed is freed while the loop runs out. NULL is legal. */
+/** Close the poller, which may be NULL. Its memory is freed later by the event loop. */
 void health_poller_free(struct health_poller *poller);
 
 /**
- * Take in what has happened already. To be called before time-outs are acted on: if the thread was
- * held up, an answer that is there must not be taken for one that did not come.
+ * Dispatch all pending events. Call it before handling timeouts: if the thread was delayed, a reply
+ * that has arrived must not count as missing.
  */
 void health_poller_drain(struct health_poller *poller);
 
-/** Watch watch->fd. @return 0 or an errno. */
+/** Start watching watch->fd for `events`. Return 0 or an errno. */
 int health_watch_start(struct health_poller *poller, struct health_watch *watch, uint32_t events);
 
-/** Watch for other events. @return 0 or an errno. */
+/** Change the events that are watched for. Return 0 or an errno. */
 int health_watch_change(struct health_poller *poller, struct health_watch *watch, uint32_t events);
 
-/** Leave out events that were fetched already: they are of what the descriptor was before. */
+/**
+ * Discard the watch's events that were already fetched: they belong to an earlier use of its fd.
+ */
 void health_watch_forget(struct health_poller *poller, const struct health_watch *watch);
 
-/** Watch no more; the descriptor stays open and the watch may be freed. */
+/** Stop watching. The descriptor stays open, and the watch may be freed. */
 void health_watch_stop(struct health_poller *poller, struct health_watch *watch);
 
 /**
- * Close the descriptor, which must not have been duplicated, and so watch it no more.
- * Nothing happens if there is none.
+ * Close the descriptor, which also ends the watch. The descriptor must not have been duplicated.
+ * Does nothing if the watch has no descriptor.
  */
 void health_watch_close(struct health_poller *poller, struct health_watch *watch);
 

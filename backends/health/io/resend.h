@@ -1,6 +1,6 @@
 /*
- * Datagrams that are sent again while no answer comes: after a time, then after twice that time,
- * and so on. Core thread.
+ * A timer that retransmits a datagram until a reply comes, and doubles the delay each time. Core
+ * thread.
  */
 #ifndef NORIA_HEALTH_RESEND_H
 #define NORIA_HEALTH_RESEND_H
@@ -11,19 +11,19 @@
 struct resend;
 
 /**
- * Make one; it may be used for run after run.
- * @param again Sends; may call resend_stop(). Called with arg.
- * @return NULL for want of memory.
+ * Create a retransmission timer, which can be reused for many runs.
+ * @param again Called with `arg` to send the datagram again. It may call resend_stop().
+ * @return NULL if out of memory.
  */
 struct resend *resend_new(uv_loop_t *loop, void (*again)(void *arg), void *arg);
 
-/** Free it; NULL is legal. */
+/** Free the timer, which may be NULL. */
 void resend_free(struct resend *resend);
 
-/** Begin: again() is called after so many milliseconds for the first time. */
+/** Start the timer. again() is first called after `first` milliseconds. */
 void resend_start(struct resend *resend, uint64_t first);
 
-/** Stop; NULL is legal. */
+/** Stop the timer, which may be NULL. */
 void resend_stop(struct resend *resend);
 
 #endif

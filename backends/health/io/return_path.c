@@ -10,15 +10,16 @@
 
 #include "privilege/privilege.h"
 
-/* A question, and what the kernel says of the route to an address. */
+/* A route query for an address, and the kernel's reply. */
 struct route {
     struct in_addr address;
-    unsigned flags; /* RTM_F_FIB_MATCH: of the address itself, not of how it is reached. */
+    /* RTM_F_FIB_MATCH asks for the address's own route entry, not for the way to reach it. */
+    unsigned flags;
     unsigned char type;
-    struct ifreq interface; /* Its name. */
+    struct ifreq interface; /* Receives the name of the route's interface. */
 };
 
-/* @param fd The socket that the answer came by: its network namespace has the interface. */
+/* Parse the kernel's reply. `fd` is its socket, whose network namespace has the interface. */
 static bool read_route(int fd, const struct nlmsghdr *message, ssize_t size, struct route *route)
 {
     if (size < (ssize_t)NLMSG_LENGTH(sizeof(struct rtmsg)) || message->nlmsg_type != RTM_NEWROUTE ||
@@ -59,12 +60,12 @@ static bool find_route(int fd, struct route *route)
     return read_route(fd, &answer.head, size, route);
 }
 
-/* What the kernel has set for all interfaces, and for one. */
+/* The sysctls accept_local and rp_filter, for "all" and for one interface. */
 struct settings {
     int all_local, own_local, all_filter, own_filter;
 };
 
-/* What cannot be read is 0. */
+/* Read the sysctls of an interface. A value that cannot be read is 0. */
 static struct settings read_settings(const char *namespace, const char *interface)
 {
     const struct privilege_sysctl sysctls[4] = {
@@ -86,7 +87,7 @@ static struct settings read_settings(const char *namespace, const char *interfac
     return (struct settings){values[0], values[1], values[2], values[3]};
 }
 
-/* @return Whether answers are dropped. */
+/* Return whether the kernel drops the replies, and if so write the remedy to `why`. */
 static bool judge(const struct route *back, const struct route *there, const char *namespace,
                   char why[CHECK_ERROR_SIZE])
 {

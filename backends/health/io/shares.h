@@ -1,32 +1,32 @@
 /*
- * What all runs of one checker share, such as a raw socket: made for its first check. On the thread
- * of the loop.
+ * The resources that all runs of one checker share, such as a raw socket. They are created for the
+ * checker's first check. Use them only on the event loop's thread.
  */
 #ifndef NORIA_HEALTH_SHARES_H
 #define NORIA_HEALTH_SHARES_H
 
 #include "backends/health/io/check.h"
 
-/** Checkers at most. */
+/** The maximum number of checkers. */
 #define HEALTH_CHECKERS_MAX 64
 
-/** All that is shared; {0}: nothing yet. Those that are made come first. */
+/** The shared resources of all checkers. Initialise it with {0}. Used slots come first. */
 struct health_shares {
     struct {
         const struct checker *checker;
-        void *data; /**< What its begin() made. */
+        void *data; /**< The result of the checker's begin(). */
     } shares[HEALTH_CHECKERS_MAX];
 };
 
 /**
- * Have what a checker's runs share, and make it if it is the first time.
- * @param shared job->shared; NULL if the checker needs nothing.
- * @return false for want of memory or descriptors.
+ * Get the shared resources of a checker, and create them on first use.
+ * @param shared Receives the value for job->shared, which is NULL if the checker shares nothing.
+ * @return false if out of memory or descriptors.
  */
 bool health_shares_get(struct health_shares *shares, const struct checker *checker,
                        struct health_poller *poller, uv_loop_t *loop, void **shared);
 
-/** End it all, after all runs; handles may close while the loop runs out. */
+/** Free all shared resources, after all runs have ended. The event loop may close handles later. */
 void health_shares_end(struct health_shares *shares);
 
 #endif

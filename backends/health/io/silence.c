@@ -4,30 +4,33 @@
 
 #define MS UINT64_C(1000000)
 
-/* Between two errors of a machine about closed ports there is a second; some milliseconds more are
- * for the way. */
+/*
+ * A machine reports a closed port at most once a second. The extra 200 ms allow for network delay.
+ */
 #define RATE (1200 * MS)
 
-/* An error that comes so much later may be of a datagram that was sent at the same time. */
+/* An ICMP error within this time after a datagram may have used up the error for that datagram. */
 #define WAY (250 * MS)
 
-/* Closed ports of a machine are asked again this far from each other: half of the time is left for
- * others, whose silence is to count. */
+/*
+ * The interval between retries of a machine's closed ports. It leaves half of the time to the other
+ * ports, so that their silence can count.
+ */
 #define TURN (2 * RATE)
 
 #define BUCKETS 1024
 
-/* A machine that has told of a closed port. */
+/* A machine that has reported a closed port. */
 struct machine {
     union check_address address;
-    uint64_t told; /* when it last did */
-    uint64_t free; /* the first turn that is not booked */
+    uint64_t told; /* when the machine last reported a closed port */
+    uint64_t free; /* the first retry slot that is not booked */
     struct machine *next;
 };
 
 struct silences {
     struct machine *machines[BUCKETS];
-    struct silence *asked; /* the last one first */
+    struct silence *asked; /* the recently probed ports, newest first */
 };
 
 struct silences *silences_new(void)
@@ -56,7 +59,7 @@ static struct machine **bucket_of(struct silences *all, const union check_addres
     return &all->machines[hash % BUCKETS];
 }
 
-/* Those that have said nothing for long are forgotten on the way. */
+/* Find a machine. Also remove those in its bucket that have reported nothing for a while. */
 static struct machine *find(struct silences *all, const union check_address *address, uint64_t now)
 {
     struct machine **at = bucket_of(all, address), *found = NULL;

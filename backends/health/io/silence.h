@@ -1,14 +1,15 @@
 /*
- * What the silence of UDP ports is worth, where no reply is required.
+ * Decides when silence shows that a UDP port is open, for checks that require no reply.
  *
- * A closed port is told of by an ICMP error, which may be missing or late:
+ * A closed port is reported by an ICMP error, which may be missing or late:
  *
- * - A machine tells one peer of closed ports once a second, after a burst of six (Linux,
- *   icmp_ratelimit): of many dead ports of one machine most stay silent. So silence counts only if
- *   the machine has told of no other port about then, and a port that was told to be closed is
- * asked again only when others leave it the time.
- * - That a machine is off shows after three seconds, when nobody has answered to ARP (arp(7)). So
- *   silence counts only after SILENCE_LEAST_MS without an error, however short the time-out is.
+ * - After a burst of six, a machine sends each peer only one such error a second (Linux,
+ *   icmp_ratelimit). So if many ports of one machine are dead, most stay silent. Silence therefore
+ *   counts only if the machine has not reported another port at about the same time. A port that is
+ *   known to be closed is retried only at a rate that leaves time for the others.
+ * - A machine that is off is detected only after three seconds, when ARP has got no reply (arp(7)).
+ *   Silence therefore counts only after SILENCE_LEAST_MS without an error, however short the
+ *   timeout is.
  *
  * Core thread.
  */
@@ -17,53 +18,54 @@
 
 #include "backends/health/io/check.h"
 
-/** How long a port must have been silent. */
+/** How long a port must have been silent to count as open. */
 #define SILENCE_LEAST_MS 4000
 
-/** What machines have said, for all checks. */
+/** The recent ICMP errors of all machines, shared by all checks. */
 struct silences;
 
-/** What is known of one port; a part of its check's parameters. All zero: nothing. */
+/** What is known about one UDP port. It is part of a check's parameters, and starts as all zero. */
 struct silence {
     struct silences *all;
     const union check_address *address;
     uint64_t sent;  /**< When the last datagram was sent (uv_hrtime()). */
-    uint64_t since; /**< When the first one was sent after the last error, or 0. */
-    uint64_t turn;  /**< A port that is closed is asked again then; 0: no turn is booked. */
-    bool refused;   /**< The last word was that it is closed. */
-    bool doubtful;  /**< Another port of the machine was told to be closed about then. */
-    struct silence *next, **link; /**< Among those that were asked lately. */
+    uint64_t since; /**< When the first datagram after the last error was sent, or 0. */
+    uint64_t turn;  /**< When a closed port may be retried, or 0 if no slot is booked. */
+    bool refused;   /**< The last response said that the port is closed. */
+    /** The machine reported another closed port at about the time of the last datagram. */
+    bool doubtful;
+    struct silence *next, **link; /**< Links in the list of recently probed ports. */
 };
 
-/** Begin. @return NULL for want of memory. */
+/** Create the shared state. Return NULL if out of memory. */
 struct silences *silences_new(void);
 
-/** End; no port may be known any more. NULL is legal. */
+/** Free the shared state, which may be NULL. All ports must have been forgotten. */
 void silences_free(struct silences *all);
 
-/** A machine has told that a port is closed. */
+/** Record that a machine has reported a closed port. */
 void silences_refused(struct silences *all, const union check_address *address);
 
 /**
- * Whether a port may be asked now.
- * @param[out] wait If not: after so many milliseconds it may.
+ * Return whether a datagram may be sent to the port now.
+ * @param[out] wait If not, the number of milliseconds to wait.
  */
 bool silence_may_ask(struct silence *silence, uint64_t *wait);
 
-/** A datagram was sent. */
+/** Record that a datagram was sent to the port. */
 void silence_sent(struct silence *silence);
 
-/** An error has come, or a reply. */
+/** Record that an error or a reply has come from the port. */
 void silence_broken(struct silence *silence, bool refused);
 
 /**
- * Whether silence up to now says that the port is open.
- * @param[out] wait If not: after so many milliseconds it is worth while to ask again; 0: whenever
- * it is due.
+ * Return whether the silence so far shows that the port is open.
+ * @param[out] wait If not, the milliseconds after which a retry is worthwhile. 0 means at the next
+ *     regular run.
  */
 bool silence_counts(const struct silence *silence, uint64_t *wait);
 
-/** Forget a port. */
+/** Remove a port from the shared state. */
 void silence_forget(struct silence *silence);
 
 #endif

@@ -1,11 +1,12 @@
 /*
- * A TCP connection of a run, which may be secured by TLS. Core thread.
+ * The TCP connection of a check's run, with optional TLS. Core thread.
  *
- * What fails on it ends the run: it is cancelled by its checker's cancel(), which closes all, and
- * then ended with what went wrong. After a function has said so, the job is not to be touched.
+ * Any failure on the connection ends the run: the checker's cancel() is called to close everything,
+ * and the run then ends with the error. The job must not be touched after a function has reported
+ * that.
  *
- * It is closed by a reset, so that none of ours stays behind in TIME_WAIT: at thousands of checks a
- * second they would use the ports up.
+ * The connection is closed with a reset, so that it does not linger in TIME_WAIT. At thousands of
+ * checks a second, that would use up the local ports.
  */
 #ifndef NORIA_HEALTH_STREAM_H
 #define NORIA_HEALTH_STREAM_H
@@ -14,36 +15,39 @@
 #include "backends/health/io/poller.h"
 #include "backends/health/io/tls_session.h"
 
-/** A connection; a part of a run's state. */
+/** A connection. It is embedded in a run's state. */
 struct stream {
-    struct health_watch watch; /**< First. */
-    struct tls_session *tls;   /**< NULL while nothing is secured. */
+    struct health_watch watch; /**< Must be the first member. */
+    struct tls_session *tls;   /**< NULL until TLS has started. */
     void (*ready)(struct check_job *job);
 };
 
 /**
  * Connect to the job's target.
- * @param ready Called when it is connected, and whenever it can go on. Not if the run has ended.
+ * @param ready Called once connected, and whenever I/O can continue. Not called if the run has
+ *     ended.
  */
 void stream_open(struct stream *stream, struct check_job *job,
                  void (*ready)(struct check_job *job));
 
-/** Close it; nothing happens if it is not open. */
+/** Close the connection. Does nothing if it is not open. */
 void stream_close(struct stream *stream, struct check_job *job);
 
-/** Begin TLS, or go on with its handshake. @return Whether it is done; if not, the run waits or has
- * ended. */
+/**
+ * Start or continue the TLS handshake.
+ * @return Whether the handshake is complete. If not, the run is waiting or has ended.
+ */
 bool stream_secure(struct stream *stream, struct check_job *job, struct tls_settings *settings);
 
 /**
- * Send what is left of some octets.
- * @param sent How many are sent already.
- * @return Whether all are; if not, the run waits or has ended.
+ * Send the rest of a buffer.
+ * @param sent The number of bytes sent so far. It is updated.
+ * @return Whether all bytes are sent. If not, the run is waiting or has ended.
  */
 bool stream_send(struct stream *stream, struct check_job *job, const void *data, size_t size,
                  size_t *sent);
 
-/** As recv(2); 0 if the peer has closed it. @return -1: the run waits or has ended. */
+/** Receive data as recv(2) does. Return 0 at EOF, and -1 if the run is waiting or has ended. */
 ssize_t stream_receive(struct stream *stream, struct check_job *job, void *data, size_t size);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * Timers of checks: a heap over one timer of the event loop, on the monotonic clock.
+ * The timers of checks: a heap that is driven by one event loop timer, on the monotonic clock.
  *
- * Thousands of them cost O(log n) a change and one wake-up for many. What is due is run in slices,
- * so that other work of the core thread gets its turn. Core thread.
+ * A change costs O(log n), and one wake-up serves many timers. Due timers run in batches, so that
+ * other work of the core thread gets its turn. Core thread.
  */
 #ifndef NORIA_HEALTH_TIMERS_H
 #define NORIA_HEALTH_TIMERS_H
@@ -14,44 +14,48 @@
 
 struct health_timers;
 
-/** One timer; a part of whoever waits. */
+/** One timer. Its owner embeds this struct. */
 struct health_timer {
-    void (*run)(struct health_timer *timer); /**< It is due. May set it again. */
+    /** Called when the timer is due. May set the timer again. */
+    void (*run)(struct health_timer *timer);
     /**
-     * It may be run so much earlier, in nanoseconds, to be run together with others: never late, it
-     * saves most of the waking up. Its owner's, to be set before health_timer_set().
+     * How many nanoseconds early the timer may fire, in order to run together with others. This
+     * saves most wake-ups without making any timer late. The owner sets it before
+     * health_timer_set().
      */
     uint64_t early;
-    size_t slot; /**< The heap's; 0: not set. */
+    size_t slot; /**< The position in the heap, or 0 if the timer is not set. */
 };
 
-/** Nanoseconds of a millisecond and a second. */
+/** A millisecond and a second in nanoseconds. */
 #define HEALTH_MS 1000000ULL
 #define HEALTH_SECOND (1000 * HEALTH_MS)
 
 /**
- * Begin.
- * @param before Is called each time before timers are run, with arg.
- * @return NULL for want of memory.
+ * Create a heap of timers.
+ * @param before Called with `arg` each time before due timers are run.
+ * @return NULL if out of memory.
  */
 struct health_timers *health_timers_new(uv_loop_t *loop, void (*before)(void *arg), void *arg);
 
-/** End; what is freed is freed while the loop runs out. NULL is legal. */
+/** Close the timers. The memory is freed later by the event loop. `timers` may be NULL. */
 void health_timers_free(struct health_timers *timers);
 
-/** Keep room for one timer more, so that setting it cannot fail. @return Whether there is. */
+/**
+ * Reserve room for one more timer, so that setting it cannot fail. Return false if out of memory.
+ */
 bool health_timer_reserve(struct health_timers *timers);
 
-/** Give the room for one timer back, which must not be set. */
+/** Release the room that was reserved for one timer. The timer must not be set. */
 void health_timer_release(struct health_timers *timers);
 
 /**
- * Have a timer run at a time; if it is set already, at this time instead.
- * @param due Nanoseconds, as uv_hrtime() has them.
+ * Set a timer to fire at `due`. This replaces any earlier setting.
+ * @param due Nanoseconds in uv_hrtime() time.
  */
 void health_timer_set(struct health_timers *timers, struct health_timer *timer, uint64_t due);
 
-/** Have it not run; nothing happens if it is not set. */
+/** Cancel a timer. Does nothing if it is not set. */
 void health_timer_unset(struct health_timers *timers, struct health_timer *timer);
 
 #endif

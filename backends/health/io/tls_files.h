@@ -1,6 +1,7 @@
 /*
- * The certificates and keys that a check names. Libraries read them during a run, on the core
- * thread. So a run begins only when their file systems have answered (base/path_probe.h).
+ * The certificate and key files of a check. Libraries read these files during a run, on the core
+ * thread, which must not block. A run therefore starts only after their file systems have responded
+ * (base/path_probe.h).
  */
 #ifndef NORIA_HEALTH_TLS_FILES_H
 #define NORIA_HEALTH_TLS_FILES_H
@@ -9,16 +10,20 @@
 
 struct tls_files;
 
-/** Collect them. @param[out] files NULL if the check names none. @return false: out of memory. */
+/**
+ * Collect the TLS files that a check's configuration names.
+ * @param[out] files NULL if the check names none.
+ * @return false if out of memory.
+ */
 bool tls_files_new(const struct lyd_node *config, struct tls_files **files);
 
-/** Probe the files, and then call the checker's start(). NULL calls it at once. */
+/** Probe the files, then call the checker's start(). If `files` is NULL, call it at once. */
 void tls_files_start(struct tls_files *files, struct check_job *job);
 
-/** Stop probing. @return The path that was waited for; NULL: the checker has been started. */
+/** Stop probing. Return the path that was pending, or NULL if the checker has already started. */
 const char *tls_files_cancel(struct tls_files *files);
 
-/** Free them while no probe is under way. NULL is legal. */
+/** Free `files`, which may be NULL. No probe may be in progress. */
 void tls_files_free(struct tls_files *files);
 
 #endif

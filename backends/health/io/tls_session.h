@@ -1,8 +1,8 @@
 /*
- * TLS of checkers that speak a protocol themselves, by OpenSSL; where libcurl speaks it, TLS is
- * libcurl's, too (credentials.h). Core thread.
+ * TLS with OpenSSL, for checkers that implement their protocol themselves. Checkers that use
+ * libcurl also use its TLS (credentials.h). Core thread.
  *
- * Files of certificates are read for the first session, and again when they have changed.
+ * Certificate files are read for the first session, and again when they have changed.
  */
 #ifndef NORIA_HEALTH_TLS_SESSION_H
 #define NORIA_HEALTH_TLS_SESSION_H
@@ -14,50 +14,51 @@
 
 #include "backends/health/io/check.h"
 
-/** What is configured of TLS for one check. */
+/** The TLS settings of one check. */
 struct tls_settings;
 
-/** TLS over a connection. */
+/** A TLS session on a connection. */
 struct tls_session;
 
 /**
- * Read the grouping tls of noria-health.yang.
- * @param target Whose address the certificate must be for if there is no name.
- * @return NULL for want of memory.
+ * Read the TLS settings (the grouping "tls" of noria-health.yang).
+ * @param target If no server name is configured, the certificate must match this address.
+ * @return NULL if out of memory.
  */
 struct tls_settings *tls_settings_new(const struct lyd_node *config,
                                       const struct check_target *target);
 
-/** Free them; no session may be left. NULL is legal. */
+/** Free the settings, which may be NULL. All their sessions must have been freed. */
 void tls_settings_free(struct tls_settings *settings);
 
 /**
- * Begin a session over a socket that is connected, non-blocking, and stays its owner's.
- * @param[out] error What is wrong, if NULL is returned. CHECK_ERROR_SIZE octets.
+ * Start a session on a connected, non-blocking socket. The caller keeps ownership of the socket.
+ * @param[out] error The error message, if NULL is returned.
  */
 struct tls_session *tls_session_new(struct tls_settings *settings, int fd,
                                     char error[CHECK_ERROR_SIZE]);
 
-/** Free it, without a farewell. NULL is legal. */
+/** Free a session, which may be NULL, without sending a TLS shutdown. */
 void tls_session_free(struct tls_session *session);
 
 /**
- * Go on with the handshake.
- * @return 0 if it is done; else -1 with errno: EAGAIN: tls_session_events() are to be waited for;
- *         EPROTO: tls_session_error() says what is wrong; others are the socket's.
+ * Continue the handshake. Return 0 once it is complete, otherwise -1 with errno set:
+ * - EAGAIN: wait for tls_session_events(), and call again.
+ * - EPROTO: tls_session_error() describes the error.
+ * - Any other value is an error of the socket.
  */
 int tls_session_handshake(struct tls_session *session);
 
-/** As send(2), with errno as tls_session_handshake(). */
+/** Send data as send(2) does. errno is set as by tls_session_handshake(). */
 ssize_t tls_session_send(struct tls_session *session, const void *data, size_t size);
 
-/** As recv(2), with errno as tls_session_handshake(). What is left is to be read until EAGAIN. */
+/** Receive data as recv(2) does. errno is set as by tls_session_handshake(). Read until EAGAIN. */
 ssize_t tls_session_receive(struct tls_session *session, void *data, size_t size);
 
-/** EPOLLIN or EPOLLOUT: what the last call waits for. */
+/** Return the event that the last call is waiting for: EPOLLIN or EPOLLOUT. */
 uint32_t tls_session_events(const struct tls_session *session);
 
-/** What was wrong, in words. Lives as long as the session. */
+/** Return the message of the last error. It is valid as long as the session. */
 const char *tls_session_error(const struct tls_session *session);
 
 #endif

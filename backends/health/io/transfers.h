@@ -1,5 +1,6 @@
 /*
- * Transfers by libcurl on the event loop: its multi interface over the poller. Core thread.
+ * Runs libcurl transfers on the event loop, using libcurl's multi interface and the poller. Core
+ * thread.
  */
 #ifndef NORIA_HEALTH_TRANSFERS_H
 #define NORIA_HEALTH_TRANSFERS_H
@@ -11,57 +12,60 @@
 
 struct transfers;
 
-/** One transfer, which may be run again and again; a part of whoever waits for it. */
+/** One libcurl transfer, which can be run repeatedly. Its owner embeds this struct. */
 struct transfer {
-    const struct check_target *target;                        /**< Borrowed: that of the check. */
-    void (*done)(struct transfer *transfer, CURLcode result); /**< It has ended. */
-    void *arg;                                                /**< The waiter's own. */
-    CURL *easy; /**< Made by transfer_prepare(); its waiter sets more options, and cleans it up. */
+    const struct check_target *target; /**< The check's target. Borrowed. */
+    /** Called when the transfer has ended. */
+    void (*done)(struct transfer *transfer, CURLcode result);
+    void *arg; /**< For the owner's use. */
+    /** Created by transfer_prepare(). The owner sets more options, and cleans the handle up. */
+    CURL *easy;
     bool running;
-    int fd;                      /**< Its last socket, which is libcurl's. */
-    size_t heard;                /**< Octets of headers and replies. */
-    int socket_error;            /**< Why no socket could be had, an errno, or 0. */
-    char error[CURL_ERROR_SIZE]; /**< What went wrong, in words. */
+    int fd;                      /**< The most recent socket, which libcurl owns. */
+    size_t heard;                /**< The bytes of headers and replies received. */
+    int socket_error;            /**< The errno of a failure to open a socket, or 0. */
+    char error[CURL_ERROR_SIZE]; /**< libcurl's error message. */
 };
 
-/** checker.begin() of those that transfer: a struct transfers. */
+/** Implements checker.begin() for checkers that use libcurl. Returns a struct transfers. */
 void *transfers_begin(struct health_poller *poller, uv_loop_t *loop);
 
-/** checker.end(). */
+/** Implements checker.end(). */
 void transfers_end(void *transfers);
 
-/** Open libcurl, or say which package is missing. */
+/** Load libcurl. If that fails, the error names the missing package. */
 enum outcome transfers_open_library(struct error *err);
 
 /**
- * Make the easy handle of a transfer, with the options that every check has: a socket as the target
- * says, nothing from the environment, no signals, no connection kept. The transfer must stay where
- * it is. Opens libcurl. After a failure there is no handle.
+ * Load libcurl, and create a transfer's easy handle with the options that all checks share: a
+ * socket as the target specifies, no settings from the environment, no signals and no connection
+ * reuse. The transfer must not move in memory afterwards. On failure, no handle is created.
  */
 enum outcome transfer_prepare(struct transfer *transfer, struct error *err);
 
 /**
- * Have a transfer not wait for the answer to its farewell: libcurl does nothing else meanwhile, for
- * up to two minutes. For protocols that have one, and no data after the answer to the last command.
+ * Make a transfer not wait for the reply to its logout command, during which libcurl would block
+ * for up to two minutes. Use it for protocols that have a logout, and that send no data after the
+ * reply to the last command.
  */
 void transfer_leave_early(struct transfer *transfer);
 
-/** Begin. @return Whether it could; transfer->done() may only come later from the event loop. */
+/** Start a transfer, and return whether that worked. done() is only called later, from the loop. */
 bool transfer_start(struct transfers *transfers, struct transfer *transfer);
 
 /**
- * Let it look whether it can go on, though no socket has told so: what libcurl 7.88 speaks over
- * TLS, but for HTTP, may wait for its socket though OpenSSL has read the answer already.
+ * Make libcurl try to continue without a socket event. With protocols other than HTTP over TLS,
+ * libcurl 7.88 may wait for its socket although OpenSSL has already read the reply.
  */
 void transfer_nudge(struct transfer *transfer);
 
-/** Stop; nothing happens if it does not run. The easy handle stays. */
+/** Cancel a transfer if it is running. The easy handle is kept. */
 void transfer_cancel(struct transfers *transfers, struct transfer *transfer);
 
-/** End a run with what libcurl says went wrong. */
+/** End a check's run with the error that libcurl has reported. */
 void transfer_end_check(struct check_job *job, const struct transfer *transfer, CURLcode result);
 
-/** What a transfer waits for, for job->phase. A static string. */
+/** Return a static string for job->phase that says what the transfer is waiting for. */
 const char *transfer_phase(const struct transfer *transfer);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * A session of bidirectional forwarding detection: its packets and its states (RFC 5880).
+ * The packets and the state machine of a Bidirectional Forwarding Detection session (RFC 5880).
  *
- * Asynchronous mode, without authentication and without echo. Functions of values, which neither
- * send nor look at a clock; any thread.
+ * Only asynchronous mode is implemented, without authentication and echo. The functions neither
+ * send packets nor read a clock. Any thread.
  */
 #ifndef NORIA_HEALTH_BFD_SESSION_H
 #define NORIA_HEALTH_BFD_SESSION_H
@@ -14,10 +14,10 @@
 /** Size of a control packet without authentication. */
 #define BFD_PACKET_SIZE 24
 
-/** What a session is (RFC 5880, 4.1, Sta). */
+/** The state of a session (RFC 5880, 4.1, Sta). */
 enum bfd_state { BFD_ADMIN_DOWN, BFD_DOWN, BFD_INIT, BFD_UP };
 
-/** Why it is not up any more (RFC 5880, 4.1, Diag). */
+/** Why a session has gone down (RFC 5880, 4.1, Diag). */
 enum bfd_diagnostic {
     BFD_NONE = 0,
     BFD_TIME_EXPIRED = 1,
@@ -35,49 +35,56 @@ struct bfd_packet {
     uint32_t min_tx, min_rx;
 };
 
-/** Write a packet. */
+/** Encode a control packet. */
 void bfd_packet_write(const struct bfd_packet *packet, unsigned char octets[BFD_PACKET_SIZE]);
 
-/** Read a packet. @return false if it is to be discarded (RFC 5880, 6.8.6, up to the session). */
+/**
+ * Decode a control packet. Return false if it must be discarded by those rules of RFC 5880, 6.8.6
+ * that do not depend on the session.
+ */
 bool bfd_packet_read(const unsigned char *octets, size_t size, struct bfd_packet *packet);
 
 /** How a session is configured. Times are microseconds. */
 struct bfd_settings {
     uint32_t min_tx, min_rx;
     uint8_t multiplier;
-    bool passive; /**< It says nothing before the neighbour has. */
+    bool passive; /**< Send nothing until the neighbour has sent a packet. */
 };
 
-/** A session (RFC 5880, 6.8.1). Only state and the diagnostics may be read from outside. */
+/** A session (RFC 5880, 6.8.1). Other modules may read only the state and the diagnostics. */
 struct bfd_session {
     struct bfd_settings settings;
     enum bfd_state state, neighbor_state;
     uint8_t diagnostic, neighbor_diagnostic;
     uint32_t mine, yours;
-    uint32_t min_tx; /**< In force: at least a second while it is not up. */
+    /** The effective value. It is at least a second while the session is not up. */
+    uint32_t min_tx;
     uint32_t neighbor_min_tx, neighbor_min_rx;
     uint8_t neighbor_multiplier;
     bool neighbor_demand;
-    bool polling; /**< What the times are has yet to be confirmed. */
+    bool polling; /**< The neighbour has not yet confirmed the current intervals. */
 };
 
-/** A session that is down. @param discriminator Its own, not 0. */
+/**
+ * Initialise a session in the down state.
+ * @param discriminator The local discriminator. Must not be 0.
+ */
 void bfd_session_begin(struct bfd_session *session, const struct bfd_settings *settings,
                        uint32_t discriminator);
 
-/** Take a packet of the neighbour in. @return Whether it is to be answered at once. */
+/** Process a packet from the neighbour. Return whether it must be answered at once. */
 bool bfd_session_receive(struct bfd_session *session, const struct bfd_packet *packet);
 
-/** Nothing was heard for the detection time. */
+/** Update the session after the detection time has passed without a packet. */
 void bfd_session_expire(struct bfd_session *session);
 
-/** What is to be sent. @param final It answers a poll. */
+/** Return the packet to send. Set `final` if the packet answers a poll. */
 struct bfd_packet bfd_session_packet(const struct bfd_session *session, bool final);
 
-/** Microseconds from one packet to the next, before jitter; 0: none are to be sent. */
+/** Return the microseconds between packets, before jitter, or 0 if none are to be sent. */
 uint64_t bfd_session_interval(const struct bfd_session *session);
 
-/** Microseconds without a packet after which the session is down; 0: none has come yet. */
+/** Return the microseconds of silence after which the session is down, or 0 before any packet. */
 uint64_t bfd_session_detection(const struct bfd_session *session);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Answers of DNS servers. Pure functions; any thread.
+ * Checks the replies of DNS servers. The functions are pure. Any thread.
  */
 #ifndef NORIA_HEALTH_DNS_ANSWER_H
 #define NORIA_HEALTH_DNS_ANSWER_H
@@ -9,24 +9,25 @@
 
 #include "backends/health/io/pattern.h"
 
-/** The number of a type of records by its name ("SOA"), or 0. */
+/** Return the number of a record type such as "SOA", or 0 if the name is unknown. */
 int dns_type(const char *name);
 
-/** Records of an answer that are held against a regular expression, so that there is an end. */
+/** At most this many records of a reply are matched against a pattern, to limit the work. */
 #define DNS_MATCHED_MAX 32
 
-/** What an answer is to be like; without a record and a pattern any will do, also without records.
- */
+/** What is expected of a reply. Without `record` and `pattern`, even an empty reply passes. */
 struct dns_expected {
-    int type;                      /**< Of the records that were asked for. */
-    const char *record;            /**< What one of them must be, or NULL. */
-    const struct pattern *pattern; /**< What one of them must match, or NULL. */
+    int type;                      /**< The record type that was queried. */
+    const char *record;            /**< The value that one record must have, or NULL. */
+    const struct pattern *pattern; /**< The pattern that one record must match, or NULL. */
 };
 
-/** Whether an answer is not whole, and is to be asked for again by TCP. */
+/** Return whether a reply is truncated, so that the query must be repeated over TCP. */
 bool dns_answer_is_truncated(const unsigned char *answer, size_t size);
 
-/** What is wrong with an answer (RFC 1035). @return A static string, or NULL if nothing is. */
+/**
+ * Return a static string that says what is wrong with a reply (RFC 1035), or NULL if nothing is.
+ */
 const char *dns_answer_fault(const unsigned char *answer, size_t size,
                              const struct dns_expected *expected);
 

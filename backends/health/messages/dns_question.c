@@ -3,9 +3,9 @@
 #include <string.h>
 
 #define LABEL_MAX 63
-#define ENCODED_MAX 255 /* a name with its lengths */
+#define ENCODED_MAX 255 /* the longest encoded name, including its length octets */
 
-/* Read the label at the begin of a name. @return Its length; 0: it is empty or too long. */
+/* Consume the first label of a name. Return its length, or 0 if it is empty or too long. */
 static size_t read_label(const char **name, unsigned char *label)
 {
     size_t length = 0;
@@ -21,7 +21,7 @@ static size_t read_label(const char **name, unsigned char *label)
     return length;
 }
 
-/* Write a name as labels, each behind its length, up to the empty one of the root. */
+/* Encode a name as length-prefixed labels, ending with the empty root label. */
 static size_t write_name(const char *name, unsigned char *to)
 {
     size_t size = 0;

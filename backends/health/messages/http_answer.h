@@ -1,7 +1,7 @@
 /*
- * Answers of HTTP/1.0 and HTTP/1.1 (RFC 9112), read as they come, in portions of any size: the
- * status, and the body without what frames it. Nothing else is kept. Pure functions of values; any
- * thread.
+ * An incremental parser for HTTP/1.0 and HTTP/1.1 responses (RFC 9112), which accepts input in
+ * pieces of any size. It extracts only the status, and the body without its framing. The functions
+ * are pure. Any thread.
  */
 #ifndef NORIA_HEALTH_HTTP_ANSWER_H
 #define NORIA_HEALTH_HTTP_ANSWER_H
@@ -10,18 +10,18 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** So much of a line is looked at. */
+/** The parser examines only this many bytes of a line. */
 #define HTTP_LINE_SIZE 128
 
-/** Octets of all lines before a body, and of one behind a portion of it. */
+/** The limit in bytes for all lines before the body, and for a line after a chunk of the body. */
 #define HTTP_HEAD_MAX 307200
 
-/** What comes next. */
+/** The part of the response that the parser expects next. */
 enum http_part {
     HTTP_STATUS_LINE,
     HTTP_HEADER,
-    HTTP_BODY,             /**< So many octets as are left. */
-    HTTP_BODY_UNTIL_CLOSE, /**< All that comes. */
+    HTTP_BODY,             /**< A body of known length, of which `left` bytes remain. */
+    HTTP_BODY_UNTIL_CLOSE, /**< A body that ends when the connection is closed. */
     HTTP_CHUNK_SIZE,
     HTTP_CHUNK,
     HTTP_CHUNK_END,
@@ -29,35 +29,36 @@ enum http_part {
     HTTP_END,
 };
 
-/** An answer, as far as it is there. {0}: nothing is. */
+/** The state of the parser for one response. Initialise it with {0}. */
 struct http_answer {
-    bool to_head;      /**< It answers a HEAD: set by whoever asks. */
-    unsigned status;   /**< 0: not known yet. */
-    const char *fault; /**< Why it is HTTP_WRONG: static. */
+    bool to_head;      /**< Set by the caller if the request was a HEAD. */
+    unsigned status;   /**< 0 until the status line has been read. */
+    const char *fault; /**< A static string that explains HTTP_WRONG. */
     enum http_part part;
-    bool sized, chunked, strange; /**< What its headers say of its body. */
-    uint64_t left;                /**< Octets of the body or the chunk. */
-    uint32_t head;                /**< Octets of lines. */
+    /** What the headers say about the body's framing. `strange` means that it is unsupported. */
+    bool sized, chunked, strange;
+    uint64_t left; /**< The bytes that remain of the body or the chunk. */
+    uint32_t head; /**< The bytes of lines read so far, for HTTP_HEAD_MAX. */
     uint8_t line_size;
     char line[HTTP_LINE_SIZE];
 };
 
-/** How an answer is after a portion. */
+/** The state of a response after a piece of input. */
 enum http_progress {
     HTTP_MORE,
     HTTP_WHOLE,
     HTTP_WRONG,
-    HTTP_STOPPED, /**< Whoever takes its body wants no more. */
+    HTTP_STOPPED, /**< The consumer of the body wants no more data. */
 };
 
-/** Takes a part of a body. @return Octets that were taken; fewer than size: no more is wanted. */
+/** Consumes a piece of the body, and returns the bytes taken. Less than `size` stops the parser. */
 typedef size_t http_take(void *arg, const char *data, size_t size);
 
-/** Read a portion; what is behind the answer is left out. */
+/** Parse a piece of input. Any data after the end of the response is ignored. */
 enum http_progress http_answer_read(struct http_answer *answer, const char *data, size_t size,
                                     http_take *take, void *arg);
 
-/** The connection was closed: whether the answer was whole. Never HTTP_MORE. */
+/** Return whether the response is complete when the connection closes. Never returns HTTP_MORE. */
 enum http_progress http_answer_close(struct http_answer *answer);
 
 #endif

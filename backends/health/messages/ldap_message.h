@@ -1,5 +1,5 @@
 /*
- * Messages of LDAP (RFC 4511), as a client reads them. Pure functions; any thread.
+ * Parses the LDAP messages that a client receives (RFC 4511). The functions are pure. Any thread.
  */
 #ifndef NORIA_HEALTH_LDAP_MESSAGE_H
 #define NORIA_HEALTH_LDAP_MESSAGE_H
@@ -7,13 +7,13 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** Octets of a message at most. */
+/** The maximum size of a message, in octets. */
 #define LDAP_MESSAGE_MAX (1024 * 1024)
 
-/** The name of the operation that begins TLS (RFC 4511, 4.14). */
+/** The OID of the StartTLS operation (RFC 4511, 4.14). */
 #define LDAP_STARTTLS "1.3.6.1.4.1.1466.20037"
 
-/** What a server says; the tags of its operations. */
+/** The tags of the operations that a server sends. */
 enum ldap_operation {
     LDAP_BIND_RESPONSE = 0x61,
     LDAP_ENTRY = 0x64,
@@ -23,17 +23,17 @@ enum ldap_operation {
     LDAP_INTERMEDIATE = 0x79,
 };
 
-/** Result codes that are not failures of what is asked for. */
+/** The result codes that count as success. */
 enum { LDAP_SUCCESS = 0, LDAP_SIZE_LIMIT = 4 };
 
-/** How much of a message is there. */
+/** How much of a message has been received. */
 enum ldap_progress {
-    LDAP_MORE,  /**< Not all. */
-    LDAP_WHOLE, /**< All. */
-    LDAP_WRONG, /**< It is no message of LDAP. */
+    LDAP_MORE,  /**< The message is incomplete. */
+    LDAP_WHOLE, /**< The message is complete. */
+    LDAP_WRONG, /**< The data is not an LDAP message. */
 };
 
-/** Octets; borrowed. */
+/** A borrowed range of bytes. */
 struct ldap_piece {
     const unsigned char *at;
     size_t size;
@@ -41,39 +41,42 @@ struct ldap_piece {
 
 /** A message. */
 struct ldap_message {
-    size_t size; /**< Of the whole. */
+    size_t size; /**< The size of the whole message. */
     unsigned number;
-    unsigned operation;        /**< One of enum ldap_operation, or another one. */
-    struct ldap_piece content; /**< Of the operation. */
+    unsigned operation;        /**< A tag of enum ldap_operation, or any other tag. */
+    struct ldap_piece content; /**< The content of the operation. */
 };
 
-/** What a response says. */
+/** The result in a response. */
 struct ldap_result {
     unsigned code;
-    char text[100]; /**< What the server says of it, or "". */
+    char text[100]; /**< The server's diagnostic message, or "". */
 };
 
-/** Read a message. What follows it is not looked at. @param[out] message If it is whole. */
+/**
+ * Parse the message at the start of `data`, and ignore what follows it.
+ * @param[out] message Set if the message is complete.
+ */
 enum ldap_progress ldap_message_read(const unsigned char *data, size_t size,
                                      struct ldap_message *message);
 
-/** Read what any response begins with. @return Whether it is one. */
+/** Parse the result that every response begins with. Return false if the message has none. */
 bool ldap_result_read(const struct ldap_message *message, struct ldap_result *result);
 
-/** Read a response to StartTLS; one that has another name is none. */
+/** Parse a StartTLS response. Return false for any other message or response name. */
 bool ldap_starttls_read(const struct ldap_message *message, struct ldap_result *result);
 
 /**
- * Print an entry: a line "DN: name", then one for each value, "<tab>attribute: value", then an
- * empty one.
- * @param text May be NULL if there is no room.
- * @param room What does not fit is cut off.
- * @param[out] printed Octets that all of it has.
- * @return Whether it is an entry.
+ * Print a search result entry: a line "DN: name", a line "<tab>attribute: value" for each value,
+ * and an empty line.
+ * @param text May be NULL if `room` is 0.
+ * @param room The size of `text`. Longer output is truncated.
+ * @param[out] printed The length of the whole output, even if it was truncated.
+ * @return Whether the message is an entry.
  */
 bool ldap_entry_print(const struct ldap_message *message, char *text, size_t room, size_t *printed);
 
-/** A result code in words; NULL if it is a rare one. A static string. */
+/** Return a static description of a result code, or NULL for a rare code. */
 const char *ldap_result_name(unsigned code);
 
 #endif

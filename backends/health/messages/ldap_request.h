@@ -1,5 +1,5 @@
 /*
- * Requests of LDAP (RFC 4511). Pure functions; any thread.
+ * Builds LDAP requests (RFC 4511). The functions are pure. Any thread.
  */
 #ifndef NORIA_HEALTH_LDAP_REQUEST_H
 #define NORIA_HEALTH_LDAP_REQUEST_H
@@ -7,31 +7,31 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** Octets of a request at most. */
+/** The maximum size of a request, in octets. */
 #define LDAP_REQUEST_MAX 16384
 
 /** A request. It may hold a password. */
 struct ldap_request {
     unsigned char data[LDAP_REQUEST_MAX];
-    size_t size; /**< 0: nothing. */
-    bool full;   /**< It did not fit. */
+    size_t size; /**< 0 if the request is empty. */
+    bool full;   /**< The request did not fit into `data`. */
 };
 
-/** What is searched; the values are the protocol's. */
+/** The scope of a search, with the values that the protocol uses. */
 enum ldap_scope { LDAP_BASE = 0, LDAP_ONE = 1, LDAP_SUB = 2 };
 
-/* Each makes a request of the message number. @return Whether it fits. */
+/* Each function builds a request with the message ID `number`, and returns whether it fits. */
 
-/** Ask for TLS (4.14). */
+/** Build a StartTLS request (RFC 4511, 4.14). */
 bool ldap_request_starttls(struct ldap_request *request, unsigned number);
 
-/** Log in (4.2) by name and password; "" and "" for nobody. */
+/** Build a bind request (RFC 4511, 4.2). An empty name and password bind anonymously. */
 bool ldap_request_bind(struct ldap_request *request, unsigned number, const char *name,
                        const char *password);
 
 /**
- * Search (4.5.1) for entries with all of their attributes.
- * @param filter RFC 4515; false is returned if it is not so, too.
+ * Build a search request (RFC 4511, 4.5.1) for entries with all their attributes.
+ * @param filter A filter as in RFC 4515. If it is malformed, false is returned.
  */
 bool ldap_request_search(struct ldap_request *request, unsigned number, const char *base,
                          enum ldap_scope scope, const char *filter);

@@ -1,5 +1,5 @@
 /*
- * Octets in texts: escapes and hexadecimal digits. Pure functions; any thread.
+ * Decodes binary data from texts with escapes or hex digits. The functions are pure. Any thread.
  */
 #ifndef NORIA_HEALTH_OCTETS_H
 #define NORIA_HEALTH_OCTETS_H
@@ -8,17 +8,17 @@
 #include <stddef.h>
 
 /**
- * Read a text with the escapes \r, \n, \t, \\ and \xHH.
- * @param[out] octets To be freed.
- * @return false if an escape is none of these, or for want of memory.
+ * Decode a text with the escapes \r, \n, \t, \\ and \xHH.
+ * @param[out] octets The caller frees it.
+ * @return false if the text has any other escape, or if out of memory.
  */
 bool octets_unescape(const char *text, unsigned char **octets, size_t *size);
 
 /**
- * Read hexadecimal digits, of which an x stands for any.
- * @param[out] octets To be freed; digits that may be any are 0.
- * @param[out] mask To be freed; bits that count are 1. NULL: an x is no digit.
- * @return false if it is something else, or for want of memory.
+ * Decode hexadecimal digits, among which an x is a wildcard.
+ * @param[out] octets The caller frees it. Wildcard digits are 0.
+ * @param[out] mask The caller frees it. The significant bits are 1. Pass NULL to forbid wildcards.
+ * @return false if the text is malformed, or if out of memory.
  */
 bool octets_from_hex(const char *text, unsigned char **octets, unsigned char **mask, size_t *size);
 

@@ -1,6 +1,5 @@
 /*
- * Packets of RADIUS (RFC 2865): a request, and what is wrong with an answer. Pure functions; any
- * thread.
+ * Builds RADIUS requests and checks the replies (RFC 2865). The functions are pure. Any thread.
  */
 #ifndef NORIA_HEALTH_RADIUS_PACKET_H
 #define NORIA_HEALTH_RADIUS_PACKET_H
@@ -9,16 +8,17 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** Room for a packet. */
+/** The buffer size for a packet. */
 #define RADIUS_SIZE 4096
 
-/** Octets of a request's authenticator. */
+/** The size of a request's authenticator, in octets. */
 #define RADIUS_AUTHENTICATOR 16
 
 /** What a request is made of. */
 struct radius_request {
     const char *secret;
-    const char *username; /**< NULL: Status-Server (RFC 5997), else Access-Request. */
+    /** NULL sends a Status-Server (RFC 5997) instead of an Access-Request. */
+    const char *username;
     const char *password; /**< 128 octets at most. */
     const char *nas_identifier;
     uint8_t identifier;
@@ -26,21 +26,21 @@ struct radius_request {
 };
 
 /**
- * Write a request, with a Message-Authenticator (RFC 2869, 5.14) in front.
- * @return Its size; 0 if a digest is not to be had.
+ * Build a request whose first attribute is a Message-Authenticator (RFC 2869, 5.14).
+ * @return The size of the packet, or 0 if a digest cannot be computed.
  */
 size_t radius_make_request(const struct radius_request *request, unsigned char packet[RADIUS_SIZE]);
 
-/** What an answer says. */
+/** The meaning of a reply. */
 enum radius_answer {
-    RADIUS_FORGED, /**< It is no answer to this request by one who knows the secret. */
+    RADIUS_FORGED, /**< The packet is not an authentic reply to this request. */
     RADIUS_ACCEPTED,
     RADIUS_REJECTED,
     RADIUS_CHALLENGED,
-    RADIUS_OTHER, /**< Another code. */
+    RADIUS_OTHER, /**< The reply has any other code. */
 };
 
-/** Read an answer to a request. */
+/** Verify a reply to a request, and return what it means. */
 enum radius_answer radius_read_answer(const struct radius_request *request,
                                       const unsigned char *answer, size_t size);
 

@@ -1,5 +1,6 @@
 /*
- * Messages of SIP (RFC 3261): the request OPTIONS, and its answers. Pure functions; any thread.
+ * Builds the SIP request OPTIONS, and parses its responses (RFC 3261). The functions are pure. Any
+ * thread.
  */
 #ifndef NORIA_HEALTH_SIP_MESSAGE_H
 #define NORIA_HEALTH_SIP_MESSAGE_H
@@ -8,36 +9,37 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** Room for a request. */
+/** The buffer size for a request. */
 #define SIP_REQUEST_SIZE 2048
 
 /** What a request is made of. */
 struct sip_request {
-    const char *uri;    /**< Whom it is sent to. */
-    const char *host;   /**< The sender's address; of IPv6 in brackets. */
-    uint16_t port;      /**< The sender's. */
-    bool tcp;           /**< Else UDP. */
-    uint64_t call, tag; /**< Random numbers: of the call and the branch, of the sender. */
+    const char *uri;  /**< The URI that the request is sent to. */
+    const char *host; /**< The sender's address, in brackets if it is IPv6. */
+    uint16_t port;    /**< The sender's port. */
+    bool tcp;         /**< The transport is TCP, not UDP. */
+    /** Random numbers: `call` for the Call-ID and the branch, and `tag` for the sender's tag. */
+    uint64_t call, tag;
 };
 
-/** Write an OPTIONS request. @return Its size, or 0 if it has no room. */
+/** Build an OPTIONS request. Return its size, or 0 if it does not fit. */
 size_t sip_make_request(const struct sip_request *request, char text[SIP_REQUEST_SIZE]);
 
-/** What a text is. */
+/** The result of parsing a response. */
 enum sip_kind {
-    SIP_MORE,  /**< The beginning of an answer; more must come. */
-    SIP_WHOLE, /**< An answer. */
-    SIP_WRONG, /**< No answer of SIP. */
+    SIP_MORE,  /**< The response is incomplete. */
+    SIP_WHOLE, /**< The response is complete. */
+    SIP_WRONG, /**< The text is not a SIP response. */
 };
 
-/** An answer. */
+/** A parsed response. */
 struct sip_answer {
     unsigned status; /**< 100 to 699. */
-    bool ours;       /**< It is to the call that was asked about. */
-    size_t size;     /**< Octets, with its body. */
+    bool ours;       /**< The response belongs to the given call. */
+    size_t size;     /**< The size in octets, including the body. */
 };
 
-/** Read an answer to the request with a call number from the front of a text. */
+/** Parse the response at the start of `text`. `call` is the request's call number. */
 enum sip_kind sip_read_answer(const char *text, size_t size, uint64_t call,
                               struct sip_answer *answer);
 

@@ -1,5 +1,5 @@
 /*
- * Status codes that are as expected, as HTTP and SIP have them. Core thread.
+ * The HTTP or SIP status codes that a check accepts. Core thread.
  */
 #ifndef NORIA_HEALTH_STATUS_RANGES_H
 #define NORIA_HEALTH_STATUS_RANGES_H
@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** Ranges of codes; zeroed, it holds 200 to 299. */
+/** Ranges of status codes. A zeroed struct accepts 200 to 299. */
 struct status_ranges {
     struct status_range {
         unsigned from, to;
@@ -16,14 +16,15 @@ struct status_ranges {
     size_t count, room;
 };
 
-/** Read the leaf-list 'status-code' of a node, which may be NULL. @return Whether there was memory.
+/**
+ * Read the leaf-list 'status-code' of `config`, which may be NULL. Return false if out of memory.
  */
 bool status_ranges_read(struct status_ranges *ranges, const struct lyd_node *config);
 
-/** Whether a code is in one of them. */
+/** Return whether a status code is in one of the ranges. */
 bool status_ranges_hold(const struct status_ranges *ranges, unsigned long status);
 
-/** Free what they own. */
+/** Free the array of ranges. */
 void status_ranges_free(struct status_ranges *ranges);
 
 #endif

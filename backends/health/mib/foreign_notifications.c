@@ -1,5 +1,5 @@
 /*
- * Notifications of health checks as KEEPALIVED-MIB has them.
+ * Maps the events of health checks to the notifications of KEEPALIVED-MIB.
  */
 #include "backends/health/mib/keepalived_trap.h"
 #include "backends/health/mib/notifications.h"

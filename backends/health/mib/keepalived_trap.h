@@ -1,5 +1,6 @@
 /*
- * KEEPALIVED-MIB: its notifications of real servers and quorums, for those who know keepalived's.
+ * The KEEPALIVED-MIB notifications about real servers and quorums, for compatibility with
+ * keepalived.
  */
 #ifndef NORIA_SNMP_KEEPALIVED_TRAP_H
 #define NORIA_SNMP_KEEPALIVED_TRAP_H
@@ -11,10 +12,10 @@
 #include "agent/core/agent.h"
 
 /**
- * What an event is as realServerStateChange or virtualServerQuorumStateChange, object by object as
- * keepalived 2.2.7 sends it: without instances. SNMP thread.
- * @return snmpTrapOID and the objects, to be freed; NULL if it is neither, or its virtual server
- *         has gone meanwhile.
+ * Convert an event to realServerStateChange or virtualServerQuorumStateChange. The objects are
+ * exactly those that keepalived 2.2.7 sends, without instance suffixes. SNMP thread.
+ * @return snmpTrapOID and the objects, which the caller frees. NULL for any other event, or if the
+ *     virtual server has been deleted meanwhile.
  */
 netsnmp_variable_list *keepalived_trap(struct agent *agent, const struct lyd_node *event);
 

@@ -1,5 +1,5 @@
 /*
- * The notifications of health checks, as data.
+ * The tables that define the SNMP notifications of health checks.
  */
 #ifndef NORIA_HEALTH_NOTIFICATIONS_H
 #define NORIA_HEALTH_NOTIFICATIONS_H
@@ -7,10 +7,10 @@
 #include "agent/mib/foreign_notification.h"
 #include "agent/mib/notification.h"
 
-/** Ended by one without a module. */
+/** The notifications of NORIA-MIB, terminated by an entry without a module. */
 extern const struct snmp_notification health_notifications[];
 
-/** Those of other MIBs, ended by one without a module. */
+/** The notifications of other MIBs, terminated by an entry without a module. */
 extern const struct snmp_foreign_notification health_foreign_notifications[];
 
 #endif

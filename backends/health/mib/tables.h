@@ -1,12 +1,12 @@
 /*
- * The MIB tables of health checks: one file each, all data.
+ * The MIB tables of health checks. Each is defined as pure data in its own file.
  */
 #ifndef NORIA_HEALTH_MIB_TABLES_H
 #define NORIA_HEALTH_MIB_TABLES_H
 
 #include "agent/mib/table.h"
 
-/** All of the tables below, ended by NULL. */
+/** All MIB tables of health checks, terminated by NULL. */
 extern const struct snmp_table *const health_tables[];
 
 extern const struct snmp_table health_check_table;

@@ -5,7 +5,7 @@
 #define MINUTE UINT64_C(60000)
 
 static const struct {
-    size_t first; /* of its buckets */
+    size_t first; /* the index of the window's first bucket */
     uint64_t count, width;
 } windows[AVAILABILITY_WINDOWS] = {
     [AVAILABILITY_HOUR] = {0, 60, MINUTE},
@@ -13,7 +13,7 @@ static const struct {
     [AVAILABILITY_MONTH] = {60 + 24, 30, 24 * (60 * MINUTE)},
 };
 
-/* Bring the buckets of a window up to date: those that have passed begin with what was out. */
+/* Advance a window's buckets to `now`: clear those that are reused, and add any ongoing outage. */
 static void advance(struct availability *availability, enum availability_window window,
                     uint64_t now)
 {
@@ -52,7 +52,7 @@ void availability_begin(struct availability *availability, const struct availabi
     }
 }
 
-/* How much of the time since then nobody looked. */
+/* Return how much of the time after `since` falls into pauses. */
 static uint64_t paused_since(const struct availability_pauses *pauses, uint64_t since)
 {
     uint64_t sum = 0;

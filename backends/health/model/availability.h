@@ -1,8 +1,8 @@
 /*
- * How long a service was not available in the last hour, day and month, in little memory.
+ * Records compactly how long a service was unavailable in the last hour, day and month.
  *
- * Outages are added up in buckets of a minute, an hour and a day, the oldest of which are dropped.
- * Pure functions of values; times are milliseconds of a clock that never jumps (health_time()).
+ * Outages are summed in buckets of a minute, an hour and a day, and the oldest buckets are dropped.
+ * The functions are pure. Times are milliseconds of a monotonic clock (health_time()).
  */
 #ifndef NORIA_HEALTH_AVAILABILITY_H
 #define NORIA_HEALTH_AVAILABILITY_H
@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** Windows of time. */
+/** The time windows for which availability is computed. */
 enum availability_window {
     AVAILABILITY_HOUR,
     AVAILABILITY_DAY,
@@ -19,21 +19,21 @@ enum availability_window {
     AVAILABILITY_WINDOWS,
 };
 
-/** Buckets of all windows: 60 minutes, 24 hours, 30 days. */
+/** The number of buckets of all windows together: 60 minutes, 24 hours and 30 days. */
 #define AVAILABILITY_BUCKETS (60 + 24 + 30)
 
 /** The outages of a service. */
 struct availability {
-    uint64_t since; /**< When it was first looked at. */
-    uint64_t at;    /**< Up to when outages are in the buckets. */
-    bool out;       /**< It has been out since then. */
+    uint64_t since; /**< When monitoring of the service began. */
+    uint64_t at;    /**< The buckets include the outages up to this time. */
+    bool out;       /**< The service has been unavailable since `at`. */
     uint32_t buckets[AVAILABILITY_BUCKETS];
 };
 
-/** Pauses that are remembered. */
+/** The maximum number of pauses that are remembered. */
 #define AVAILABILITY_PAUSES 16
 
-/** Times when nobody looked, since the node was off: they do not count. {0}: none. */
+/** The periods when the node was off, which do not count for availability. {0} means none. */
 struct availability_pauses {
     size_t count;
     struct availability_pause {
@@ -41,17 +41,19 @@ struct availability_pauses {
     } pauses[AVAILABILITY_PAUSES]; /**< The oldest first. */
 };
 
-/** Add a pause, the latest one; the oldest is dropped for it if need be. */
+/** Append a pause. If the list is full, the oldest pause is dropped. */
 void availability_pause(struct availability_pauses *pauses, uint64_t begin, uint64_t end);
 
-/** Begin with a service that has been out, or not, since it was first looked at. */
+/** Initialise the record of a service whose state has been `out` ever since monitoring began. */
 void availability_begin(struct availability *availability, const struct availability_pauses *pauses,
                         uint64_t since, bool out);
 
-/** Note that a service is out from now on, or not any more. */
+/** Record whether a service is unavailable from now on. */
 void availability_note(struct availability *availability, uint64_t now, bool out);
 
-/** The share of a window, or of the time since the first look, in which it was available. */
+/**
+ * Return the fraction of a window in which the service was available. Only monitored time counts.
+ */
 double availability_share(const struct availability *availability,
                           const struct availability_pauses *pauses, enum availability_window window,
                           uint64_t now);

@@ -1,43 +1,43 @@
 /*
- * Latencies of a check: their distribution, in little memory. Pure functions of values; any thread.
+ * A compact histogram of a check's latencies. The functions are pure. Any thread.
  *
- * Latencies are counted in classes, four to an octave, from 32 microseconds to more than a minute;
- * when a class is full all are halved, so that what is long ago counts less and less.
+ * The buckets ("classes") are logarithmic, four for each doubling, from 32 microseconds to over a
+ * minute. When a bucket is full, all counts are halved, so old samples count less and less.
  */
 #ifndef NORIA_HEALTH_LATENCY_H
 #define NORIA_HEALTH_LATENCY_H
 
 #include <stdint.h>
 
-/** Classes. */
+/** The number of histogram buckets. */
 #define LATENCY_CLASSES 88
 
-/** What is known of the latencies of a check. {0}: nothing. */
+/** The latency statistics of one check. Initialise them with {0}. */
 struct latency {
-    uint32_t last, average; /**< Microseconds; the average of the last few. */
+    uint32_t last, average; /**< In microseconds. The average covers the last few runs. */
     uint32_t least, most;   /**< Microseconds. */
     uint16_t classes[LATENCY_CLASSES];
 };
 
-/** Take a latency in. @param microseconds What is not 1 at least counts as 1. */
+/** Record a latency. 0 microseconds count as 1. */
 void latency_note(struct latency *latency, uint64_t microseconds);
 
-/** Latencies of several checks together. {0}: none. */
+/** The combined latencies of several checks. Initialise them with {0}. */
 struct latency_sum {
     uint32_t least, most; /**< Microseconds. */
     uint64_t classes[LATENCY_CLASSES];
 };
 
-/** Take in what is known of a check. */
+/** Add the latencies of one check to a sum. */
 void latency_sum_add(struct latency_sum *sum, const struct latency *latency);
 
-/** latency_percentile() of all of them. */
+/** Like latency_percentile(), for the combined latencies. */
 uint32_t latency_sum_percentile(const struct latency_sum *sum, unsigned share);
 
 /**
- * The latency that a share of the runs did not exceed.
- * @param share In hundredths: 50 is the median.
- * @return Microseconds, within a quarter; 0 if nothing is known.
+ * Return a percentile of a check's latencies.
+ * @param share The percentile, such as 50 for the median.
+ * @return Microseconds, accurate to within 25%, or 0 if there are no samples.
  */
 uint32_t latency_percentile(const struct latency *latency, unsigned share);
 

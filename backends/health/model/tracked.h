@@ -1,5 +1,6 @@
 /*
- * What is tracked on this node: numbers in files, processes. Pure functions; any thread.
+ * Helpers for checks that track a number in a local file, or a local process. The functions are
+ * pure. Any thread.
  */
 #ifndef NORIA_HEALTH_TRACKED_H
 #define NORIA_HEALTH_TRACKED_H
@@ -8,34 +9,35 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** Weights go up to this. */
+/** The maximum weight. */
 #define TRACKED_MAX 65535
 
-/** Read a whole number in a text; blanks around it are passed over, and nothing stands for 0. */
+/** Parse an integer, ignoring blanks around it. A blank text gives 0. Return false if invalid. */
 bool tracked_number(const char *text, size_t size, int64_t *number);
 
-/** A number times a weight, kept between -TRACKED_MAX and TRACKED_MAX. */
+/** Return number * weight, negated if `reverse`, and clamped to -TRACKED_MAX..TRACKED_MAX. */
 int32_t tracked_product(int64_t number, int32_t weight, bool reverse);
 
-/** How parameters are compared. */
+/** How a process's arguments are compared with the configured ones. */
 enum tracked_match {
-    TRACKED_PARTIAL, /**< More may follow. */
-    TRACKED_INITIAL, /**< The last one may go on. */
+    TRACKED_PARTIAL, /**< The process may have further arguments. */
+    TRACKED_INITIAL, /**< The last configured argument need only be a prefix. */
     TRACKED_EXACT,
 };
 
-/** What a process is to be like. */
+/** The description of a process to look for. */
 struct tracked_process {
-    char *command; /**< With a '/': the path that it was started by; else its name. */
+    /** The path that started the process if it contains a '/', otherwise the process name. */
+    char *command;
     size_t count;
     char **parameters;
     enum tracked_match match;
 };
 
 /**
- * Whether a process is like that.
- * @param name Its name, as /proc/PID/comm has it: 15 octets at most.
- * @param line Its words, each ended by a zero, as /proc/PID/cmdline has them.
+ * Return whether a process matches the description.
+ * @param name The process name from /proc/PID/comm, of at most 15 bytes.
+ * @param line The NUL-terminated arguments from /proc/PID/cmdline.
  */
 bool tracked_process_is(const struct tracked_process *wanted, const char *name, const char *line,
                         size_t size);

@@ -1,5 +1,6 @@
 /*
- * Check results: what results of checks come to. Pure functions of values; any thread.
+ * Derives check results from the runs of checks: retries, flap damping, slow start and quorum. The
+ * functions are pure. Any thread.
  */
 #ifndef NORIA_HEALTH_VERDICT_H
 #define NORIA_HEALTH_VERDICT_H
@@ -10,88 +11,93 @@
 
 #include "agent/steering/steering.h"
 
-/** How many results in a row count. */
+/** How many consecutive runs it takes to change a check result. */
 struct verdict_rule {
-    uint8_t retry;    /**< Failures that are let pass before one counts. */
-    uint8_t retry_up; /**< Successes after a failure that are let pass before one counts. */
+    uint8_t retry;    /**< How many failures are tolerated before the result goes down. */
+    uint8_t retry_up; /**< How many passes are ignored before a failed result goes up. */
 };
 
-/** What one check says of one real server. */
+/** The result of one check on one real server. */
 struct verdict_check {
     enum steering_health state;
-    uint8_t streak; /**< Results in a row that speak against state. */
+    uint8_t streak; /**< The number of consecutive runs that contradict `state`. */
 };
 
-/** Take a result in. @return Whether state has changed. */
+/** Record whether a run has passed. Return whether the state has changed. */
 bool verdict_note(struct verdict_check *check, const struct verdict_rule *rule, bool passed);
 
-/** Whether results speak against the state, so that the next one is wanted soon. */
+/** Return whether recent runs contradict the state, so that the next run should come soon. */
 static inline bool verdict_is_changing(const struct verdict_check *check)
 {
     return check->streak > 0;
 }
 
-/** States of the checks of one real server. */
+/** How many checks of one real server are in each state. */
 struct verdict_count {
-    unsigned total, up, down; /**< What is neither up nor down has no state yet. */
+    unsigned total, up, down; /**< The checks that are neither up nor down have no result yet. */
 };
 
 /**
- * What the checks of a real server come to.
- * @param needed How many must pass; 0: all.
- * @param before What holds while they are undecided.
+ * Combine the checks of a real server into one check result.
+ * @param needed How many checks must pass. 0 means all.
+ * @param before The result to keep while the checks are undecided.
  */
 enum steering_health verdict_of_checks(const struct verdict_count *count, unsigned needed,
                                        enum steering_health before);
 
-/** Changes that are remembered at most. */
+/** The maximum number of changes that flap detection remembers. */
 #define VERDICT_FLAPS_MAX 16
 
-/** When to call it flapping; times in nanoseconds. */
+/**
+ * A server flaps after `changes` changes within `window`, until it has been steady for `hold`. The
+ * times are in nanoseconds.
+ */
 struct verdict_flap_rule {
-    unsigned changes; /**< 0: never; at most VERDICT_FLAPS_MAX. */
+    unsigned changes; /**< At most VERDICT_FLAPS_MAX. 0 disables flap detection. */
     uint64_t window, hold;
 };
 
-/** The last changes of what checks come to. */
+/** The recent changes of a real server's check result, for flap detection. */
 struct verdict_flap {
-    uint64_t times[VERDICT_FLAPS_MAX]; /**< A ring. */
+    uint64_t times[VERDICT_FLAPS_MAX]; /**< A ring buffer. */
     unsigned next, count;
     uint64_t last;
     bool flapping;
 };
 
-/** Take a change in. @return Whether it is flapping from now on, and was not before. */
+/** Record a change of the check result. Return whether flapping has just begun. */
 bool verdict_flap_note(struct verdict_flap *flap, const struct verdict_flap_rule *rule,
                        uint64_t now);
 
-/** Whether flapping ends now; then it is forgotten. @return Whether it ended. */
+/**
+ * End flapping, and clear the history, if the hold time has passed. Return whether it has ended.
+ */
 bool verdict_flap_end(struct verdict_flap *flap, const struct verdict_flap_rule *rule,
                       uint64_t now);
 
-/** Steps in which a weight grows. */
+/** The number of steps in which a weight grows during a slow start. */
 #define VERDICT_RAMP_STEPS 10
 
 /**
- * Weight of a real server that came up a while ago.
- * @param elapsed,length In the same unit; length 0: no slow start.
- * @return At least 1, unless weight is 0; weight itself at the end.
+ * Return the slow start weight of a real server that came up `elapsed` ago.
+ * @param elapsed,length Both are in the same unit. A length of 0 means no slow start.
+ * @return At least 1, unless `weight` is 0. The full weight once the slow start is over.
  */
 int32_t verdict_ramp(int32_t weight, uint64_t elapsed, uint64_t length);
 
 /**
- * What a real server adds to the weight that a quorum is held against.
- * @param health The check result; STEERING_DOWN, too, for a server that waits for its first result
- * while the quorum is lost.
- * @param weight As configured.
- * @param order What an operator has ordered: who is forced up serves whatever the check result, who
- * is forced down or drains does not.
- * @param order_weight Of an order of a weight.
+ * Return the weight that a real server contributes to the quorum.
+ * @param health The check result. Pass STEERING_DOWN for a server that awaits its first result
+ *     while the quorum is lost.
+ * @param weight The configured weight.
+ * @param order An operator's order. A server that is forced up counts whatever its check result,
+ *     and one that is forced down or draining does not count.
+ * @param order_weight The ordered weight, if the order sets a weight.
  */
 uint32_t verdict_weight_up(enum steering_health health, uint32_t weight,
                            enum steering_order_kind order, int32_t order_weight);
 
-/** Whether the quorum is lost, as keepalived has it. @param lost Whether it was. */
+/** Return whether the quorum is lost, by keepalived's rules. `lost` is the previous state. */
 bool verdict_quorum_lost(bool lost, uint64_t weight, uint32_t quorum, uint32_t hysteresis);
 
 #endif

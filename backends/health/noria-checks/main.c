@@ -1,9 +1,9 @@
 /*
- * noria-checks YANG-DIRS: runs those health checks for noriad that read what servers say, as a user
- * without rights (backends/health/child.h).
+ * noria-checks YANG-DIRS: the unprivileged process that runs, for noriad, the health checks that
+ * parse data from servers (backends/health/child.h).
  *
- * The agent starts it, with a socket for messages as standard input. When the agent ends, the
- * socket does, and so does this process.
+ * The agent starts it with a message socket as standard input. When the agent exits, the socket
+ * closes, and this process exits too.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -20,7 +20,7 @@
 
 #define FOLDERS_MAX 32
 
-/* The modules that checks are configured by. */
+/* Load the YANG modules that define checks, from a colon-separated list of folders. */
 static struct ly_ctx *load_models(char *folders)
 {
     struct ly_ctx *models = NULL;
@@ -29,7 +29,7 @@ static struct ly_ctx *load_models(char *folders)
     if (ly_ctx_new(NULL, LY_CTX_DISABLE_SEARCHDIR_CWD | LY_CTX_NO_YANGLIBRARY, &models))
         return NULL;
     for (char *one = strtok_r(folders, ":", &rest); one; one = strtok_r(NULL, ":", &rest))
-        ly_ctx_set_searchdir(models, one); /* the agent has said which are missing */
+        ly_ctx_set_searchdir(models, one); /* the agent has already reported missing folders */
     if (ly_ctx_load_module(models, "noria-health", NULL, NULL))
         return models;
     ly_ctx_destroy(models);

@@ -17,26 +17,26 @@
 #include "base/array.h"
 #include "base/ipc.h"
 
-/* How long results that tell something new wait for others to be sent with them. */
+/* How long an urgent result is delayed, so that other results can go in the same message. */
 #define TOGETHER_MS 1
 
-/* The place of a check's container among all that can have one. */
+/* The path of a dummy parent node, below which a checker's XML configuration is parsed. */
 #define PARENT                                                                                     \
     "/noria-virtual-server:virtual-servers/virtual-server[name='x']/noria-health:health"           \
     "/check[name='x']"
 
-/* A check. */
+/* A check that the agent has defined. */
 struct check {
     struct runner *runner;
-    struct health_timer timer; /* The time-out. */
+    struct health_timer timer; /* Fires when the run times out. */
     struct check_job job;
     struct check_target target;
     void *parameters;
     uint32_t number, run;
-    uint32_t patience; /* How long a result waits that tells nothing new, in milliseconds. */
+    uint32_t patience; /* The milliseconds by which a result with nothing new may be delayed. */
     bool running, crowded, awaited;
     uint64_t started;
-    max_align_t state[]; /* The checker's. */
+    max_align_t state[]; /* The memory for job.state. */
 };
 
 struct runner {
@@ -49,7 +49,7 @@ struct runner {
     struct health_timers *timers;
     struct silences *silences;
     struct health_shares shares;
-    struct check **checks; /* By their numbers; NULL: there is none. */
+    struct check **checks; /* Indexed by check number. Unused slots are NULL. */
     size_t room;
     struct ipc_message received, results;
 };
@@ -72,7 +72,7 @@ static void on_sending(uv_timer_t *timer)
     send_results(timer->data);
 }
 
-/* Have the results sent in so many milliseconds, or sooner. */
+/* Make sure that the pending results are sent within `wait` milliseconds. */
 static void send_within(struct runner *runner, uint32_t wait)
 {
     if (!uv_is_active((uv_handle_t *)&runner->sending) ||
@@ -106,7 +106,7 @@ static void on_ended(struct check_job *job, const struct check_result *result)
     send_within(runner, is_news(check, result) ? TOGETHER_MS : check->patience);
 }
 
-/* The agent has the times of checks, and such that ask for another one run there. */
+/* Do nothing: the agent does the scheduling, and checkers that call check_again() run there. */
 static void on_again(struct check_job *job)
 {
 }
@@ -156,7 +156,7 @@ static const struct checker *checker_named(const char *name)
     return *checker;
 }
 
-/* @return Whether the checker takes its configuration, which the agent has tried before. */
+/* Parse a check's XML configuration, which the agent has validated. Return whether that worked. */
 static bool parse(struct check *check, const char *config)
 {
     struct runner *runner = check->runner;
@@ -270,7 +270,7 @@ static void run(struct runner *runner, const char *text)
     job->checker->start(job);
 }
 
-/* The agent. */
+/* Messages from the agent. */
 
 static void take(struct runner *runner, const struct ipc_message *message)
 {
@@ -303,9 +303,10 @@ static void on_ready(uv_poll_t *poll, int status, int events)
     if (got > 0) {
         ipc_close(&runner->received);
         take(runner, &runner->received);
-        explicit_bzero(runner->received.texts, runner->received.length); /* passwords */
+        /* the texts may hold passwords */
+        explicit_bzero(runner->received.texts, runner->received.length);
     }
-    /* An agent that was killed before it read all results leaves an error, and no end of file. */
+    /* If the agent was killed with results unread, the socket gives an error instead of EOF. */
     if (status < 0 || !got || (got < 0 && errno == ECONNRESET))
         uv_stop(&runner->loop);
 }

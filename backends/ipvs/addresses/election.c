@@ -20,10 +20,10 @@
 #define TICK_MS 200
 #define PACKETS_PER_TICK 1000
 #define ANNOUNCEMENTS 3
-#define PROBES 3      /* without an answer, after which an address is free */
-#define PAUSE_MS 1000 /* between announcements, and after a probe that was answered */
+#define PROBES 3      /* An address is free after this many unanswered probes. */
+#define PAUSE_MS 1000 /* The pause between announcements, and after an answered probe. */
 
-/* How long a free address is left to other members. In the end, any member takes it. */
+/* How long a member that is not ready leaves a free address to the others before it takes it. */
 enum { WAIT_NOT_YET_MS = 2500, WAIT_NOT_READY_MS = 4000, WAIT_LAST_MS = 6000 };
 
 /* A virtual server that binds an address. */
@@ -34,35 +34,38 @@ struct binder {
     char name[];
 };
 
-/* An address that is wanted, with this node's part in its election. */
+/* A configured address, with this node's state in the election for it. */
 struct seat {
     struct hash_link link;
     char text[INET6_ADDRSTRLEN];
     struct ipvs_address address;
     struct ipvs_address_facts facts;
     struct binder *binders; /* Owned. */
-    bool entered;           /* Since the last ipvs_election_decide(). */
-    bool yields;            /* One of its virtual servers does. */
+    bool entered;           /* Entered since the last ipvs_election_decide(). */
+    bool yields; /* One of its virtual servers gives it up when not ready (track-readiness). */
     enum ipvs_title title;
-    bool contested;     /* Another member has had it, too. */
-    bool doubled;       /* This node holds it, and a neighbour answers for it. */
-    bool spurned;       /* The member with the gateway has not taken it, so it stays here. */
-    int64_t free_since; /* By milliseconds_now(), as the next one; 0: it is not free. */
+    bool contested; /* Another member has also held the address. */
+    bool doubled;   /* This node holds the address, and a neighbour also answers for it. */
+    bool spurned;   /* The member with the gateway has not taken the address, so it stays here. */
+    /*
+     * This and `next_packet` are in milliseconds_now() time. 0 means that the address is not free.
+     */
+    int64_t free_since;
     int64_t next_packet;
-    unsigned announcements; /* That are still to be sent. */
-    unsigned probes;        /* That were not answered. */
+    unsigned announcements; /* The number still to be sent. */
+    unsigned probes;        /* The number of unanswered probes. */
 };
 
 struct ipvs_election {
     struct ipvs_election_owner owner;
     struct agent *agent;
     struct hash_table seats;
-    json_t *served; /* Its keys are the virtual servers that have an address here. Or NULL. */
+    json_t *served; /* A set of the virtual servers that have an address on this node, or NULL. */
     struct neighbours neighbours;
     uv_timer_t timer;
-    bool grouped;   /* At the last review. */
-    bool waits;     /* A seat needs the timer. */
-    size_t packets; /* Sent since the last tick. */
+    bool grouped;   /* The node was in a device group at the last review. */
+    bool waits;     /* An address needs the timer to keep running. */
+    size_t packets; /* The packets sent since the last tick. */
 };
 
 /* NOLINTBEGIN(bugprone-macro-parentheses): SEAT is declared here. */
@@ -95,7 +98,7 @@ static bool holds(const struct seat *seat)
     return seat->title > IPVS_TITLE_CLAIMED;
 }
 
-/* The link. */
+/* Announcements and probes on the link. */
 
 static bool may_send(struct ipvs_election *election, const struct seat *seat)
 {
@@ -147,7 +150,10 @@ static void on_heard(void *arg, struct link_address heard, uint64_t mac)
     seat->next_packet = milliseconds_now() + PAUSE_MS + (int64_t)election->seats.count;
 }
 
-/* Send the next probe. One that cannot be sent counts as unanswered, so that somebody serves. */
+/*
+ * Send the next probe, and return whether enough have gone unanswered. A probe that cannot be sent
+ * counts as unanswered, so that some member ends up serving.
+ */
 static bool is_free_on_link(struct ipvs_election *election, struct seat *seat)
 {
     if (!may_send(election, seat))
@@ -158,8 +164,9 @@ static bool is_free_on_link(struct ipvs_election *election, struct seat *seat)
 }
 
 /*
- * A member of an earlier version places the address without a word, so the holder asks the link.
- * The holder keeps the address: that member would not announce it, and may not be ready.
+ * Probe the link for a duplicate of a held address, which a member with an older version adds
+ * without notice. The holder keeps the address, because that member would not announce it, and may
+ * not be ready.
  */
 static void look_for_double(struct ipvs_election *election, struct seat *seat, bool mute)
 {
@@ -226,7 +233,7 @@ static int64_t wait_of(const struct ipvs_election *election, const struct seat *
     return wait;
 }
 
-/* Decisions. Each function returns the seat's new title. */
+/* Decisions. Each function returns this node's new title to the address: none, claimed, held... */
 
 static enum ipvs_title defend(struct seat *seat, const struct ipvs_titles *titles)
 {
@@ -246,7 +253,9 @@ static enum ipvs_title contend(struct ipvs_election *election, struct seat *seat
 {
     const enum ipvs_title won = titles->unheard ? IPVS_TITLE_UNCONFIRMED : IPVS_TITLE_HELD;
     const struct binder *first = seat->binders;
-    /* An agent that hangs cannot take its claim back, or tell that its guard has acted. */
+    /*
+     * Doubt the claim of a hung agent, which can neither withdraw it nor report its guard's action.
+     */
     const bool doubted = titles->rival && (seat->yields || titles->rival == IPVS_TITLE_CLAIMED) &&
                          readiness_peers(election->agent, first->kind, first->name).unknown;
     if (seat->title == IPVS_TITLE_CLAIMED && !titles->rival)
@@ -294,7 +303,7 @@ static enum ipvs_title choose_title(struct ipvs_election *election, struct seat 
     return IPVS_TITLE_NONE;
 }
 
-/* @return Whether a title has changed. */
+/* Decide on all addresses. Return whether this node's title to any of them has changed. */
 static bool choose_titles(struct ipvs_election *election)
 {
     bool changed = false;
@@ -331,7 +340,7 @@ static void keep_ticking(struct ipvs_election *election)
         uv_timer_start(&election->timer, on_tick, TICK_MS, 0);
 }
 
-/* An address that the node gives up counts as held until the interface has lost it. */
+/* Send this node's titles to the members. An address counts as claimed until it is removed. */
 static void tell_members(const struct ipvs_election *election)
 {
     if (!replica_in_group(election->agent))
@@ -357,7 +366,7 @@ void ipvs_election_review(struct ipvs_election *election)
     keep_ticking(election);
 }
 
-/* The owner's pass. */
+/* The calls that the owner makes in each pass over the addresses. */
 
 static void free_binders(struct binder **binders)
 {
@@ -387,7 +396,7 @@ static struct seat *add_seat(struct ipvs_election *election, const struct ipvs_a
     return seat;
 }
 
-/* An address that has left its interface may be another member's by now. */
+/* Update an address's facts. Once it has left its interface, another member may hold it. */
 static void note_facts(struct seat *seat, const struct ipvs_address *address,
                        struct ipvs_address_facts facts)
 {
@@ -408,7 +417,8 @@ bool ipvs_election_enter(struct ipvs_election *election, const struct ipvs_addre
     const bool routed = child_node(server, "announce");
     const char *name = leaf_value(server, "name");
     if (routed && !is_shared(facts))
-        return true; /* its route draws the clients, and the address serves those that still come */
+        /* No election: the route attracts clients, and the address serves those that still come. */
+        return true;
     struct seat *seat = find_seat(election, address);
     struct binder *binder = malloc(sizeof *binder + strlen(name) + 1);
     if (!binder || (!seat && !(seat = add_seat(election, address, facts)))) {
@@ -456,7 +466,7 @@ void ipvs_election_placed(struct ipvs_election *election, const struct ipvs_addr
         return;
     if (placed && !seat->facts.placed)
         begin_announcing(seat);
-    election->waits |= seat->facts.placed && !placed; /* it may be free from now on */
+    election->waits |= seat->facts.placed && !placed; /* the address may be free from now on */
     seat->facts.placed = placed;
     announce(election, seat);
 }
@@ -498,7 +508,7 @@ bool ipvs_election_list_services(const struct ipvs_election *election,
     return true;
 }
 
-/* Life. */
+/* Creating and ending an election. */
 
 struct ipvs_election *ipvs_election_begin(const struct ipvs_election_owner *owner)
 {

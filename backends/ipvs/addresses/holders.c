@@ -10,16 +10,17 @@
 struct holder {
     uint32_t id;
     bool present;
-    json_t *told; /* Its last message since it is present, or NULL. One reference. */
+    /* The member's last message since it became present, or NULL. Holds a reference. */
+    json_t *told;
 };
 
 struct ipvs_holders {
     struct agent *agent;
     void (*changed)(void *arg);
     void *arg;
-    json_t *own; /* One reference. */
+    json_t *own; /* This node's titles, by director. Holds a reference. */
     uint32_t self;
-    struct holder members[GROUP_MEMBERS_MAX]; /* By rising id. */
+    struct holder members[GROUP_MEMBERS_MAX]; /* Sorted by id. */
     size_t count;
 };
 

@@ -1,11 +1,12 @@
 /*
- * The channel RING_ADDRESSES: each member tells which bound addresses it has on shared links, and
- * which it claims. A message has all of them, by director:
+ * Tracks which member of a device group holds which bound address. On the channel RING_ADDRESSES,
+ * each member reports the addresses that it holds or claims on shared links. A message lists all of
+ * them, by director, with their enum ipvs_title:
  *
  *     {"main": {"192.0.2.80": 3}}
  *
- * All members get the messages in one order, so they agree on the first claim. Earlier versions
- * skip the channel. Core thread.
+ * All members receive the messages in the same order, so they agree on who claimed first. Older
+ * versions ignore the channel. Core thread.
  */
 #ifndef NORIA_IPVS_ADDRESSES_HOLDERS_H
 #define NORIA_IPVS_ADDRESSES_HOLDERS_H
@@ -16,43 +17,53 @@ struct agent;
 struct ipvs_holders;
 struct json_t;
 
-/** A member's title to an address. The higher one wins; the numbers are part of the protocol. */
+/**
+ * How strongly a member holds or claims an address. The higher title wins. The numbers are part of
+ * the protocol.
+ */
 enum ipvs_title {
     IPVS_TITLE_NONE,
-    IPVS_TITLE_CLAIMED,     /**< It has not placed the address yet. */
-    IPVS_TITLE_UNCONFIRMED, /**< It took the address while it did not hear all members. */
+    IPVS_TITLE_CLAIMED,     /**< The member has not yet added the address to its interface. */
+    IPVS_TITLE_UNCONFIRMED, /**< The member took the address while some members were unreachable. */
     IPVS_TITLE_HELD,
-    IPVS_TITLE_FOREIGN, /**< Another program has placed the address, so it stays. */
+    IPVS_TITLE_FOREIGN, /**< Another program has added the address, so it stays there. */
 };
 
-/** What the members have told of one address. */
+/** What the members have reported about one address. */
 struct ipvs_titles {
-    enum ipvs_title own;   /**< As far as the ring has delivered it. */
-    enum ipvs_title rival; /**< The highest of the other members. */
-    bool rival_is_senior;  /**< That member has a lower id than this node. */
+    enum ipvs_title own;   /**< This node's title, as far as the ring has delivered it. */
+    enum ipvs_title rival; /**< The highest title among the other members. */
+    bool rival_is_senior;  /**< The member with the title `rival` has a lower id than this node. */
     bool grouped;          /**< There are other members. */
     bool alone;            /**< No other member is present. */
-    bool unheard;          /**< Another member is away, or has told nothing. */
-    bool mute;             /**< One is present, and has told nothing: an earlier version. */
+    bool unheard;          /**< Another member is absent, or has not reported. */
+    bool mute; /**< A member is present but has not reported, as with an older version. */
 };
 
-/** Listen. @param changed Called for news. @return For ipvs_holders_end(); NULL: no memory. */
+/**
+ * Start listening to the members' reports. Stop with ipvs_holders_end().
+ * @param changed Called when a report arrives or the membership changes.
+ * @return NULL if out of memory.
+ */
 struct ipvs_holders *ipvs_holders_begin(struct agent *agent, void (*changed)(void *arg), void *arg);
 
-/** Listen no more, and free. NULL is legal. */
+/** Stop listening, and free `holders`, which may be NULL. */
 void ipvs_holders_end(struct ipvs_holders *holders);
 
-/** Read the list of members anew, before ipvs_holders_of(). */
+/** Reread the list of members. Call it before ipvs_holders_of(). */
 void ipvs_holders_refresh(struct ipvs_holders *holders);
 
-/** Look an address up. */
+/** Return what the members have reported about an address. */
 struct ipvs_titles ipvs_holders_of(const struct ipvs_holders *holders, const char *director,
                                    const char *address);
 
-/** The link has shown that no other member has an address: drop what they have told of it. */
+/** Discard the members' reports of an address, after probes have shown that none of them has it. */
 void ipvs_holders_forget(struct ipvs_holders *holders, const char *director, const char *address);
 
-/** Tell this node's titles on a director, if they are news. @param titles By address. Taken. */
+/**
+ * Send this node's titles for a director to the members, if they have changed.
+ * @param titles A JSON object, keyed by address. The function takes the reference.
+ */
 void ipvs_holders_tell(struct ipvs_holders *holders, const char *director, struct json_t *titles);
 
 #endif

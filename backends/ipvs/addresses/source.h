@@ -1,22 +1,24 @@
 /*
- * Keeps a bound IPv4 address from being the source of the node's own traffic. A real server of
- * direct routing has the address, too, and so cannot answer a check that starts from it.
+ * Keeps a bound IPv4 address from becoming the source of the node's own traffic. With direct
+ * routing, the real servers also have that address, so they cannot reply to a check that comes from
+ * it.
  *
- * Linux takes the source from the longest prefix route, which belongs to the first address of its
- * subnet. IPv6 needs none of this, as its addresses are deprecated. Pure; any thread.
+ * Linux takes the source address from the longest matching prefix route, which belongs to the first
+ * address of its subnet. IPv6 needs none of this, because its bound addresses are marked as
+ * deprecated. The functions are pure. Any thread.
  */
 #ifndef NORIA_IPVS_ADDRESSES_SOURCE_H
 #define NORIA_IPVS_ADDRESSES_SOURCE_H
 
 #include "backends/ipvs/kernel/rtnetlink.h"
 
-/** Whether a held address is the first of an IPv4 subnet, and not a bound one. */
+/** Return whether an address is the primary one of an IPv4 subnet, and not bound by the agent. */
 bool ipvs_source_is_own_subnet(const struct ipvs_address *held);
 
-/** Whether the prefix route of an address would hide a part of such a subnet. */
+/** Return whether the prefix route of `address` would shadow a part of the subnet of `own`. */
 bool ipvs_source_hides(const struct ipvs_address *address, const struct ipvs_address *own);
 
-/** Whether a held address comes before one of the node's own in the same subnet. */
+/** Return whether `address` is primary in a subnet where the node's own address is secondary. */
 bool ipvs_source_comes_first(const struct ipvs_addresses *held, const struct ipvs_address *address);
 
 #endif

@@ -24,19 +24,22 @@
 #define DIRECTORS "/noria-director:directors/director"
 #define COUNT_MS 1000
 
-/* The kernel adds its counters up every two seconds, so silence has to last for two such sums. */
+/*
+ * How long a director must get no packets to count as silent. The kernel updates its counters every
+ * two seconds, and this covers two updates.
+ */
 #define SILENCE_MS 5000
 
 enum { DIRECTOR_NONE, DIRECTOR_DRAIN };
 
-/* A director that drains. */
+/* The packet count of a director that is draining. */
 struct watch {
     char name[65];
-    bool counted;         /* What follows is known. */
-    uint64_t sum;         /* Of packets, at the last count. */
-    uint64_t quiet_since; /* When the sum last changed (uv_now()). */
-    uint64_t last_count;  /* Likewise. */
-    bool told;            /* Its silence has been told. */
+    bool counted;         /* `sum` and `quiet_since` are valid. */
+    uint64_t sum;         /* The packet total at the last count. */
+    uint64_t quiet_since; /* When `sum` last changed, in uv_now() time. */
+    uint64_t last_count;  /* When the packets were last counted, in uv_now() time. */
+    bool told;            /* The director's silence has been reported. */
     struct ipvs_silence_wait progress;
 };
 
@@ -48,9 +51,11 @@ struct ipvs_director_drains {
     struct watch *watches;
     size_t count, room;
 
-    /* One director is counted at a time; meanwhile the helper thread has what follows. */
+    /*
+     * One director is counted at a time. During a count, the helper thread owns the fields below.
+     */
     uv_work_t work;
-    struct ipvs_engine *engine; /* One reference, or NULL. */
+    struct ipvs_engine *engine; /* The director being counted (one reference), or NULL. */
     uint64_t sum;
     int error;
 };
@@ -63,9 +68,12 @@ static struct watch *find_watch(const struct ipvs_director_drains *drains, const
     return NULL;
 }
 
-/* The wait for silence. */
+/* Waiting until a drained director gets no more packets. */
 
-/* Without its estimator, the kernel does not add the counters up. Older kernels always do. */
+/*
+ * Return whether the kernel updates its counters, which needs its estimator to be on. Older kernels
+ * cannot turn it off.
+ */
 static bool adds_counters_up(const struct ipvs_engine *engine)
 {
     struct privilege_sysctl sysctl = {.name = "vs/run_estimation"};
@@ -78,7 +86,7 @@ static bool adds_counters_up(const struct ipvs_engine *engine)
     return !off;
 }
 
-/* On the helper thread. The services of checks that go by the virtual address do not count. */
+/* Sum the packets of all services except those for health checks. Runs on the helper thread. */
 static void count_packets(uv_work_t *work)
 {
     struct ipvs_director_drains *drains = work->data;
@@ -133,7 +141,7 @@ static void on_counted(uv_work_t *work, int status)
         count_next(&drains->timer);
 }
 
-/* A director that is silent is counted less often: its drain may last for days. */
+/* Start the next count. Silent directors are counted less often, as a drain may last for days. */
 static void count_next(uv_timer_t *timer)
 {
     struct ipvs_director_drains *drains = timer->data;
@@ -150,7 +158,7 @@ static void count_next(uv_timer_t *timer)
     }
 }
 
-/* A drain that is ordered again goes on with its wait. */
+/* Start or stop counting a director's packets. A repeated drain continues the existing wait. */
 static void set_watch(struct ipvs_director_drains *drains, const char *name, bool drained,
                       bool told)
 {
@@ -197,7 +205,7 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
     return engine;
 }
 
-/* The director main is there without an entry, so its order outlives that entry. */
+/* Drop the orders of deleted directors, except "main", which exists even without an entry. */
 static void forget_deleted(void *arg, const struct change_set *changes)
 {
     struct ipvs_director_drains *drains = arg;
@@ -230,7 +238,7 @@ static bool ends_sooner(const struct order *order, const struct order *than)
     return order->until && (!than->until || order->until < term_end(than->since, than->until));
 }
 
-/* Only its owner gives a drain another reason; a longer drain takes its place. */
+/* Return whether an order only repeats the active one. Only its owner can change the reason. */
 static bool adds_nothing(const struct order *order, const struct order *held)
 {
     return order->kind == held->kind && order->until == held->until &&
@@ -266,7 +274,7 @@ static enum outcome ask_readiness(struct ipvs_engine *engine, bool drains,
     return DONE;
 }
 
-/* A call that waits for the members' readiness. */
+/* A drain or resume call that waits for the members to report their readiness. */
 struct giving {
     struct ipvs_directors *directors;
     struct backend_call *call;

@@ -1,5 +1,5 @@
 /*
- * What readers see of routes and of drained directors: state and metrics. Any thread.
+ * The operational state and metrics of announced routes and drained directors. Any thread.
  */
 #ifndef NORIA_IPVS_ANNOUNCE_STATE_H
 #define NORIA_IPVS_ANNOUNCE_STATE_H
@@ -9,22 +9,24 @@
 #include "backends/ipvs/routes/status.h"
 
 /**
- * Add the state of "announce", if it has that, to a reader's copy of a virtual server.
+ * Add the state of the container "announce", if any, to a reader's copy of a virtual server.
  * @param kernel The virtual server's oper-status, as the reader has found it.
  */
 enum outcome ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_node *server,
                                         const char *kernel, struct error *err);
 
-/** Add the routing daemon's sessions and the drain to a reader's node of the director. */
+/** Add the routing daemon's sessions and any drain to a reader's copy of the director. */
 enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd_node *director,
                                           struct error *err);
 
-/** Why a virtual server is not offered, as a clause. @return text, or a static string. */
+/**
+ * Return a clause that says why a virtual server's route is not offered: `text` or a static string.
+ */
 const char *ipvs_announce_explain(struct ipvs_engine *engine, enum ipvs_offer_status status,
                                   const struct ipvs_offer_cause *cause,
                                   char text[IPVS_DRAIN_TEXT_SIZE]);
 
-/** A row for each virtual server that announces. */
+/** The metrics of announced routes, with a row for each virtual server that announces. */
 extern const struct metric_source ipvs_announce_metrics;
 
 #endif

@@ -19,22 +19,22 @@
 #include "base/milliseconds.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
-#define SOON_MS 2 /* news come in swarms */
+#define SOON_MS 2 /* a short delay, as notifications come in bursts */
 #define RETRY_MS 5000
-#define CATCH_UP_MS 100 /* until a member is asked again whether it has caught up */
+#define CATCH_UP_MS 100 /* how often to check whether this member has caught up */
 
 struct ipvs_announcer {
     struct ipvs_engine *engine;
     struct ipvs_keeper keeper;
     struct steering_follower follower;
     bool follows;
-    bool off_duty;    /* The member was in maintenance, or had handed over, at the last look. */
-    bool lost;        /* IPVS is gone, and the routes have been withdrawn for that. */
+    bool off_duty;    /* At the last check, this member was in maintenance or had handed over. */
+    bool lost;        /* IPVS is gone, so the routes have been withdrawn. */
     bool stale;       /* Offers wait until the node has caught up with its group. */
-    uv_timer_t timer; /* Runs while offers are due, or something has failed. */
-    uv_async_t doubt; /* Readers wake the core thread by it. */
-    bool ended;       /* They may not any more. Under the keeper's lock. */
-    struct ipvs_report *drift; /* What the keeper has just put back, or NULL. Owned. */
+    uv_timer_t timer; /* Runs while offers are due for evaluation, or a retry is pending. */
+    uv_async_t doubt; /* Readers use it to wake the core thread. */
+    bool ended;       /* Readers must not signal `doubt` any more. Guarded by the keeper's lock. */
+    struct ipvs_report *drift; /* The routes that the keeper has just restored, or NULL. Owned. */
 };
 
 static void on_timer(uv_timer_t *timer);
@@ -74,7 +74,7 @@ static void apply_routes(struct ipvs_announcer *announcer)
     const bool known = announcer->keeper.known;
     ipvs_keeper_apply(&announcer->keeper);
     if (!known && announcer->keeper.known)
-        soon(announcer); /* offers may have waited for that */
+        soon(announcer); /* offers may have waited for the kernel's routes to be known */
     if (announcer->drift)
         ipvs_report_repairs(announcer->engine, announcer->drift);
     free(announcer->drift);
@@ -85,9 +85,9 @@ static void apply_routes(struct ipvs_announcer *announcer)
         wake_in(announcer, IPVS_ADMISSION_POLL_MS);
 }
 
-/* Judging. */
+/* Deciding which routes to offer. */
 
-/* What the configuration, the orders and the checks say. */
+/* Return the offer status that the configuration, the orders and the health checks call for. */
 static enum ipvs_offer_status status_by_plan(const struct ipvs_announcer *announcer,
                                              const struct lyd_node *server)
 {
@@ -158,7 +158,7 @@ static const struct lyd_node *find_server(const struct ipvs_announcer *announcer
     return lookup_node(engine->backend->schema, engine->directors->running, SERVERS, name);
 }
 
-/* A comparison repairs the table, unless the operator has turned comparisons off. */
+/* Request a drift check, which repairs the IPVS table, unless the operator has turned these off. */
 static void ask_for_repair(struct ipvs_engine *engine)
 {
     if (ipvs_policy_of(engine->backend->schema, engine->directors->running, engine->name)
@@ -166,14 +166,14 @@ static void ask_for_repair(struct ipvs_engine *engine)
         ipvs_drift_soon(engine->drift);
 }
 
-/* @param written IPVS has just been written, so it need not be read. */
+/* Re-evaluate an offer. `written` says that IPVS was just written, and need not be read. */
 static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bool written)
 {
     const struct lyd_node *server = find_server(announcer, offer->name);
     if (!server)
-        return; /* a commit is being undone, which ends with ipvs_announcer_after() */
+        return; /* a commit is being rolled back, and ipvs_announcer_after() follows */
     enum ipvs_offer_status status = status_by_plan(announcer, server);
-    /* After a boot, an old configuration must not draw clients. */
+    /* After a boot, an outdated configuration must not attract clients. */
     if (status == IPVS_OFFER_OFFERED && replica_may_be_stale(announcer->engine->backend->agent)) {
         status = IPVS_OFFER_WAITING;
         announcer->stale = true;
@@ -184,7 +184,7 @@ static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bo
         status = ipvs_offer_by_readiness(announcer->engine->backend->agent, offer,
                                          announcer->keeper.known);
     const bool asks_again = offer->withheld && status == IPVS_OFFER_WAITING;
-    /* The other members' readiness decides on a last resort, too. */
+    /* A last-resort offer also depends on the other members' readiness. */
     offer->withheld |= ipvs_offer_is_last_resort(announcer->engine->backend->agent, server);
     if (asks_again && !announcer->keeper.failing)
         wake_in(announcer, IPVS_ADMISSION_POLL_MS);
@@ -202,7 +202,7 @@ static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bo
     vote(announcer, offer, status);
 }
 
-/* Withdraw by what is planned, before IPVS follows; a route comes only by judge(). */
+/* Withdraw a route by the planned state, before IPVS changes. Only judge() ever adds a route. */
 static void judge_early(struct ipvs_announcer *announcer, struct ipvs_offer *offer,
                         const struct lyd_node *server)
 {
@@ -216,7 +216,7 @@ static bool is_running(const struct ipvs_announcer *announcer)
     return announcer->engine->member && announcer->engine->sock;
 }
 
-/* Following steering. */
+/* Following agent/steering: check results and orders. */
 
 static void on_changed(void *arg, const char *const *names, size_t count)
 {
@@ -290,7 +290,7 @@ void ipvs_announcer_compared(struct ipvs_announcer *announcer)
 
 /* Following the configuration. */
 
-/* @param server NULL: the virtual server of this name announces nothing here. */
+/* Add or update the offer of a virtual server. If `server` is NULL, remove the offer `name`. */
 static struct ipvs_offer *enter(struct ipvs_announcer *announcer, const char *name,
                                 const struct lyd_node *server)
 {
@@ -314,7 +314,7 @@ static bool announces_here(const struct ipvs_engine *engine, const struct lyd_no
            !strcmp(ipvs_desired_director(server), engine->name);
 }
 
-/* Enter all virtual servers anew, and read the kernel's routes. */
+/* Rebuild the offers of all virtual servers, and read the kernel's routes. */
 static void begin_anew(struct ipvs_announcer *announcer)
 {
     const struct ipvs_engine *engine = announcer->engine;
@@ -345,7 +345,7 @@ void ipvs_announcer_reconcile(struct ipvs_announcer *announcer)
         begin_anew(announcer);
 }
 
-/* A kernel without IPVS is asked again every few seconds; the routes need to go only once. */
+/* This is called on every retry while IPVS is missing, but withdraws the routes only once. */
 void ipvs_announcer_lose(struct ipvs_announcer *announcer)
 {
     if (!announcer || !announcer->engine->member || (announcer->lost && !announcer->keeper.failing))
@@ -366,7 +366,8 @@ static void on_timer(uv_timer_t *timer)
     if (stale)
         wake_in(announcer, CATCH_UP_MS);
     ipvs_keeper_ask_again(&announcer->keeper);
-    announcer->keeper.meddled |= announcer->keeper.failing; /* the reading queues all routes */
+    /* after a failure, reread the kernel's routes, which queues all of them */
+    announcer->keeper.meddled |= announcer->keeper.failing;
     if (announcer->keeper.incomplete || !announcer->keeper.known) {
         begin_anew(announcer);
         return;
@@ -377,13 +378,13 @@ static void on_timer(uv_timer_t *timer)
     apply_routes(announcer);
 }
 
-/* Entries that are touched, as they are before or after a commit. */
+/* The entries that a commit changes, as they are either before or after it. */
 struct side {
     const struct entry *const *entries;
     size_t count;
 };
 
-/* A route stays in the kernel if a commit moves its address to another virtual server. */
+/* Update the offers before IPVS changes. A route stays if its address moves to another server. */
 static void prepare(struct ipvs_engine *engine, struct side going, struct side coming)
 {
     struct ipvs_announcer *announcer = engine->announcer;
@@ -414,7 +415,7 @@ void ipvs_announcer_before_undoing(const struct ipvs_part *part)
             (struct side){part->before, part->before_count});
 }
 
-/* @return Whether any of the entries announces. */
+/* Update the entries' offers from running. Return whether any of the entries has "announce". */
 static bool follow_running(struct ipvs_announcer *announcer, const struct entry *const *entries,
                            size_t count)
 {
@@ -445,7 +446,7 @@ void ipvs_announcer_after(const struct ipvs_part *part)
         apply_routes(announcer);
 }
 
-/* Life. */
+/* Creating and ending an announcer. */
 
 static void on_doubt(uv_async_t *doubt)
 {

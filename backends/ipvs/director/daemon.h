@@ -1,6 +1,6 @@
 /*
- * The synchronisation daemons and the time-outs of the kernel's IPVS, over a socket of netlink.h.
- * Errors are errnos: 0 is success.
+ * Reads and sets the kernel's IPVS synchronisation daemons and timeouts, over a socket from
+ * netlink.h. The functions return 0 or an errno.
  */
 #ifndef NORIA_IPVS_DAEMON_H
 #define NORIA_IPVS_DAEMON_H
@@ -8,17 +8,17 @@
 #include "backends/ipvs/kernel/netlink.h"
 #include "backends/ipvs/model/settings.h"
 
-/** Read the daemons that run (IPVS_CMD_GET_DAEMON, dumped). @param settings Its daemons are set. */
+/** Read the running daemons into `settings`, with a dump of IPVS_CMD_GET_DAEMON. */
 int ipvs_read_daemons(struct ipvs_socket *sock, struct ipvs_settings *settings);
 
-/** Start a daemon (IPVS_CMD_NEW_DAEMON). @return ENODEV: there is no such interface. */
+/** Start a daemon (IPVS_CMD_NEW_DAEMON). Returns ENODEV if its interface does not exist. */
 int ipvs_start_daemon(struct ipvs_socket *sock, enum ipvs_role role,
                       const struct ipvs_daemon *daemon);
 
-/** Stop a daemon (IPVS_CMD_DEL_DAEMON); one that does not run is no error. */
+/** Stop a daemon (IPVS_CMD_DEL_DAEMON). It is not an error if the daemon is not running. */
 int ipvs_stop_daemon(struct ipvs_socket *sock, enum ipvs_role role);
 
-/** Read the time-outs (IPVS_CMD_GET_CONFIG). @param settings Its time-outs are set. */
+/** Read the timeouts into `settings` (IPVS_CMD_GET_CONFIG). */
 int ipvs_read_timeouts(struct ipvs_socket *sock, struct ipvs_settings *settings);
 
 /** Set the time-outs (IPVS_CMD_SET_CONFIG). */

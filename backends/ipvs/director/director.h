@@ -1,6 +1,6 @@
 /*
- * One director: an engine at work, with the comparisons of its table. How it comes, follows its
- * namespace and goes.
+ * The life cycle of one director, which is an active IPVS engine with periodic drift checks of its
+ * table: creating it, following its network namespace, and closing it.
  *
  * Core thread.
  */
@@ -10,41 +10,47 @@
 #include "backends/ipvs/director/engine.h"
 
 /**
- * The path of the namespace that a director's configuration names.
- * @param node Its instance. @param[out] path To be freed; NULL: our own.
- * @return Whether there was memory.
+ * Get the path of the network namespace that a director's configuration names.
+ * @param node The director's list instance.
+ * @param[out] path The caller frees it. NULL means the agent's own namespace.
+ * @return false if out of memory.
  */
 bool ipvs_director_path(const struct lyd_node *node, char **path);
 
 /**
- * Make a director; it is down and does nothing, and is in no set.
- * @param path Of its namespace, taken, also on failure; NULL: our own.
- * @return To be ended with ipvs_director_close(); NULL for want of memory.
+ * Create a director. It starts down and idle, and is not yet in the set of directors.
+ * @param path The path of its namespace, or NULL for the agent's own. The function takes ownership,
+ *     even on failure.
+ * @return The engine, to be ended with ipvs_director_close(), or NULL if out of memory.
  */
 struct ipvs_engine *ipvs_director_new(struct ipvs_directors *directors, const char *name,
                                       char *path);
 
-/** End a director, and give its maker's reference back; the kernel's services go on. NULL is legal.
+/**
+ * Close a director, which may be NULL, and release its creator's reference. The kernel's services
+ * keep running.
  */
 void ipvs_director_close(struct ipvs_engine *engine);
 
 /**
- * Open a socket, and do no more: what follows decides what to do. Sets the status down and begins
- * to retry if it cannot; does nothing if the engine has a socket.
- * @return Whether it has a socket now.
+ * Open the director's socket unless it is open, without changing the kernel's table. On failure,
+ * set the status to down and start retrying.
+ * @return Whether the director has a socket.
  */
 bool ipvs_director_open(struct ipvs_engine *engine);
 
-/** Set the status down: the namespace is that of another director, which has its name. */
+/** Set the status to down, because the director named `other` already uses the same namespace. */
 void ipvs_director_collide(struct ipvs_engine *engine, const char *other);
 
 /**
- * Bring the director up: open a socket and make the kernel hold what the running configuration
- * says. Sets the status up or down; while it is down, this is tried again every few seconds.
+ * Bring the director up: open a socket, and make the kernel match the running configuration. Sets
+ * the status to up or down. While the director is down, this is retried every few seconds.
  */
 void ipvs_director_connect(struct ipvs_engine *engine);
 
-/** Look whether the namespace has come, gone or been replaced by another, and follow it. */
+/**
+ * Check whether the director's namespace has appeared, gone or been replaced, and react to that.
+ */
 void ipvs_director_follow(struct ipvs_engine *engine);
 
 #endif

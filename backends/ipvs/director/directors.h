@@ -1,8 +1,8 @@
 /*
- * The directors: an engine for each network namespace whose virtual servers are configured. The
- * director main, in our own namespace, is always there.
+ * The set of directors: one engine for each network namespace that has virtual servers configured.
+ * The director "main", in the agent's own namespace, always exists.
  *
- * Belongs to the core thread, but readers may take the engines.
+ * Core thread, except that readers may take references to the engines.
  */
 #ifndef NORIA_IPVS_DIRECTORS_H
 #define NORIA_IPVS_DIRECTORS_H
@@ -12,69 +12,72 @@
 #include "backends/ipvs/kernel/family.h"
 #include "backends/ipvs/model/observation.h"
 
-/** The backend's own data. */
+/** The private data of the IPVS backend. */
 struct ipvs_directors {
     struct backend *backend;
-    struct snapshot *running;     /**< What the kernel is to hold. One reference. */
-    uv_mutex_t lock;              /**< Guards running and the engines for other threads. */
-    struct ipvs_engine **engines; /**< main is the first. Owned. */
+    struct snapshot *running; /**< The configuration that the kernel must match. One reference. */
+    uv_mutex_t lock;          /**< Guards `running` and `engines` for other threads. */
+    struct ipvs_engine **engines; /**< Owned. The director "main" comes first. */
     size_t count;
     size_t room;
-    size_t groups;                   /**< How many virtual servers in running are groups. */
-    unsigned unsettled;              /**< The last number of unsettled.h. */
-    bool comparing;                  /**< A helper thread looks for drift in one of them. */
-    struct serving_follower serving; /**< What follows orders on virtual servers. */
-    struct ipvs_steered *steered;    /**< What follows steering. Owned. */
-    struct ipvs_drains *drains;      /**< Real servers that drain. Owned. */
-    struct orders *orders;           /**< That drain directors; any thread may read. Owned. */
-    struct ipvs_director_drains *director_drains; /**< Their wait for silence. Owned. */
-    struct ipvs_filter *filter;                   /**< The rules in nftables. Owned. */
-    struct ipvs_family_watch *family; /**< Tells when the kernel's module does. Owned. */
-    struct ipvs_watch *watch;         /**< Looks at conntrack and routing daemons. Owned. */
-    struct ipvs_holders *holders;     /**< The bound addresses of all members. The watch owns it. */
-    atomic_bool applying;             /**< A commit changes the kernel just now. Any thread. */
-    /** Has an observation judged and published. Constant. */
+    size_t groups;      /**< How many virtual servers in running are groups. */
+    unsigned unsettled; /**< The last serial number that ipvs_unsettled_note() has returned. */
+    bool comparing;     /**< A helper thread is checking one of the directors for drift. */
+    struct serving_follower serving; /**< Is notified of orders on virtual servers. */
+    struct ipvs_steered *steered;    /**< Applies changes of agent/steering to the kernel. Owned. */
+    struct ipvs_drains *drains;      /**< The real servers that are draining. Owned. */
+    struct orders *orders; /**< The orders that drain directors. Owned. Any thread may read them. */
+    /** Waits until drained directors get no more packets. Owned. */
+    struct ipvs_director_drains *director_drains;
+    struct ipvs_filter *filter; /**< The rules in nftables. Owned. */
+    /** Reports when the kernel's IPVS module comes or goes. Owned. */
+    struct ipvs_family_watch *family;
+    struct ipvs_watch *watch;     /**< Monitors conntrack and the routing daemons. Owned. */
+    struct ipvs_holders *holders; /**< The bound addresses of all members. `watch` owns it. */
+    atomic_bool applying; /**< A commit is changing the kernel's tables right now. Any thread. */
+    /** Turns an observation into conditions, and publishes them. Constant. */
     void (*observed)(struct agent *agent, const struct ipvs_observation *observation);
-    uv_poll_t mounts; /**< Tells when namespaces come and go. */
+    uv_poll_t mounts; /**< Fires when namespaces are mounted or unmounted. */
     int mounts_file;
 };
 
-/** Take what the kernel is to hold from now on; NULL is ignored. */
+/** Set the configuration that the kernel must match from now on. NULL is ignored. */
 void ipvs_directors_set_running(struct ipvs_directors *directors, const struct snapshot *running);
 
 /** Whether a commit is changing a virtual server of a reader's configuration. Any thread. */
 bool ipvs_directors_are_changing(struct ipvs_directors *directors, const struct entry *server);
 
-/** Report what was seen of a director. It replaces the last observation of its topic. */
+/** Report an observation about a director. It replaces the last one of the same topic. */
 void ipvs_directors_report(const struct ipvs_directors *directors,
                            const struct ipvs_observation *observation);
 
-/** The engine of a director, or NULL. Borrowed. */
+/** Return the engine of the named director (borrowed), or NULL. */
 struct ipvs_engine *ipvs_directors_find(const struct ipvs_directors *directors, const char *name);
 
 /**
- * Put an engine in or take one out. Nobody is closed.
- * @param out NULL: none. @param in NULL: none; taken.
- * @return Whether there was memory.
+ * Remove one engine from the set, add another, or both. No engine is closed.
+ * @param out The engine to remove, or NULL.
+ * @param in The engine to add, or NULL. The set takes ownership.
+ * @return false if out of memory.
  */
 bool ipvs_directors_exchange(struct ipvs_directors *directors, struct ipvs_engine *out,
                              struct ipvs_engine *in);
 
 /**
- * The director whose engine works, and will work, in the namespace of another engine (its id), or
- * NULL. Borrowed.
+ * Return the name of the director that uses, and will keep using, the same namespace (by id) as
+ * `engine`, or NULL. The name is borrowed.
  */
 const char *ipvs_directors_in(const struct ipvs_directors *directors,
                               const struct ipvs_engine *engine);
 
 /**
- * All engines, for a reader. Any thread.
- * @param[out] count How many.
- * @return To be given back with ipvs_directors_give(); NULL for want of memory.
+ * Take references to all engines, for a reader. Any thread.
+ * @param[out] count The number of engines.
+ * @return An array to release with ipvs_directors_give(), or NULL if out of memory.
  */
 struct ipvs_engine **ipvs_directors_take(struct ipvs_directors *directors, size_t *count);
 
-/** Give engines back. Any thread; NULL is legal. */
+/** Release the engines from ipvs_directors_take(). `engines` may be NULL. Any thread. */
 void ipvs_directors_give(struct ipvs_engine **engines, size_t count);
 
 #endif

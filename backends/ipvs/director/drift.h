@@ -1,10 +1,11 @@
 /*
- * Drift: what others changed in a director's table. The kernel tells nobody of changes of IPVS (its
- * generic netlink family has no multicast group), so the table is compared with what is configured
- * again and again: read and compared on a helper thread; what seems to differ is read once more on
- * the core thread, as a commit may have come between, and then repaired or only reported.
+ * Detects drift: changes that others have made to a director's table. The kernel sends no
+ * notifications of IPVS changes (its generic netlink family has no multicast group), so a helper
+ * thread periodically reads the table and compares it with the configuration. The core thread
+ * rereads whatever seems to differ, since a commit may have intervened, and then repairs it or only
+ * reports it.
  *
- * Core thread, but what is said to be for any.
+ * Core thread, unless a function says otherwise.
  */
 #ifndef NORIA_IPVS_DRIFT_H
 #define NORIA_IPVS_DRIFT_H
@@ -13,34 +14,37 @@
 
 struct ipvs_engine;
 
-/** The comparisons of one engine. */
+/** The periodic drift checks of one engine. */
 struct ipvs_drift;
 
-/** What has come of them since the agent started. */
+/** The statistics of the drift checks since the agent started. */
 struct ipvs_drift_counts {
-    int64_t last;         /**< When the last one ended, in nanoseconds since 1970 UTC; 0: none. */
-    uint64_t comparisons; /**< That ended. */
-    uint64_t drifts;      /**< Services and destinations that differed. */
-    uint64_t repairs;     /**< Those of them that were repaired. */
-    uint32_t differences; /**< Those of the last comparison that were not. */
+    int64_t last; /**< When the last comparison ended, in nanoseconds since 1970 UTC, or 0. */
+    uint64_t comparisons; /**< The number of completed comparisons. */
+    uint64_t drifts;      /**< The number of services and destinations that differed. */
+    uint64_t repairs;     /**< How many of `drifts` were repaired. */
+    uint32_t differences; /**< The unrepaired differences of the last comparison. */
 };
 
 /**
- * Begin to compare, as the policy of the director says.
- * @return To be ended with ipvs_drift_end(); NULL for want of memory.
+ * Start the periodic drift checks, as the director's policy specifies.
+ * @return To be ended with ipvs_drift_end(). NULL if out of memory.
  */
 struct ipvs_drift *ipvs_drift_begin(struct ipvs_engine *engine);
 
-/** End; what is under way ends by itself. NULL is legal. */
+/** Stop the drift checks. A running comparison finishes by itself. `drift` may be NULL. */
 void ipvs_drift_end(struct ipvs_drift *drift);
 
-/** Wait until the helper thread does nothing more: before what it reads is freed. NULL is legal. */
+/**
+ * Wait until the helper thread is idle. Call it before freeing what that thread reads. `drift` may
+ * be NULL.
+ */
 void ipvs_drift_wait(struct ipvs_drift *drift);
 
-/** The policy may have changed. */
+/** Reschedule the drift checks, because the director's policy may have changed. */
 void ipvs_drift_schedule(struct ipvs_drift *drift);
 
-/** Compare in a moment, whatever the policy's interval. */
+/** Run a drift check shortly, regardless of the policy's interval. */
 void ipvs_drift_soon(struct ipvs_drift *drift);
 
 #endif

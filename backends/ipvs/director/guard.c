@@ -10,7 +10,7 @@
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/routes/admission.h"
 
-/* @param msg Freed; NULL for want of memory. */
+/* Copy a netlink message into a guard request, and free it. A NULL `msg` means out of memory. */
 static void copy_request(struct guard_list *list, struct guard_request *request, struct nl_msg *msg)
 {
     if (msg && nlmsg_hdr(msg)->nlmsg_len <= sizeof *request)
@@ -28,7 +28,7 @@ static void add_route(struct guard_list *list, const struct ipvs_routes_key *key
     guard_list_item(list, &item);
 }
 
-/* An address is not taken back: a member that has fallen silent may still hold it. */
+/* The guard only removes an address, and never adds it back: a silent member may still hold it. */
 static void add_address(struct guard_list *list, struct nl_msg *deletion)
 {
     struct guard_item item = {.kind = GUARD_NETLINK};

@@ -37,7 +37,7 @@ static void add(const struct ipvs_connection *connection, struct ipvs_handshakes
         found->expires[phase] = connection->expires + 1;
 }
 
-/* A template of persistence has no port of a client. */
+/* Entries without a client port are persistence templates, and are skipped. */
 bool ipvs_handshakes_count(FILE *list, const struct ipvs_table *held,
                            struct ipvs_handshakes *const *wanted, size_t count)
 {

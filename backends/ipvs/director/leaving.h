@@ -1,7 +1,7 @@
 /*
- * Graceful removal: real servers that a transaction takes away, that are busy, and whose virtual
- * server wants them to drain, stay in the kernel's table with weight 0. An order LEAVE of steering
- * says so from then on (ipvs_steer(), drains.h). Core thread.
+ * Graceful removal of real servers. If a transaction removes a busy real server whose virtual
+ * server is configured to drain it, the server stays in the kernel's table with weight 0. From then
+ * on, a LEAVE order in agent/steering keeps it there (ipvs_steer(), drains.h). Core thread.
  */
 #ifndef NORIA_IPVS_LEAVING_H
 #define NORIA_IPVS_LEAVING_H
@@ -13,18 +13,18 @@ struct agent;
 struct entry;
 struct ipvs_part;
 
-/** A real server that leaves. */
+/** A removed real server that is still draining. */
 struct ipvs_leaver {
-    char *virtual_server; /**< Owned, as the address. */
+    char *virtual_server; /**< Owned, like `address`. */
     char *address;
     uint16_t port;
-    int64_t timeout;              /**< Of waiting, in seconds; 0: none. */
-    bool ties;                    /**< Its clients that persistence ties are waited for. */
-    bool ordered;                 /**< It was given the order. */
-    struct steering_order before; /**< What was ordered of it until then. */
+    int64_t timeout; /**< The longest wait in seconds. 0 means no limit. */
+    bool ties;       /**< Also wait for the clients that persistence ties to the server. */
+    bool ordered;    /**< The LEAVE order has been given. */
+    struct steering_order before; /**< The server's previous order, for a rollback. */
 };
 
-/** Those of a part of a transaction; {0} is none. */
+/** The draining servers of one director's part of a transaction. {0} is an empty list. */
 struct ipvs_leavers {
     struct ipvs_leaver *list; /**< Owned. */
     size_t count;
@@ -32,32 +32,32 @@ struct ipvs_leavers {
 };
 
 /**
- * Say for each destination that the kernel holds whether a desired service has it.
- * @param held Sorted.
- * @return In the order of held, to be freed; NULL for want of memory.
+ * Return a flag for each destination in `held` that says whether `service` also has it.
+ * @param held The kernel's service. Its destinations must be sorted.
+ * @return An array in the order of `held`, which the caller frees, or NULL if out of memory.
  */
 bool *ipvs_leaving_mark_desired(const struct ipvs_service *service,
                                 const struct ipvs_service *held);
 
 /**
- * Find who leaves, and keep them in what is desired of a part.
- * @param part Compared with the kernel and steered; its leavers are replaced.
- * @return Whether there was memory.
+ * Find the removed real servers that must drain, and keep them in the part's desired table.
+ * @param part Already compared with the kernel, with steering applied. Its leavers are replaced.
+ * @return false if out of memory.
  */
 bool ipvs_leaving_plan(struct ipvs_part *part);
 
 /**
- * Give the order to leave to all. done() is called for each when its order is on stable storage,
- * from the event loop.
+ * Give the LEAVE order to all leavers. The event loop calls done() for each, once its order is on
+ * stable storage.
  */
 void ipvs_leaving_order(struct agent *agent, const struct ipvs_leavers *leavers,
                         void (*done)(void *arg, enum outcome outcome, struct error *err),
                         void *arg);
 
-/** Give back the orders that were there before to those who were ordered to leave. */
+/** Roll back the LEAVE orders, and restore the leavers' previous orders. */
 void ipvs_leaving_take_back(struct agent *agent, struct ipvs_leavers *leavers);
 
-/** Free what a list owns, and empty it. */
+/** Free the list's contents, and leave it empty. */
 void ipvs_leavers_clear(struct ipvs_leavers *leavers);
 
 #endif

@@ -1,10 +1,10 @@
 /*
- * Virtual addresses that the agent places on interfaces ("bind-address"): from the configuration,
- * on the interfaces of a director's namespace, and kept there.
+ * Puts the configured virtual addresses ("bind-address") on the interfaces of a director's
+ * namespace, and keeps them there.
  *
- * What is ours is marked in the kernel (rtnetlink.h), so nothing has to be stored: what has the
- * mark and is not wanted is taken away, and all else is left alone. Belongs to the core thread, but
- * readers may ask for the state.
+ * The agent's addresses are marked in the kernel (rtnetlink.h), so nothing needs to be stored. A
+ * marked address that is not wanted is removed, and all others are left alone. Core thread, except
+ * that readers may query the state.
  */
 #ifndef NORIA_IPVS_PLACEMENT_H
 #define NORIA_IPVS_PLACEMENT_H
@@ -16,54 +16,57 @@
 struct ipvs_engine;
 struct ipvs_placement;
 
-/** What became of an address; the higher, the worse. */
+/** The state of a virtual address. Higher values are worse. */
 enum ipvs_placed {
     IPVS_PLACED,
-    IPVS_PRESENT,   /**< By someone else. */
-    IPVS_ELSEWHERE, /**< It is left to another member (../addresses/election.h). */
-    IPVS_UNLINKED,  /**< The same, and its interface here has no carrier. */
-    IPVS_WAITING,   /**< For its interface. */
+    IPVS_PRESENT,   /**< Another program has added the address. */
+    IPVS_ELSEWHERE, /**< The address is left to another member (../addresses/election.h). */
+    IPVS_UNLINKED,  /**< Like IPVS_ELSEWHERE, and the local interface has no carrier. */
+    IPVS_WAITING,   /**< The address waits for its interface to appear. */
     IPVS_FAILED,
     IPVS_UNKNOWN, /**< The director is down. */
 };
 
-/** Whether an entry places addresses. */
+/** Return whether an entry has addresses to put on interfaces ("bind-address"). */
 bool ipvs_places(const struct entry *entry);
 
-/** Make the placement of an engine. @return NULL for want of memory. */
+/** Create the address placement of an engine. Return NULL if out of memory. */
 struct ipvs_placement *ipvs_placement_new(struct ipvs_engine *engine);
 
-/** Close its sockets: the namespace has gone, or the engine. Addresses stay. */
+/** Close the sockets, because the namespace or the engine has gone. The addresses stay. */
 void ipvs_placement_drop(struct ipvs_placement *placement);
 
-/** End its part in the election of holders, with the engine. */
+/** Leave the election of address holders. Call it when the engine ends. */
 void ipvs_placement_end(struct ipvs_placement *placement);
 
-/** The members' addresses or readiness have changed: decide again which addresses to hold. */
+/** Decide again which addresses to hold, after the members' addresses or readiness have changed. */
 void ipvs_placement_review(struct ipvs_placement *placement);
 
-/** List the addresses for a guard. @param add Frees the request, which may be NULL. */
+/**
+ * List the addresses that the guard must remove if the agent dies.
+ * @param add Called with each deletion request, which may be NULL. It frees the request.
+ */
 void ipvs_placement_list_guarded(const struct ipvs_placement *placement, struct guard_list *list,
                                  void (*add)(struct guard_list *list, struct nl_msg *deletion));
 
-/** Free a placement without sockets; NULL is legal. */
+/** Free a placement, which may be NULL. Its sockets must be closed. */
 void ipvs_placement_free(struct ipvs_placement *placement);
 
 /**
- * Whether a configuration could be placed on a director.
- * @return REFUSED where two virtual servers place one address differently.
+ * Check that a configuration's addresses could be placed on a director.
+ * @return REFUSED if two virtual servers place the same address differently.
  */
 enum outcome ipvs_placement_check(const struct ipvs_engine *engine, const struct snapshot *after,
                                   struct error *err);
 
 /**
- * Place what running wants on this director, and take away what is ours and not wanted. An
- * interface that is missing is waited for.
- * @return FAILED with the path of what the kernel does not take; the rest is placed.
+ * Add the addresses that running wants on this director, and remove the agent's other addresses. An
+ * address whose interface is missing is added when the interface appears.
+ * @return FAILED with the path of an address that the kernel rejects. The others are still added.
  */
 enum outcome ipvs_placement_reconcile(struct ipvs_placement *placement, struct error *err);
 
-/** What became of the addresses of a virtual server: of the worst. Any thread. */
+/** Return the worst state among the addresses of a virtual server. Any thread. */
 enum ipvs_placed ipvs_placement_state(struct ipvs_placement *placement,
                                       const struct lyd_node *node);
 

@@ -18,8 +18,7 @@
 
 #define MARK_SIZE 96
 
-/* -- Where presets were made ------------------------------------------------------------------
- */
+/* The file that records where presets were made. */
 
 static void path_of(const struct ipvs_engine *engine, char path[PATH_MAX])
 {
@@ -27,9 +26,9 @@ static void path_of(const struct ipvs_engine *engine, char path[PATH_MAX])
 }
 
 /*
- * What tells a table, with its parameters, from all others of this boot. The number of the netlink
- * family is another one when the module was loaded again. Before Linux 5.14 there is no cookie, and
- * the inode has to do.
+ * Make a mark that identifies this IPVS instance among all others since boot. The netlink family's
+ * number changes when the module is reloaded. Before Linux 5.14 a namespace has no cookie, and its
+ * inode has to do.
  */
 static void make_mark(const struct ipvs_engine *engine, char mark[MARK_SIZE])
 {
@@ -42,7 +41,10 @@ static void make_mark(const struct ipvs_engine *engine, char mark[MARK_SIZE])
              engine->sock->family);
 }
 
-/* The parameters that were set, a bit for each, follow the mark. @return Whether it is there. */
+/*
+ * Return whether the file begins with `mark`. If so, set a bit in `presets` for each parameter that
+ * the file lists.
+ */
 static bool read_mark(const char *path, const char *mark, unsigned *presets)
 {
     char text[MARK_SIZE] = "";
@@ -72,9 +74,9 @@ static void write_mark(const char *path, const char *mark, unsigned presets)
                     strerrordesc_np(errno));
 }
 
-/* -- Setting ---------------------------------------------------------------------------------- */
+/* Setting the parameters. */
 
-/* Whether a parameter is the agent's to set. */
+/* Return whether a parameter may get its preset: it is not configured, and at its default. */
 static bool is_free(const struct ipvs_settings *held, const struct ipvs_settings *configured,
                     size_t parameter)
 {
@@ -97,7 +99,7 @@ static void log_result(const struct ipvs_engine *engine, const struct ipvs_param
                    engine->name, one->name, one->preset, one->without);
 }
 
-/* @return Whether it is set. */
+/* Set one parameter to its preset, and return whether that worked. */
 static bool set(struct ipvs_engine *engine, const struct ipvs_settings *held, size_t parameter)
 {
     const struct ipvs_parameter *one = &ipvs_parameters[parameter];
@@ -112,7 +114,7 @@ static bool set(struct ipvs_engine *engine, const struct ipvs_settings *held, si
     return !error;
 }
 
-/* @param[out] presets The parameters that were set, a bit for each. @return Whether none failed. */
+/* Apply all due presets, and set a bit in `presets` for each. Return false if any has failed. */
 static bool set_all(struct ipvs_engine *engine, unsigned *presets)
 {
     struct ipvs_settings held = {0}, configured = {0};
@@ -141,7 +143,7 @@ void ipvs_preset(struct ipvs_engine *engine)
     engine->preset = true;
     path_of(engine, path);
     make_mark(engine, mark);
-    /* Without a mark, the next start tries again. */
+    /* After a failure no mark is written, so the next start tries again. */
     if (!read_mark(path, mark, &presets) && set_all(engine, &presets))
         write_mark(path, mark, presets);
     atomic_store(&engine->presets, presets);

@@ -1,11 +1,11 @@
 /*
- * Presets: parameters of the kernel's IPVS that the agent sets where nobody else has, so that no
- * client goes on to send to a real server that is gone.
+ * Presets are IPVS sysctls that the agent sets unless somebody else has, so that clients do not
+ * keep sending to a real server that is gone.
  *
- * A director gets them once, when it first has virtual servers. What the configuration says of a
- * parameter comes before, and so does any value but the kernel's default; and who sets one back
- * has the last word, also when the agent starts again: a file in the run folder says in which
- * namespace the presets were made. Core thread.
+ * A director gets its presets once, when it first has virtual servers. A configured value takes
+ * precedence, and so does any value other than the kernel's default. If somebody resets a
+ * parameter, it stays reset even across restarts of the agent: a file in the run folder records the
+ * namespace that has got its presets. Core thread.
  */
 #ifndef NORIA_IPVS_PRESET_H
 #define NORIA_IPVS_PRESET_H
@@ -14,14 +14,14 @@ struct entry;
 struct ipvs_engine;
 
 /**
- * Make the presets of a director that has virtual servers and a socket, unless that was done; what
- * the kernel does not take is logged.
+ * Apply the presets to a director that has virtual servers and a socket, unless it has had them.
+ * Values that the kernel rejects are logged.
  */
 void ipvs_preset(struct ipvs_engine *engine);
 
 /**
- * A commit was applied: parameters that it does not configure any more, and that have the kernel's
- * default by now, get their presets, if the director has had virtual servers.
+ * After a commit, apply the presets of parameters that are not configured any more and are back at
+ * the kernel's default. Does nothing if the director has never had virtual servers.
  * @param before, after The director's entry, or NULL.
  */
 void ipvs_preset_resume(struct ipvs_engine *engine, const struct entry *before,

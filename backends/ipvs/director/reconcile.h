@@ -1,5 +1,6 @@
 /*
- * The whole table of an engine: what is wanted of it, and made of it when it comes up.
+ * Computes the whole table that an engine should hold, and reconciles the kernel with it when the
+ * engine comes up.
  */
 #ifndef NORIA_IPVS_RECONCILE_H
 #define NORIA_IPVS_RECONCILE_H
@@ -7,27 +8,29 @@
 #include "backends/ipvs/director/engine.h"
 
 /**
- * What a configuration wants of an engine; what the kernel cannot do is left out. Any thread.
- * @param log Whether to log that.
- * @param desired Where to add it; borrows from the snapshot.
- * @return Whether there was memory.
+ * Compute the table that a configuration wants of an engine, without what the kernel cannot do. Any
+ * thread.
+ * @param log Whether to log what is left out.
+ * @param desired The table to add to. It borrows from the snapshot.
+ * @return false if out of memory.
  */
 bool ipvs_engine_desire(const struct ipvs_engine *engine, const struct snapshot *running, bool log,
                         struct ipvs_table *desired);
 
 /**
- * Delete the services of a virtual server from the kernel. The engine has a socket. Core thread.
- * @return Whether they are gone; else the cause is logged.
+ * Delete the services of a virtual server from the kernel. The engine must have a socket. Core
+ * thread.
+ * @return Whether they are gone. If not, the cause is logged.
  */
 bool ipvs_engine_withdraw(struct ipvs_engine *engine, const struct entry *entry);
 
 /**
- * Make the kernel hold what the running configuration says. One service that it does not take
- * keeps no other from being served; sets engine->missing. The engine has a socket. Core thread.
- * @param[out] listed Set where the kernel's list was believed, which does not show everything: the
- *             rest is to be compared soon.
- * @return 0 or the errno of a reading that failed. 0 also where the engine has lost its socket in
- *         writing: it is down then.
+ * Make the kernel match the running configuration, and set engine->missing. A service that the
+ * kernel rejects does not affect the others. The engine must have a socket. Core thread.
+ * @param[out] listed Set if the kernel's listing was relied on. It does not show everything, so a
+ *     full comparison must follow soon.
+ * @return 0, or the errno of a failed read. Also 0 if the engine has lost its socket while writing,
+ *     and is therefore down.
  */
 int ipvs_engine_reconcile(struct ipvs_engine *engine, bool *listed);
 

@@ -9,8 +9,8 @@
 #include "backends/ipvs/model/difference.h"
 #include "base/clock.h"
 
-#define TOLD_IN_ALARM 10 /* differences; the log has more */
-#define TOLD_IN_LOG 100  /* of a report */
+#define TOLD_IN_ALARM 10 /* the most differences that an alarm names */
+#define TOLD_IN_LOG 100  /* the most differences of one report that are logged */
 
 void ipvs_report_clear(struct ipvs_report *report)
 {
@@ -35,7 +35,7 @@ void ipvs_report_add(struct ipvs_engine *engine, struct ipvs_report *report, boo
         snprintf(all + length, IPVS_REPORT_SIZE - length, "%s%s", number ? "; " : "", text);
 }
 
-/* Who sets weight 0 by another program wants the real server to drain. */
+/* Return whether the operation undoes a weight of 0, which somebody has set to drain a server. */
 static bool was_drained(const struct ipvs_operation *operation)
 {
     return operation->verb == IPVS_EDIT && ipvs_on_destination(operation) &&
@@ -56,8 +56,8 @@ void ipvs_report_operation(struct ipvs_engine *engine, struct ipvs_report *repor
 }
 
 /*
- * What is repaired is reported, and then that it is over.
- * @param stays Earlier differences are left, whatever was found now.
+ * Publish the differences, and then clear the condition if all are repaired.
+ * @param stays Earlier differences remain, so the condition is not cleared.
  */
 static void tell(struct ipvs_engine *engine, const struct ipvs_report *report, bool foreign,
                  bool repair, bool stays)
@@ -94,7 +94,7 @@ static void add_counts(struct ipvs_engine *engine, const struct ipvs_report *rep
     uv_mutex_unlock(&engine->lock);
 }
 
-/* Whether the last comparison has found what was not repaired. */
+/* Return whether the last comparison has left differences unrepaired. */
 static bool has_differences(struct ipvs_engine *engine)
 {
     uv_mutex_lock(&engine->lock);

@@ -1,7 +1,7 @@
 /*
- * Reports of what others have changed in a director's table: lines in the log, the alarms "drift"
- * and "foreign-service", and the counts of the director. Comparisons report (drift.h), and so does
- * each path that finds such a change where it writes for another reason. Core thread.
+ * Reports changes that others have made to a director's table: in the log, by the alarms "drift"
+ * and "foreign-service", and in the director's counters. The drift checks (drift.h) use it, and so
+ * does any code that finds such a change while writing for another reason. Core thread.
  */
 #ifndef NORIA_IPVS_REPORT_H
 #define NORIA_IPVS_REPORT_H
@@ -10,12 +10,16 @@
 
 struct ipvs_engine;
 
-/** Room for the text of an alarm. */
+/** The buffer size for the text of an alarm. */
 #define IPVS_REPORT_SIZE 4096
 
-/** Differences that are reported as one; {0} has none. Of each pair, [1] is of foreign services. */
+/**
+ * Differences that are reported together. {0} is empty. In each array, [0] is for configured
+ * services and [1] for foreign ones.
+ */
 struct ipvs_report {
-    size_t found[2], left[2]; /**< Differences, and those that are not repaired. */
+    /** How many differences were found, and how many are not repaired. */
+    size_t found[2], left[2];
     char text[2][IPVS_REPORT_SIZE];
 };
 
@@ -23,30 +27,32 @@ struct ipvs_report {
 void ipvs_report_clear(struct ipvs_report *report);
 
 /**
- * Add a difference, and log it.
- * @param foreign It is a service that is not configured.
- * @param repaired The kernel has it as it is wanted again.
+ * Add a difference to a report, and log it.
+ * @param foreign The difference is a service that is not configured.
+ * @param repaired The kernel matches the configuration again.
  */
 void ipvs_report_add(struct ipvs_engine *engine, struct ipvs_report *report, bool foreign,
                      const char *text, bool repaired);
 
-/** Add what an operation repairs, or, by its result, does not. */
+/** Add the difference that an operation was to repair. Its result says whether it did. */
 void ipvs_report_operation(struct ipvs_engine *engine, struct ipvs_report *report,
                            const struct ipvs_operation *operation);
 
 /**
- * Tell what a comparison of the whole table has found: raise the alarms, or clear them.
- * @param repair Whether the agent was to repair it.
+ * Publish the result of comparing the whole table: raise or clear the alarms.
+ * @param repair Whether the agent was meant to repair the differences.
  */
 void ipvs_report_comparison(struct ipvs_engine *engine, const struct ipvs_report *report,
                             bool repair);
 
-/** Tell what was found and repaired beside a comparison: raise the alarm, and clear it. */
+/**
+ * Publish drift that was found and repaired outside a comparison: raise the alarm, and clear it.
+ */
 void ipvs_report_repairs(struct ipvs_engine *engine, const struct ipvs_report *report);
 
 /**
- * Tell which of others' changes were undone by operations that have been run for another reason.
- * @param start The agent has just found the table: that counts as no drift since its start.
+ * Report the drift that was undone by operations which ran for another reason.
+ * @param start The agent has only just found the table, so the drift counters are not increased.
  */
 void ipvs_report_undone(struct ipvs_engine *engine, const struct ipvs_operations *operations,
                         bool start);

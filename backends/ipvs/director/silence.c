@@ -10,34 +10,39 @@
 #include "base/array.h"
 #include "base/milliseconds.h"
 
-#define ENOUGH 3        /* connections without a reply: one may be on its way */
-#define ENOUGH_DIRECT 8 /* the same with dr or tun, where a port scan looks alike */
-#define NAMED 5         /* in the alarm */
+/* Unanswered connections that make a nat server silent. A single reply may still be on its way. */
+#define ENOUGH 3
+/* The threshold with dr or tun is higher, because a port scan looks like silence. */
+#define ENOUGH_DIRECT 8
+#define NAMED 5 /* the most real servers that the alarm names */
 
-/* Comparisons without a new connection after which nothing speaks for a fault any more. */
+/* After this many comparisons without a new connection, a server does not count as silent. */
 #define IDLE_MOST 5
 
-/* A client sends at most so many SYNs, of at most so many octets with IPv6. */
+/* The most SYNs that a client sends for a connection, and the largest SYN in octets, with IPv6. */
 #define SYNS_MOST 12
 #define SYN_SIZE 84
 
-#define DOUBTS_MOST 256 /* destinations that are looked for in the list of connections */
+#define DOUBTS_MOST 256 /* The most destinations that are looked up in the connection list. */
 #define ROUNDING 2      /* seconds by which two readings of one expiry may differ */
 
-/* What is known of a destination at one comparison. */
+/* The counters of a destination at one comparison, and what they suggest. */
 struct ipvs_hearing {
     struct ipvs_handshakes listed;
     uint64_t connections, heard, packets, bytes;
-    uint64_t unanswered; /* connections since something was last heard */
+    uint64_t unanswered; /* connections since the last sign of a reply */
     unsigned idle;       /* comparisons since the last new connection */
     bool nat;
     bool like_syns; /* all packets since the last comparison may have been SYNs */
-    bool only_syns; /* the list of connections confirms that */
-    /* In seconds: when its last connections expire, and when that was last seen to move. */
+    bool only_syns; /* the connection list confirms `like_syns` */
+    /*
+     * In seconds: when the destination's last connection of each phase expires, and when any of
+     * these deadlines last moved.
+     */
     int64_t deadlines[IPVS_PHASES], renewed;
 };
 
-/* A hearing begins with its handshakes. */
+/* Compare two hearings by their first member, which is a struct ipvs_handshakes. */
 static int compare(const void *a, const void *b)
 {
     const struct ipvs_handshakes *one = a, *other = b;
@@ -55,7 +60,10 @@ static const struct ipvs_hearing *find(const struct ipvs_silence *silence,
                                   : NULL;
 }
 
-/* Replies of dr and tun do not come here, but a client that gets one sends a second packet. */
+/*
+ * Count the packets that show that a server replies. With dr and tun, replies bypass the director,
+ * but a client that gets one sends a second packet.
+ */
 static uint64_t count_heard(const struct ipvs_destination *destination)
 {
     const struct ipvs_statistics *counted = &destination->statistics;
@@ -71,7 +79,7 @@ uint64_t ipvs_silence_heard(const struct ipvs_service *service)
     return heard;
 }
 
-/* Connections do not count after a change of the method. */
+/* Compute a destination's new hearing. A change of its forwarding method resets `unanswered`. */
 static struct ipvs_hearing hear(const struct ipvs_silence *before,
                                 const struct ipvs_service *service,
                                 const struct ipvs_destination *destination)
@@ -86,7 +94,7 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
     const struct ipvs_hearing *last = find(before, service, destination);
     if (!last || last->connections > now.connections) /* the counters were reset */
         last = &beginning;
-    /* Without replies, nat establishes nothing: such connections are from another method. */
+    /* nat establishes no connection without replies, so active ones stem from another method. */
     const bool changed = last == &beginning ? now.nat && destination->active : now.nat != last->nat;
     if (!changed && now.heard == last->heard)
         now.unanswered = last->unanswered + now.connections - last->connections;
@@ -101,7 +109,7 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
     return now;
 }
 
-/* @return Whether there was memory. */
+/* Compute the hearings of all destinations into `next`. Return false if out of memory. */
 static bool hear_all(const struct ipvs_silence *before, const struct ipvs_table *held,
                      struct ipvs_silence *next)
 {
@@ -127,7 +135,7 @@ static bool is_unanswered(const struct ipvs_hearing *hearing)
     return hearing->unanswered >= (hearing->nat ? ENOUGH : ENOUGH_DIRECT);
 }
 
-/* Whether no connection beyond its handshake has had a packet lately. @param now Seconds. */
+/* Return whether no connection past its handshake has had a packet lately. `now` is in seconds. */
 static bool others_rest(struct ipvs_hearing *hearing, int64_t now)
 {
     for (size_t i = 0; i < IPVS_PHASES; i++) {
@@ -140,7 +148,7 @@ static bool others_rest(struct ipvs_hearing *hearing, int64_t now)
     return !hearing->renewed || now - hearing->renewed > ROUNDING + ROUNDING;
 }
 
-/* Ask the list of connections where the counters leave a doubt. */
+/* Consult the connection list for the destinations whose counters are ambiguous. */
 static void settle_doubts(const char *path, const struct ipvs_table *held,
                           struct ipvs_silence *next)
 {
@@ -162,11 +170,11 @@ static void settle_doubts(const char *path, const struct ipvs_table *held,
         if (others_rest(hearing, milliseconds_now() / 1000))
             hearing->only_syns = hearing->like_syns && hearing->listed.half_open >= ENOUGH_DIRECT;
         else
-            hearing->like_syns = false; /* the earlier attempts say nothing without a further one */
+            hearing->like_syns = false; /* earlier attempts prove nothing until a new one comes */
     }
 }
 
-/* A mark may stand for datagrams, which need no reply. */
+/* A service with a firewall mark may carry UDP, so it also needs half-open TCP connections. */
 static bool is_silent(const struct ipvs_hearing *hearing)
 {
     return hearing->only_syns ||
@@ -184,7 +192,7 @@ static void add(const struct ipvs_hearing *hearing, struct ipvs_silent *silent)
                  ipvs_service_text(&hearing->listed.service, other));
 }
 
-/* @return Whether there was memory. */
+/* Add a service's silent servers to `next`, and an outage if all are. false means out of memory. */
 static bool sum_up(const struct ipvs_service *service, struct ipvs_silence *next)
 {
     const size_t nat = next->nat.count, direct = next->direct.count;
@@ -211,7 +219,7 @@ static bool sum_up(const struct ipvs_service *service, struct ipvs_silence *next
     return true;
 }
 
-/* An outage begins with its service. */
+/* Compare two outages by their first member, which is the service's id. */
 static int compare_outages(const void *a, const void *b)
 {
     return ipvs_service_compare(a, b);

@@ -1,7 +1,8 @@
 /*
- * Silent real servers: clients begin connections, and the counters show that nothing follows. With
- * nat, no reply comes back. With dr or tun, clients send nothing but SYNs. Checks may well
- * pass, since they come from the director itself. Each comparison of the table (drift.h) looks.
+ * Detects silent real servers: clients start connections, but the counters show that nothing
+ * follows. With nat, no reply comes back. With dr or tun, clients send only SYNs. Health checks may
+ * still pass, since they come from the director itself. Each drift check of the table (drift.h)
+ * runs this detection.
  */
 #ifndef NORIA_IPVS_SILENCE_H
 #define NORIA_IPVS_SILENCE_H
@@ -9,44 +10,46 @@
 #include "backends/ipvs/kernel/service.h"
 #include "backends/ipvs/model/observation.h"
 
-/** A service of which all real servers that take clients are silent. */
+/** A service whose real servers are all silent, apart from those that take no clients. */
 struct ipvs_outage {
     struct ipvs_service_id service;
-    uint64_t heard; /**< ipvs_silence_heard() at that time. */
-    bool repeated;  /**< Clients repeat their SYNs, so that number rises all the same. */
+    uint64_t heard; /**< The value of ipvs_silence_heard() when the outage was found. */
+    /** Clients are repeating their SYNs, so ipvs_silence_heard() rises despite the outage. */
+    bool repeated;
 };
 
-/** Outages, sorted by their service; {0}: none. */
+/** A list of outages, sorted by service. {0} is empty. */
 struct ipvs_outages {
     struct ipvs_outage *list; /**< Owned. */
     size_t count, room;
 };
 
-/** Silent real servers of a table, and what the last comparison has counted; {0}: none. */
+/** The silent real servers of a table, and the counters of the last comparison. Starts as {0}. */
 struct ipvs_silence {
-    struct ipvs_silent nat, direct; /**< By their method; direct is dr or tun. */
-    struct ipvs_outages outages;    /**< The caller may take them. */
-    struct ipvs_hearing *hearings; /**< Of destinations that have had connections; sorted. Owned. */
+    struct ipvs_silent nat, direct; /**< By forwarding method. `direct` covers dr and tun. */
+    struct ipvs_outages outages;    /**< The caller may take ownership of them. */
+    /** The counters of each destination that has had connections, sorted. Owned. */
+    struct ipvs_hearing *hearings;
     size_t hearing_count;
 };
 
 /**
- * Find silent real servers: only with TCP and SCTP must there be a reply. One thread at a time,
- * and not the core's.
- * @param path Of the namespace, or NULL.
- * @param held As it was read from the kernel, with its counters.
- * @param silence As the last call has left it. For want of memory, it stays so.
+ * Find the silent real servers. Only TCP and SCTP count, as only they require a reply. Call it on
+ * one thread at a time, and not on the core thread.
+ * @param path The path of the namespace, or NULL.
+ * @param held The table as read from the kernel, with its counters.
+ * @param silence The result of the last call, which is updated. If out of memory, it is unchanged.
  */
 void ipvs_silence_find(const char *path, const struct ipvs_table *held,
                        struct ipvs_silence *silence);
 
-/** Free what a silence owns, and empty it. */
+/** Free the contents of `silence`, and leave it empty. */
 void ipvs_silence_clear(struct ipvs_silence *silence);
 
-/** A number that stays the same while all real servers of a service are silent. */
+/** Return a packet count that stays constant while all real servers of a service are silent. */
 uint64_t ipvs_silence_heard(const struct ipvs_service *service);
 
-/** The outage of a service, or NULL. Borrowed. */
+/** Return the outage of a service (borrowed), or NULL. */
 const struct ipvs_outage *ipvs_outages_find(const struct ipvs_outages *outages,
                                             const struct ipvs_service_id *service);
 

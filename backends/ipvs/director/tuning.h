@@ -1,6 +1,6 @@
 /*
- * The settings of a director at work: read from the kernel, planned, set, taken back. Core thread,
- * but for the state.
+ * Reads, plans, applies and rolls back the kernel settings of an active director: sysctls, timeouts
+ * and sync daemons. Core thread, except for reading the state.
  */
 #ifndef NORIA_IPVS_TUNING_H
 #define NORIA_IPVS_TUNING_H
@@ -12,76 +12,79 @@ struct ipvs_directors;
 struct ipvs_engine;
 struct ipvs_socket;
 
-/** The leaf of a director that names the VRRP instance that its daemons follow. */
+/** The director's leaf that names the VRRP instance which its sync daemons follow. */
 #define IPVS_FOLLOWED "sync-daemon/vrrp-instance"
 
-/** What becomes of an engine's settings; {0}: nothing. */
+/** A planned change of an engine's settings. {0} changes nothing. */
 struct ipvs_tuning {
-    const struct lyd_node *node; /**< For errors: the director, after or before. Borrowed. */
-    bool planned;                /**< The two that follow are there. */
-    struct ipvs_settings held;   /**< What the kernel had. */
-    struct ipvs_settings target; /**< What it is to have. */
+    /** The director's new or old node, for error messages. Borrowed. */
+    const struct lyd_node *node;
+    bool planned;                /**< `held` and `target` are valid. */
+    struct ipvs_settings held;   /**< The kernel's settings before the change. */
+    struct ipvs_settings target; /**< The settings after the change. */
 };
 
 /**
- * Read what the kernel has. Any thread.
- * @param path Of the namespace, where the socket is; NULL: our own.
- * @param[out] settings To be freed with ipvs_settings_clear(), also after an error.
- * @return An errno.
+ * Read the kernel's current settings. Any thread.
+ * @param path The path of the socket's namespace, or NULL for the agent's own.
+ * @param[out] settings To be freed with ipvs_settings_clear(), even after an error.
+ * @return 0 or an errno.
  */
 int ipvs_tuning_read(struct ipvs_socket *sock, const char *path, struct ipvs_settings *settings);
 
 /**
- * Plan from the director's entries.
- * @param before, after NULL: there was, or is, none.
- * @return REFUSED for what the kernel lacks, the rest may be set; FAILED if it cannot be read.
+ * Plan a change of the settings from the director's old and new entry.
+ * @param before, after Either is NULL if there is no such entry.
+ * @return REFUSED if the kernel lacks a setting, though the others can still be applied. FAILED if
+ *     the kernel's settings cannot be read.
  */
 enum outcome ipvs_tuning_plan(struct ipvs_tuning *tuning, struct ipvs_engine *engine,
                               const struct entry *before, const struct entry *after,
                               struct error *err);
 
-/** Set what differs; if that fails, what was set is taken back. @return DONE or FAILED. */
+/** Apply the settings that differ, and roll them back on failure. Return DONE or FAILED. */
 enum outcome ipvs_tuning_apply(const struct ipvs_tuning *tuning, struct ipvs_engine *engine,
                                struct error *err);
 
-/** Take back what was set. @return DONE or FAILED. */
+/** Roll back the applied settings. Return DONE or FAILED. */
 enum outcome ipvs_tuning_take_back(const struct ipvs_tuning *tuning, struct ipvs_engine *engine,
                                    struct error *err);
 
 /**
- * What running configures of a director.
+ * Get a director's settings from the running configuration.
  * @param[out] settings To be freed with ipvs_settings_clear().
- * @return Whether there was memory.
+ * @return false if out of memory.
  */
 bool ipvs_tuning_configured(const struct ipvs_engine *engine, struct ipvs_settings *settings);
 
-/** See which parameters the kernel has now, for ipvs_engine.unties. */
+/** Reread the kernel's parameters to update ipvs_engine.unties. */
 void ipvs_tuning_look(struct ipvs_engine *engine);
 
-/** Free what it owns, and empty it. */
+/** Free the contents of a plan, and leave it empty. */
 void ipvs_tuning_clear(struct ipvs_tuning *tuning);
 
 /**
- * Give the kernel the settings that running says, when an engine comes up; what it does not take
- * is logged.
- * @return How many settings it did not take: 0 or 1, as the first ends it.
+ * Apply the settings of the running configuration when an engine comes up. A setting that the
+ * kernel rejects is logged.
+ * @return The number of rejected settings: 0 or 1, since the first failure ends the attempt.
  */
 size_t ipvs_tuning_reconcile(struct ipvs_engine *engine, bool silent);
 
-/** A VRRP instance has another role: have the daemons of the directors that follow it do so. */
+/** Switch the sync daemons of the directors that follow a VRRP instance, after its role changed. */
 void ipvs_tuning_follow(struct ipvs_directors *directors, const char *instance);
 
 /**
- * Find where the kernel's settings are not as running says.
- * @param repair Whether they are to be set again.
- * @param tell Called for each, with a text for people; repaired: it has been set again.
+ * Find the kernel's settings that differ from the running configuration.
+ * @param repair Whether to restore them.
+ * @param tell Called for each difference with a description, and whether it has been restored.
  */
 void ipvs_tuning_compare(struct ipvs_engine *engine, bool repair,
                          void (*tell)(void *arg, const char *difference, bool repaired), void *arg);
 
 /**
- * Add the settings that the kernel has to a reader's node. Any thread.
- * @param sock A socket of the engine's pool. @param[out] error An errno of the socket's, or 0.
+ * Add the kernel's current settings to a reader's node. Any thread.
+ * @param sock A socket of the engine's pool.
+ * @param[out] error The socket's errno, or 0.
  */
 enum outcome ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
                                struct lyd_node *node, int *error, struct error *err);

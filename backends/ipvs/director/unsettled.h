@@ -1,11 +1,13 @@
 /*
- * Unsettled services: those that commits are making and whose configuration is not stored yet.
+ * Unsettled services are those that a commit is creating, and whose configuration is not stored
+ * yet.
  *
- * If the agent is killed in between, the kernel goes on with services that no configuration names,
- * and a start leaves such services alone. So a commit notes which services it is about to make, in
- * a file of the run folder, and removes the file at its end, whatever that is. Files that a start
- * finds are of an agent that was killed: what they name and running does not is removed from the
- * kernel. Like the kernel's table, they do not outlive the machine. Core thread.
+ * If the agent is killed at that point, the kernel keeps services that no configuration names, and
+ * a start normally leaves such services alone. So a commit lists the services that it is about to
+ * create in a file in the run folder, and removes the file at its end, whatever the outcome. A file
+ * that is found at start-up therefore comes from a killed agent, and its services are removed from
+ * the kernel unless running has them. Like the kernel's table, the files do not survive a reboot.
+ * Core thread.
  */
 #ifndef NORIA_IPVS_UNSETTLED_H
 #define NORIA_IPVS_UNSETTLED_H
@@ -14,16 +16,19 @@
 #include "backends/ipvs/director/part.h"
 
 /**
- * Note the services that parts are about to make.
- * @return What ipvs_unsettled_forget() takes; 0: nothing was noted, as there are none.
+ * Record the services that the parts of a commit are about to create.
+ * @return A number for ipvs_unsettled_forget(), or 0 if there was nothing to record.
  */
 unsigned ipvs_unsettled_note(struct ipvs_directors *directors, const struct ipvs_part *parts,
                              size_t count);
 
-/** Their commit has ended. */
+/** Remove a record of ipvs_unsettled_note(), because its commit has ended. */
 void ipvs_unsettled_forget(const struct ipvs_directors *directors, unsigned number);
 
-/** Remove what an agent that was killed has left of commits. Once, before any commit. */
+/**
+ * Remove the services of commits that a killed agent left unfinished. Call it once, before any
+ * commit.
+ */
 void ipvs_unsettled_remove(const struct ipvs_directors *directors);
 
 #endif

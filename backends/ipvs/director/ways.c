@@ -15,9 +15,9 @@
 #include "backends/ipvs/model/group.h"
 #include "base/array.h"
 
-#define TRIES 16 /* marks that others may have in the kernel's table, one after the other */
+#define TRIES 16 /* How many marks are tried in a row if other services already use them. */
 
-/* -- What such a service is ------------------------------------------------------------------- */
+/* The service of a way: it routes a check through one real server. */
 
 bool ipvs_is_way(const struct ipvs_service *service)
 {
@@ -35,10 +35,12 @@ void ipvs_way_service(const struct ipvs_service *model, const struct ipvs_destin
         .netmask = model->id.family == AF_INET6 ? 128 : UINT32_MAX,
         .node = model->node,
     };
-    /* Its module is there already. With one destination all schedulers do the same. */
+    /*
+     * Reuse the scheduler, whose module is loaded. With one destination, all schedulers act alike.
+     */
     strcpy(service->scheduler, model->scheduler);
     *destination = *to;
-    destination->id.port = 0; /* the packet's own */
+    destination->id.port = 0; /* keep each packet's own port */
     destination->weight = 1;
     destination->upper_threshold = destination->lower_threshold = 0;
 }
@@ -55,9 +57,9 @@ size_t ipvs_ways_leave_out(struct ipvs_table *held)
     return all - kept;
 }
 
-/* -- A pass over some ways in one director ---------------------------------------------------- */
+/* Updating some ways in one director. */
 
-/* What is to be done for ways of one director. */
+/* The state of one update of a director's ways. */
 struct pass {
     struct ipvs_engine *engine;
     struct ipvs_table models; /* The services of the virtual servers. */
@@ -66,7 +68,7 @@ struct pass {
     struct ipvs_operations operations;
 };
 
-/* The services that may have a mark; 0: none. */
+/* Add the ids of the IPv4 and the IPv6 service with a mark. A mark of 0 adds nothing. */
 static bool add_ids(struct ipvs_ids *ids, uint32_t mark)
 {
     static const uint16_t families[] = {AF_INET, AF_INET6};
@@ -78,7 +80,7 @@ static bool add_ids(struct ipvs_ids *ids, uint32_t mark)
     return true;
 }
 
-/* The real server of a way among the destinations of its virtual server, or NULL. */
+/* Find a way's real server among the destinations of its virtual server, or return NULL. */
 static const struct ipvs_destination *destination_of(const struct ipvs_service *model,
                                                      const struct way *way)
 {
@@ -107,7 +109,7 @@ static bool desire_way(struct pass *pass, const struct ipvs_service *model, cons
     return added;
 }
 
-/* What is desired of the ways of one virtual server, and all that the kernel may have of them. */
+/* Collect the desired services for a virtual server's ways, and the ids to read from the kernel. */
 static bool desire(struct pass *pass, const char *name)
 {
     size_t count, first = pass->models.count;
@@ -118,7 +120,7 @@ static bool desire(struct pass *pass, const char *name)
     if (entry && ipvs_engine_serves(pass->engine, entry->node))
         complete = ipvs_desired_services(entry, &pass->models, &err) != FAILED;
     error_clear(&err);
-    /* Checks go to the address of the first one of a group. */
+    /* For a group of virtual servers, checks go to the first address. */
     for (size_t i = 0; i < count && complete; i++)
         complete = (pass->models.count == first ||
                     desire_way(pass, &pass->models.services[first], ways[i])) &&
@@ -126,7 +128,9 @@ static bool desire(struct pass *pass, const char *name)
     return complete;
 }
 
-/* Others' services stay as they are, and their marks are left to them. @return Whether any is. */
+/*
+ * Leave foreign services alone, and give ways another mark if one clashes. Return whether any did.
+ */
 static bool leave_others(struct pass *pass)
 {
     struct ways *ways = steering_ways(pass->engine->backend->agent);
@@ -189,7 +193,10 @@ static void log_failure(const struct ipvs_operation *operation)
     error_clear(&err);
 }
 
-/* Note which ways are ready; director NULL is our own namespace, so ready says whether it is. */
+/*
+ * Record which ways are ready. way->director is NULL both for the agent's own namespace and if out
+ * of memory, and way->ready tells the two apart.
+ */
 static void note_ready(const struct pass *pass)
 {
     struct ways *ways = steering_ways(pass->engine->backend->agent);
@@ -212,7 +219,7 @@ static void note_ready(const struct pass *pass)
     }
 }
 
-/* @return Whether the director has what is wanted, and nothing more. */
+/* Update the ways in one director. Return whether it then has exactly the wanted services. */
 static bool pass_in(struct ipvs_engine *engine, const char *const *names, size_t count)
 {
     struct pass pass = {.engine = engine};
@@ -238,7 +245,7 @@ static bool is_unsettled(const struct ways *ways, const char *name)
     return i < count;
 }
 
-/* Forget the ways of a virtual server that nobody wants, and whose services are gone. */
+/* Forget a virtual server's unwanted ways, whose services have been removed. */
 static void forget(struct ways *ways, const char *name)
 {
     size_t count;
@@ -265,7 +272,7 @@ void ipvs_ways_pass(struct ipvs_directors *directors, const char *const *names, 
     free(list);
 }
 
-/* -- What else changes the table -------------------------------------------------------------- */
+/* Reacting to other changes of the table. */
 
 void ipvs_ways_make_room(const struct ipvs_engine *engine, const struct ipvs_table *desired)
 {

@@ -10,19 +10,23 @@
 #include "privilege/filter_message.h"
 #include "privilege/privilege.h"
 
-#define MESSAGE_MOST 4096 /* more than the longest rule takes */
+#define MESSAGE_MOST 4096 /* more than the longest rule needs */
 
-/* Clients that a meter holds. The kernel allocates by the low 16 bits, so it begins small. */
+/* The most clients in a meter. The kernel sizes it by the low 16 bits, so it starts small. */
 #define METER_SIZE 262144
 
-/* Types of nft(8), which the kernel only stores. A key of several fields has six bits for each. */
+/*
+ * The data types of nft(8), which the kernel only stores. A concatenated key has six bits per
+ * field.
+ */
 enum { TYPE_IPV4 = 7, TYPE_IPV6 = 8, TYPE_PROTOCOL = 12, TYPE_PORT = 13, TYPE_MARK = 19 };
 enum { TYPE_CLASSID = 23, TYPE_BITS = 6 };
 
 /*
- * Requests come after the usual filters (0), which may mark them, and before IPVS (98). Replies
- * come before the rules of mangle (-150), which may classify them. The director's own requests meet
- * IPVS at -99. Strays are what IPVS has left to the director.
+ * The netfilter hook and priority of each stage. Requests are handled after the usual filters (0),
+ * which may mark them, and before IPVS (98). Replies are handled before the mangle rules (-150),
+ * which may classify them. The director's own requests reach IPVS at -99. Strays are the packets
+ * that IPVS has not taken, and has left to the director.
  */
 static const struct {
     const char *type;
@@ -39,7 +43,7 @@ static const struct {
 
 /* -- Messages --------------------------------------------------------------------------------- */
 
-/* @param made Whether there was memory for the content. @return NULL for want of memory. */
+/* Start a message, or return NULL if out of memory. `made` is false if its content has failed. */
 static struct nlmsghdr *begin(struct filter_batch *batch, uint16_t type, uint16_t flags, bool made)
 {
     if (made && batch->room - batch->size < MESSAGE_MOST) {
@@ -65,7 +69,7 @@ static const char *table_of(const struct filter_batch *batch)
     return batch->table ? batch->table : PRIVILEGE_FILTER_TABLE;
 }
 
-/* @param owned The table belongs to the socket that sends the message. */
+/* Add a message about the table. With `owned`, the table belongs to the sending socket. */
 static void put_table_as(struct filter_batch *batch, uint16_t type, uint16_t flags, bool owned)
 {
     struct nftnl_table *table = libnftnl.nftnl_table_alloc();
@@ -82,7 +86,7 @@ static void put_table_as(struct filter_batch *batch, uint16_t type, uint16_t fla
         libnftnl.nftnl_table_free(table);
 }
 
-/* A message that names the table and no more. */
+/* Add a message that contains only the table's name. */
 static void put_table(struct filter_batch *batch, uint16_t type, uint16_t flags)
 {
     put_table_as(batch, type, flags, false);
@@ -111,7 +115,7 @@ static void put_chain(struct filter_batch *batch, const struct filter_name *name
         libnftnl.nftnl_chain_free(chain);
 }
 
-/* @param add Else all rules of the object's chain are deleted. */
+/* Add a message that appends a rule, or without `add` deletes all rules of the object's chain. */
 static void put_rule(struct filter_batch *batch, const struct filter_object *object, bool add)
 {
     char text[FILTER_NAME_SIZE];
@@ -133,7 +137,7 @@ static void put_rule(struct filter_batch *batch, const struct filter_object *obj
 
 /* -- Sets ------------------------------------------------------------------------------------- */
 
-/* @return NULL for want of memory. */
+/* Allocate a set with its table and name. Return NULL if out of memory. */
 static struct nftnl_set *new_set(const struct filter_name *name)
 {
     char text[FILTER_NAME_SIZE];
@@ -155,7 +159,7 @@ static bool maps_to_chain(const struct filter_name *name)
     return name->container == SET_CHAINS || name->container == SET_PORT_CHAINS;
 }
 
-/* Else nft(8) prints numbers with their bytes reversed. @return Whether there was memory. */
+/* Record the byte order, or nft(8) prints numbers byte-swapped. Return false if out of memory. */
 static bool define_byte_order(struct nftnl_set *set, bool key_is_number, bool data_is_number)
 {
     enum { KEY_ORDER, DATA_ORDER, HOST_ENDIAN = 1 };
@@ -168,7 +172,7 @@ static bool define_byte_order(struct nftnl_set *set, bool key_is_number, bool da
                                                  &notes[key_is_number ? 0 : 1], size);
 }
 
-/* @return Whether there was memory. */
+/* Define the type and the length of a set's key. Return false if out of memory. */
 static bool define_key(struct nftnl_set *set, const struct filter_name *name)
 {
     const uint32_t address = name->family == AF_INET6 ? TYPE_IPV6 : TYPE_IPV4;
@@ -195,7 +199,7 @@ static bool define_key(struct nftnl_set *set, const struct filter_name *name)
     return define_byte_order(set, type == TYPE_MARK || type == TYPE_CLASSID, maps_to_number(name));
 }
 
-/* Without a size, the kernel takes a hash table that grows. @return Whether there was memory. */
+/* Define a set. Without a size, it is a growing hash table. Return false if out of memory. */
 static bool define_set(struct nftnl_set *set, const struct filter_name *name, uint32_t id)
 {
     uint32_t flags = 0;
@@ -218,7 +222,7 @@ static bool define_set(struct nftnl_set *set, const struct filter_name *name, ui
         libnftnl.nftnl_set_add_expr(set, counter);
     }
     if (name->container == SET_METER && name->use == FILTER_RATE) {
-        /* A client is forgotten when its bucket is full again. */
+        /* A client's entry expires once its token bucket has refilled. */
         const uint64_t seconds = FILTER_BURST_OF(name->value) / FILTER_RATE_OF(name->value) + 2;
         flags |= NFT_SET_TIMEOUT;
         libnftnl.nftnl_set_set_u64(set, NFTNL_SET_TIMEOUT, seconds * 1000);
@@ -242,7 +246,7 @@ static void put_set(struct filter_batch *batch, const struct filter_name *name, 
         libnftnl.nftnl_set_free(set);
 }
 
-/* @param whole With its data. @return Whether there was memory. */
+/* Add an element's key to a set, and with `whole` also its data. Return false if out of memory. */
 static bool add_element(struct nftnl_set *set, const struct filter_object *object, bool whole)
 {
     char text[FILTER_NAME_SIZE];
@@ -267,7 +271,7 @@ static bool add_element(struct nftnl_set *set, const struct filter_object *objec
                                         (uint32_t)strlen(text) + 1);
 }
 
-/* @param object NULL: the message names the set and no more. */
+/* Add a message about one element of a set. If `object` is NULL, it only names the set. */
 static void put_elements(struct filter_batch *batch, uint16_t type, uint16_t flags,
                          const struct filter_name *name, const struct filter_object *object)
 {
@@ -298,7 +302,7 @@ static void put_object(struct filter_batch *batch, const struct filter_object *o
         put_rule(batch, object, add);
 }
 
-/* Items, to be sorted by their chain or set, and then as a chain has its rules. */
+/* A list of items. sort() orders them by chain or set, and then by position in the chain. */
 struct items {
     const struct filter_item **list;
     size_t count, room;
@@ -336,7 +340,7 @@ static bool has_chain_of(const struct items *sorted, const struct filter_item *r
                    sizeof(struct filter_item *), order_names);
 }
 
-/* The rules that are wanted. @param changed Only of their chains; NULL: of all. */
+/* Collect the wanted rules of the chains in `changed`, or of all chains if that is NULL. */
 static void collect_rules(struct filter_batch *batch, const struct filter_ruleset *ruleset,
                           const struct items *changed, struct items *rules)
 {
@@ -369,7 +373,7 @@ void filter_batch_make(struct filter_batch *batch, const struct filter_ruleset *
     while ((item = hash_table_next(&ruleset->others, item)))
         if (item->users && item->object.kind != FILTER_ELEMENT)
             collect(batch, &containers, item);
-    sort(&containers); /* for who reads the listing */
+    sort(&containers); /* makes nft's listing easier to read */
     for (size_t i = 0; i < containers.count; i++)
         put_object(batch, &containers.list[i]->object, true);
     free((void *)containers.list);
@@ -393,7 +397,7 @@ static bool is_new_chain(const struct items *chains, const struct filter_item *r
     return chains->count && has_chain_of(chains, rule);
 }
 
-/* Rules have no state, so a chain of which one changes is emptied and filled again. */
+/* Rules have no state, so a chain with any changed rule is simply flushed and refilled. */
 void filter_batch_change(struct filter_batch *batch, const struct filter_ruleset *ruleset)
 {
     struct items changed = {0}, chains = {0}, rules = {0};
@@ -425,7 +429,7 @@ void filter_batch_probe(struct filter_batch *batch)
     put_chain(batch, &(struct filter_name){.container = CHAIN_HOOK, .use = STAGE_REQUESTS}, true);
 }
 
-/* The rule decides nothing, but it keeps conntrack at work. */
+/* The table's single rule has no effect on packets, but it keeps conntrack active. */
 void filter_batch_nat_hooks(struct filter_batch *batch, bool owned, bool wanted)
 {
     const struct filter_object rule = {.name = {.container = CHAIN_HOOK, .use = STAGE_NAT},
@@ -439,7 +443,7 @@ void filter_batch_nat_hooks(struct filter_batch *batch, bool owned, bool wanted)
     put_rule(batch, &rule, true);
 }
 
-/* The table's name is the same attribute in each kind of message. */
+/* put_table() serves all these requests, as each has the table's name in the same attribute. */
 void filter_batch_ask_outline(struct filter_batch *batch)
 {
     put_table(batch, NFT_MSG_GETTABLE, 0);

@@ -1,6 +1,6 @@
 /*
- * Messages of nftables that make, change and ask for the table. Any thread, on the caller's values,
- * once libnftnl is open.
+ * Builds the nftables messages that create, change and query the agent's table. libnftnl must be
+ * loaded. The functions use only their arguments. Any thread.
  */
 #ifndef NORIA_IPVS_FILTER_BATCH_H
 #define NORIA_IPVS_FILTER_BATCH_H
@@ -9,28 +9,28 @@
 
 #include "backends/ipvs/filter/ruleset.h"
 
-/** Messages behind each other, numbered from 1; {0}: none. */
+/** A sequence of netlink messages, numbered from 1. {0} is an empty batch. */
 struct filter_batch {
     char *data; /**< Owned. */
     size_t size, room;
     uint32_t count;
-    bool failed;       /**< Memory has run out. */
-    const char *table; /**< Of the messages; NULL: that of the rules. */
+    bool failed;       /**< An allocation has failed. */
+    const char *table; /**< The table that the messages refer to, or NULL for the main one. */
 };
 
-/** Add what deletes the table, whether it is there or not. */
+/** Add the messages that delete the table. They succeed even if it does not exist. */
 void filter_batch_remove(struct filter_batch *batch);
 
-/** Add what makes the table with all that a ruleset wants. */
+/** Add the messages that create the table with all objects of a ruleset. */
 void filter_batch_make(struct filter_batch *batch, const struct filter_ruleset *ruleset);
 
-/** Add what turns the objects that are held into those that are wanted. */
+/** Add the messages that change the kernel's objects into those that the ruleset wants. */
 void filter_batch_change(struct filter_batch *batch, const struct filter_ruleset *ruleset);
 
-/** Add what only a kernel takes that has nftables for IP: the table, and a chain with a hook. */
+/** Add messages that test for nftables for IP: they create the table, and a chain with a hook. */
 void filter_batch_probe(struct filter_batch *batch);
 
-/** Fill an empty batch with what makes anew, or deletes, one of the tables of nat_hooks.h. */
+/** Fill an empty batch with messages that recreate or delete one of the tables of nat_hooks.h. */
 void filter_batch_nat_hooks(struct filter_batch *batch, bool owned, bool wanted);
 
 /** Add requests for the table, its chains, rules and sets. */
@@ -39,7 +39,7 @@ void filter_batch_ask_outline(struct filter_batch *batch);
 /** Add a request for the elements of a set. */
 void filter_batch_ask_elements(struct filter_batch *batch, const struct filter_name *set);
 
-/** The first message, or that after another one. @return NULL behind the last. */
+/** Return the message after `message`, or the first if that is NULL. Return NULL at the end. */
 const struct nlmsghdr *filter_batch_next(const struct filter_batch *batch,
                                          const struct nlmsghdr *message);
 

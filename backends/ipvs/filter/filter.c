@@ -1,6 +1,6 @@
 /*
- * A start, a commit, its revert and an order take one path: the rulesets follow a configuration,
- * and the tables are written.
+ * Start-up, commits, rollbacks and orders all take the same path: the rulesets are updated from a
+ * configuration, and then the nftables tables are written.
  */
 #include "backends/ipvs/filter/filter.h"
 
@@ -27,7 +27,7 @@ static const struct lyd_node *node_of(const struct entry *entry)
     return entry ? entry->node : NULL;
 }
 
-/* Whether a change gives a virtual server settings that it did not have in that director. */
+/* Return whether a change gives a virtual server filter settings that are new in its director. */
 static bool asks_for_rules(const struct change *change)
 {
     const struct filter_settings after = filter_settings_of(node_of(change->after));
@@ -38,7 +38,7 @@ static bool asks_for_rules(const struct change *change)
            strcmp(ipvs_desired_director(before.node), ipvs_desired_director(after.node)) != 0;
 }
 
-/* -- Refusals --------------------------------------------------------------------------------- */
+/* Validation. */
 
 static enum outcome check_server(const struct backend *backend, const struct snapshot *after,
                                  const struct change *change, struct error *err)
@@ -56,7 +56,7 @@ static enum outcome check_server(const struct backend *backend, const struct sna
     return filter_refuse(&settings, settings.features, reason, err);
 }
 
-/* A director that turns conntrack off concerns virtual servers that nobody edits. */
+/* If a director turns conntrack off, check all its virtual servers, even the unchanged ones. */
 static enum outcome check_director(const struct backend *backend, const struct snapshot *after,
                                    const struct lyd_node *director, struct error *err)
 {
@@ -107,7 +107,9 @@ static void configure_tables(struct ipvs_filter *filter, const struct snapshot *
     uv_mutex_unlock(&filter->lock);
 }
 
-/* @param back To the configuration before. @return Whether there was memory. */
+/*
+ * Update the rulesets for a change, or with `back` for its rollback. Return false if out of memory.
+ */
 static bool want_changes(struct ipvs_filter *filter, const struct change_set *changes, bool back)
 {
     const struct snapshot *running = back ? changes->before : changes->after;
@@ -126,14 +128,14 @@ static bool want_changes(struct ipvs_filter *filter, const struct change_set *ch
     return filter_tables_complete(filter, running, moves);
 }
 
-/* What becomes of a table that the kernel does not take. */
+/* What to do if the kernel rejects a table. */
 enum failure {
-    FAILURE_ENDS,         /* the writing ends */
-    FAILURE_ENDS_IF_NEW,  /* the same, unless the rules were missing before */
-    FAILURE_RAISES_ALARM, /* the table stays wanted, and the others are written */
+    FAILURE_ENDS,         /* stop writing, and fail */
+    FAILURE_ENDS_IF_NEW,  /* stop and fail, unless the table was already missing */
+    FAILURE_RAISES_ALARM, /* raise an alarm, keep the table wanted, and write the others */
 };
 
-/* Tables that go come first: one that comes may be in the same namespace. */
+/* Write all tables. Deletions come first, since a new table may be in the same namespace. */
 static enum outcome write_tables(struct ipvs_filter *filter, enum failure failure,
                                  enum error_tag tag, struct error *err)
 {
@@ -185,7 +187,9 @@ enum outcome ipvs_filter_apply(struct ipvs_directors *directors, struct backend_
     return step->rollback ? DONE : outcome;
 }
 
-/* A director that does not configure conntrack any more has just turned it off. */
+/*
+ * Rewrite the tables if a director has changed: removing its conntrack setting turns conntrack off.
+ */
 void ipvs_filter_settle(struct ipvs_directors *directors, const struct change_set *changes)
 {
     struct ipvs_filter *filter = directors->filter;
@@ -220,7 +224,7 @@ enum outcome ipvs_filter_take_back(struct ipvs_directors *directors,
 
 /* -- Orders ----------------------------------------------------------------------------------- */
 
-/* A commit has checked the settings also of a virtual server that is not enabled. */
+/* Nothing to check: commits validate the settings even of disabled virtual servers. */
 static enum outcome check_order(void *arg, const struct entry *const *entries, size_t count,
                                 struct error *err)
 {
@@ -243,7 +247,7 @@ static enum outcome follow_order(void *arg, const struct entry *const *entries, 
     return outcome;
 }
 
-/* -- The kernel's own changes, the start and the end ------------------------------------------ */
+/* Changes in the kernel, start-up and shutdown. */
 
 static void reconcile_tables(struct ipvs_filter *filter)
 {
@@ -266,7 +270,7 @@ void ipvs_filter_follow_module(struct ipvs_directors *directors)
     reconcile_tables(directors->filter);
 }
 
-/* An earlier run of the agent may have left alarms of a director that has no table now. */
+/* Clear the alarms that an earlier run of the agent left for directors that have no table. */
 static void report_tableless(const struct ipvs_filter *filter)
 {
     const struct ipvs_directors *directors = filter->directors;
@@ -295,7 +299,7 @@ bool ipvs_filter_begin(struct ipvs_directors *directors)
     if (!filter_tables_recall(filter, directors->running) ||
         !filter_tables_complete(filter, directors->running, true))
         return false;
-    if (filter->tables) /* that loads ip_vs, which has the parameter conntrack */
+    if (filter->tables) /* opening loads ip_vs, which has the conntrack parameter */
         ipvs_director_open(directors->engines[0]);
     filter_tables_note(filter);
     reconcile_tables(filter);

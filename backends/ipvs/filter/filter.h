@@ -1,6 +1,6 @@
 /*
- * Source NAT, allowed clients, limits and marks of virtual servers, by nftables: what the rest of
- * the backend calls. Without these settings it opens no library and no socket. Core thread.
+ * The backend's interface to nftables, which provides source NAT, allowed clients, limits and marks
+ * for virtual servers. No library or socket is opened unless these settings are used. Core thread.
  */
 #ifndef NORIA_IPVS_FILTER_FILTER_H
 #define NORIA_IPVS_FILTER_FILTER_H
@@ -10,36 +10,38 @@
 struct ipvs_directors;
 
 /**
- * Give the kernel the rules of running, before IPVS gets its services. What fails is an alarm.
- * Sets directors->filter, which is to be ended also after a failure.
- * @return Whether there was memory.
+ * Load the rules of the running configuration into the kernel, before IPVS gets its services.
+ * Failures raise an alarm. Sets directors->filter. Call ipvs_filter_end() even after a failure.
+ * @return false if out of memory.
  */
 bool ipvs_filter_begin(struct ipvs_directors *directors);
 
-/** End work; the kernel's rules stay. Legal if it has not begun. */
+/** Stop the filter, and leave the kernel's rules in place. Safe without ipvs_filter_begin(). */
 void ipvs_filter_end(struct ipvs_directors *directors);
 
-/** Network namespaces may have come or gone. */
+/** Update the tables after network namespaces may have appeared or gone. */
 void ipvs_filter_follow_namespaces(struct ipvs_directors *directors);
 
-/** The module ip_vs has come, with the defaults of its parameters. */
+/** Reconcile the tables after the module ip_vs has been loaded, which resets its parameters. */
 void ipvs_filter_follow_module(struct ipvs_directors *directors);
 
-/** Refuse settings of a transaction that cannot work, or that this node has no nftables for. */
+/**
+ * Reject a transaction's settings that cannot work, or that this node's nftables do not support.
+ */
 enum outcome ipvs_filter_prepare(struct ipvs_directors *directors, struct backend_step *step);
 
 /**
- * Change the rules, before the services. Whatever the outcome, ipvs_filter_settle() or
- * ipvs_filter_take_back() follows.
- * @return FAILED, with the step's error. A rollback, and a transaction that only meets rules which
- *         were missing before, are DONE all the same.
+ * Change the rules, before the IPVS services are changed. Whatever the outcome, call
+ * ipvs_filter_settle() or ipvs_filter_take_back() afterwards.
+ * @return FAILED, with the step's error set, if the rules cannot be written. It is still DONE for a
+ *     rollback, or if the only failures are rules that were already missing.
  */
 enum outcome ipvs_filter_apply(struct ipvs_directors *directors, struct backend_step *step);
 
-/** The services and the directors' parameters have been changed, too. */
+/** Finish a commit, after the services and the directors' parameters have also been changed. */
 void ipvs_filter_settle(struct ipvs_directors *directors, const struct change_set *changes);
 
-/** Put the rules back, after the services. @return FAILED with TAG_ROLLBACK_FAILED. */
+/** Roll back the rules, after the services. A failure is FAILED with TAG_ROLLBACK_FAILED. */
 enum outcome ipvs_filter_take_back(struct ipvs_directors *directors,
                                    const struct change_set *changes, struct error *err);
 

@@ -12,7 +12,7 @@
 
 #define CONNTRACK "vs/conntrack"
 
-/* A dry run in our own namespace. @return 0 or an errno. */
+/* Test nftables with a dry run in the agent's own namespace. Return 0 or an errno. */
 static int probe(void)
 {
     struct filter_batch batch = {0};
@@ -47,7 +47,7 @@ bool filter_is_supported(char reason[FILTER_REASON_SIZE])
                  "this kernel has no nftables for IP: boot one with CONFIG_NF_TABLES_INET");
         return false;
     }
-    supported = true; /* another error comes again with the rules, and is told there */
+    supported = true; /* any other error recurs, and is reported, when rules are written */
     return true;
 }
 

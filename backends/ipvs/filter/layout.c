@@ -28,7 +28,7 @@ static bool has(const struct layout *layout, unsigned features)
     return layout->settings->features & features;
 }
 
-/* -- Claims ----------------------------------------------------------------------------------- */
+/* Claiming objects in the ruleset. */
 
 static struct filter_name named(enum filter_container container, unsigned use)
 {
@@ -53,14 +53,14 @@ static void want_rule(const struct layout *layout, struct filter_name chain,
     want(layout, (struct filter_object){.kind = FILTER_RULE, .name = chain, .rule = rule});
 }
 
-/* Each field of a key takes a multiple of four bytes. */
+/* Append a field to an element's key, padded to a multiple of four bytes. */
 static void add_field(struct filter_object *element, const void *field, size_t size)
 {
     memcpy(element->key + element->key_size, field, size);
     element->key_size += (uint8_t)((size + 3) / 4 * 4);
 }
 
-/* A set, and its element whose key is a number. */
+/* Claim a set, and an element of it whose key is a number. */
 static void want_number(const struct layout *layout, struct filter_name set, uint32_t key,
                         uint32_t data)
 {
@@ -70,7 +70,7 @@ static void want_number(const struct layout *layout, struct filter_name set, uin
     want(layout, element);
 }
 
-/* A set, and its element whose key is an address. */
+/* Claim a set, and an element of it whose key is an address. */
 static void want_address(const struct layout *layout, enum filter_container set, uint8_t family,
                          const uint8_t *address, uint32_t data)
 {
@@ -81,7 +81,7 @@ static void want_address(const struct layout *layout, enum filter_container set,
     want(layout, element);
 }
 
-/* -- Finding the virtual server --------------------------------------------------------------- */
+/* Rules that find a packet's virtual server. */
 
 static enum filter_match match_of(const struct ipvs_service_id *id)
 {
@@ -110,7 +110,7 @@ static void want_service(const struct layout *layout, enum filter_stage stage,
     want(layout, element);
 }
 
-/* nft(8) can read a port of conntrack only in a rule that names the protocol. */
+/* Describe a RULE_FIND. nft(8) accepts a conntrack port only in a rule that names the protocol. */
 static struct filter_rule find_rule(enum filter_stage stage, enum filter_match match, bool others,
                                     const struct ipvs_service_id *id)
 {
@@ -123,7 +123,7 @@ static struct filter_rule find_rule(enum filter_stage stage, enum filter_match m
                                 .protocol = by_protocol ? (uint8_t)id->protocol : 0};
 }
 
-/* The rule that finds a kind of service, after those that let better matches pass. */
+/* Claim the rule that finds a kind of service, and the earlier rules that skip better matches. */
 static void want_finding(const struct layout *layout, enum filter_stage stage,
                          enum filter_match match, const struct ipvs_service_id *id)
 {
@@ -182,7 +182,7 @@ static struct filter_name value_chain(const struct layout *layout, enum filter_f
                                 .value = layout->settings->values[feature]};
 }
 
-/* The way from a chain to that of a limit or a code point. */
+/* Claim the objects that lead from the chain `from` to the chain of a limit or a DSCP value. */
 static void want_value(const struct layout *layout, struct filter_name from,
                        enum filter_feature feature)
 {
@@ -207,8 +207,8 @@ static void want_real_servers(const struct layout *layout, uint8_t family)
 }
 
 /*
- * After a fail-over, a real server may send before its client does. Conntrack does not know the
- * connection yet, and the director would reset it.
+ * Drop stray replies to the source NAT addresses. After a failover, a real server may send before
+ * its client does. Conntrack does not know the connection yet, and the director would reset it.
  */
 static void want_strays_dropped(const struct layout *layout, const struct filter_sources *sources)
 {
@@ -261,7 +261,7 @@ static void want_features(const struct layout *layout)
     want_value(layout, named(CHAIN_FOUND, STAGE_REPLIES), FILTER_REPLY_DSCP);
 }
 
-/* -- What depends on the kind of service ------------------------------------------------------ */
+/* Objects that depend on the kind of service. */
 
 static void want_limits(const struct layout *layout, const struct ipvs_service_id *id)
 {
@@ -301,7 +301,7 @@ static void want_kind(const struct layout *layout, const struct ipvs_service_id 
                       (struct filter_rule){.kind = RULE_SET_DSCP, .family = (uint8_t)id->family});
     if (tracked & FILTER_BIT(FILTER_CLIENTS))
         want_rule(layout, hook, (struct filter_rule){.kind = RULE_PASS_REPLIES});
-    /* "Too big" comes from routers, which are no allowed clients. */
+    /* Let ICMP pass: "packet too big" comes from routers, which are not allowed clients. */
     if (id->mark && has(layout, FILTER_BIT(FILTER_CLIENTS)))
         want_rule(layout, hook, (struct filter_rule){.kind = RULE_PASS_PROTOCOL, .protocol = icmp});
 
@@ -311,7 +311,10 @@ static void want_kind(const struct layout *layout, const struct ipvs_service_id 
     layout->needs->conntrack = layout->needs->conntrack || tracked;
 }
 
-/* Each rule names its address, so addresses with the same hash can share a chain. */
+/*
+ * Claim the rules that mark a service's extra ports. Their chain is named by a hash of the address.
+ * Collisions are harmless, since each rule also checks the address.
+ */
 static void want_marking(const struct layout *layout, const struct ipvs_service_id *id)
 {
     const uint8_t family = (uint8_t)id->family;
@@ -329,7 +332,7 @@ static void want_marking(const struct layout *layout, const struct ipvs_service_
         want_rule(layout, named(CHAIN_HOOK, stage),
                   (struct filter_rule){.kind = RULE_FOLLOW_ADDRESS, .family = family});
     }
-    /* The mark of another virtual server stays, and so does that of a health check. */
+    /* Do not overwrite the mark of another virtual server, or of a health check. */
     want_container(layout, filter_set_of_find(STAGE_MARKING, &pass));
     want_rule(layout, named(CHAIN_HOOK, STAGE_MARKING), pass);
     want_rule(layout, named(CHAIN_HOOK, STAGE_LOCAL_MARKING),
@@ -348,8 +351,9 @@ static void want_marking(const struct layout *layout, const struct ipvs_service_
 }
 
 /*
- * With persistence, IPVS gives all high ports to a service on port 21. Without it, IPVS forwards
- * those that the module ip_vs_ftp has seen in a reply, and only postrouting can tell them.
+ * Claim the objects for FTP data connections. With persistence, IPVS sends all high ports to a
+ * service on port 21. Without it, IPVS forwards only the ports that the module ip_vs_ftp has seen
+ * in a reply, and these can be recognised only in postrouting.
  */
 static void want_ftp_data(const struct layout *layout, const struct ipvs_service_id *id)
 {
@@ -385,7 +389,7 @@ bool filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings
     const struct layout layout = {ruleset, settings, number, needs};
     struct ipvs_ids ids;
     *needs = (struct filter_needs){0};
-    /* IPVS serves nothing of a group that it refuses. */
+    /* If a group is invalid, IPVS serves none of it, so it needs no objects. */
     const enum outcome outcome = ipvs_ids_of(settings->node, &ids, NULL);
     const size_t count = outcome == DONE ? ids.count : 0;
     if (count)

@@ -1,6 +1,6 @@
 /*
- * Which objects a virtual server needs in the table. Its own are elements; chains, rules and sets
- * are shared. Any thread, on the caller's values.
+ * Works out which nftables objects a virtual server needs. Its own objects are set elements, while
+ * chains, rules and sets are shared. The functions use only their arguments. Any thread.
  */
 #ifndef NORIA_IPVS_FILTER_LAYOUT_H
 #define NORIA_IPVS_FILTER_LAYOUT_H
@@ -9,30 +9,32 @@
 #include "backends/ipvs/filter/settings.h"
 
 /**
- * IPVS prefers a mark to a port, and a port to port 0. So the table also has to know services
- * without settings, if a service with settings would else take their packets.
+ * Which services without filter settings the table must also list. IPVS prefers a mark to a port,
+ * and a port to port 0. Unless such better matches are listed, a service with settings would take
+ * their packets.
  */
 enum filter_scope {
-    SCOPE_NONE,  /**< No virtual server has settings: there is no table. */
-    SCOPE_MARKS, /**< The table knows all marks. */
-    SCOPE_PORTS, /**< A virtual server that takes any port has settings: it knows all ports. */
+    SCOPE_NONE,  /**< No virtual server has filter settings, so there is no table. */
+    SCOPE_MARKS, /**< The table lists all services that have a firewall mark. */
+    /** The table also lists all ports, since a virtual server for any port has settings. */
+    SCOPE_PORTS,
     FILTER_SCOPES,
 };
 
-/** What a virtual server needs of its table. */
+/** What a virtual server needs of its nftables table. */
 struct filter_needs {
     struct filter_claim claim;
-    enum filter_scope scope; /**< The least. */
-    bool conntrack;          /**< IPVS has to let conntrack see its connections. */
-    uint32_t mark;           /**< That the rules set for its extra ports, or 0. */
+    enum filter_scope scope; /**< The smallest scope that it needs. */
+    bool conntrack;          /**< IPVS must let conntrack see the server's connections. */
+    uint32_t mark;           /**< The mark that the rules set for its extra ports, or 0. */
 };
 
 /**
- * Claim the objects of a virtual server, which may have no settings.
- * @param number Stands for it in the table; not 0.
- * @param scope That of the table.
- * @param[out] needs Its claim is to be released, also after a failure.
- * @return Whether there was memory.
+ * Claim the nftables objects that a virtual server needs. It may have no filter settings.
+ * @param number Identifies the virtual server in the table. Must not be 0.
+ * @param scope The table's current scope.
+ * @param[out] needs The caller must release its claim, even after a failure.
+ * @return false if out of memory.
  */
 bool filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings *settings,
                     uint32_t number, enum filter_scope scope, struct filter_needs *needs);

@@ -1,6 +1,6 @@
 /*
- * The kernel's answers have the form of the messages that make the table. So both are turned into
- * lines of text by the same code, "SUBJECT<tab>DETAILS", and the lines are compared.
+ * The kernel's replies have the same form as the messages that create the table. So the same code
+ * turns both into text lines, "SUBJECT<tab>DETAILS", and the lines are compared.
  */
 #include "backends/ipvs/filter/listing.h"
 
@@ -19,21 +19,21 @@
 
 #define ANSWERS_MOST ((size_t)1 << 30)
 #define LINE_SIZE 2048
-#define NAMED 6 /* differences */
+#define NAMED 6 /* the most differences that are named */
 #define TABLE "the table inet " PRIVILEGE_FILTER_TABLE
 
 struct lines {
     char **list;
     size_t count, room;
     bool failed;
-    char line[LINE_SIZE]; /* that is being written */
+    char line[LINE_SIZE]; /* the line being written */
     size_t length;
-    char chain[NFT_NAME_MAXLEN]; /* of the last rule */
-    unsigned place;              /* of that rule in its chain */
-    const char *set;             /* whose elements are being written */
+    char chain[NFT_NAME_MAXLEN]; /* the chain of the last rule */
+    unsigned place;              /* the last rule's position in its chain */
+    const char *set;             /* the set whose elements are being written */
 };
 
-/* -- Lines ------------------------------------------------------------------------------------ */
+/* Turning messages into lines. */
 
 static __attribute__((format(printf, 2, 3))) void say(struct lines *lines, const char *format, ...)
 {
@@ -68,7 +68,7 @@ static const char *or_empty(const char *text)
     return text ? text : "";
 }
 
-/* What libnftnl cannot read is left out of a line, and so makes a difference. */
+/* Whatever libnftnl cannot parse is missing from the line, and so shows up as a difference. */
 
 static bool list_table(struct lines *lines, const struct nlmsghdr *message)
 {
@@ -101,7 +101,9 @@ static bool list_chain(struct lines *lines, const struct nlmsghdr *message)
     return true;
 }
 
-/* The kernel's answer has some attributes that a request leaves out. */
+/*
+ * Print an expression, after adding the defaults that the kernel's reply has but a request omits.
+ */
 static int list_expression(struct nftnl_expr *expression, void *arg)
 {
     char text[LINE_SIZE] = "";
@@ -200,7 +202,7 @@ static int order_lines(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* List the messages, and free them. @return 0 or an errno. */
+/* Turn a batch's messages into sorted lines, and free the batch. Return 0 or an errno. */
 static int list_batch(struct lines *lines, struct filter_batch *batch)
 {
     for (const struct nlmsghdr *message = NULL; (message = filter_batch_next(batch, message));)
@@ -231,7 +233,9 @@ const char *filter_subject(const struct filter_batch *batch, uint32_t number,
 
 /* -- Comparing -------------------------------------------------------------------------------- */
 
-/* Replace requests by the kernel's answers; after an error, by none. @return 0 or an errno. */
+/*
+ * Send the batch's requests, and replace them by the replies (none on error). Return 0 or an errno.
+ */
 static int ask(const char *path, struct filter_batch *batch)
 {
     int error = batch->failed ? ENOMEM : 0;
@@ -260,7 +264,7 @@ void filter_differences_add(struct filter_differences *differences, const char *
     differences->count++;
 }
 
-/* Step over a line and its repetitions: a dump has some twice while the kernel resizes a set. */
+/* Skip a line and its duplicates, which a dump can have while the kernel resizes a set. */
 static void skip(const struct lines *lines, size_t *at)
 {
     const char *line = lines->list[*at];
@@ -268,7 +272,7 @@ static void skip(const struct lines *lines, size_t *at)
         ;
 }
 
-/* Each subject is told once. */
+/* Compare two sorted lists of lines, and report each differing subject once. */
 static void merge(const struct lines *wanted, const struct lines *held,
                   struct filter_differences *differences)
 {
@@ -356,7 +360,7 @@ static int count_element(struct nftnl_set_elem *element, void *arg)
     return libnftnl.nftnl_set_elem_expr_foreach(element, add_counter, counting);
 }
 
-/* Requests are in the order of the features, and an answer has the number of its request. */
+/* The requests are in the order of the features, so a reply's sequence number gives its feature. */
 int filter_read_counters(const char *path, struct filter_counters *counters)
 {
     struct filter_batch batch = {0};

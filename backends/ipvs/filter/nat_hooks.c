@@ -3,7 +3,7 @@
 #include "backends/ipvs/filter/kernel.h"
 #include "backends/ipvs/kernel/area.h"
 
-/* @param[out] held Becomes what is wanted, if the kernel takes that. */
+/* Create or delete one of the two tables. On success, `*held` is set to `wanted`. */
 static bool write_table(int handle, bool owned, bool wanted, bool *held,
                         char reason[FILTER_REASON_SIZE])
 {

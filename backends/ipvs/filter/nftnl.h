@@ -1,6 +1,5 @@
 /*
- * libnftnl, which makes and reads the messages of nftables. It is opened when the first virtual
- * server needs it.
+ * libnftnl builds and parses nftables messages. It is loaded when a virtual server first needs it.
  */
 #ifndef NORIA_IPVS_FILTER_NFTNL_H
 #define NORIA_IPVS_FILTER_NFTNL_H
@@ -17,7 +16,7 @@
 
 #include "base/library.h"
 
-/** What is called of it. */
+/** The functions of libnftnl that the agent calls. */
 #define NFTNL_FUNCTIONS(X)                                                                         \
     X(libnftnl, nftnl_nlmsg_build_hdr)                                                             \
     X(libnftnl, nftnl_table_alloc)                                                                 \
@@ -76,12 +75,12 @@
     X(libnftnl, nftnl_set_elems_nlmsg_build_payload)                                               \
     X(libnftnl, nftnl_set_elems_nlmsg_parse)
 
-/** The functions. Any thread, once the library is open. */
+/** Pointers to the functions of libnftnl. Any thread, once the library is loaded. */
 extern struct libnftnl {
     NFTNL_FUNCTIONS(LIBRARY_MEMBER)
 } libnftnl;
 
-/** library_open() of it. Core thread. */
+/** Load libnftnl with library_open(). Core thread. */
 bool filter_open_library(char *error, size_t size);
 
 #endif

@@ -12,7 +12,7 @@ static const char *const matches[] = {"mark", "port", "high_port", "address"};
 static const char *const features[] = {"source_nat",   "clients",    "rate", "open",
                                        "request_dscp", "reply_dscp", "ports"};
 
-/* "rate_10_20", "open_5", "dscp_46", and what follows. */
+/* Format a name like "rate_10_20", "open_5" or "dscp_46", with the suffix `end`. */
 static void name_value(const struct filter_name *name, const char *end, char text[FILTER_NAME_SIZE])
 {
     if (name->use == FILTER_RATE)

@@ -1,24 +1,24 @@
 /*
- * The chains, rules, sets and elements of the table, as plain values. README.md shows how a packet
- * goes through them. Any thread.
+ * The chains, rules, sets and elements of the agent's nftables table, as plain values. README.md
+ * shows how a packet passes through them. Any thread.
  */
 #ifndef NORIA_IPVS_FILTER_OBJECT_H
 #define NORIA_IPVS_FILTER_OBJECT_H
 
 #include <stdint.h>
 
-/** Where packets are looked at. */
+/** The points at which the table examines packets. */
 enum filter_stage {
     STAGE_REQUESTS,
     STAGE_NAT,
     STAGE_REPLIES,
-    STAGE_MARKING,       /**< Requests get the mark of their extra ports. */
-    STAGE_LOCAL_MARKING, /**< The same for the director's own requests. */
-    STAGE_STRAYS,        /**< Replies to a fixed source address that conntrack does not know. */
+    STAGE_MARKING,       /**< Requests to a virtual server's extra ports get its firewall mark. */
+    STAGE_LOCAL_MARKING, /**< Like STAGE_MARKING, for the director's own requests. */
+    STAGE_STRAYS, /**< Drops replies to a source NAT address if conntrack does not know them. */
     FILTER_STAGES,
 };
 
-/** How a packet finds its service, in the order in which IPVS tries. */
+/** How a packet is matched to its service, in the order in which IPVS tries. */
 enum filter_match {
     MATCH_MARK,
     MATCH_PORT,
@@ -26,28 +26,35 @@ enum filter_match {
     MATCH_ADDRESS,
 };
 
-/** Kinds of chains and of sets. Each comment names the members of filter_name that apply. */
+/** The kinds of chains and sets. The parentheses name the members of filter_name that apply. */
 enum filter_container {
-    CHAIN_HOOK,       /**< Stage: finds the virtual server. */
-    CHAIN_FOUND,      /**< Stage: does what the virtual server wants. */
-    CHAIN_IDENTIFY,   /**< Finds the virtual server of a request again. */
-    CHAIN_CLIENTS,    /**< Drops clients that are not allowed. */
-    CHAIN_LIMITS,     /**< Gets the first packet of a connection. */
-    CHAIN_VALUE,      /**< Feature, value: for a limit, a code point, source addresses or ports. */
-    SET_SERVICES,     /**< Stage, match, family: from services to their virtual server's number. */
-    SET_OTHERS,       /**< Match, family: services that a later match must not take. */
-    SET_RESTRICTED,   /**< Virtual servers that have allowed clients. */
-    SET_CLIENTS,      /**< Family, value: allowed networks of this prefix length. */
-    SET_VALUES,       /**< Feature: from virtual servers to their value. */
-    SET_CHAINS,       /**< Feature: from values to their chains. */
-    SET_METER,        /**< Feature, family, value: the kernel's notes on each client. */
-    SET_COUNTERS,     /**< Feature: virtual servers, each with a counter. */
-    SET_PORT_CHAINS,  /**< Family: from virtual addresses to the chains that mark their ports. */
-    SET_SOURCES,      /**< Family: the fixed addresses of source NAT. */
-    SET_REAL_SERVERS, /**< Family: the servers of these addresses, and of FTP with source NAT. */
+    CHAIN_HOOK,     /**< Finds a packet's virtual server (stage). */
+    CHAIN_FOUND,    /**< Applies the settings of the virtual server that was found (stage). */
+    CHAIN_IDENTIFY, /**< Finds the virtual server of a request again. */
+    CHAIN_CLIENTS,  /**< Drops clients that are not allowed. */
+    CHAIN_LIMITS,   /**< Checks the limits on the first packet of a connection. */
+    /**
+     * Applies one limit, DSCP value, range of source addresses or list of ports (feature, value).
+     */
+    CHAIN_VALUE,
+    SET_SERVICES,    /**< Maps services to their virtual server's number (stage, match, family). */
+    SET_OTHERS,      /**< Services that a weaker match must not take (match, family). */
+    SET_RESTRICTED,  /**< The virtual servers that restrict their clients. */
+    SET_CLIENTS,     /**< The allowed client networks of one prefix length (family, value). */
+    SET_VALUES,      /**< Maps virtual servers to their value of a feature (feature). */
+    SET_CHAINS,      /**< Maps a feature's values to their chains (feature). */
+    SET_METER,       /**< The kernel's per-client state for a limit (feature, family, value). */
+    SET_COUNTERS,    /**< Has a packet counter for each virtual server (feature). */
+    SET_PORT_CHAINS, /**< Maps virtual addresses to the chains that mark their ports (family). */
+    SET_SOURCES,     /**< The fixed addresses of source NAT (family). */
+    /**
+     * The real servers that are reached from fixed source addresses, or by FTP with source NAT
+     * (family).
+     */
+    SET_REAL_SERVERS,
 };
 
-/** A chain or a set. Members that do not apply are 0. */
+/** Identifies a chain or a set. Members that do not apply are 0. */
 struct filter_name {
     uint8_t container; /**< enum filter_container. */
     uint8_t use;       /**< enum filter_stage or enum filter_feature. */
@@ -62,7 +69,7 @@ enum filter_rule_kind {
     RULE_PASS_PROTOCOL,
     RULE_PASS_REPLIES,
     RULE_PASS_MARKED,
-    RULE_FIND, /**< In SET_SERVICES or SET_OTHERS. */
+    RULE_FIND, /**< Looks the packet up in SET_SERVICES or SET_OTHERS. */
     RULE_CHECK_CLIENT,
     RULE_PASS_UNRESTRICTED,
     RULE_PASS_CLIENT,
@@ -82,7 +89,7 @@ enum filter_rule_kind {
     RULE_END,
 };
 
-/** A rule. Those of one kind are ordered by their bytes. */
+/** A rule. Within a chain, rules of the same kind are sorted by the bytes of this struct. */
 struct filter_rule {
     uint8_t kind; /**< enum filter_rule_kind. */
     uint8_t match;
@@ -92,42 +99,44 @@ struct filter_rule {
     uint8_t detail; /**< A feature, or a prefix length. */
 };
 
-/** Room for a key. The longest has an IPv6 address, and four bytes each for protocol and port. */
+/**
+ * The size of a key. The longest has an IPv6 address, and four bytes each for protocol and port.
+ */
 #define FILTER_KEY_MOST 32
 
-/** Kinds of objects, in the order in which the kernel can make them. */
+/** The kinds of objects, in the order in which they must be created. */
 enum filter_kind { FILTER_CHAIN, FILTER_SET, FILTER_ELEMENT, FILTER_RULE };
 
-/** An object. It has no padding, and is compared as bytes. */
+/** An nftables object. The struct has no padding, and is compared bytewise. */
 struct filter_object {
-    struct filter_name name; /**< Its own, or that of its chain or set. */
+    struct filter_name name; /**< The object's own name, or that of its chain or set. */
     uint8_t kind;            /**< enum filter_kind. */
-    uint8_t key_size;        /**< Of an element. */
+    uint8_t key_size;        /**< The size of an element's key. */
     struct filter_rule rule;
     union {
         struct {
             uint8_t first[16], last[16];
-        } sources; /**< Of RULE_SET_SOURCE. */
+        } sources; /**< The address range of a RULE_SET_SOURCE. */
         struct {
             uint8_t address[16];
-            uint16_t first, last; /**< In network order. */
-            uint8_t unused[12];   /**< All members of the union have one size. */
-        } ports;                  /**< Of RULE_MARK and RULE_MARK_ICMP. */
+            uint16_t first, last; /**< In network byte order. */
+            uint8_t unused[12];   /**< Pads this member to the size of the union. */
+        } ports;                  /**< Used by RULE_MARK and RULE_MARK_ICMP. */
         uint8_t key[FILTER_KEY_MOST];
     };
-    uint32_t data; /**< Of an element in a map; the mark that a rule sets. */
+    uint32_t data; /**< The value of a map element, or the mark that a rule sets. */
 };
 
-/** Room for the name of a chain or a set. */
+/** The buffer size for the name of a chain or a set. */
 #define FILTER_NAME_SIZE 48
 
-/** The name of a chain or a set in the kernel. @return text. */
+/** Write the name that a chain or a set has in the kernel to `text`, and return `text`. */
 const char *filter_name_text(const struct filter_name *name, char text[FILTER_NAME_SIZE]);
 
-/** The set that a rule of RULE_FIND looks in. */
+/** Return the set that a RULE_FIND searches. */
 struct filter_name filter_set_of_find(enum filter_stage stage, const struct filter_rule *rule);
 
-/** The feature under whose name a feature's chains are: requests and replies share theirs. */
+/** Return the feature that names a feature's chains. Request and reply DSCP share their chains. */
 uint8_t filter_chains_use(uint8_t feature);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * Each rule is made as nft(8) would make it, so that 'nft list ruleset' prints what 'nft -f' reads.
- * The comments have that text.
+ * Each rule is built as nft(8) would build it, so that 'nft -f' can read what 'nft list ruleset'
+ * prints. The comments show the rules in nft syntax. "meta priority" carries the number of the
+ * packet's virtual server, or a value looked up by it.
  */
 #include "backends/ipvs/filter/rules.h"
 
@@ -11,8 +12,8 @@
 
 #include "backends/ipvs/filter/settings.h"
 
-#define LOOPBACK 1 /* its index in each namespace */
-#define ORIGINAL 0 /* directions of conntrack */
+#define LOOPBACK 1 /* the loopback's interface index in every namespace */
+#define ORIGINAL 0 /* the directions of a conntrack entry */
 #define REPLY 1
 #define NO_DIRECTION (-1)
 #define TCP_SYN 0x02
@@ -23,11 +24,11 @@
 #define ICMPV6_TOO_BIG 2
 #define ICMP_HEADER 8
 
-/* A rule that is being made. Loads put their fields behind each other; a test uses them up. */
+/* A rule under construction. Loads append fields to the registers, and a test consumes them. */
 struct making {
     struct nftnl_rule *rule;
     struct nftnl_expr *last;
-    unsigned words; /* that are loaded, of four bytes */
+    unsigned words; /* the number of 4-byte words loaded */
     unsigned field; /* the word at which the last field begins */
     bool failed;
 };
@@ -61,7 +62,7 @@ static void put_name(struct making *making, uint16_t attribute, struct filter_na
     put(making, attribute, text, strlen(text) + 1);
 }
 
-/* As the kernel names it in a dump. */
+/* Return the register of a word, numbered as the kernel does in a dump. */
 static uint32_t register_of(unsigned word)
 {
     return word % 4 ? NFT_REG32_00 + word : NFT_REG_1 + word / 4;
@@ -128,7 +129,7 @@ static void load_address(struct making *making, uint8_t family, bool source)
     load_payload(making, NFT_PAYLOAD_NETWORK_HEADER, source ? first : first + size, size);
 }
 
-/* Keep some bits of the last field, and then set others. @param set NULL: none. */
+/* Apply the mask `kept` to the last field, and then set the bits of `set`, which may be NULL. */
 static void mask(struct making *making, const void *kept, const void *set, size_t size)
 {
     static const uint8_t none[16];
@@ -179,7 +180,7 @@ static void store_meta(struct making *making, uint32_t key)
     put_source(making, NFTNL_EXPR_META_SREG);
 }
 
-/* meta priority set FIELDS map @MAP */
+/* Add "meta priority set FIELDS map @MAP", for the fields that are loaded. */
 static void map_to_priority(struct making *making, struct filter_name map)
 {
     look_up(making, map);
@@ -187,14 +188,14 @@ static void map_to_priority(struct making *making, struct filter_name map)
     store_meta(making, NFT_META_PRIORITY);
 }
 
-/* meta priority set none */
+/* Add "meta priority set none". */
 static void clear_priority(struct making *making)
 {
     load_value(making, NFT_REG_1, &(uint32_t){0}, 4);
     store_meta(making, NFT_META_PRIORITY);
 }
 
-/* meta priority @SET */
+/* Add the test "meta priority @SET". */
 static void look_up_priority(struct making *making, enum filter_container container, uint8_t use)
 {
     load_meta(making, NFT_META_PRIORITY);
@@ -224,7 +225,10 @@ static void load_virtual_port(struct making *making, enum filter_stage stage)
         load_payload(making, NFT_PAYLOAD_TRANSPORT_HEADER, stage == STAGE_REPLIES ? 0 : 2, 2);
 }
 
-/* In postrouting a request has the real server's address; conntrack knows the virtual one. */
+/*
+ * Load the key that identifies a packet's service. In postrouting, a request already has the real
+ * server's address, so the virtual one is taken from conntrack.
+ */
 static void load_service(struct making *making, enum filter_stage stage,
                          const struct filter_rule *rule)
 {
@@ -235,7 +239,7 @@ static void load_service(struct making *making, enum filter_stage stage,
         compare(making, NFT_CMP_GTE, &(uint16_t){htons(FIRST_HIGH_PORT)}, 2);
     }
     expect_family(making, rule->family);
-    /* Other programs may forward high ports of the same address. */
+    /* Require a known real server, since other programs may forward high ports of the address. */
     if (rule->match == MATCH_HIGH_PORT && stage == STAGE_NAT) {
         load_address(making, rule->family, false);
         look_up(making,
@@ -255,7 +259,10 @@ static void load_service(struct making *making, enum filter_stage stage,
         load_virtual_port(making, stage);
 }
 
-/* meta priority set ip daddr . meta l4proto . th dport map @SERVICES goto FOUND */
+/*
+ * Build the rule that finds a packet's virtual server:
+ *     meta priority set ip daddr . meta l4proto . th dport map @SERVICES goto FOUND
+ */
 static void find(struct making *making, const struct filter_name *chain,
                  const struct filter_rule *rule)
 {
@@ -278,7 +285,10 @@ static void load_client(struct making *making, uint8_t family)
     load_address(making, family, true);
 }
 
-/* meta priority . ip saddr & 255.255.255.0 @clients_v4_24 return */
+/*
+ * Build the rule that lets allowed clients pass:
+ *     meta priority . ip saddr & 255.255.255.0 @clients_v4_24 return
+ */
 static void pass_client(struct making *making, const struct filter_rule *rule)
 {
     uint8_t kept[16] = {0};
@@ -292,7 +302,10 @@ static void pass_client(struct making *making, const struct filter_rule *rule)
     decide(making, NFT_RETURN);
 }
 
-/* tcp flags syn / syn,ack; the first chunk of SCTP is an INIT; ct status ! confirmed */
+/*
+ * Match the first packet of a connection: "tcp flags syn / syn,ack" for TCP, an INIT as the first
+ * chunk for SCTP, and otherwise "ct status ! confirmed".
+ */
 static void expect_first_packet(struct making *making, uint8_t protocol)
 {
     expect_protocol(making, protocol);
@@ -310,14 +323,17 @@ static void expect_first_packet(struct making *making, uint8_t protocol)
     }
 }
 
-/* meta priority vmap @CHAINS */
+/* Add "meta priority vmap @CHAINS", which jumps to the chain for the value. */
 static void follow_priority(struct making *making, uint8_t feature)
 {
     look_up_priority(making, SET_CHAINS, filter_chains_use(feature));
     put_number(making, NFTNL_EXPR_LOOKUP_DREG, NFT_REG_VERDICT);
 }
 
-/* meta priority set meta priority map @VALUES meta priority vmap @CHAINS */
+/*
+ * Build the rule that looks up a virtual server's value of a feature, and jumps to its chain:
+ *     meta priority set meta priority map @VALUES meta priority vmap @CHAINS
+ */
 static void follow_value(struct making *making, uint8_t feature)
 {
     if (feature >= FILTER_REQUEST_DSCP)
@@ -327,7 +343,10 @@ static void follow_value(struct making *making, uint8_t feature)
     follow_priority(making, feature);
 }
 
-/* limit rate over 10/second burst 20 packets; ct count over 5. @return NULL for want of memory. */
+/*
+ * Create a limit like "limit rate over 10/second burst 20 packets" or "ct count over 5". Return
+ * NULL if out of memory.
+ */
 static struct nftnl_expr *new_limit(const struct filter_name *chain)
 {
     struct nftnl_expr *limit =
@@ -345,7 +364,10 @@ static struct nftnl_expr *new_limit(const struct filter_name *chain)
     return limit;
 }
 
-/* update @METER { meta priority . ip saddr LIMIT } meta priority @COUNTERS drop */
+/*
+ * Build the rule that counts and drops the packets of a client over its limit:
+ *     update @METER { meta priority . ip saddr LIMIT } meta priority @COUNTERS drop
+ */
 static void meter(struct making *making, const struct filter_name *chain, uint8_t family)
 {
     load_client(making, family);
@@ -359,14 +381,14 @@ static void meter(struct making *making, const struct filter_name *chain, uint8_
             .container = SET_METER, .use = chain->use, .family = family, .value = chain->value});
     struct nftnl_expr *limit = making->last ? new_limit(chain) : NULL;
     if (limit)
-        put(making, NFTNL_EXPR_DYNSET_EXPR, limit, 0); /* takes it */
+        put(making, NFTNL_EXPR_DYNSET_EXPR, limit, 0); /* takes ownership of `limit` */
     else
         making->failed = true;
     look_up_priority(making, SET_COUNTERS, chain->use);
     decide(making, NF_DROP);
 }
 
-/* ip dscp set 46. The bits of ECN stay. */
+/* Build a rule like "ip dscp set 46". The ECN bits are preserved. */
 static void set_dscp(struct making *making, uint8_t family, uint32_t code_point)
 {
     const unsigned shift = family == AF_INET6 ? 6 : 2;
@@ -383,7 +405,7 @@ static void set_dscp(struct making *making, uint8_t family, uint32_t code_point)
     put_number(making, NFTNL_EXPR_PAYLOAD_CSUM_OFFSET, 10);
 }
 
-/* ip daddr vmap @port_chains_v4 */
+/* Build "ip daddr vmap @port_chains_v4", which jumps to the chain that marks an address's ports. */
 static void follow_address(struct making *making, uint8_t family)
 {
     expect_family(making, family);
@@ -392,7 +414,10 @@ static void follow_address(struct making *making, uint8_t family)
     put_number(making, NFTNL_EXPR_LOOKUP_DREG, NFT_REG_VERDICT);
 }
 
-/* "Too big" quotes a reply. IPVS needs its mark for the parameter schedule-icmp. */
+/*
+ * Load the source port of the reply that an ICMP "packet too big" quotes. IPVS needs the mark on
+ * that ICMP packet for its parameter schedule-icmp.
+ */
 static void load_quoted_port(struct making *making, const struct filter_rule *rule)
 {
     const bool ipv6 = rule->family == AF_INET6;
@@ -404,7 +429,10 @@ static void load_quoted_port(struct making *making, const struct filter_rule *ru
     load_payload(making, NFT_PAYLOAD_TRANSPORT_HEADER, ICMP_HEADER + (ipv6 ? 40 : 20), 2);
 }
 
-/* ip daddr 192.0.2.80 tcp dport 30000-30100 meta mark set MARK accept */
+/*
+ * Build the rule that marks packets for extra ports:
+ *     ip daddr 192.0.2.80 tcp dport 30000-30100 meta mark set MARK accept
+ */
 static void mark(struct making *making, const struct filter_object *object)
 {
     const struct filter_rule *rule = &object->rule;
@@ -428,7 +456,10 @@ static void mark(struct making *making, const struct filter_object *object)
     decide(making, NF_ACCEPT);
 }
 
-/* ip daddr @sources_v4 ip saddr @real_servers_v4 tcp flags ! syn ct state invalid,new drop */
+/*
+ * Build the rule that drops real servers' packets of connections that conntrack does not know:
+ *     ip daddr @sources_v4 ip saddr @real_servers_v4 tcp flags ! syn ct state invalid,new drop
+ */
 static void drop_stray(struct making *making, uint8_t family)
 {
     expect_family(making, family);
@@ -447,8 +478,8 @@ static void drop_stray(struct making *making, uint8_t family)
 }
 
 /*
- * masquerade; snat ip to FIRST-LAST persistent. With that flag the kernel chooses by the client's
- * address alone, and each director chooses the same.
+ * Build "masquerade" or "snat ip to FIRST-LAST persistent". With "persistent", the kernel chooses
+ * the source by the client's address alone, so all directors choose the same.
  */
 static void translate(struct making *making, const struct filter_object *object)
 {
@@ -472,11 +503,11 @@ static void translate(struct making *making, const struct filter_object *object)
     put_number(making, NFTNL_EXPR_NAT_FLAGS, NF_NAT_RANGE_MAP_IPS | NF_NAT_RANGE_PERSISTENT);
 }
 
-/* The rules that only let packets pass. */
+/* Build one of the rules that only let matching packets pass. */
 static void pass(struct making *making, const struct filter_name *chain,
                  const struct filter_rule *rule)
 {
-    if (rule->kind == RULE_PASS_LOCAL) { /* iif lo, oif lo */
+    if (rule->kind == RULE_PASS_LOCAL) { /* "iif lo" or "oif lo" */
         load_meta(making, chain->use == STAGE_REQUESTS ? NFT_META_IIF : NFT_META_OIF);
         expect(making, &(uint32_t){LOOPBACK}, 4);
     } else if (rule->kind == RULE_PASS_PROTOCOL) {

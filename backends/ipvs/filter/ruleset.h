@@ -1,9 +1,9 @@
 /*
- * The objects that one table is to have, and which of them the kernel has. Virtual servers share
- * objects, so each is counted by reference. A ruleset remembers which objects have come or gone, so
- * that a change costs what it changes.
+ * A ruleset holds the objects that one nftables table should have, and records which of them the
+ * kernel has. Virtual servers share objects, so each is reference-counted. The ruleset also lists
+ * the objects that were added or dropped, so that an update costs only as much as it changes.
  *
- * Plain values of their owner.
+ * These are plain values without locking, which belong to their owner.
  */
 #ifndef NORIA_IPVS_FILTER_RULESET_H
 #define NORIA_IPVS_FILTER_RULESET_H
@@ -15,46 +15,47 @@
 struct filter_item {
     struct hash_link link;
     struct filter_object object;
-    uint32_t users; /**< 0: it is to go. */
-    bool held;      /**< The kernel has it. */
+    uint32_t users; /**< The reference count. At 0, the object must be deleted. */
+    bool held;      /**< The kernel has the object. */
     bool touched;
     struct filter_item *next_touched;
 };
 
-/** A ruleset; {0} is empty. It owns its items. */
+/** A ruleset, which owns its items. {0} is empty. */
 struct filter_ruleset {
-    struct hash_table rules;     /**< Apart: a chain that changes needs all its rules. */
-    struct hash_table others;    /**< Chains, sets and elements. */
-    struct filter_item *touched; /**< Those that may have come or gone since the last settling. */
+    struct hash_table rules;  /**< Kept separately, as a changed chain needs all its rules. */
+    struct hash_table others; /**< Chains, sets and elements. */
+    /** The items that may have been added or dropped since the last filter_ruleset_settle(). */
+    struct filter_item *touched;
 };
 
-/** The items that one virtual server uses; {0}: none. */
+/** The items that one virtual server uses. {0} is empty. */
 struct filter_claim {
-    struct filter_item **items; /**< Owned; the items are the ruleset's. */
+    struct filter_item **items; /**< The array is owned. The items belong to the ruleset. */
     size_t count, room;
-    bool failed; /**< Memory has run out. */
+    bool failed; /**< An allocation has failed. */
 };
 
-/** Use an object, which is added if nobody else does. */
+/** Add a reference to an object to the claim. The object is added to the ruleset if it is new. */
 void filter_claim_add(struct filter_claim *claim, struct filter_ruleset *ruleset,
                       const struct filter_object *object);
 
-/** Use none of the items any more, and empty the claim. */
+/** Release all references of a claim, and leave it empty. */
 void filter_claim_release(struct filter_claim *claim, struct filter_ruleset *ruleset);
 
-/** Whether an item is to be added or to be deleted. */
+/** Return whether an item must be added to the kernel or deleted from it. */
 static inline bool filter_item_changes(const struct filter_item *item)
 {
     return item->held != (item->users != 0);
 }
 
-/** Whether any item is to be added or deleted. */
+/** Return whether any item must be added to the kernel or deleted from it. */
 bool filter_ruleset_changes(const struct filter_ruleset *ruleset);
 
-/** Take what is wanted for held, and free the items that nobody uses. */
+/** Record that the kernel has all wanted items, and free the unused ones. */
 void filter_ruleset_settle(struct filter_ruleset *ruleset);
 
-/** Free a ruleset of which all claims are released, and empty it. */
+/** Free a ruleset's contents, and leave it empty. All its claims must have been released. */
 void filter_ruleset_clear(struct filter_ruleset *ruleset);
 
 #endif

@@ -14,7 +14,7 @@
 #define LAST_SOURCE "source-nat-last-address"
 #define REASON_SIZE 320
 
-/* Their leaves below a virtual server, as a path and in the words of 'noria set'. */
+/* Each feature's leaf below a virtual server, as a path and as 'noria set' spells it. */
 static const struct {
     const char *path, *words;
 } leaves[FILTER_FEATURES] = {
@@ -48,7 +48,7 @@ static void read_limits(struct filter_settings *settings, const struct lyd_node 
         set(settings, FILTER_OPEN, (uint32_t)open);
 }
 
-/* A name has its code point as its value in the module. */
+/* Read a DSCP leaf, which is a number or a name. A name's enum value in YANG is its code point. */
 static void read_dscp(struct filter_settings *settings, enum filter_feature feature,
                       const struct lyd_node *leaf)
 {
@@ -65,7 +65,7 @@ bool filter_settings_may_be_in(const struct entry *entry)
     return filter_settings_of(entry->node).features;
 }
 
-/* Each changed virtual server comes here, so its children are looked at once. */
+/* This runs for every changed virtual server, so it makes only one pass over the children. */
 struct filter_settings filter_settings_of(const struct lyd_node *node)
 {
     struct filter_settings settings = {.node = node};
@@ -113,7 +113,7 @@ bool filter_sources_of(const struct lyd_node *node, struct filter_sources *sourc
            ipvs_prefix_parse(leaf_value_or(node, LAST_SOURCE, first), &sources->last);
 }
 
-/* libyang has cleared the bits behind the length. */
+/* libyang has already cleared the host bits of the prefix. */
 bool filter_client_of(const struct lyd_node *client, struct ipvs_prefix *prefix)
 {
     const char *text = lyd_get_value(client), *slash = strchr(text, '/');
@@ -125,8 +125,9 @@ bool filter_client_of(const struct lyd_node *client, struct ipvs_prefix *prefix)
 }
 
 /*
- * Only conntrack knows the first datagram of a flow. A mark or port 0 also matches the replies to
- * the director's own connections, such as health checks, and only conntrack knows those.
+ * Only conntrack can recognise the first datagram of a flow. A mark or port 0 also matches the
+ * replies to the director's own connections, such as health checks, and only conntrack can
+ * recognise those.
  */
 unsigned filter_tracked_features(const struct filter_settings *settings,
                                  const struct ipvs_service_id *id)
@@ -139,7 +140,7 @@ unsigned filter_tracked_features(const struct filter_settings *settings,
     return settings->features & tracked;
 }
 
-/* -- Refusals --------------------------------------------------------------------------------- */
+/* Validation. */
 
 static enum outcome refuse_leaf(const struct lyd_node *node, const char *leaf, const char *words,
                                 const char *reason, struct error *err)
@@ -160,7 +161,7 @@ enum outcome filter_refuse(const struct filter_settings *settings, unsigned feat
     return refuse_leaf(settings->node, leaves[feature].path, leaves[feature].words, reason, err);
 }
 
-/* Replies pass the director only with nat. */
+/* Reject the features that need replies to pass the director, unless the method is nat. */
 static enum outcome check_method(const struct filter_settings *settings, const char *who,
                                  const char *method, struct error *err)
 {
@@ -197,7 +198,10 @@ static enum outcome check_methods(const struct filter_settings *settings, struct
     return inherited ? check_method(settings, "the virtual server", common, err) : DONE;
 }
 
-/* With another port than 0, IPVS would send all ports there, or ignore it with persistence. */
+/*
+ * Validate extra-port. All servers must have port 0: otherwise IPVS would send all ports to the
+ * server's port, or with persistence ignore that port.
+ */
 static enum outcome check_ports(const struct filter_settings *settings, struct error *err)
 {
     char reason[REASON_SIZE] = "";
@@ -226,7 +230,10 @@ static enum outcome check_ports(const struct filter_settings *settings, struct e
                          "cannot work with extra-port: delete one of the two", err);
 }
 
-/* No reply reaches an unspecified, loopback, multicast, broadcast or IPv6 link-local address. */
+/*
+ * Return whether replies can reach a source address. It must not be unspecified, loopback,
+ * multicast, broadcast or IPv6 link-local.
+ */
 static bool gets_replies(const struct ipvs_prefix *source)
 {
     const uint8_t octet = source->address[0];

@@ -1,6 +1,6 @@
 /*
- * What a virtual server wants of the packet filter, and what of that cannot work. Pure functions
- * over validated entries; any thread.
+ * Reads a virtual server's packet filter settings, and rejects those that cannot work. The
+ * functions are pure, and take validated entries. Any thread.
  */
 #ifndef NORIA_IPVS_FILTER_SETTINGS_H
 #define NORIA_IPVS_FILTER_SETTINGS_H
@@ -9,7 +9,7 @@
 #include "backends/ipvs/kernel/prefixes.h"
 #include "backends/ipvs/model/group.h"
 
-/** The settings. */
+/** The packet filter features that a virtual server can configure. */
 enum filter_feature {
     FILTER_SOURCE_NAT,
     FILTER_CLIENTS,
@@ -21,29 +21,30 @@ enum filter_feature {
     FILTER_FEATURES,
 };
 
-/** The features below this one have a counter. */
+/** The features with a value below this have a packet counter. */
 #define FILTER_COUNTED FILTER_PORTS
 
-/** The bit of a feature in a set of them. */
+/** The bit of a feature in a bit set of features. */
 #define FILTER_BIT(feature) (1U << (feature))
 
-/** A connection rate and its burst as one value, and the two of a value. */
+/** Pack a connection rate and its burst into one value, and unpack them. */
 #define FILTER_RATE_VALUE(rate, burst) ((uint32_t)(rate) << 16 | (uint32_t)(burst))
 #define FILTER_RATE_OF(value) ((value) >> 16)
 #define FILTER_BURST_OF(value) ((value) & 0xffff)
 
 /** The settings of one virtual server. */
 struct filter_settings {
-    unsigned features;                /**< A bit for each that is set. */
-    uint32_t values[FILTER_FEATURES]; /**< Limits and code points. */
-    const struct lyd_node *node;      /**< The virtual server, with its clients. Borrowed. */
+    unsigned features;                /**< A FILTER_BIT() for each configured feature. */
+    uint32_t values[FILTER_FEATURES]; /**< The limits and the DSCP values. */
+    /** The virtual server, which also lists the allowed clients. Borrowed. */
+    const struct lyd_node *node;
 };
 
-/** The lists of a virtual server that hold servers. */
+/** The names of a virtual server's lists of servers: real servers and sorry servers. */
 #define FILTER_SERVER_LISTS 2
 extern const char *const filter_server_lists[FILTER_SERVER_LISTS];
 
-/** Read the settings of a virtual server. @param node NULL has none. */
+/** Read the filter settings of a virtual server. A NULL `node` has none. */
 struct filter_settings filter_settings_of(const struct lyd_node *node);
 
 /** Whether a virtual server has settings. */
@@ -52,22 +53,25 @@ bool filter_settings_may_be_in(const struct entry *entry);
 /** Whether two virtual servers have the same settings. */
 bool filter_settings_same(const struct filter_settings *a, const struct filter_settings *b);
 
-/** The network that an instance of allowed-client names. @return Whether it names one. */
+/** Parse the network of an allowed-client instance. Return whether it is valid. */
 bool filter_client_of(const struct lyd_node *client, struct ipvs_prefix *prefix);
 
-/** The fixed addresses of source NAT. They differ only in their last octet. */
+/** The range of fixed source NAT addresses. `first` and `last` differ only in their last byte. */
 struct filter_sources {
     struct ipvs_prefix first, last;
 };
 
-/** Read the fixed addresses of a virtual server. @return Whether it has any. */
+/** Read the fixed source NAT addresses of a virtual server. Return whether it has any. */
 bool filter_sources_of(const struct lyd_node *node, struct filter_sources *sources);
 
-/** The features that work for a service only while IPVS lets conntrack see its connections. */
+/** Return the configured features that work for a service only if IPVS uses conntrack. */
 unsigned filter_tracked_features(const struct filter_settings *settings,
                                  const struct ipvs_service_id *id);
 
-/** Refuse the first of some features of a virtual server, as "source-nat REASON". */
+/**
+ * Reject the first of `features` that a virtual server has set, with a message like "source-nat
+ * REASON". Return DONE if it has none of them.
+ */
 enum outcome filter_refuse(const struct filter_settings *settings, unsigned features,
                            const char *reason, struct error *err);
 

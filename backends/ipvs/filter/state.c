@@ -13,7 +13,7 @@
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define STATE "packet-filter/"
 
-/* The counters have the order of enum filter_feature. */
+/* The leaves of the counters, in the order of enum filter_feature. */
 static const char *const leaves[FILTER_COUNTED] = {
     STATE "translated-connections", STATE "denied-packets",  STATE "over-rate-packets",
     STATE "over-limit-packets",     STATE "marked-requests", STATE "marked-replies",
@@ -31,23 +31,24 @@ static const struct metric metrics[] = {
     {0},
 };
 
-/* What is known of the rules of one virtual server. */
+/* The status and the counters of one virtual server's rules. */
 struct view {
     enum filter_status status;
     int64_t since;
     uint32_t mark;
-    unsigned counted; /* features that have a counter */
+    unsigned counted; /* a bit for each feature that has a counter */
     uint64_t counters[FILTER_COUNTED];
 };
 
 /* One request of a reader. */
 struct reader {
     struct ipvs_filter *filter;
-    uint64_t since; /* counters may be no older; 0: as old as the directors allow */
-    bool locked;    /* it has the shared reading, which is fresh enough */
+    /* The oldest acceptable reading of the counters. 0 leaves that to the directors' policies. */
+    uint64_t since;
+    bool locked; /* holds the lock of the cached counters, which are fresh enough */
 };
 
-/* -- The shared reading ----------------------------------------------------------------------- */
+/* The cached counters that all readers share. */
 
 static int order_counters(const void *a, const void *b)
 {
@@ -55,8 +56,8 @@ static int order_counters(const void *a, const void *b)
 }
 
 /*
- * The paths of the tables that the kernel has, "" for our own namespace.
- * @return The shortest age that one of their directors allows.
+ * Copy the namespace paths of the tables that the kernel has, with "" for the agent's own.
+ * @return How long the counters may be cached: the shortest time that any director allows.
  */
 static uint64_t copy_paths(struct ipvs_filter *filter, char ***paths, size_t *count)
 {
@@ -75,7 +76,7 @@ static uint64_t copy_paths(struct ipvs_filter *filter, char ***paths, size_t *co
     return *count ? age : 0;
 }
 
-/* Counters that cannot be read are left out. */
+/* Reread the counters of all tables. Those that cannot be read are left out. */
 static void read_anew(struct ipvs_filter *filter)
 {
     struct filter_reading *reading = &filter->reading;
@@ -112,7 +113,7 @@ static const struct filter_counters *counters_of(struct reader *reader)
     return &reading->counters;
 }
 
-/* @return Whether there is any table. */
+/* Initialise a reader. Return whether any table exists. */
 static bool begin_reader(struct reader *reader, struct backend *backend, uint64_t since)
 {
     struct ipvs_filter *filter = ((struct ipvs_directors *)backend->data)->filter;
@@ -129,7 +130,7 @@ static void end_reader(const struct reader *reader)
         uv_mutex_unlock(&reader->filter->reading.lock);
 }
 
-/* @return Whether the virtual server has rules. */
+/* Fill `view` for a virtual server. Return false if the server has no rules. */
 static bool look(struct reader *reader, const struct lyd_node *node, struct view *view)
 {
     struct ipvs_filter *filter = reader->filter;

@@ -1,5 +1,5 @@
 /*
- * The status and the counters of the rules, as state and as metrics. Any thread.
+ * The status and the counters of the nftables rules, as operational state and metrics. Any thread.
  */
 #ifndef NORIA_IPVS_FILTER_STATE_H
 #define NORIA_IPVS_FILTER_STATE_H
@@ -10,7 +10,7 @@
 enum outcome ipvs_filter_state(struct backend *backend, const struct state_request *request,
                                struct error *err);
 
-/** Whether a virtual server needs rules that are missing, or that another program has changed. */
+/** Return whether a virtual server's rules are missing, or were changed by another program. */
 bool ipvs_filter_lacks(struct backend *backend, const char *name);
 
 /** The counters of the virtual servers that have rules. */

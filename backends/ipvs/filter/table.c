@@ -14,11 +14,11 @@
 #include "privilege/privilege.h"
 
 #define DIRECTORS "/noria-director:directors/director"
-#define QUIET_MS 20      /* after another program's change, for its next ones */
-#define PATIENCE_MS 1000 /* doubles, up to the most */
+#define QUIET_MS 20      /* the wait after another program's change, as more may follow */
+#define PATIENCE_MS 1000 /* the first retry delay, which doubles up to the maximum */
 #define MOST_PATIENCE_MS 32000
 
-/* The descriptor of privilege_open_filter() in the loop. */
+/* The descriptor from privilege_open_filter(), polled by the event loop. */
 struct filter_watch {
     uv_poll_t poll;
     int handle;
@@ -48,7 +48,7 @@ static void report_rules(const struct filter_table *table, enum ipvs_rules state
     report(table, (struct ipvs_observation){.topic = IPVS_TOPIC_RULES, .rules = {state, why}});
 }
 
-/* @param error Of the reading of the rules, or 0. */
+/* Report the errno of reading the rules, or 0 if that worked. */
 static void report_reading(struct filter_table *table, int error)
 {
     table->unreadable = error;
@@ -56,7 +56,7 @@ static void report_reading(struct filter_table *table, int error)
 }
 
 /*
- * The alarm of what is repaired is cleared when the table becomes active.
+ * Log and report drift. The alarm for repaired drift is cleared when the table becomes active.
  * @param place "nftables", or "IPVS" if only conntrack differs.
  */
 static void report_drift(const struct filter_table *table, const char *place,
@@ -81,7 +81,7 @@ static void report_drift(const struct filter_table *table, const char *place,
 
 /* -- Status ----------------------------------------------------------------------------------- */
 
-/* The kernel tells of changes of the rules, but not of the parameter. */
+/* Schedule the next check. The kernel reports rule changes, but conntrack must be polled. */
 static void schedule(struct filter_table *table)
 {
     uint64_t delay =
@@ -123,7 +123,7 @@ void filter_table_give_up(struct filter_table *table, const char *reason)
     schedule(table);
 }
 
-/* Rules that cannot be read may well be in place: they stay as they are until the next try. */
+/* Retry a failed read later. The rules may well be in place, so they are left alone until then. */
 static void read_later(struct filter_table *table, int error)
 {
     if (table->unreadable && table->patience_ms < MOST_PATIENCE_MS)
@@ -132,14 +132,14 @@ static void read_later(struct filter_table *table, int error)
     schedule(table);
 }
 
-/* -- The way to the kernel -------------------------------------------------------------------- */
+/* The handle to the kernel's nftables. */
 
 static void on_watch_closed(uv_handle_t *handle)
 {
     free(handle);
 }
 
-/* That also lets go of the namespace. */
+/* Close the handle, which also releases the namespace. */
 static void disconnect(struct filter_table *table)
 {
     struct filter_watch *watch = table->watch;
@@ -156,7 +156,7 @@ static void on_bell(uv_poll_t *poll, int status, int events)
     struct filter_table *table = poll->data;
     char bytes[256];
     if (status < 0 || !read(table->watch->handle, bytes, sizeof bytes))
-        uv_poll_stop(poll); /* noria-root has ended, and so will the agent */
+        uv_poll_stop(poll); /* noria-root has exited, and the agent will follow */
     if (table->doubted)
         return;
     table->doubted = true;
@@ -183,7 +183,10 @@ static int open_watch(struct filter_table *table)
     return 0;
 }
 
-/* Two directors in one namespace would repair each other's table for ever. */
+/*
+ * Return whether another director uses the table's namespace. The two would repair each other's
+ * table for ever.
+ */
 static bool is_taken(const struct filter_table *table)
 {
     struct namespace_id own;
@@ -199,7 +202,10 @@ static bool is_taken(const struct filter_table *table)
 
 enum way { OPEN, NOTHING_THERE, CLOSED };
 
-/* Where no rules can be, a table that nobody needs is gone. @param[out] reason With CLOSED. */
+/*
+ * Open the table's handle. A table that is not needed counts as absent if no rules can exist there.
+ * `reason` is set if CLOSED is returned.
+ */
 static enum way connect_table(struct filter_table *table, char reason[FILTER_REASON_SIZE])
 {
     const bool needed = filter_table_needs(table);
@@ -225,7 +231,10 @@ static enum way connect_table(struct filter_table *table, char reason[FILTER_REA
 
 /* -- Writing ---------------------------------------------------------------------------------- */
 
-/* Conntrack stays on after the rules: a stateful firewall may have come to depend on it. */
+/*
+ * Turn conntrack on if the rules need it. It is not turned off afterwards, since a stateful
+ * firewall may have come to depend on it.
+ */
 static bool tune(struct filter_table *table, char reason[FILTER_REASON_SIZE])
 {
     bool on = true;
@@ -255,7 +264,7 @@ bool filter_table_keep_nat(struct filter_table *table)
     return table->watch && table->nat.used;
 }
 
-/* Counters and meters begin anew. */
+/* Delete and recreate the whole table, which resets its counters and meters. */
 static bool replace(struct filter_table *table, char reason[FILTER_REASON_SIZE])
 {
     struct filter_batch batch = {0};
@@ -269,7 +278,10 @@ static bool replace(struct filter_table *table, char reason[FILTER_REASON_SIZE])
     return true;
 }
 
-/* If the kernel does not take the changes but the whole, somebody has just changed the table. */
+/*
+ * Write only the changes. If the kernel rejects them but accepts the whole table, somebody else has
+ * just changed the table.
+ */
 static bool change(struct filter_table *table, char reason[FILTER_REASON_SIZE])
 {
     struct filter_batch batch = {0};
@@ -316,7 +328,7 @@ bool filter_table_write(struct filter_table *table, char reason[FILTER_REASON_SI
 
 /* -- Reconciling ------------------------------------------------------------------------------ */
 
-/* @param rules Whether they are compared, too. @return Whether nothing has failed for good. */
+/* Check and repair conntrack, and with `rules` also the rules. Return false on a hard failure. */
 static bool repair(struct filter_table *table, bool rules, char reason[FILTER_REASON_SIZE])
 {
     struct filter_differences found = {0};
@@ -396,7 +408,7 @@ void filter_table_follow(struct filter_table *table)
     look(table, true);
 }
 
-/* -- Beginning and end ------------------------------------------------------------------------ */
+/* Creating and closing a table. */
 
 static void free_table(struct filter_table *table)
 {

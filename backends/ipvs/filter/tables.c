@@ -21,9 +21,12 @@
 #define DIRECTORS "/noria-director:directors/director"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
-/* A line for each table: the boot in which the kernel has had it, else "-"; director; path. */
+/*
+ * The file that lists the tables. Each line has the boot_id of the boot in which the kernel had the
+ * table (or "-"), the director, and the namespace's path.
+ */
 #define NOTES "nftables"
-#define NAT_USED "+nat" /* behind the boot: translated connections may be open */
+#define NAT_USED "+nat" /* appended to the boot_id if translated connections may be open */
 #define NOTES_MOST ((size_t)16 << 20)
 #define BOOT "/proc/sys/kernel/random/boot_id"
 
@@ -39,7 +42,7 @@ static struct filter_table *find_table(const struct ipvs_filter *filter, const c
     return table;
 }
 
-/* @return NULL for want of memory. */
+/* Create a table, and add it to the list. Return NULL if out of memory. */
 static struct filter_table *add_table(struct ipvs_filter *filter, const struct snapshot *running,
                                       const char *director, const char *path)
 {
@@ -74,14 +77,14 @@ void filter_tables_tidy(struct ipvs_directors *directors)
     filter_tables_note(filter);
 }
 
-/* -- The file --------------------------------------------------------------------------------- */
+/* The file that lists the tables. */
 
 static const char *run_folder(const struct ipvs_filter *filter)
 {
     return filter->directors->backend->agent->options.run_dir;
 }
 
-/* Not every run folder is emptied by a boot. */
+/* Read the boot_id, which is needed because a reboot does not always empty the run folder. */
 static void read_boot(struct ipvs_filter *filter)
 {
     const int file = open(BOOT, O_RDONLY | O_CLOEXEC);
@@ -165,8 +168,9 @@ static bool is_number(const void *number, const void *value)
 }
 
 /*
- * An entry has no number of its own before its commit is stored. The hash of its name is the same
- * after a restart, so the next agent finds the table as it wants it, and the counters go on.
+ * Create a server, with a number hashed from its name, since an entry gets its own number only when
+ * its commit is stored. The hash is the same after a restart, so the table need not be rewritten,
+ * and its counters continue.
  */
 static struct filter_server *new_server(struct ipvs_filter *filter, const char *name)
 {
@@ -237,7 +241,9 @@ static bool lay_out(struct ipvs_filter *filter, struct filter_server *server,
     return true;
 }
 
-/* @param[out] table NULL: the virtual server needs none. @return Whether there was memory. */
+/*
+ * Find or create a virtual server's table, or NULL if it needs none. Return false if out of memory.
+ */
 static bool table_for(struct ipvs_filter *filter, const struct snapshot *running,
                       const struct filter_settings *settings, struct filter_table **table)
 {
@@ -285,7 +291,10 @@ static bool want_all(struct ipvs_filter *filter, const struct snapshot *running)
     return true;
 }
 
-/* Translated connections end with the director's last virtual server, and with its conntrack. */
+/*
+ * Return whether translated connections may still be open. They end when the director loses its
+ * last virtual server, or turns conntrack off.
+ */
 static bool may_have_connections(struct ipvs_filter *filter, const struct snapshot *running,
                                  const struct filter_table *table)
 {

@@ -1,9 +1,9 @@
 /*
- * The tables of all directors, and the virtual servers in them. A file of the run folder names the
- * tables, so that the next agent finds those that it does not need any more, and misses those that
- * were deleted meanwhile.
+ * The nftables tables of all directors, and the virtual servers in them. A file in the run folder
+ * lists the tables. After a restart, the agent uses it to find the tables that are not needed any
+ * more, and to notice those that were deleted meanwhile.
  *
- * Core thread; readers look with the lock.
+ * Core thread. Readers must hold the lock.
  */
 #ifndef NORIA_IPVS_FILTER_TABLES_H
 #define NORIA_IPVS_FILTER_TABLES_H
@@ -12,7 +12,7 @@
 #include "backends/ipvs/filter/listing.h"
 #include "backends/ipvs/filter/table.h"
 
-/** The number of a virtual server in the tables. */
+/** The number that identifies a virtual server in the nftables tables. */
 struct filter_number {
     struct hash_link link;
     uint32_t value;
@@ -24,60 +24,62 @@ struct filter_server {
     struct filter_number number;
     struct filter_table *table;
     struct filter_needs needs;
-    unsigned features; /**< Those of its settings. */
-    uint32_t mark;     /**< That of its needs, for readers. */
-    int64_t since;     /**< When it last gained one, in nanoseconds since 1970 UTC. */
+    unsigned features; /**< The features that its settings use. */
+    uint32_t mark;     /**< A copy of needs.mark, for readers. */
+    int64_t since;     /**< When the server last gained a feature, in nanoseconds since 1970 UTC. */
     char name[];
 };
 
-/** The counters of all tables at one time, which readers share. */
+/** A cached reading of the counters of all tables, which readers share. */
 struct filter_reading {
-    uv_mutex_t lock; /**< Guards the rest, and is taken before that of the filter. */
+    uv_mutex_t lock;                 /**< Guards this struct. Take it before the filter's lock. */
     struct filter_counters counters; /**< Sorted. */
-    uint64_t expires;                /**< By uv_hrtime(). */
-    uint64_t begun;                  /**< The same. */
-    unsigned generation;             /**< Of the filter, when it was read. */
+    uint64_t expires;                /**< When the reading becomes stale, in uv_hrtime() time. */
+    uint64_t begun;                  /**< When the reading began, in uv_hrtime() time. */
+    unsigned generation;             /**< The filter's generation at the time of the reading. */
 };
 
 /** The packet filter of the backend. */
 struct ipvs_filter {
     struct ipvs_directors *directors;
-    uv_mutex_t lock;             /**< Guards the next two, and the policies of the tables. */
+    uv_mutex_t lock;             /**< Guards `tables`, `servers`, and the tables' policies. */
     struct filter_table *tables; /**< The newest first. Owned. */
     struct hash_table servers;   /**< By name. Owned. */
-    struct hash_table numbers;   /**< Of those. */
-    atomic_uint generation;      /**< Rises when a table may have changed. */
-    char *notes;                 /**< What the file holds, or NULL. Owned. */
-    char boot[37];               /**< The kernel's name for this boot. */
+    struct hash_table numbers;   /**< The servers' numbers that are in use. */
+    atomic_uint generation;      /**< Incremented when a table may have changed. */
+    char *notes;                 /**< The text of the file that lists the tables, or NULL. Owned. */
+    char boot[37];               /**< The kernel's boot_id. */
     struct serving_follower serving;
     struct filter_reading reading;
 };
 
-/** Add the tables that an earlier agent has left. @return Whether there was memory. */
+/** Add the tables that an earlier agent has left. Return false if out of memory. */
 bool filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *running);
 
-/** Write the file, if it does not name the tables as they are. A failure is logged. */
+/** Update the file that lists the tables, if it is out of date. A failure is logged. */
 void filter_tables_note(struct ipvs_filter *filter);
 
 /**
- * Have the rulesets want what a configuration says of one virtual server. The kernel gets nothing.
- * @param gone The node is of another configuration: this one has no such virtual server.
- * @return Whether there was memory.
+ * Update the rulesets for one virtual server. Nothing is written to the kernel.
+ * @param gone `running` does not have this virtual server, and `node` is from another
+ *     configuration.
+ * @return false if out of memory.
  */
 bool filter_tables_want(struct ipvs_filter *filter, const struct snapshot *running,
                         const struct lyd_node *node, bool gone);
 
 /**
- * End a row of filter_tables_want(): look at all virtual servers if a table's scope has changed.
- * @param all Look at them in any case.
- * @return Whether there was memory.
+ * Finish a series of filter_tables_want() calls. If a table's scope has changed, all virtual
+ * servers are laid out again.
+ * @param all Lay them all out in any case.
+ * @return false if out of memory.
  */
 bool filter_tables_complete(struct ipvs_filter *filter, const struct snapshot *running, bool all);
 
-/** End a change: close the tables that are neither needed nor left in the kernel. */
+/** Finish a change: close the tables that are neither needed nor left in the kernel. */
 void filter_tables_tidy(struct ipvs_directors *directors);
 
-/** Close all tables; the kernel's rules and the file stay. */
+/** Close all tables. The kernel's rules, and the file that lists the tables, stay. */
 void filter_tables_close(struct ipvs_filter *filter);
 
 #endif

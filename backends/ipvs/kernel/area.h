@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 
-extern struct log_area ipvs_area; /**< backend.c */
+extern struct log_area ipvs_area; /**< Defined in backend.c. */
 #define AREA_IPVS (&ipvs_area)
 
 #endif

@@ -1,10 +1,10 @@
 /*
- * One reading of a director's whole table, shared by all readers until it is too old: reading costs
- * one dump within the age limit, however many read. The first who needs one makes it; others who
- * come meanwhile wait for it. The kernel adds its counters up every two seconds, so that to read
- * more often says nothing new.
+ * Caches a reading of a director's whole table for all readers. However many read, the table is
+ * dumped only once within the age limit. The first reader that needs a new reading makes it, and
+ * others wait for it. The kernel updates its counters every two seconds, so reading more often
+ * gains nothing.
  *
- * Any thread; a lock guards it, which is not held while the kernel is read.
+ * Any thread. A lock guards the cache, and is not held while the kernel is read.
  */
 #ifndef NORIA_IPVS_CACHE_H
 #define NORIA_IPVS_CACHE_H
@@ -15,39 +15,39 @@
 
 struct ipvs_pool;
 
-/** A reading; constant. Its services have their destinations, sorted. Counted by reference. */
+/** An immutable, reference-counted reading of the table. Its services have sorted destinations. */
 struct ipvs_reading {
     atomic_uint refs;
     struct ipvs_table table;
-    struct ipvs_index index; /**< Of the table. */
-    uint64_t time;           /**< When it was begun, as uv_hrtime() has it. */
-    uint64_t generation;     /**< Of the table, when it was begun. */
+    struct ipvs_index index; /**< An index of `table`. */
+    uint64_t time;           /**< When the reading began, in uv_hrtime() time. */
+    uint64_t generation;     /**< The table's generation when the reading began. */
 };
 
-/** The last reading of a director. */
+/** The cache with the last reading of a director's table. */
 struct ipvs_cache;
 
-/** Make a cache that has nothing. @param pool Borrowed. @return NULL for want of memory. */
+/** Create an empty cache, which borrows `pool`. Return NULL if out of memory. */
 struct ipvs_cache *ipvs_cache_new(struct ipvs_pool *pool);
 
-/** Free a cache that nobody uses; NULL is legal. */
+/** Free a cache, which may be NULL. Nobody may be using it. */
 void ipvs_cache_free(struct ipvs_cache *cache);
 
-/** The table was, or may have been, changed: who asks from now on gets a new reading. */
+/** Invalidate the cached reading, because the table may have changed. */
 void ipvs_cache_expire(struct ipvs_cache *cache);
 
 /**
- * A reading that is no older than a limit, made if there is none.
+ * Get a reading that is no older than `limit`, and read the kernel if the cache has none.
  * @param limit In nanoseconds.
- * @param[out] reading To be given back with ipvs_reading_unref().
- * @return 0 or an errno as of ipvs_pool_take() or ipvs_read_services().
+ * @param[out] reading To be released with ipvs_reading_unref().
+ * @return 0, or an errno from ipvs_pool_take() or ipvs_read_services().
  */
 int ipvs_cache_read(struct ipvs_cache *cache, uint64_t limit, struct ipvs_reading **reading);
 
-/** A reading that is there and no older than a limit, or NULL; the kernel is not asked. */
+/** Return the cached reading if it is no older than `limit`, or NULL. Never reads the kernel. */
 struct ipvs_reading *ipvs_cache_peek(struct ipvs_cache *cache, uint64_t limit);
 
-/** Give a reading back; NULL is legal. */
+/** Release a reading, which may be NULL. */
 void ipvs_reading_unref(struct ipvs_reading *reading);
 
 #endif

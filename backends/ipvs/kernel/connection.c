@@ -9,7 +9,7 @@
 
 #define LINE_SIZE 512
 
-/* "C0A80001", or "2001:0db8:..." */
+/* Parse an address, which is hexadecimal for IPv4 ("C0A80001") or like "2001:0db8:..." for IPv6. */
 static bool parse_address(const char *text, struct ipvs_end *end)
 {
     memset(end->address, 0, sizeof end->address);
@@ -24,7 +24,7 @@ static bool parse_address(const char *text, struct ipvs_end *end)
     return rest != text && !*rest;
 }
 
-/* Copy the rest of a line. It came from a client: what could not be in XML becomes '?'. */
+/* Copy the rest of a line. A client supplied it, so bytes that XML may not allow become '?'. */
 static void copy_printable(const char *line, char *text, size_t size)
 {
     size_t length = strcspn(line, "\n");
@@ -35,14 +35,14 @@ static void copy_printable(const char *line, char *text, size_t size)
     text[length] = '\0';
 }
 
-/* Read a line; the heading is none. */
+/* Parse a line of the list. Return false for the heading, or a malformed line. */
 static bool parse_line(const char *line, struct ipvs_connection *connection)
 {
     char client[48], virtual[48], real[48];
     char ports[3][8], expires[16];
     int data = 0;
     *connection = (struct ipvs_connection){0};
-    /* What a persistence engine ties connections by ends the line; its data may be anything. */
+    /* A persistence engine's data comes last on the line, and may contain anything. */
     int found = sscanf(
         line, "%7s %47s %7[0-9A-F] %47s %7[0-9A-F] %47s %7[0-9A-F] %23s %15[0-9]%*1[ ]%15s%*1[ ]%n",
         connection->protocol, client, ports[0], virtual, ports[1], real, ports[2],

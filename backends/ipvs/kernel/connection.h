@@ -15,17 +15,21 @@ struct ipvs_end {
     uint16_t port;
 };
 
-/** A line of the list. */
+/** One line of /proc/net/ip_vs_conn. */
 struct ipvs_connection {
-    char protocol[8]; /**< In small letters. */
+    char protocol[8]; /**< In lower case. */
     struct ipvs_end client, virtual, real;
     char state[24];
-    uint32_t expires; /**< Seconds. */
+    uint32_t expires; /**< The seconds until the connection expires. */
     char engine[16];  /**< Persistence engine, or "". */
-    char data[256];   /**< What that ties connections by. */
+    char data[256];   /**< The key by which the persistence engine groups connections. */
 };
 
-/** Open the list. @param path Of the namespace, or NULL. @return For fclose(); NULL with errno. */
+/**
+ * Open the connection list.
+ * @param path The path of the namespace, or NULL for the agent's own.
+ * @return A stream to close with fclose(), or NULL with errno set.
+ */
 FILE *ipvs_connections_open(const char *path);
 
 /** Read the next connection. @return false at the end, and after an error. */

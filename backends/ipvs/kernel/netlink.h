@@ -1,10 +1,10 @@
 /*
- * Messages to and from the kernel's IPVS: a generic netlink socket of the family "IPVS", requests
- * in batches, and their answers. What is in the messages is the business of kernel.c and its like.
+ * The transport to the kernel's IPVS: a generic netlink socket of the family "IPVS", batches of
+ * requests, and their replies. kernel.c and similar files define what the messages contain.
  *
- * A socket is used by one thread at a time; after an error in reading it is to be closed, as
- * answers may be left in it. Every call waits for its answers, which the kernel gives at once, and
- * gives up after a few seconds of silence. Errors are errnos: 0 is success.
+ * Only one thread may use a socket at a time. After a read error it must be closed, as replies may
+ * be left in it. Every call waits for its replies, which the kernel sends at once, and times out
+ * after a few seconds. Errors are returned as errnos, and 0 is success.
  */
 #ifndef NORIA_IPVS_NETLINK_H
 #define NORIA_IPVS_NETLINK_H
@@ -15,10 +15,10 @@
 #include <stdint.h>
 #include <string.h>
 
-/** What the kernel says of its IPVS (IPVS_CMD_GET_INFO). */
+/** The kernel's reply to IPVS_CMD_GET_INFO. */
 struct ipvs_info {
-    uint32_t version; /**< As NVERSION() makes it: major, minor, patch, an octet each. */
-    uint32_t connection_table_size; /**< Hash buckets. */
+    uint32_t version; /**< Major, minor and patch level, a byte each, as in NVERSION(). */
+    uint32_t connection_table_size; /**< The number of hash buckets. */
 };
 
 /** An open socket. */
@@ -26,79 +26,79 @@ struct ipvs_socket {
     struct nl_sock *sock; /**< Owned. */
     int fd;
     int family;
-    uint32_t sequence; /**< Of the last message. */
-    char *buffer;      /**< What is received. Owned. */
-    char *batch;       /**< What is to be sent. Owned. */
-    size_t batched;    /**< Octets in it. */
+    uint32_t sequence; /**< The sequence number of the last message. */
+    char *buffer;      /**< The receive buffer. Owned. */
+    char *batch;       /**< The requests to be sent. Owned. */
+    size_t batched;    /**< The number of bytes in `batch`. */
     size_t request;    /**< The offset of the batch's last request. */
-    bool overrun;      /**< A request was too long for the batch: ipvs_send() sends nothing. */
+    bool overrun;      /**< A request did not fit into the batch, so ipvs_send() sends nothing. */
     struct ipvs_info info;
 };
 
-/** What is done with an answer: a message of the family's, or an error or ack. @return An errno. */
+/** Handles a reply, which is an IPVS message, an error or an ack. Returns 0 or an errno. */
 typedef int (*ipvs_answer_fn)(struct nlmsghdr *msg, void *data);
 
-/** Requests in one batch at most, if only what fails is answered; if all fails, it has room. */
+/** The most changes in one batch. Only failures get replies, and there is room for all to fail. */
 #define IPVS_BATCH_CHANGES 128
 
-/** The same for queries, whose answers are larger. */
+/** The most queries in one batch. It is lower, as their replies are larger. */
 #define IPVS_BATCH_QUERIES 16
 
 /**
- * Open a socket and find the family; the kernel loads its module ip_vs for that if it can.
- * @param path Of the network namespace, as in namespace.h.
+ * Open a socket, and look up the IPVS family, which makes the kernel load ip_vs if it can.
+ * @param path The path of the network namespace, as in namespace.h.
  * @param[out] opened To be closed with ipvs_close().
- * @param[out] entered Whether the namespace could be entered; NULL: it does not matter.
- * @return ENOENT: the kernel has no IPVS; EPERM: it does not let us; or another errno.
+ * @param[out] entered Whether the namespace could be entered. May be NULL.
+ * @return 0 or an errno: ENOENT if the kernel has no IPVS, or EPERM if access is denied.
  */
 int ipvs_open(const char *path, struct ipvs_socket **opened, bool *entered);
 
-/** Close a socket; NULL is legal. */
+/** Close a socket, which may be NULL. */
 void ipvs_close(struct ipvs_socket *sock);
 
-/** Read sock->info anew: Linux 7 makes and resizes the connection table. @return 0 or an errno. */
+/** Reread sock->info, as Linux 7 creates and resizes the connection table. Return 0 or an errno. */
 int ipvs_read_info(struct ipvs_socket *sock);
 
 /**
- * Begin a request at the end of the batch; its sequence number is the last one's plus 1.
+ * Start a new request at the end of the batch, with the next sequence number.
  * @param command IPVS_CMD_*.
  * @param flags NLM_F_ACK, NLM_F_DUMP.
  */
 void ipvs_request_begin(struct ipvs_socket *sock, int command, int flags);
 
-/** Add an attribute to the last request. libnl would take a tenth of a large commit for that. */
+/** Add an attribute to the last request. Doing this with libnl costs a tenth of a large commit. */
 void ipvs_put(struct ipvs_socket *sock, int type, const void *data, size_t size);
 
-/** The same for a number of a type, such as uint16_t, and for a string. */
+/** Add an attribute with a number of a C type, such as uint16_t, or with a string. */
 #define IPVS_PUT(SOCK, TYPE, C_TYPE, VALUE) ipvs_put(SOCK, TYPE, &(C_TYPE){VALUE}, sizeof(C_TYPE))
 #define IPVS_PUT_STRING(SOCK, TYPE, TEXT) ipvs_put(SOCK, TYPE, TEXT, strlen(TEXT) + 1)
 
-/** Begin an attribute that holds those that follow. @return Its place, for ipvs_nest_end(). */
+/** Start a nested attribute. Return its offset, for ipvs_nest_end(). */
 size_t ipvs_nest_begin(struct ipvs_socket *sock, int type);
 
 /** End the attribute that ipvs_nest_begin() has begun. */
 void ipvs_nest_end(struct ipvs_socket *sock, size_t nest);
 
-/** Send the batch by one system call, and empty it. @return EMSGSIZE after an overrun. */
+/** Send the batch in one system call, and empty it. Returns EMSGSIZE if a request did not fit. */
 int ipvs_send(struct ipvs_socket *sock);
 
 /**
- * Receive (what is there, once it is) and hand what answers a request from number first on to a
- * function, until that returns other than 0. What is older is the late answer to a call that gave
- * up.
+ * Wait for replies, and pass them to `answer` until it returns non-zero. Replies with a sequence
+ * number before `first` are skipped: they are late replies to a call that timed out.
  */
 int ipvs_receive(struct ipvs_socket *sock, uint32_t first, ipvs_answer_fn answer, void *data);
 
-/** Send the batch, which is one request with NLM_F_DUMP, and take what comes. */
+/** Send the batch, which must be one request with NLM_F_DUMP, and pass each reply to `take`. */
 int ipvs_dump(struct ipvs_socket *sock, ipvs_answer_fn take, void *data);
 
 /**
- * Send the batch, which is one request, and wait for its answer.
- * @param take For an answer that is no error or ack; NULL: none comes (NLM_F_ACK).
+ * Send the batch, which must be one request, and wait for its reply.
+ * @param take Handles a reply that is not an error or an ack. NULL if only an ack is expected
+ *     (NLM_F_ACK).
  */
 int ipvs_ask(struct ipvs_socket *sock, ipvs_answer_fn take, void *data);
 
-/** The errno in an error or ack message; 0 in an ack. */
+/** Return the errno of an error message, or 0 for an ack. */
 int ipvs_error_in(struct nlmsghdr *msg);
 
 #endif

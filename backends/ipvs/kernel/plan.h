@@ -1,41 +1,41 @@
 /*
- * From what is desired and what is held to what is to be done: the planner. Pure functions; any
- * thread.
+ * The planner computes the operations that turn the kernel's table ("held") into the desired one.
+ * The functions are pure. Any thread.
  */
 #ifndef NORIA_IPVS_PLAN_H
 #define NORIA_IPVS_PLAN_H
 
 #include "backends/ipvs/kernel/service.h"
 
-/** What to do with an object. */
+/** What to do with a service or a destination. */
 enum ipvs_verb {
     IPVS_ADD,
     IPVS_EDIT,
-    IPVS_DELETE, /**< Of a service: with its destinations, as the kernel does it. */
+    IPVS_DELETE, /**< Deleting a service also deletes its destinations. */
 };
 
 /**
- * One thing to be done to a service, or, where a destination is named, to that destination of the
- * service. The pointers are borrowed from the two tables that were compared.
+ * One operation on a service or, if a destination is set, on that destination of the service. The
+ * pointers are borrowed from the two tables that were compared.
  */
 struct ipvs_operation {
     enum ipvs_verb verb;
-    const struct ipvs_service_id *id;               /**< The service. */
-    const struct ipvs_service *service;             /**< As it will be; NULL if it is deleted. */
-    const struct ipvs_service *old_service;         /**< As it was; NULL if it is added. */
-    const struct ipvs_destination *destination;     /**< As it will be. */
-    const struct ipvs_destination *old_destination; /**< As it was. */
-    int result;  /**< 0: done; an errno; IPVS_NOT_RUN or IPVS_LOST. Set by ipvs_run(). */
-    bool undoes; /**< It undoes what somebody else has changed. Set by ipvs_engine_run(). */
+    const struct ipvs_service_id *id;           /**< Identifies the service. */
+    const struct ipvs_service *service;         /**< The new service, or NULL if it is deleted. */
+    const struct ipvs_service *old_service;     /**< The old service, or NULL if it is added. */
+    const struct ipvs_destination *destination; /**< The new destination. */
+    const struct ipvs_destination *old_destination; /**< The old destination. */
+    int result;  /**< 0 if done, else an errno, IPVS_NOT_RUN or IPVS_LOST. Set by ipvs_run(). */
+    bool undoes; /**< The operation undoes somebody else's change. Set by ipvs_engine_run(). */
 };
 
 /** The result of an operation that was not sent to the kernel. */
 #define IPVS_NOT_RUN (-1)
 
-/** The result of an operation that was sent and whose answer was lost: it may have been done. */
+/** The result of an operation whose reply was lost. It may or may not have been done. */
 #define IPVS_LOST (-2)
 
-/** Operations in the order in which they are to be done; {0} is none. */
+/** Operations in the order in which they must run. {0} is an empty list. */
 struct ipvs_operations {
     struct ipvs_operation *list; /**< Owned. */
     size_t count;
@@ -43,30 +43,31 @@ struct ipvs_operations {
 };
 
 /**
- * The smallest list of operations that turns what is held into what is desired. Services that are
- * held and not desired are deleted. All deletions come last, so that a service has destinations at
- * every moment, and one that gets another address is on one of the two. A service that is desired
- * twice is taken once.
- * @param desired What should be there.
- * @param held What is there, of that which may be touched; its destinations get sorted.
- * @param[out] operations Borrows from both; free with ipvs_operations_clear().
- * @return Whether there was memory.
+ * Compute the shortest list of operations that turns `held` into `desired`. Services that are held
+ * but not desired are deleted. All deletions come last, so that a service always has destinations,
+ * and a service that changes its address is always on one of the two. A duplicate in `desired`
+ * counts once.
+ * @param desired The table that the kernel should have.
+ * @param held The part of the kernel's table that may be changed. Its destinations get sorted.
+ * @param[out] operations Borrows from both tables. Free it with ipvs_operations_clear().
+ * @return false if out of memory.
  */
 bool ipvs_plan(const struct ipvs_table *desired, struct ipvs_table *held,
                struct ipvs_operations *operations);
 
 /**
- * What takes back those operations that were done (result 0 or IPVS_LOST), in reverse order. A
- * deleted service is added with all the destinations that it had.
- * @param[out] inverse Borrows what the operations borrow; free with ipvs_operations_clear().
- * @return Whether there was memory.
+ * Compute the operations that roll back the completed ones (result 0 or IPVS_LOST), in reverse
+ * order. A deleted service is added with all the destinations that it had.
+ * @param[out] inverse Borrows from the same tables as `operations`. Free it with
+ *     ipvs_operations_clear().
+ * @return false if out of memory.
  */
 bool ipvs_invert(const struct ipvs_operations *operations, struct ipvs_operations *inverse);
 
 /**
- * Whether the way to the kernel was cut while operations were run: some were not sent, or their
- * answers were lost, for another reason than that one before them was refused.
- * @param go_on Whether they were to be run whatever fails.
+ * Return whether the link to the kernel broke during a run of operations. That is so if some were
+ * not sent, or their replies were lost, and the cause is not that an earlier one was rejected.
+ * @param go_on Whether the run was meant to continue after failures.
  */
 bool ipvs_operations_cut(const struct ipvs_operations *operations, bool go_on);
 

@@ -42,7 +42,10 @@ static bool covers(const struct ipvs_prefix *prefix, const struct ipvs_prefix *a
            (!bits || !((prefix->address[whole] ^ address->address[whole]) >> (8 - bits)));
 }
 
-/* Single addresses are many and are searched; shorter prefixes are few and come first. */
+/*
+ * The many single addresses are found by binary search. The few shorter prefixes sort first, and
+ * are scanned.
+ */
 bool ipvs_prefixes_have(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address)
 {
     if (!prefixes->count)
@@ -55,7 +58,7 @@ bool ipvs_prefixes_have(const struct ipvs_prefixes *prefixes, const struct ipvs_
     return false;
 }
 
-/* How many of the first prefixes of a sorted set come before a key. */
+/* Return how many of the first `count` prefixes of a sorted list are less than `key`. */
 static size_t count_before(const struct ipvs_prefix *list, size_t count,
                            const struct ipvs_prefix *key)
 {
@@ -70,7 +73,7 @@ static size_t count_before(const struct ipvs_prefix *list, size_t count,
     return low;
 }
 
-/* The set is sorted by length first, so each length that it has is one search. */
+/* The set is sorted by length first, so it takes one binary search for each length in it. */
 size_t ipvs_prefixes_match(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address)
 {
     const struct ipvs_prefix *list = prefixes->list;

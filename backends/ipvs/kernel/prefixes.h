@@ -1,7 +1,7 @@
 /*
- * Sets of IP prefixes, to ask whether one of them covers an address.
+ * Sets of IP prefixes, for testing whether any of them covers an address.
  *
- * Plain values of their owner.
+ * These are plain values without locking, which belong to their owner.
  */
 #ifndef NORIA_IPVS_PREFIXES_H
 #define NORIA_IPVS_PREFIXES_H
@@ -10,23 +10,23 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** A prefix; an address is one of full length. It has no padding, and is compared as bytes. */
+/** A prefix, or an address if it has full length. It has no padding, and is compared bytewise. */
 struct ipvs_prefix {
     uint8_t length;
     uint8_t family;
-    uint8_t address[16]; /**< IPv4 in the first 4 octets. The bits behind the length are 0. */
+    uint8_t address[16]; /**< IPv4 uses the first 4 bytes. The bits after `length` are 0. */
 };
 
-/** A set; {0} is empty. */
+/** A set of prefixes. {0} is empty. */
 struct ipvs_prefixes {
     struct ipvs_prefix *list; /**< Owned. */
     size_t count, room;
 };
 
-/** Read an address; a zone or a length behind it is ignored. @return Whether it is one. */
+/** Parse an address, ignoring any zone or prefix length after it. Return whether it is valid. */
 bool ipvs_prefix_parse(const char *text, struct ipvs_prefix *address);
 
-/** Add a prefix. @return Whether there was memory. */
+/** Add a prefix to a set. Return false if out of memory. */
 bool ipvs_prefixes_add(struct ipvs_prefixes *prefixes, const struct ipvs_prefix *prefix);
 
 /** Sort a set, after the last addition. */
@@ -36,8 +36,8 @@ void ipvs_prefixes_sort(struct ipvs_prefixes *prefixes);
 bool ipvs_prefixes_have(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address);
 
 /**
- * The longest prefix of a sorted set that covers an address.
- * @return Its place in the list, the same for equal prefixes; the set's count if there is none.
+ * Find the longest prefix of a sorted set that covers an address.
+ * @return Its index in the list, which is the same for equal prefixes, or `count` if there is none.
  */
 size_t ipvs_prefixes_match(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address);
 

@@ -13,8 +13,8 @@
 #include "backends/ipvs/kernel/rtnetlink.h"
 #include "base/array.h"
 
-#define DUMPS 100          /* until one is not interrupted; each takes a millisecond */
-#define TARGETS_MOST 20000 /* of a larger routing table, single look-ups cost less than a dump */
+#define DUMPS 100          /* The most attempts at an interrupted dump. Each takes a millisecond. */
+#define TARGETS_MOST 20000 /* With more routes than this, single lookups cost less than a dump. */
 #define FORCE_FORWARDING 9 /* NETCONFA_FORCE_FORWARDING, since Linux 6.17 */
 #define RTA_LAST_READ RTA_VIA
 
@@ -23,7 +23,7 @@ static const uint8_t families[] = {AF_INET, AF_INET6};
 /* An interface on which the kernel forwards incoming packets. */
 struct forwarder {
     uint8_t family;
-    int32_t interface; /* or NETCONFA_IFINDEX_ALL, of IPv6 */
+    int32_t interface; /* or, for IPv6, NETCONFA_IFINDEX_ALL */
 };
 
 struct ipvs_lookups {
@@ -34,13 +34,20 @@ struct ipvs_lookups {
     struct ipvs_prefix singles[IPVS_REACH_SINGLES];
     struct ipvs_route single_routes[IPVS_REACH_SINGLES];
     size_t single_count;
-    /* The destinations of all routes and rules. Addresses with one longest match go one way. */
+    /*
+     * The destination prefixes of all routes and rules. Addresses with the same longest match share
+     * a route.
+     */
     struct ipvs_prefixes targets;
-    struct ipvs_route *target_routes; /* then one for no match of IPv4, and one of IPv6 */
-    bool targets_read;                /* without target_routes, they were too many */
+    /* One route for each target, and then one each for IPv4 and IPv6 addresses that match none. */
+    struct ipvs_route *target_routes;
+    bool targets_read; /* If `target_routes` is still NULL, there were too many targets. */
 };
 
-/* A dump that a change has interrupted is made again; what it told was true a moment before. */
+/*
+ * Run a dump, and repeat it if a change interrupts it. The partial results are kept, since they
+ * were true a moment before.
+ */
 static int dump(int fd, int type, void *body, size_t size, ipvs_route_take take, void *data)
 {
     int error = EINTR;
@@ -53,7 +60,7 @@ static int dump(int fd, int type, void *body, size_t size, ipvs_route_take take,
     return error;
 }
 
-/* The flags of an interface; none if it has gone. */
+/* Get an interface's name, and return its flags, or 0 if it has gone. */
 static unsigned read_interface(int fd, uint32_t interface, char name[IF_NAMESIZE])
 {
     struct ifreq request = {.ifr_ifindex = (int)interface};
@@ -64,7 +71,7 @@ static unsigned read_interface(int fd, uint32_t interface, char name[IF_NAMESIZE
     return (uint16_t)request.ifr_flags;
 }
 
-/* The destination of a route, or of a rule: its header and FRA_DST are laid out alike. */
+/* Parse the destination of a route or a rule. A rule's header and FRA_DST have the same layout. */
 static bool parse_route(const struct nlmsghdr *msg, struct nlattr *attrs[RTA_LAST_READ + 1],
                         struct ipvs_prefix *prefix)
 {
@@ -75,14 +82,18 @@ static bool parse_route(const struct nlmsghdr *msg, struct nlattr *attrs[RTA_LAS
     *prefix = (struct ipvs_prefix){.length = body->rtm_dst_len, .family = body->rtm_family};
     if (attrs[RTA_DST])
         nla_memcpy(prefix->address, attrs[RTA_DST], sizeof prefix->address);
-    for (unsigned bit = prefix->length; bit < 128; bit = (bit / 8 + 1) * 8) /* a rule keeps them */
+    /* Clear the host bits, which a rule may still have. */
+    for (unsigned bit = prefix->length; bit < 128; bit = (bit / 8 + 1) * 8)
         prefix->address[bit / 8] &= (uint8_t)(0xff00 >> bit % 8);
     return true;
 }
 
 /* Local addresses and forwarding. */
 
-/* A dump of local routes. The last interface's flags are kept, as the next route often has it. */
+/*
+ * The state of a dump of local routes. It caches the last interface's flags, since the next route
+ * often has the same interface.
+ */
 struct local_reading {
     struct ipvs_reach *reach;
     uint32_t interface;
@@ -110,7 +121,10 @@ static int take_local(int fd, const struct nlmsghdr *msg, void *data)
     return ipvs_prefixes_add(&reach->unlinked, &prefix) ? 0 : ENOMEM;
 }
 
-/* IPv4 goes by the interface on which a packet arrives; IPv6 by 'all', unless it is forced. */
+/*
+ * Record an interface that forwards. IPv4 uses the setting of the incoming interface. IPv6 uses
+ * that of 'all', unless the interface has force_forwarding.
+ */
 static int take_forwarding(int fd, const struct nlmsghdr *msg, void *data)
 {
     struct ipvs_reach *reach = data;
@@ -149,7 +163,7 @@ int ipvs_reach_read(const char *path, struct ipvs_reach *reach)
         struct netconfmsg settings = {.ncm_family = families[i]};
         error = dump(lookups->fd, RTM_GETROUTE, &routes, sizeof routes, take_local,
                      &(struct local_reading){.reach = reach});
-        if (!error || error == ENOENT) /* the table is made with its first route */
+        if (!error || error == ENOENT) /* ENOENT: the table exists only once it has a route */
             error = dump(lookups->fd, RTM_GETNETCONF, &settings, sizeof settings, take_forwarding,
                          reach);
         if (error == EOPNOTSUPP && families[i] == AF_INET6) /* a kernel without IPv6 */
@@ -167,9 +181,9 @@ bool ipvs_reach_is_local(const struct ipvs_reach *reach, const struct ipvs_prefi
            ipvs_prefixes_have(&reach->unlinked, address);
 }
 
-/* One look-up. */
+/* Looking up one address. */
 
-/* @param interface 0: any. */
+/* Return whether an interface forwards packets. Interface 0 means any interface. */
 static bool forwards(const struct ipvs_reach *reach, uint8_t family, uint32_t interface)
 {
     const struct ipvs_lookups *lookups = reach->lookups;
@@ -210,7 +224,7 @@ static int take_answer(int fd, const struct nlmsghdr *msg, void *data)
     return 0;
 }
 
-/* The kernel's errors for no route, and for those of the types unreachable, prohibit, blackhole. */
+/* Return whether an errno means no route, or a route of type unreachable, prohibit or blackhole. */
 static bool means_no_route(int error)
 {
     return error == ENETUNREACH || error == EHOSTUNREACH || error == EACCES || error == EINVAL;
@@ -235,7 +249,7 @@ static int look_up(const struct ipvs_reach *reach, const struct ipvs_prefix *add
     return 0;
 }
 
-/* Many look-ups. */
+/* Looking up many addresses. */
 
 static int take_target(int fd, const struct nlmsghdr *msg, void *data)
 {
@@ -252,7 +266,10 @@ static int take_target(int fd, const struct nlmsghdr *msg, void *data)
     return ipvs_prefixes_add(targets, &prefix) ? 0 : ENOMEM;
 }
 
-/* If that fails, each address is looked up. A dump that is given up needs a socket of its own. */
+/*
+ * Read the prefixes of all routes and rules. If that fails, each address is looked up singly. It
+ * uses a separate socket, since an abandoned dump leaves a socket unusable.
+ */
 static void read_targets(struct ipvs_lookups *lookups)
 {
     static const int types[] = {RTM_GETROUTE, RTM_GETRULE};
@@ -263,7 +280,7 @@ static void read_targets(struct ipvs_lookups *lookups)
     for (size_t i = 0; i < 2 * sizeof families && !error; i++) {
         struct rtmsg body = {.rtm_family = families[i / 2]};
         error = dump(fd, types[i % 2], &body, sizeof body, take_target, &lookups->targets);
-        if (error == EOPNOTSUPP || error == EAFNOSUPPORT) /* a kernel without IPv6, or rules */
+        if (error == EOPNOTSUPP || error == EAFNOSUPPORT) /* a kernel without IPv6 or rules */
             error = 0;
     }
     close(fd);
@@ -272,7 +289,7 @@ static void read_targets(struct ipvs_lookups *lookups)
         lookups->target_routes = calloc(lookups->targets.count + 2, sizeof *lookups->target_routes);
 }
 
-/* Where the answer for an address is kept, or is to be; NULL: nowhere. */
+/* Return the cache slot for an address's route, or NULL if it cannot be cached. */
 static struct ipvs_route *find_place(struct ipvs_lookups *lookups,
                                      const struct ipvs_prefix *address)
 {

@@ -12,7 +12,7 @@ static bool has_settings(const struct lyd_node *row)
     return filter_settings_of(row).features;
 }
 
-/* "443,30000-30100", with as many as fit. */
+/* Format the extra ports as in "443,30000-30100", with as many as fit. */
 static bool extra_ports(const struct lyd_node *row, struct snmp_value *value)
 {
     value->length = 0;

@@ -1,12 +1,12 @@
 /*
- * The MIB tables of virtual servers and directors: one file each, all data.
+ * The MIB tables of virtual servers and directors. Each is defined as pure data in its own file.
  */
 #ifndef NORIA_IPVS_MIB_TABLES_H
 #define NORIA_IPVS_MIB_TABLES_H
 
 #include "agent/mib/table.h"
 
-/** All of the tables below, ended by NULL. */
+/** All MIB tables of the backend, terminated by NULL. */
 extern const struct snmp_table *const ipvs_tables[];
 
 extern const struct snmp_table virtual_server_table;

@@ -3,8 +3,9 @@
 #include <string.h>
 
 /*
- * The kernel marks a destination as overloaded at its upper threshold, and until it is below the
- * lower one. It does not show the mark. The scheduler ovf also takes the weight as a limit.
+ * Return the capacity of one destination. The kernel flags a destination as overloaded from its
+ * upper threshold until it falls below the lower one, but does not show that flag. The scheduler
+ * ovf also uses the weight as a limit.
  */
 static enum ipvs_capacity judge_destination(const struct ipvs_service *service,
                                             const struct ipvs_destination *destination)

@@ -3,14 +3,17 @@
 #include <stdio.h>
 #include <string.h>
 
-#define SH_BUCKETS 256 /* CONFIG_IP_VS_SH_TAB_BITS, as distributions have it */
+#define SH_BUCKETS 256 /* from the distributions' CONFIG_IP_VS_SH_TAB_BITS */
 
 static bool has_scheduler(const struct ipvs_service *service, const char *name)
 {
     return strcmp(service->scheduler, name) == 0;
 }
 
-/* sh gives each destination as many buckets as its weight, in their order, until none is left. */
+/*
+ * Return whether sh may leave a destination without a hash bucket. It gives each destination in
+ * turn as many buckets as its weight, until none are left.
+ */
 static bool may_lack_buckets(const struct ipvs_service *service)
 {
     uint64_t sum = 0, least = UINT32_MAX;
@@ -23,16 +26,16 @@ static bool may_lack_buckets(const struct ipvs_service *service)
 }
 
 /*
- * sh and mh refuse a client whose hash leads to such a destination, unless they have the flag
- * fallback; both have the same flag. The fallback of sh finds only destinations with a bucket, so
- * mh stands in where one with room may have none.
+ * sh and mh refuse a client that hashes to a full destination, or one with weight 0, unless their
+ * common flag "fallback" is set. The fallback of sh finds only destinations with a bucket, so mh
+ * replaces sh if a destination with spare capacity may have no bucket.
  *
- * dh refuses such a client and has no flag. lblc does not look at the threshold of a destination
- * that it has chosen before. lblcr stands in for these two: it also goes by the address that the
- * client asks for, and passes over both kinds.
+ * dh refuses such a client too, and has no flag. lblc ignores the threshold of a destination that
+ * it has chosen before. lblcr replaces these two: it also selects by the address that the client
+ * asks for, and skips both kinds of destination.
  *
- * Behind a firewall mark, dh with thresholds is left alone. Caches and firewalls rely on its fixed
- * hash there, and on the parameter cache-bypass, which acts on a refusal.
+ * dh with thresholds is left alone if the service has a firewall mark. Caches and firewalls rely on
+ * its fixed hash there, and on the parameter cache-bypass, which acts on a refusal.
  */
 void ipvs_hashing_adapt(struct ipvs_service *service)
 {

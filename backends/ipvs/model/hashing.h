@@ -1,5 +1,6 @@
 /*
- * Schedulers that hash, and destinations that cannot take a client. A pure function; any thread.
+ * Makes the hashing schedulers avoid destinations that cannot take a client. The function is pure.
+ * Any thread.
  */
 #ifndef NORIA_IPVS_HASHING_H
 #define NORIA_IPVS_HASHING_H
@@ -7,8 +8,8 @@
 #include "backends/ipvs/kernel/service.h"
 
 /**
- * Change the flags or the scheduler of a desired service, so that the kernel passes over its
- * destinations with weight 0, and over those at their upper threshold.
+ * Change the flags or the scheduler of a desired service, so that the kernel skips destinations
+ * that have weight 0 or are at their upper threshold.
  */
 void ipvs_hashing_adapt(struct ipvs_service *service);
 

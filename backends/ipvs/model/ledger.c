@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LEAST_ROOM 64 /* a power of two, as every room */
+#define LEAST_ROOM 64 /* the smallest table size; all sizes are powers of two */
 
-/* One service or destination. Key 0: none. */
+/* The record of one service or destination. A key of 0 marks a free slot. */
 struct line {
     uint64_t key, settings;
 };
@@ -45,7 +45,7 @@ static uint64_t mix_text(uint64_t digest, const char *text)
     return mix_octets(mix(digest, strlen(text)), text, strlen(text));
 }
 
-/* @param destination NULL: the service itself. */
+/* Hash the identity of a destination, or of the service itself if `destination` is NULL. */
 static uint64_t key_of(const struct ipvs_service_id *service,
                        const struct ipvs_destination_id *destination)
 {
@@ -58,7 +58,7 @@ static uint64_t key_of(const struct ipvs_service_id *service,
     return key ? key : 1;
 }
 
-/* As ipvs_service_same() and ipvs_destination_same() compare them. */
+/* Hash the settings that ipvs_service_same() and ipvs_destination_same() compare. */
 static uint64_t service_settings(const struct ipvs_service *service)
 {
     uint64_t digest = mix_text(mix_text(0, service->scheduler), service->engine);
@@ -79,7 +79,7 @@ static uint64_t destination_settings(const struct ipvs_destination *destination)
 
 /* -- The table -------------------------------------------------------------------------------- */
 
-/* The line of a key, or the free one where it belongs. There is room. */
+/* Return the slot that has a key, or the free slot where it belongs. The table must not be full. */
 static struct line *line_of(const struct ipvs_ledger *ledger, uint64_t key)
 {
     size_t at = key & (ledger->room - 1);
@@ -88,7 +88,7 @@ static struct line *line_of(const struct ipvs_ledger *ledger, uint64_t key)
     return &ledger->lines[at];
 }
 
-/* @return NULL: nothing is written down. */
+/* Return the recorded hash of the settings for a key, or NULL if there is no record. */
 static const uint64_t *find(const struct ipvs_ledger *ledger, uint64_t key)
 {
     const struct line *line = ledger->room ? line_of(ledger, key) : NULL;
@@ -121,7 +121,7 @@ static void put(struct ipvs_ledger *ledger, uint64_t key, uint64_t settings)
     *line = (struct line){.key = key, .settings = settings};
 }
 
-/* Lines that a probe finds only by way of the removed one move up. */
+/* Remove a key, and shift back the entries that linear probing would otherwise not find. */
 static void drop(struct ipvs_ledger *ledger, uint64_t key)
 {
     if (!find(ledger, key))
@@ -138,7 +138,7 @@ static void drop(struct ipvs_ledger *ledger, uint64_t key)
     ledger->count--;
 }
 
-/* -- What is left in the kernel --------------------------------------------------------------- */
+/* Recording what the agent has left in the kernel. */
 
 struct ipvs_ledger *ipvs_ledger_new(void)
 {
@@ -180,7 +180,7 @@ static uint64_t key_in(const struct ipvs_operation *operation)
                   ipvs_on_destination(operation) ? ipvs_destination_of(operation) : NULL);
 }
 
-/* Of an operation that does not delete. */
+/* Hash the settings that an operation leaves. The operation must not be a deletion. */
 static uint64_t settings_after(const struct ipvs_operation *operation)
 {
     return ipvs_on_destination(operation) ? destination_settings(operation->destination)
@@ -209,7 +209,8 @@ bool ipvs_ledger_undoes(const struct ipvs_ledger *ledger, const struct ipvs_oper
 {
     const uint64_t *left = find(ledger, key_in(operation));
     switch (operation->verb) {
-    case IPVS_ADD: /* somebody has deleted it; a service that is missing says so for all of its */
+    /* Somebody has deleted the object. A missing service counts once, not for each destination. */
+    case IPVS_ADD:
         return left && (!ipvs_on_destination(operation) || operation->old_service);
     case IPVS_DELETE:
         return !left;

@@ -1,9 +1,9 @@
 /*
- * The ledger: what the agent has left in the kernel's table, service by service and destination by
- * destination. Whatever the kernel holds otherwise, somebody else has changed. So each path that
- * writes the table can tell its own changes from those that it undoes.
+ * The ledger records each service and destination as the agent has left it in the kernel's table.
+ * Anything that differs in the kernel was changed by somebody else. Code that writes the table can
+ * therefore distinguish its own changes from the undoing of drift.
  *
- * A digest stands for the settings of each, 16 octets for both. Core thread.
+ * Each record takes 16 bytes: a hash of the identity and a hash of the settings. Core thread.
  */
 #ifndef NORIA_IPVS_LEDGER_H
 #define NORIA_IPVS_LEDGER_H
@@ -13,32 +13,33 @@
 /** The ledger of one table. */
 struct ipvs_ledger;
 
-/** An empty ledger. @return To be freed with ipvs_ledger_free(); NULL for want of memory. */
+/** Create an empty ledger, to be freed with ipvs_ledger_free(). Return NULL if out of memory. */
 struct ipvs_ledger *ipvs_ledger_new(void);
 
-/** Free a ledger; NULL is legal. */
+/** Free a ledger, which may be NULL. */
 void ipvs_ledger_free(struct ipvs_ledger *ledger);
 
-/** Forget everything: the kernel begins with an empty table. */
+/** Remove all records, because the kernel starts with an empty table. */
 void ipvs_ledger_clear(struct ipvs_ledger *ledger);
 
-/** Whether nothing is written down. */
+/** Return whether the ledger has no records. */
 bool ipvs_ledger_is_empty(const struct ipvs_ledger *ledger);
 
-/** Write down that a table was left as it is; without memory, less is noticed. */
+/** Record a whole table as the agent's own. If memory runs out, some drift goes unnoticed. */
 void ipvs_ledger_know(struct ipvs_ledger *ledger, const struct ipvs_table *table);
 
-/** Write down an operation that was run, by its result. */
+/** Record an operation that was run, according to its result. */
 void ipvs_ledger_note(struct ipvs_ledger *ledger, const struct ipvs_operation *operation);
 
 /**
- * Whether an operation undoes, or overwrites, what somebody else has done. To be asked before the
- * operation is noted.
+ * Return whether an operation undoes or overwrites somebody else's change. Call it before
+ * ipvs_ledger_note().
  */
 bool ipvs_ledger_undoes(const struct ipvs_ledger *ledger, const struct ipvs_operation *operation);
 
 /**
- * Whether an operation does nothing but undo: its outcome is what the agent had left.
+ * Return whether an operation only undoes somebody else's change, and so restores what the agent
+ * had left.
  */
 bool ipvs_ledger_only_undoes(const struct ipvs_ledger *ledger,
                              const struct ipvs_operation *operation);

@@ -6,9 +6,9 @@
 #include "agent/node/shortage.h"
 #include "backends/ipvs/kernel/prefixes.h"
 
-#define PORTS (65536 - 1024) /* that nf_nat_l4proto_unique_tuple() chooses from */
+#define PORTS (65536 - 1024) /* the ports that nf_nat_l4proto_unique_tuple() chooses from */
 
-/* The ends of a range differ only in their last octet. */
+/* Count a virtual server's source NAT addresses. A range's ends differ only in their last byte. */
 static unsigned count_sources(const struct lyd_node *server)
 {
     struct ipvs_prefix first, last;

@@ -1,6 +1,6 @@
 /*
- * The source ports of source NAT. A connection takes one port of one source address towards the
- * port of its real server, until IPVS forgets the connection. Pure; any thread.
+ * Detects that source NAT is running out of ports. Each connection to a real server's port uses one
+ * port of one source address, until IPVS forgets the connection. The function is pure. Any thread.
  */
 #ifndef NORIA_IPVS_NAT_PORTS_H
 #define NORIA_IPVS_NAT_PORTS_H
@@ -8,9 +8,10 @@
 #include "backends/ipvs/kernel/service.h"
 
 /**
- * Find a real server whose connections take nearly all source ports. One with port 0 is left out,
- * as its connections may go to many ports.
- * @param[in,out] found Its address and port, or "". The one of the last call has a lower threshold.
+ * Find a real server whose connections use nearly all source ports. Servers with port 0 are
+ * skipped, as their connections may go to many ports.
+ * @param[in,out] found Receives the server's address and port, or "". The server that the last call
+ *     found has a lower threshold, as a hysteresis.
  */
 void ipvs_nat_ports_find_low(const struct ipvs_table *desired, const struct ipvs_table *held,
                              char found[IPVS_TEXT_SIZE]);

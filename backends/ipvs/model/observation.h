@@ -1,6 +1,7 @@
 /*
- * What the parts of the backend see of a director, as plain values for the judge (../judge.h). All
- * texts are borrowed. An observation with nothing but its topic and names says that all is well.
+ * Observations: what the parts of the backend have found about a director, as plain values for the
+ * judge (../judge.h), which derives conditions from them. All strings are borrowed. An observation
+ * with only its topic and names means that all is well.
  */
 #ifndef NORIA_IPVS_OBSERVATION_H
 #define NORIA_IPVS_OBSERVATION_H
@@ -11,101 +12,106 @@
 
 #include "agent/node/shortage.h"
 
-/** What an observation is about, and the member that it has. All but the first two are published.
+/**
+ * What an observation is about, and which member of its union is valid. All topics except the first
+ * two are published when they change.
  */
 enum ipvs_topic {
-    IPVS_TOPIC_SERVER,       /**< server */
-    IPVS_TOPIC_ORDER,        /**< drain */
-    IPVS_TOPIC_STATUS,       /**< status */
-    IPVS_TOPIC_DRIFT,        /**< drift, of what is configured in IPVS */
-    IPVS_TOPIC_FOREIGN,      /**< drift, of services that are not configured */
-    IPVS_TOPIC_SILENCE,      /**< silence */
-    IPVS_TOPIC_NAT_PORTS,    /**< few_ports */
-    IPVS_TOPIC_ROUTES,       /**< routes */
-    IPVS_TOPIC_RULES,        /**< rules */
-    IPVS_TOPIC_RULES_DRIFT,  /**< drift, of what the rules need */
-    IPVS_TOPIC_RULES_READ,   /**< rules_error */
-    IPVS_TOPIC_INTERFACE,    /**< absent_interface */
-    IPVS_TOPIC_SURROUNDINGS, /**< surroundings */
-    IPVS_TOPIC_ROUTING,      /**< routing */
+    IPVS_TOPIC_SERVER,       /**< Uses `server`. */
+    IPVS_TOPIC_ORDER,        /**< Uses `drain`. */
+    IPVS_TOPIC_STATUS,       /**< Uses `status`. */
+    IPVS_TOPIC_DRIFT,        /**< Uses `drift`, for what is configured in IPVS. */
+    IPVS_TOPIC_FOREIGN,      /**< Uses `drift`, for services that are not configured. */
+    IPVS_TOPIC_SILENCE,      /**< Uses `silence`. */
+    IPVS_TOPIC_NAT_PORTS,    /**< Uses `few_ports`. */
+    IPVS_TOPIC_ROUTES,       /**< Uses `routes`. */
+    IPVS_TOPIC_RULES,        /**< Uses `rules`. */
+    IPVS_TOPIC_RULES_DRIFT,  /**< Uses `drift`, for the nftables rules and conntrack. */
+    IPVS_TOPIC_RULES_READ,   /**< Uses `rules_error`. */
+    IPVS_TOPIC_INTERFACE,    /**< Uses `absent_interface`. */
+    IPVS_TOPIC_SURROUNDINGS, /**< Uses `surroundings`. */
+    IPVS_TOPIC_ROUTING,      /**< Uses `routing`. */
 };
 
 /** Differences between the kernel and the configuration. */
 struct ipvs_drift_observation {
     size_t count;
-    const char *text;  /**< Names them. */
-    size_t untold;     /**< Those that the text leaves out. */
-    const char *place; /**< Of RULES_DRIFT: "nftables" or "IPVS". */
-    bool repaired;     /**< All of them. */
-    bool repairs;      /**< The agent was to repair them. */
+    const char *text;  /**< Describes the differences. */
+    size_t untold;     /**< How many differences `text` leaves out. */
+    const char *place; /**< For IPVS_TOPIC_RULES_DRIFT: "nftables" or "IPVS". */
+    bool repaired;     /**< All differences have been repaired. */
+    bool repairs;      /**< The agent was meant to repair the differences. */
 };
 
 /** Silent real servers of one forwarding method (../director/silence.h). */
 struct ipvs_silent {
     size_t count;
-    bool outage;     /**< A service has no other real servers that take clients. */
-    char text[1024]; /**< The first of them. */
+    bool outage;     /**< Some service has only silent servers to take its clients. */
+    char text[1024]; /**< Names the first few silent servers. */
 };
 
 /** Routes that cannot be added or removed. */
 struct ipvs_routes_observation {
-    int error;           /**< An errno: of the worst route, or else of reading the tables. */
-    size_t count;        /**< Routes that fail. */
-    const char *address; /**< Of the worst one, as the next two. */
+    int error;           /**< The errno of the worst route, or else of reading the tables. */
+    size_t count;        /**< The number of routes that fail. */
+    const char *address; /**< This and the next two describe the worst route. */
     uint32_t table;
-    bool held;        /**< The kernel has it. */
-    const char *path; /**< Of the director's namespace; NULL: the agent's own. */
+    bool held;        /**< The kernel has the route. */
+    const char *path; /**< The path of the director's namespace, or NULL for the agent's own. */
 };
 
-/** The rules of a director in nftables. */
+/** The state of a director's nftables rules. */
 enum ipvs_rules {
     IPVS_RULES_IN_PLACE,
-    IPVS_RULES_DIFFER,  /**< Another program has changed them, and the mode is report. */
-    IPVS_RULES_MISSING, /**< They cannot be written. */
-    IPVS_RULES_LEFT,    /**< Nobody needs them, and they cannot be removed. */
+    /** Another program has changed the rules, and the policy is only to report that. */
+    IPVS_RULES_DIFFER,
+    IPVS_RULES_MISSING, /**< The rules cannot be written. */
+    IPVS_RULES_LEFT,    /**< The rules are not needed, but cannot be removed. */
 };
 
-/** What a director depends on, beside IPVS. */
+/** The usage of the resources that a director needs besides IPVS, such as conntrack and ports. */
 struct ipvs_surroundings {
     struct shortage_level levels[SHORTAGE_KINDS];
-    bool alarmed[SHORTAGE_KINDS]; /**< The alarm of that shortage stands. */
+    bool alarmed[SHORTAGE_KINDS]; /**< The alarm for that shortage is active. */
 };
 
 /** The routing daemon of a director. */
 struct ipvs_routing_observation {
-    bool needed;         /**< For the offered routes, or for a member's readiness. */
-    bool offers;         /**< The kernel has a route for it. */
-    char state;          /**< As in proc_pid_stat(5); 0: there is no process. */
-    const char *daemon;  /**< Its name; NULL if none is found or configured. */
-    bool isolated;       /**< It says that no session is established. */
-    size_t unexported;   /**< Routes that no neighbour gets. */
-    const char *address; /**< Of one of them. */
+    bool needed; /**< A daemon is needed for the offered routes, or for this member's readiness. */
+    bool offers; /**< The kernel has a route for the daemon to announce. */
+    char state;  /**< The process state, as in proc_pid_stat(5), or 0 if there is no process. */
+    const char *daemon;  /**< The daemon's name, or NULL if none is found or configured. */
+    bool isolated;       /**< The daemon reports no established session. */
+    size_t unexported;   /**< The number of routes that no neighbour gets. */
+    const char *address; /**< The address of one unexported route. */
 };
 
-/** An observation. */
+/** One observation about a director. `topic` selects the member of the union. */
 struct ipvs_observation {
     enum ipvs_topic topic;
     const char *director;
-    const char *virtual_server; /**< Only with the topic INTERFACE. */
+    const char *virtual_server; /**< Set only for IPVS_TOPIC_INTERFACE. */
     union {
         const struct ipvs_server_observation *server; /**< See ../judge.h. */
-        const char *drain; /**< Who has drained the director, as a clause; or NULL. */
+        const char *drain; /**< A clause that says who has drained the director, or NULL. */
         struct {
-            const char *down; /**< Why; NULL: it is up, or the backend's alarm says why. */
-            size_t missing;   /**< Changes that the kernel does not take. */
+            /** Why the director is down. NULL if it is up, or if the backend's alarm says why. */
+            const char *down;
+            size_t missing; /**< The number of changes that the kernel rejects. */
         } status;
         struct ipvs_drift_observation drift;
         struct {
             const struct ipvs_silent *nat, *direct;
         } silence;
-        const char *few_ports; /**< The real server that nat_ports.h has found, or NULL. */
+        const char *few_ports; /**< A real server that is short of source NAT ports, or NULL. */
         struct ipvs_routes_observation routes;
         struct {
             enum ipvs_rules state;
-            const char *reason; /**< A clause. */
+            const char *reason; /**< Why the rules are not in place, as a clause. */
         } rules;
-        int rules_error;              /**< The errno of reading them. */
-        const char *absent_interface; /**< That bind-address names, or NULL. */
+        int rules_error; /**< The errno of reading the nftables rules. */
+        /** The missing interface that bind-address names, or NULL. */
+        const char *absent_interface;
         struct ipvs_surroundings surroundings;
         struct ipvs_routing_observation routing;
     };

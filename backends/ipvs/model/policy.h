@@ -1,6 +1,6 @@
 /*
- * What a configuration says of a director, or the defaults where it has no entry for it. A pure
- * function; any thread.
+ * Reads a director's policy from the configuration, with defaults if the director has no entry. The
+ * function is pure. Any thread.
  */
 #ifndef NORIA_IPVS_POLICY_H
 #define NORIA_IPVS_POLICY_H
@@ -10,15 +10,15 @@
 
 #include "agent/datastore/snapshot.h"
 
-/** What the agent, and not the kernel, is to keep to with a director. */
+/** The settings of a director that govern the agent's behaviour, not the kernel's. */
 struct ipvs_policy {
-    uint64_t statistics_age;     /**< How old shared statistics may be, in nanoseconds. */
-    uint64_t reconcile_interval; /**< Between looks for drift, in milliseconds; 0: none. */
-    bool repair;                 /**< Repair drift, and not only report it. */
-    bool exclusive;              /**< What is not configured is drift, too. */
+    uint64_t statistics_age;     /**< How long statistics may be cached, in nanoseconds. */
+    uint64_t reconcile_interval; /**< The milliseconds between drift checks. 0 turns them off. */
+    bool repair;                 /**< Repair drift instead of only reporting it. */
+    bool exclusive;              /**< Services that are not configured also count as drift. */
 };
 
-/** The policy of a director by its name. */
+/** Return the policy of the named director. */
 struct ipvs_policy ipvs_policy_of(const struct schema *schema, const struct snapshot *running,
                                   const char *director);
 

@@ -1,36 +1,38 @@
 /*
- * Virtual servers with extra ports. IPVS has no lists of ports, so such a virtual server is the
- * service of a firewall mark, which the agent's rules set. Pure functions over validated data; any
- * thread.
+ * Virtual servers with extra ports. IPVS has no lists of ports, so such a virtual server becomes a
+ * firewall mark service, and the agent's nftables rules set the mark. The functions are pure, and
+ * take validated data. Any thread.
  */
 #ifndef NORIA_IPVS_PORTS_H
 #define NORIA_IPVS_PORTS_H
 
 #include "backends/ipvs/kernel/service.h"
 
-/** The name of the leaf-list. */
+/** The name of the leaf-list with a virtual server's extra ports. */
 #define IPVS_EXTRA_PORT "extra-port"
 
-/** Ports from the first to the last, in host order. */
+/** An inclusive range of ports, in host byte order. */
 struct ipvs_port_range {
     uint16_t first, last;
 };
 
 /**
- * Walk the leaf port of a virtual server, and then its extra ports.
- * @param leaf The previous one, or NULL.
- * @param[out] range Its ports.
- * @return The next leaf, or NULL.
+ * Iterate over a virtual server's leaf "port", and then its extra ports.
+ * @param leaf The previous leaf, or NULL to start.
+ * @param[out] range The ports of the returned leaf.
+ * @return The next leaf, or NULL at the end.
  */
 const struct lyd_node *ipvs_ports_next(const struct lyd_node *server, const struct lyd_node *leaf,
                                        struct ipvs_port_range *range);
 
-/** A port of a range that a virtual server has as its port or as an extra port; 0: none. */
+/**
+ * Return a port in `range` that is a virtual server's port or extra port, or 0 if there is none.
+ */
 uint16_t ipvs_ports_find(const struct lyd_node *server, struct ipvs_port_range range);
 
 /**
- * The mark for an address, a protocol and a port. It is the same on each node and in each version,
- * as the synchronisation of connections needs.
+ * Return the firewall mark for an address, a protocol and a port. It is the same on every node and
+ * in every version, which connection synchronisation requires.
  */
 uint32_t ipvs_ports_mark(const struct ipvs_service_id *id);
 

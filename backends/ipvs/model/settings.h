@@ -1,6 +1,7 @@
 /*
- * The settings of a director: time-outs, parameters, synchronisation daemons. As values, from the
- * configuration, and laid over what the kernel has. Pure functions; any thread.
+ * A director's kernel settings as plain values: timeouts, parameters and synchronisation daemons.
+ * They are read from the configuration, and merged over the kernel's current settings. The
+ * functions are pure. Any thread.
  */
 #ifndef NORIA_IPVS_SETTINGS_H
 #define NORIA_IPVS_SETTINGS_H
@@ -19,13 +20,13 @@ struct lyd_node;
 
 /** A parameter: a file below /proc/sys/net/ipv4/vs, or one of the two numbers in a file. */
 struct ipvs_parameter {
-    const char *name;     /**< Of its leaf; that of the file has '_' for '-'. */
-    const char *standard; /**< The kernel's default; NULL: it computes one. */
-    const char *file;     /**< Where the name differs; NULL: it does not. */
-    int place;            /**< In the file, if that has two numbers: the first is 0. */
-    const char *module;   /**< The kernel module that has it; NULL: that of IPVS itself. */
-    const char *preset;   /**< What the agent sets where nobody else has; NULL: nothing. */
-    const char *without;  /**< What happens with the kernel's default instead of the preset. */
+    const char *name;     /**< The leaf's name. The file's name has '_' for '-'. */
+    const char *standard; /**< The kernel's default, or NULL if the kernel computes it. */
+    const char *file;     /**< The file's name if it differs from the leaf's, otherwise NULL. */
+    int place;            /**< The position, 0 or 1, in a file with two numbers. */
+    const char *module;   /**< The kernel module that provides it, or NULL for ip_vs. */
+    const char *preset;   /**< The value that the agent sets unless somebody else has, or NULL. */
+    const char *without;  /**< A message about the effect of the default instead of the preset. */
 };
 
 /** All parameters, in the order of their files. */
@@ -37,13 +38,13 @@ enum ipvs_timeout { IPVS_TIMEOUT_TCP, IPVS_TIMEOUT_TCP_FIN, IPVS_TIMEOUT_UDP, IP
 /** Names of the leaves of the time-outs. */
 extern const char *const ipvs_timeout_names[IPVS_TIMEOUTS];
 
-/** The kernel's defaults, in seconds. */
+/** The kernel's default timeouts, in seconds. */
 extern const uint32_t ipvs_standard_timeouts[IPVS_TIMEOUTS];
 
-/** What a synchronisation daemon is for. */
+/** The role of a synchronisation daemon. */
 enum ipvs_role { IPVS_MASTER, IPVS_BACKUP, IPVS_ROLES };
 
-/** Names of the containers of the roles. */
+/** The names of the YANG containers for the roles. */
 extern const char *const ipvs_role_names[IPVS_ROLES];
 
 /** A synchronisation daemon. */
@@ -52,55 +53,58 @@ struct ipvs_daemon {
     char interface[IF_NAMESIZE];
     uint8_t sync_id;
     uint8_t ttl;
-    uint16_t max_length; /**< 0: the kernel's choice; of what is held: what it chose. */
-    uint16_t port;       /**< In host order. */
-    uint16_t family;     /**< Of the group. */
-    uint8_t group[16];   /**< IPv4 in the first 4 octets. */
+    /** 0 lets the kernel choose. When read from the kernel, it is the chosen value. */
+    uint16_t max_length;
+    uint16_t port;     /**< In host order. */
+    uint16_t family;   /**< The address family of the multicast group. */
+    uint8_t group[16]; /**< IPv4 in the first 4 octets. */
 };
 
-/** Settings. {0} says nothing. */
+/** The settings of a director. {0} specifies nothing. */
 struct ipvs_settings {
-    char *parameters[IPVS_PARAMETERS]; /**< NULL: not said, or not known to the kernel. Owned. */
-    uint32_t timeouts[IPVS_TIMEOUTS];  /**< Seconds; 0: not said. */
+    char *parameters[IPVS_PARAMETERS]; /**< NULL if unspecified, or unknown to the kernel. Owned. */
+    uint32_t timeouts[IPVS_TIMEOUTS];  /**< In seconds, or 0 if unspecified. */
     struct ipvs_daemon daemons[IPVS_ROLES];
 };
 
 /**
- * What a director's configuration says.
- * @param node Its instance; NULL says nothing.
- * @param[out] settings To be freed with ipvs_settings_clear(), also after a failure.
- * @return Whether there was memory.
+ * Read the settings from a director's configuration.
+ * @param node The director's instance. NULL gives empty settings.
+ * @param[out] settings To be freed with ipvs_settings_clear(), even after a failure.
+ * @return false if out of memory.
  */
 bool ipvs_settings_desired(const struct lyd_node *node, struct ipvs_settings *settings);
 
-/** Which of the daemons that are configured are to run. */
+/** Which of the configured synchronisation daemons must run. */
 enum ipvs_follow {
-    IPVS_FOLLOW_NONE,   /**< They follow nothing: all of them. */
-    IPVS_FOLLOW_MASTER, /**< The VRRP instance that they follow is master: the master. */
-    IPVS_FOLLOW_BACKUP, /**< It is not: the backup. */
-    IPVS_FOLLOW_HELD,   /**< It is not known yet: the one that runs; if none does, the backup. */
+    IPVS_FOLLOW_NONE,   /**< All, because they follow no VRRP instance. */
+    IPVS_FOLLOW_MASTER, /**< The master daemon, because the followed VRRP instance is master. */
+    IPVS_FOLLOW_BACKUP, /**< The backup daemon, because the VRRP instance is not master. */
+    /** The VRRP role is not known yet: keep the running daemon, or else run the backup. */
+    IPVS_FOLLOW_HELD,
 };
 
 /**
- * What the kernel is to have: what it has, with what is configured laid over it, and the kernel's
- * defaults for what was configured before and is no more. All else stays as it is.
- * @param before, after Instances of the director; NULL: there was, or is, none.
- * @param follow Which of the configured daemons are to run.
- * @param[out] target To be freed with ipvs_settings_clear(), also after an error.
- * @return REFUSED for a parameter that the kernel lacks; the target is the rest.
+ * Compute the settings that the kernel must have. Configured values override those in `held`,
+ * settings that were removed from the configuration return to the kernel's defaults, and all others
+ * stay as they are.
+ * @param before, after The director's old and new instance. Either is NULL if there is none.
+ * @param follow Which of the configured daemons must run.
+ * @param[out] target To be freed with ipvs_settings_clear(), even after an error.
+ * @return REFUSED if the kernel lacks a parameter. `target` then has all other settings.
  */
 enum outcome ipvs_settings_target(const struct ipvs_settings *held, const struct lyd_node *before,
                                   const struct lyd_node *after, enum ipvs_follow follow,
                                   struct ipvs_settings *target, struct error *err);
 
-/** Whether a parameter need not be written: the kernel counts two of its modes as one. */
+/** Return whether two values of a parameter are equivalent: the kernel treats two modes as one. */
 bool ipvs_parameter_same(size_t parameter, const char *a, const char *b);
 
-/** Whether a daemon that runs is as it is to be. */
+/** Return whether a running daemon has the wanted settings. */
 bool ipvs_daemon_same(const struct ipvs_daemon *held, const struct ipvs_daemon *target,
                       enum ipvs_role role);
 
-/** Free what settings own, and empty them. */
+/** Free the contents of `settings`, and leave it empty. */
 void ipvs_settings_clear(struct ipvs_settings *settings);
 
 #endif

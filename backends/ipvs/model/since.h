@@ -1,48 +1,48 @@
 /*
- * Since when the kernel counts for a service or a destination.
+ * Tracks when the kernel's counters for each service and destination started.
  *
- * What this agent added counts from then on; of all else it is known only that it was there when
- * the agent first looked. Where counters have fallen since, somebody has reset them (ipvsadm -Z).
- * Any thread; a lock guards it.
+ * For what this agent has added, that is the time of adding. Anything else is only known to have
+ * existed when the agent first read the table. If counters have decreased since, somebody has reset
+ * them (ipvsadm -Z). Any thread, as a lock guards the times.
  */
 #ifndef NORIA_IPVS_SINCE_H
 #define NORIA_IPVS_SINCE_H
 
 #include "backends/ipvs/kernel/service.h"
 
-/** The times. */
+/** The start times of one director's counters. */
 struct ipvs_since;
 
 /**
- * Begin with nothing known: now is what is answered for all that is not set later.
- * @return To be freed with ipvs_since_free(); NULL for want of memory.
+ * Create an empty record. The current time is returned for everything that is not set later.
+ * @return To be freed with ipvs_since_free(). NULL if out of memory.
  */
 struct ipvs_since *ipvs_since_new(void);
 
-/** Free the times; NULL is legal. */
+/** Free the record, which may be NULL. */
 void ipvs_since_free(struct ipvs_since *since);
 
 /**
- * Set a time to now; without memory for it, the start goes on to be answered.
+ * Record that counters start now. If out of memory, they keep the time of ipvs_since_new().
  * @param destination NULL for the service itself.
  */
 void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *service,
                     const struct ipvs_destination_id *destination);
 
-/** Forget a time. @param destination As in ipvs_since_set(). */
+/** Forget a start time. `destination` is NULL for the service itself. */
 void ipvs_since_drop(struct ipvs_since *since, const struct ipvs_service_id *service,
                      const struct ipvs_destination_id *destination);
 
-/** What a reader has seen of counters. */
+/** The counters that a reader has seen, used to detect a reset. */
 struct ipvs_seen {
     const struct ipvs_statistics *statistics;
-    uint64_t begun; /**< When its reading of the kernel was, as uv_hrtime() has it. */
-    bool group;     /**< The sum over a group, which is asked for by the group's first service. */
+    uint64_t begun; /**< When the kernel was read, in uv_hrtime() time. */
+    bool group;     /**< The counters are a group's totals, identified by its first service. */
 };
 
 /**
- * A time, in nanoseconds since 1970 UTC.
- * @param destination As in ipvs_since_set().
+ * Return when the counters started, in nanoseconds since 1970 UTC.
+ * @param destination NULL for the service itself.
  */
 int64_t ipvs_since_get(struct ipvs_since *since, const struct ipvs_service_id *service,
                        const struct ipvs_destination_id *destination, const struct ipvs_seen *seen);

@@ -10,10 +10,12 @@
 
 #define SECOND UINT64_C(1000000000)
 
-/* With the default timers, a dead real server has its result after 11 seconds. */
+/* The longest wait for check results. With the default timers, a dead server takes 11 seconds. */
 #define LIMIT (20 * SECOND)
 
-/* No client is served while an address that VRRP has moved waits for its route. */
+/*
+ * A shorter wait after VRRP has moved the address here, as no client is served without the route.
+ */
 #define LIMIT_AFTER_MOVE (SECOND / 4)
 
 /* Members that get a new virtual server together need this long to find out who is ready. */
@@ -24,7 +26,7 @@ bool ipvs_route_is_admitted(struct agent *agent, const struct ipvs_book_route *r
 {
     const char *lacking = NULL;
     char address[INET6_ADDRSTRLEN];
-    /* The first call is always too early: a commit may not have reached the checks yet. */
+    /* The first call never admits a checked route: a commit may not have reached the checks yet. */
     for (const struct ipvs_claim *claim = route->claims; claim; claim = claim->next)
         if (claim->offer->checked &&
             (!steering_check_now(agent, claim->offer->name, since) || !route->awaited_since))
@@ -63,7 +65,7 @@ static enum ipvs_offer_status ask_readiness(struct agent *agent, struct ipvs_off
         offer->asked_since = milliseconds_now();
     if (!serves && own == READINESS_NOT_YET)
         steering_check_now(agent, offer->name, STEERING_ANY_RESULT);
-    /* A route that is not exported draws no client, and has to stay for the fault to be seen. */
+    /* An unexported route attracts no clients, and must stay so that the fault remains visible. */
     if (!readiness_allows(agent, SERVICE_ROUTE, offer->name,
                           offer->tracks && ipvs_book_export(offer) != IPVS_EXPORT_NO))
         return IPVS_OFFER_NOT_READY;

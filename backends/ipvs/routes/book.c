@@ -10,7 +10,7 @@
 
 #define DEFAULT_TABLE 110
 
-/* Routes. Their hash leaves the table out, so that all routes to an address can be found. */
+/* A route's hash omits its routing table, so that all routes to an address can be found. */
 
 static uint64_t hash_of(const struct ipvs_routes_key *key)
 {
@@ -41,7 +41,7 @@ struct ipvs_book_route *ipvs_book_route(struct ipvs_book *book, const struct ipv
     return route;
 }
 
-/* Called for each route of a hash; one of another address is merely looked up once more. */
+/* Called for each route with the same hash. A collision only causes one extra lookup. */
 static bool doubt_route(const void *thing, const void *any)
 {
     const struct ipvs_book_route *route = thing;
@@ -217,7 +217,9 @@ static uint32_t find_mark(const struct ipvs_ids *ids, uint32_t family)
     return 0;
 }
 
-/* Claim an address, unless the offer has done so for another port. @return If there was memory. */
+/*
+ * Claim an address, unless the offer already has for another port. Return false if out of memory.
+ */
 static bool add_claim(struct ipvs_book *book, struct ipvs_offer *offer,
                       const struct ipvs_routes_key *key, uint32_t mark)
 {
@@ -273,7 +275,7 @@ struct ipvs_offer *ipvs_book_enter(struct ipvs_book *book, const struct lyd_node
     offer->binds = child_node(server, "bind-address");
     const enum outcome outcome = ipvs_ids_of(server, &ids, &ignored);
     if (outcome == REFUSED)
-        ids.count = 0; /* it has no services either, which is told elsewhere */
+        ids.count = 0; /* an invalid server has no services either, which is reported elsewhere */
     const bool complete = outcome != FAILED && add_claims(book, offer, announce, &ids);
     hash_table_add_text(&book->offers, &offer->link, offer->name);
     if (complete) {

@@ -15,7 +15,7 @@
 #include "base/text.h"
 
 #define LIMIT_MS 5000
-#define STOP_MS 50 /* between two looks at the flag stop */
+#define STOP_MS 50 /* how often the flag `stop` is polled */
 #define REPLY_MAX (32 << 20)
 #define COMMAND_SIZE 160
 
@@ -27,9 +27,12 @@ struct dialogue {
     struct ipvs_exports *exports;
 };
 
-/* Finding the socket. */
+/* Finding the daemon's control socket. */
 
-/* Only sockets of the daemon's network namespace are listed, so no other daemon is asked. */
+/*
+ * Find a Unix socket whose path ends with `ending`. Only sockets in the daemon's network namespace
+ * are listed, so another namespace's daemon is never queried.
+ */
 static bool find_socket(pid_t process, const char *ending, struct sockaddr_un *address)
 {
     char line[256];
@@ -65,7 +68,7 @@ static bool find_bird(pid_t process, struct sockaddr_un *address)
     return found;
 }
 
-/* Such a daemon may carry the routes, whatever bgpd does. */
+/* Return whether frr runs a protocol other than BGP, which may carry the routes instead of bgpd. */
 static bool has_other_frr_daemon(pid_t process)
 {
     static const char *const endings[] = {"/ospfd.vty", "/ospf6d.vty", "/isisd.vty",
@@ -79,7 +82,10 @@ static bool has_other_frr_daemon(pid_t process)
 
 /* Commands and replies. */
 
-/* frr ends a reply with three zeros and a status; bird with a line whose code a blank follows. */
+/*
+ * Return whether a reply is complete. frr ends it with three NULs and a status byte. bird ends it
+ * with a line whose code is followed by a space.
+ */
 static bool is_whole(const struct dialogue *dialogue, const struct text *reply)
 {
     if (reply->length < 4)
@@ -110,7 +116,7 @@ static int receive(const struct dialogue *dialogue, struct text *reply)
     return 0;
 }
 
-/* @param command "": only wait for bird's greeting. @param parse May be NULL. */
+/* Send a command, and parse the reply unless `parse` is NULL. "" only waits for bird's greeting. */
 static int ask(const struct dialogue *dialogue, const char *command,
                bool (*parse)(char *reply, struct ipvs_exports *exports))
 {
@@ -164,12 +170,13 @@ int ipvs_ask_routing_daemon(pid_t process, const char *name, const atomic_bool *
                                 .stop = stop,
                                 .deadline = milliseconds_now() + LIMIT_MS,
                                 .exports = exports};
-    /* bird 1 has a second daemon for IPv6, and neither of the two knows all routes. */
+    /* bird 1 is not supported: it has a second daemon for IPv6, and neither knows all routes. */
     if (dialogue.frr ? !strcmp(name, "zebra") && has_other_frr_daemon(process)
                      : strcmp(name, "bird") != 0 || find_socket(process, "/bird6.ctl", &address))
         return ENOTSUP;
     if (dialogue.frr && !find_socket(process, "/bgpd.vty", &address))
-        return find_socket(process, "/zebra.vty", &address) ? 0 : ENOENT; /* zebra is alone */
+        /* zebra runs without bgpd */
+        return find_socket(process, "/zebra.vty", &address) ? 0 : ENOENT;
     if (!dialogue.frr && !find_bird(process, &address))
         return ENOENT;
     if ((dialogue.fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)) < 0)

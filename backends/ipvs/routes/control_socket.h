@@ -1,6 +1,6 @@
 /*
- * Asks bird or frr for sessions and exported routes, on the daemon's control socket. It sends only
- * "show" commands. It waits for the daemon, so it is not for the core thread.
+ * Queries bird or frr for its sessions and exported routes, over the daemon's control socket. Only
+ * "show" commands are sent. The call blocks, so it must not run on the core thread.
  */
 #ifndef NORIA_IPVS_ROUTES_CONTROL_SOCKET_H
 #define NORIA_IPVS_ROUTES_CONTROL_SOCKET_H
@@ -11,11 +11,11 @@
 #include "backends/ipvs/routes/exports.h"
 
 /**
- * Ask a daemon, for five seconds at most.
- * @param name Of its process.
- * @param stop Ends the wait when it becomes true.
- * @param exports Empty. Its prefixes are to be cleared, also after an error.
- * @return An errno. ENOTSUP: the daemon, or its protocol, is none that can be asked.
+ * Query a routing daemon, with a timeout of five seconds.
+ * @param name The name of the daemon's process.
+ * @param stop Cancels the query when it becomes true.
+ * @param exports Must be empty. The caller must clear its prefixes, even after an error.
+ * @return 0 or an errno, which is ENOTSUP if the daemon or its routing protocol is not supported.
  */
 int ipvs_ask_routing_daemon(pid_t process, const char *name, const atomic_bool *stop,
                             struct ipvs_exports *exports);

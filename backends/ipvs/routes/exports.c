@@ -8,7 +8,11 @@
 /* Reply codes of bird (doc/reply_codes in its source). */
 enum { BIRD_PROTOCOL = 1002, BIRD_DETAILS = 1006, BIRD_ROUTE = 1007, BIRD_FIRST_ERROR = 8000 };
 
-/* Names go into commands, and all words into the state. @return Whether the whole text fits. */
+/*
+ * Copy text up to the first blank, quote or unprintable character. The copy must be safe, because
+ * session names go into commands and all words go into the operational state.
+ * @return Whether the text is not empty and was copied completely.
+ */
 static bool copy_word(char *word, size_t size, const char *text)
 {
     size_t length = 0;
@@ -20,7 +24,10 @@ static bool copy_word(char *word, size_t size, const char *text)
     return length && !text[length];
 }
 
-/* @return The session of a name, new if need be; NULL: it cannot be kept. */
+/*
+ * Find the session with this name, or add it. Return NULL if the table is full or the name is
+ * unusable.
+ */
 static struct ipvs_session *enter_session(struct ipvs_exports *exports, const char *name)
 {
     struct ipvs_session *session = exports->sessions;
@@ -34,7 +41,10 @@ static struct ipvs_session *enter_session(struct ipvs_exports *exports, const ch
     return session;
 }
 
-/* An aggregate counts for its addresses, but a default route does not. @return If memory lasts. */
+/*
+ * Add an exported prefix. An aggregate counts as an export of all its addresses, but a default
+ * route is ignored. Return false if out of memory.
+ */
 static bool add_prefix(struct ipvs_exports *exports, const char *text)
 {
     struct ipvs_prefix prefix;
@@ -46,9 +56,12 @@ static bool add_prefix(struct ipvs_exports *exports, const char *text)
     return ipvs_prefixes_add(&exports->prefixes, &prefix);
 }
 
-/* bird. */
+/* Parsing bird's replies. */
 
-/* A line begins with a code, or with a blank that repeats the last code. @return Its text. */
+/*
+ * Return the text of the next line, and update *code. A line of bird's reply begins with a reply
+ * code, or with a blank if the previous code still applies.
+ */
 static const char *next_line(char **rest, long *code)
 {
     const char *line = strsep(rest, "\n");
@@ -104,7 +117,7 @@ bool ipvs_parse_bird_routes(char *reply, struct ipvs_exports *exports)
     return code == 0;
 }
 
-/* frr. */
+/* Parsing frr's replies. */
 
 static bool add_peers(struct ipvs_exports *exports, json_t *family)
 {

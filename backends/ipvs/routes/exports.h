@@ -1,36 +1,42 @@
 /*
- * What a routing daemon says of its sessions and of the routes that it exports, and the parsers of
- * the replies of bird and frr. Plain values; any thread.
+ * The sessions and exported routes that a routing daemon reports, and the parsers for the replies
+ * of bird and frr. These are plain values. Any thread.
  */
 #ifndef NORIA_IPVS_ROUTES_EXPORTS_H
 #define NORIA_IPVS_ROUTES_EXPORTS_H
 
 #include "backends/ipvs/kernel/prefixes.h"
 
-/** Sessions that are kept. A daemon with more of them is not judged. */
+/** The maximum number of sessions that are stored. A daemon with more sessions is not judged. */
 #define IPVS_SESSIONS_MAX 64
 
 /** A BGP session, or another protocol of bird that has neighbours. Texts are printable ASCII. */
 struct ipvs_session {
-    char name[65];     /**< As the daemon's commands take it. */
-    char neighbor[65]; /**< Or "". */
-    char state[33];    /**< In the daemon's words. */
+    char name[65];     /**< The session's name in the daemon's commands. */
+    char neighbor[65]; /**< The neighbour's address, or "". */
+    char state[33];    /**< The state as the daemon reports it. */
     bool established;
 };
 
-/** The answers of a daemon; {0} is empty. */
+/** The parsed replies of a routing daemon. {0} is an empty set. */
 struct ipvs_exports {
     struct ipvs_session sessions[IPVS_SESSIONS_MAX];
     size_t count;
-    struct ipvs_prefixes prefixes; /**< That an established session gets. Owned. */
+    struct ipvs_prefixes prefixes; /**< The prefixes exported to established sessions. Owned. */
 };
 
 /* Each parser adds to exports, and returns false for a reply that it cannot use. */
 
-/** Parse bird's reply to "show protocols all". @param reply Cut into lines. */
+/**
+ * Parse bird's reply to "show protocols all".
+ * @param reply The parser splits it into lines in place.
+ */
 bool ipvs_parse_bird_sessions(char *reply, struct ipvs_exports *exports);
 
-/** Parse bird's reply to "show route export NAME". @param reply Cut into lines. */
+/**
+ * Parse bird's reply to "show route export NAME".
+ * @param reply The parser splits it into lines in place.
+ */
 bool ipvs_parse_bird_routes(char *reply, struct ipvs_exports *exports);
 
 /** Parse frr's reply to "show bgp summary json". */

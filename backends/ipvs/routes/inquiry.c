@@ -10,11 +10,14 @@
 #include "backends/ipvs/routes/routing_daemon.h"
 #include "base/milliseconds.h"
 
-/* A long list of routes costs both sides time, so it is asked for less often. */
+/*
+ * A long route list is costly for both the agent and the daemon, so the interval between queries
+ * grows with the number of routes.
+ */
 #define PAUSE_PER_ROUTE_MS 3
 #define PAUSE_MOST_MS 60000
 
-/* The time that a daemon has to export a new route. */
+/* How long the routing daemon may take to export a new route. */
 #define LEARNING_MS 1000
 
 struct ipvs_inquiry {
@@ -25,7 +28,7 @@ struct ipvs_inquiry {
     char wanted[16];
     struct namespace_id namespace;
     int64_t began;
-    /* The thread's, until it has ended. */
+    /* Only the query's thread uses the following field until that thread has ended. */
     struct ipvs_routing *routing; /* Owned. */
 };
 
@@ -49,7 +52,11 @@ static void inquire(void *arg)
     uv_async_send(&inquiry->done);
 }
 
-/* With the lock held. @param began When the daemon was asked. */
+/*
+ * Set the export status of each route from the daemon's reply, and count the unexported routes in
+ * seen. Call it with the keeper's lock held.
+ * @param began When the daemon was queried.
+ */
 static void mark_routes(struct ipvs_keeper *keeper, int64_t began,
                         struct ipvs_routing_observation *seen, char address[INET6_ADDRSTRLEN])
 {
@@ -70,7 +77,10 @@ static void mark_routes(struct ipvs_keeper *keeper, int64_t began,
     }
 }
 
-/* @param routing Taken; NULL: no daemon is looked for. */
+/*
+ * Store the result of a query in the keeper, and report it to the keeper's owner.
+ * @param routing The keeper takes ownership. NULL means that no routing daemon is monitored.
+ */
 static void publish(struct ipvs_keeper *keeper, struct ipvs_routing *routing, int64_t began)
 {
     struct ipvs_observation observation = {
@@ -132,7 +142,8 @@ void ipvs_inquiry_begin(struct ipvs_keeper *keeper, const char *wanted,
 {
     if (!keeper->book.offers.count || (wanted && !strcmp(wanted, "none"))) {
         ipvs_inquiry_cancel(keeper);
-        if (keeper->routing || !keeper->next_inquiry) /* an earlier run may have left alarms */
+        /* Also publish the first time, to clear alarms left by an earlier run of the agent. */
+        if (keeper->routing || !keeper->next_inquiry)
             publish(keeper, NULL, 0);
         keeper->next_inquiry = milliseconds_now();
         return;

@@ -1,8 +1,8 @@
 /*
- * Inquiries of a director's routing daemon: whether it runs, its sessions, and which routes of the
- * book it exports. Each inquiry has a thread of its own.
+ * Queries a director's routing daemon: whether it runs, which sessions it has, and which routes of
+ * the route book (book.h) it exports. Each query, called an inquiry, runs on its own thread.
  *
- * Core thread. Readers take the keeper's lock for the results.
+ * Core thread. Other threads take the keeper's lock to read the results.
  */
 #ifndef NORIA_IPVS_ROUTES_INQUIRY_H
 #define NORIA_IPVS_ROUTES_INQUIRY_H
@@ -11,14 +11,14 @@
 #include "base/namespace.h"
 
 /**
- * Begin an inquiry if one is due. Its results come to keeper->routing, to the book's routes, and to
- * the keeper's owner as an observation.
- * @param wanted The leaf routing-daemon, or NULL.
+ * Start a query of the routing daemon if one is due. The results are stored in keeper->routing and
+ * in the book's routes, and are reported to the keeper's owner as an observation.
+ * @param wanted The value of the leaf routing-daemon, or NULL.
  */
 void ipvs_inquiry_begin(struct ipvs_keeper *keeper, const char *wanted,
                         const struct namespace_id *namespace);
 
-/** End an inquiry that is under way, without a result. It waits for 50 ms at most. */
+/** Cancel the running query, if any, and discard its result. Blocks for at most 50 ms. */
 void ipvs_inquiry_cancel(struct ipvs_keeper *keeper);
 
 #endif

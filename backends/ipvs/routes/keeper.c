@@ -13,7 +13,7 @@
 #include "backends/ipvs/routes/notices.h"
 #include "base/milliseconds.h"
 
-/* Sockets, and the kernel's news. */
+/* Sockets and kernel notifications. */
 
 static void doubt_addresses(struct ipvs_keeper *keeper)
 {
@@ -52,7 +52,7 @@ static void on_news(uv_poll_t *monitor, int status, int events)
     const struct ipvs_routes_news news = {.route = on_route, .local = on_local, .arg = keeper};
     if (ipvs_routes_take_news(keeper->monitor_fd, &news) && status >= 0)
         return;
-    uv_poll_start(monitor, UV_READABLE, on_news); /* libuv stops when the socket overflows */
+    uv_poll_start(monitor, UV_READABLE, on_news); /* libuv stops polling after a socket overflow. */
     keeper->meddled = true;
     on_local(keeper, NULL);
 }
@@ -92,7 +92,10 @@ void ipvs_keeper_close(struct ipvs_keeper *keeper)
     keeper->known = false;
 }
 
-/* The monitor starts before routes are read, and misses no change. @return If the sockets work. */
+/*
+ * Open the sockets if necessary, and return whether they work. The monitor starts before the routes
+ * are read, so that no change is missed.
+ */
 static bool open_sockets(struct ipvs_keeper *keeper)
 {
     if (!keeper->error && keeper->requests < 0)
@@ -115,7 +118,10 @@ static int note_seen(void *arg, const struct ipvs_routes_key *key)
     return route ? 0 : ENOMEM;
 }
 
-/* Read the kernel's routes, put back those that others have removed, and queue all. */
+/*
+ * Read the kernel's routes, restore those that another program has removed, and queue every route
+ * for a check.
+ */
 static void read_routes(struct ipvs_keeper *keeper)
 {
     keeper->meddled = false;
@@ -128,7 +134,10 @@ static void read_routes(struct ipvs_keeper *keeper)
         if (keeper->known && route->held && !route->seen && ipvs_book_wants(route)) {
             snprintf(text, sizeof text, "the route to %s was removed from table %" PRIu32,
                      ipvs_routes_text(&route->key, address), route->key.table);
-            /* After a hang, the results are old: the route needs a new admission. */
+            /*
+             * noria-guard may have removed a guarded route while the agent hung. The check results
+             * are then stale, so the route must pass admission (admission.h) again.
+             */
             route->seen = !route->guarded && !ipvs_routes_add(keeper->requests, &route->key);
             if (route->seen)
                 keeper->owner.drifted(keeper->owner.arg, text);
@@ -141,7 +150,10 @@ static void read_routes(struct ipvs_keeper *keeper)
     keeper->known = true;
 }
 
-/* @return Since when a new route waits for its admission; 0: the route does not wait. */
+/*
+ * Return the time at which a new route began to wait for its preconditions (admission.h), or 0 if
+ * the route need not wait.
+ */
 static uint64_t await_admission(struct ipvs_keeper *keeper, const struct ipvs_book_route *route)
 {
     if (route->held || route->error || !ipvs_book_wants(route))
@@ -165,7 +177,10 @@ void ipvs_keeper_ask_again(struct ipvs_keeper *keeper)
     uv_mutex_unlock(&keeper->lock);
 }
 
-/* @param reread The book has just learnt which routes the kernel has. */
+/*
+ * Add or remove the queued routes in the kernel.
+ * @param reread True if the kernel's routes have just been read into the book.
+ */
 static void write_routes(struct ipvs_keeper *keeper, bool reread)
 {
     struct ipvs_route_changes changes = {.agent = keeper->owner.backend->agent,
@@ -197,13 +212,18 @@ static void write_routes(struct ipvs_keeper *keeper, bool reread)
             ipvs_route_changes_add(&changes, route);
         keeper->refused |= error != 0;
         if (error == ETIMEDOUT || error == ENOBUFS)
-            keeper->error = error; /* its answer may still come */
+            /* The kernel's reply may still arrive, so the socket must not be reused. */
+            keeper->error = error;
         ipvs_book_tidy(&keeper->book, route);
     }
     ipvs_route_changes_end(&changes);
 }
 
-/* @param error Why the routing tables cannot be read, or 0. @return Whether anything fails. */
+/*
+ * Report the current route failures to the keeper's owner.
+ * @param error The errno that prevents reading the routing tables, or 0.
+ * @return Whether there is any failure.
+ */
 static bool report_failures(const struct ipvs_keeper *keeper, int error)
 {
     struct ipvs_observation observation = {.topic = IPVS_TOPIC_ROUTES,
@@ -261,7 +281,10 @@ void ipvs_keeper_locate(struct ipvs_keeper *keeper, struct ipvs_offer *offer)
     }
 }
 
-/* An earlier run of the agent may have left the alarm, so the keeper begins as one that fails. */
+/*
+ * Start with failing set, because an earlier run of the agent may have left the alarm route-failed
+ * active.
+ */
 bool ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner *owner)
 {
     *keeper = (struct ipvs_keeper){.owner = *owner, .requests = -1, .failing = true};

@@ -1,24 +1,27 @@
 /*
- * What is told of a director's routes: the log, and the event route-change. Core thread.
+ * Reports changes of a director's routes in the log and as the event route-change. Core thread.
  */
 #ifndef NORIA_IPVS_ROUTES_NOTICES_H
 #define NORIA_IPVS_ROUTES_NOTICES_H
 
 #include "backends/ipvs/routes/book.h"
 
-/** Changes of routes that follow each other and have one cause; they are told as one. */
+/** A batch of consecutive route changes with the same cause, which are reported together. */
 struct ipvs_route_changes {
     struct agent *agent;
     const char *director; /**< Borrowed. */
-    size_t count;         /**< 0 at the beginning. */
+    size_t count;         /**< The number of changes in the batch. Initialise it to 0. */
     struct ipvs_book_route first;
 };
 
-/** A route has been added or removed. Tells those before it if they have another cause. */
+/**
+ * Record that a route was added or removed. If the pending changes have a different cause, report
+ * them first.
+ */
 void ipvs_route_changes_add(struct ipvs_route_changes *changes,
                             const struct ipvs_book_route *route);
 
-/** Tell the changes that are not told yet. */
+/** Report the pending changes. */
 void ipvs_route_changes_end(struct ipvs_route_changes *changes);
 
 #endif

@@ -12,8 +12,9 @@ static const char *const well_known[] = {"bird",   "bird6", "zebra", "gobgpd",
                                          "exabgp", "holod", NULL};
 
 /*
- * Without rights, the namespace of another user's process cannot be named. Its files in /proc
- * still tell whether it is ours.
+ * Return whether a process is in the given network namespace. Without privileges, the namespace of
+ * another user's process cannot be identified. The inode of its /proc/PID/net/dev still shows
+ * whether the process shares the agent's namespace.
  */
 static bool is_in(pid_t process, const struct namespace_id *namespace)
 {
@@ -29,7 +30,10 @@ static bool is_in(pid_t process, const struct namespace_id *namespace)
            (own.st_ino == other.st_ino) == namespace_same(&id, namespace);
 }
 
-/* @param[out] found Changed if the process is a daemon. */
+/*
+ * Fill in *found if the process has one of the names and runs in the namespace. Otherwise leave
+ * *found unchanged.
+ */
 static void examine(pid_t process, const char *const *names, const struct namespace_id *namespace,
                     struct ipvs_routing_daemon *found)
 {

@@ -6,20 +6,24 @@
 
 #include "base/namespace.h"
 
-/** What was found. */
+/** The result of a search for the routing daemon. */
 struct ipvs_routing_daemon {
-    pid_t process;    /**< 0: none. */
-    char state;       /**< As in proc_pid_stat(5); 0 without a process. */
-    const char *name; /**< Static, or the wanted one; NULL without either. */
+    pid_t process; /**< 0 if no daemon was found. */
+    char state;    /**< The process state, as in proc_pid_stat(5); 0 without a process. */
+    /**
+     * A static string or the caller's wanted name. NULL if no name was wanted and no daemon was
+     * found.
+     */
+    const char *name;
 };
 
-/** Whether it has a process that is neither stopped nor dead. */
+/** Return whether the daemon has a process that is neither stopped nor dead. */
 bool ipvs_routing_daemon_runs(const struct ipvs_routing_daemon *daemon);
 
 /**
- * Find a routing daemon; one that runs is preferred to one that is stopped.
- * @param wanted Name of its process; NULL: that of any well-known daemon.
- * @param last The process that was found last, or 0. While it runs, no other is looked at.
+ * Find the routing daemon of a namespace. A running process is preferred to a stopped one.
+ * @param wanted The process name to search for, or NULL for any well-known routing daemon.
+ * @param last The process found by the previous call, or 0. While it runs, no other is examined.
  */
 struct ipvs_routing_daemon
 ipvs_routing_daemon_find(const char *wanted, const struct namespace_id *namespace, pid_t last);

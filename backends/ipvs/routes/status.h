@@ -1,5 +1,6 @@
 /*
- * Whether a virtual server offers its addresses, or why it does not. Any thread.
+ * The offer status of a virtual server: whether routes to its addresses are offered to the routing
+ * daemon, and if not, why. Any thread.
  */
 #ifndef NORIA_IPVS_ROUTES_STATUS_H
 #define NORIA_IPVS_ROUTES_STATUS_H
@@ -11,10 +12,14 @@
 struct agent;
 struct lyd_node;
 
-/** The values of noria-announce:offer-status, and two that are only causes of a withdrawal. */
+/**
+ * The values of noria-announce:offer-status, plus two values that only give the reason why a route
+ * was withdrawn.
+ */
 enum ipvs_offer_status {
     IPVS_OFFER_OFFERED,
-    IPVS_OFFER_WAITING, /**< It is not known yet: routes neither come nor go. */
+    /** The status is not known yet, so routes are neither added nor removed. */
+    IPVS_OFFER_WAITING,
     IPVS_OFFER_DISABLED,
     IPVS_OFFER_DRAINED,
     IPVS_OFFER_QUORUM_LOST,
@@ -28,35 +33,43 @@ enum ipvs_offer_status {
     IPVS_OFFER_GONE, /**< The configuration does not announce the address. */
 };
 
-/** Whether the routing daemon exports a route. Of several routes, the highest value counts. */
+/**
+ * Whether the routing daemon exports a route. The combined status of several routes is the highest
+ * of their values.
+ */
 enum ipvs_export { IPVS_EXPORT_YES = -1, IPVS_EXPORT_UNKNOWN, IPVS_EXPORT_NO };
 
-/** Room for the name of a virtual server. */
+/** The buffer size for the name of a virtual server. */
 #define IPVS_OFFER_NAME_SIZE 65
 
-/** Details of a status. */
+/** The details that explain an offer status. */
 struct ipvs_offer_cause {
-    char address[INET6_ADDRSTRLEN];    /**< The first that is not offered, or "". */
-    bool marked;                       /**< A firewall mark serves that address. */
-    char holder[IPVS_OFFER_NAME_SIZE]; /**< A required virtual server that holds it back, or "". */
+    char address[INET6_ADDRSTRLEN]; /**< The first address that is not offered, or "". */
+    bool marked;                    /**< The address above is served through a firewall mark. */
+    /** The required virtual server that blocks the route to the address, or "". */
+    char holder[IPVS_OFFER_NAME_SIZE];
     enum ipvs_export export;
     int64_t waited; /**< Milliseconds for which the virtual server has been WAITING. */
 };
 
-/** The name of a status in the model. A static string. */
+/** Return the name of a status in the YANG model, as a static string. */
 const char *ipvs_offer_status_name(enum ipvs_offer_status status);
 
-/** Why an address is not offered, as a clause. A static string. */
+/** Return a clause that says why an address with this status is not offered, as a static string. */
 const char *ipvs_offer_status_reason(enum ipvs_offer_status status);
 
-/** The container announce of a virtual server, or NULL. */
+/** Return the container "announce" of a virtual server, or NULL. */
 const struct lyd_node *ipvs_announce_of(const struct lyd_node *server);
 
-/** Whether the quorum is lost, and a virtual server may announce for its sorry servers. */
+/**
+ * Return whether a virtual server has lost its quorum but may still announce its addresses, because
+ * it has last-resort set and a sorry server.
+ */
 bool ipvs_offer_is_last_resort(struct agent *agent, const struct lyd_node *server);
 
 /**
- * What checks and orders on the real servers say of a virtual server that is enabled.
+ * Derive the offer status of an enabled virtual server from the check results and the operators'
+ * orders for its real servers.
  * @return OFFERED, WAITING, QUORUM_LOST or NO_REAL_SERVER.
  */
 enum ipvs_offer_status ipvs_offer_by_steering(struct agent *agent, const struct lyd_node *server);

@@ -12,7 +12,7 @@
 
 #include "backends/ipvs/kernel/rtnetlink.h"
 
-#define DUMPS 100 /* until one is not interrupted */
+#define DUMPS 100 /* The maximum number of attempts to get a dump that is not interrupted. */
 #define NEWS_SIZE 8192
 
 static int size_of(uint32_t family)
@@ -27,7 +27,10 @@ const char *ipvs_routes_text(const struct ipvs_routes_key *key, char text[INET6_
 
 /* Requests. */
 
-/* A message about one address, with one more attribute. @return NULL for want of memory. */
+/*
+ * Build a netlink message about one address, with one additional attribute. Return NULL if out of
+ * memory.
+ */
 static struct nl_msg *new_message(int type, int flags, struct rtmsg body,
                                   const struct ipvs_routes_key *key, int attribute, uint32_t value)
 {
@@ -85,16 +88,19 @@ int ipvs_routes_is_local(int fd, const struct ipvs_routes_key *key, uint32_t mar
     *local = false;
     const int error = ipvs_route_ask(
         fd, new_message(RTM_GETROUTE, 0, (struct rtmsg){0}, key, RTA_MARK, mark), take_type, local);
-    /* These say that there is no route, one that rejects or drops packets, or no IPv6. */
+    /*
+     * These errors mean "not local": there is no route, the route rejects or drops packets, or IPv6
+     * is unavailable.
+     */
     return error == ENETUNREACH || error == EHOSTUNREACH || error == EACCES || error == EINVAL ||
                    error == EOPNOTSUPP || error == EAFNOSUPPORT
                ? 0
                : error;
 }
 
-/* Reading. */
+/* Reading routes. */
 
-/* @return Whether the message is of a route to one address. */
+/* Parse a route message into key. Return false unless it describes a route to a single address. */
 static bool parse_route(const struct nlmsghdr *msg, struct ipvs_routes_key *key)
 {
     struct nlattr *attrs[RTA_TABLE + 1];
@@ -131,7 +137,7 @@ static int take_route(int fd, const struct nlmsghdr *msg, void *data)
                : 0;
 }
 
-/* One dump has all families. The kernel itself leaves out the routes of other protocols. */
+/* One dump covers all address families. The kernel filters out the routes of other protocols. */
 int ipvs_routes_read(int fd, int (*take)(void *arg, const struct ipvs_routes_key *key), void *arg)
 {
     struct rtmsg body = {.rtm_protocol = IPVS_ROUTES_PROTOCOL};
@@ -147,7 +153,10 @@ int ipvs_routes_read(int fd, int (*take)(void *arg, const struct ipvs_routes_key
 
 /* The monitor. */
 
-/* A socket filter loads words in network order, and netlink has them in the host's. */
+/*
+ * Attach a filter that drops route changes in the table main and those made through own_port. BPF
+ * loads words in network byte order but netlink uses host order, hence htons() and htonl().
+ */
 static int attach_filter(int fd, uint32_t own_port)
 {
     struct sock_filter code[] = {
@@ -158,8 +167,8 @@ static int attach_filter(int fd, uint32_t own_port)
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htonl(own_port), 3, 0),
         BPF_STMT(BPF_LD | BPF_B | BPF_ABS, NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_table)),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RT_TABLE_MAIN, 1, 0),
-        BPF_STMT(BPF_RET | BPF_K, UINT32_MAX), /* take it */
-        BPF_STMT(BPF_RET | BPF_K, 0),          /* drop it */
+        BPF_STMT(BPF_RET | BPF_K, UINT32_MAX), /* Accept the message. */
+        BPF_STMT(BPF_RET | BPF_K, 0),          /* Drop the message. */
     };
     const struct sock_fprog program = {.len = sizeof code / sizeof *code, .filter = code};
     return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) ? errno : 0;
@@ -171,7 +180,10 @@ int ipvs_routes_monitor(const char *path, int requests, int *fd)
     socklen_t size = sizeof own;
     if (getsockname(requests, (struct sockaddr *)&own, &size))
         return errno;
-    /* An interface that goes takes its local routes of IPv4 along without a word. */
+    /*
+     * Also subscribe to IPv4 address changes: when an interface is removed, the kernel deletes its
+     * local IPv4 routes without a notification.
+     */
     int error =
         ipvs_route_open(path, RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE | RTMGRP_IPV4_IFADDR, fd);
     if (!error && (error = attach_filter(*fd, own.nl_pid)))

@@ -6,9 +6,9 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
-/* Sections that are not wanted select nothing. */
+/* The sections pvseg and seg are not needed, so each gets a selection (-S) that matches nothing. */
 const char *const lvm_report_options[] = {
-    "--shared", /* or LVM hides shared groups, unless lvm.conf has use_lvmlockd */
+    "--shared", /* Without it, LVM hides shared groups unless lvm.conf sets use_lvmlockd. */
     "--reportformat",
     "json",
     "--units",
@@ -61,7 +61,9 @@ static void read_disk(struct lvm_disk *disk, const json_t *row)
     disk->used = read_number(row, "pv_used");
 }
 
-/* The holder is in a tag "noria.holder=node-1:1". */
+/*
+ * Read the agent's tags. The tag that names the exclusive user looks like "noria.holder=node-1:1".
+ */
 static void read_tags(struct lvm_volume *volume, const json_t *row)
 {
     const char *tags = json_string_value(json_object_get(row, "lv_tags"));
@@ -79,7 +81,10 @@ static void read_volume(struct lvm_volume *volume, const json_t *row)
     read_tags(volume, row);
 }
 
-/* @return false for want of memory, or if it is not understood. */
+/*
+ * Parse the report of one volume group. Return false if out of memory, or if the report is not
+ * understood.
+ */
 static bool read_group(struct lvm_group *group, const json_t *report)
 {
     const json_t *row = json_array_get(json_object_get(report, "vg"), 0);
@@ -118,7 +123,8 @@ struct lvm_report *lvm_report_read(const char *text, int64_t now)
     }
     bool whole = report && report->groups;
     for (size_t i = 0; whole && i < json_array_size(reports); i++)
-        if (json_object_get(json_array_get(reports, i), "vg")) /* else of disks without a group */
+        /* Skip the report of the disks that are in no group. */
+        if (json_object_get(json_array_get(reports, i), "vg"))
             whole = read_group(&report->groups[report->group_count++], json_array_get(reports, i));
     json_decref(root);
     if (whole)

@@ -1,6 +1,6 @@
 /*
- * LVM's metadata as 'lvm fullreport' prints them: volume groups, disks and logical volumes. A
- * report is immutable and counted by reference. Any thread.
+ * Parses the output of 'lvm fullreport' into volume groups, disks and logical volumes. A report is
+ * immutable and reference-counted. Any thread.
  */
 #ifndef NORIA_STORAGE_REPORT_H
 #define NORIA_STORAGE_REPORT_H
@@ -20,37 +20,38 @@
 struct lvm_volume {
     char name[LVM_NAME_SIZE];
     char uuid[LVM_UUID_SIZE];
-    uint64_t size;        /**< In octets. */
-    char holder[65];      /**< The exclusive user, by the agents' tag; or "". */
-    uint32_t holder_node; /**< That node's number in the cluster. */
-    bool formatted;       /**< Tagged: an agent has made a file system here. */
+    uint64_t size;   /**< In bytes. */
+    char holder[65]; /**< The node that uses the volume exclusively, from LVM_HOLDER_TAG, or "". */
+    uint32_t holder_node; /**< The holder's node id in the cluster. */
+    bool formatted;       /**< A tag says that an agent has made a file system on the volume. */
 };
 
 /** A disk. */
 struct lvm_disk {
     char device[STORAGE_PATH_SIZE];
     dev_t number;
-    uint64_t used; /**< In octets. */
+    uint64_t used; /**< In bytes. */
 };
 
 /** A volume group. */
 struct lvm_group {
     char name[LVM_NAME_SIZE];
     char uuid[LVM_UUID_SIZE];
-    uint64_t size, free, extent; /**< In octets. */
-    bool shared, sanlock;        /**< The lock type is dlm or sanlock; is sanlock. */
-    bool other_locks;            /**< The lock type is neither of them, nor none. */
-    unsigned missing;            /**< Disks that are not found. */
+    uint64_t size, free, extent; /**< In bytes. */
+    /** shared is set for the lock types dlm and sanlock; sanlock only for the latter. */
+    bool shared, sanlock;
+    bool other_locks; /**< The group has a lock type other than dlm, sanlock or none. */
+    unsigned missing; /**< The number of disks that LVM cannot find. */
     struct lvm_disk *disks;
     size_t disk_count;
     struct lvm_volume *volumes;
     size_t volume_count;
 };
 
-/** All groups on some disks, at one moment. */
+/** All volume groups that one query of LVM has found. */
 struct lvm_report {
     atomic_uint refs;
-    int64_t read; /**< When, in nanoseconds since 1970 UTC. */
+    int64_t read; /**< The time of the query, in nanoseconds since 1970 UTC. */
     struct lvm_group *groups;
     size_t group_count;
 };
@@ -58,7 +59,10 @@ struct lvm_report {
 /** The options of 'lvm fullreport' that this parser needs, ended by NULL. */
 extern const char *const lvm_report_options[];
 
-/** Parse the output. @return With one reference; NULL if the output is not understood. */
+/**
+ * Parse the output of 'lvm fullreport'. Return a report whose reference the caller owns, or NULL if
+ * the output is not understood.
+ */
 struct lvm_report *lvm_report_read(const char *text, int64_t now);
 
 /** The prefix of the tag that names a volume's exclusive user: a node's name and number follow. */
@@ -68,16 +72,18 @@ struct lvm_report *lvm_report_read(const char *text, int64_t now);
 #define LVM_FORMATTED_TAG "noria.formatted"
 
 /**
- * The same report after a volume has become larger, so that LVM need not be asked for it.
- * @return With one reference; NULL for want of memory, or if there is no such volume.
+ * Copy a report and set a volume's new size in the copy. This saves a query of LVM after the volume
+ * has grown.
+ * @return A report whose reference the caller owns, or NULL if out of memory or if there is no such
+ *     volume.
  */
 struct lvm_report *lvm_report_resized(const struct lvm_report *report, const char *group,
                                       const char *volume, uint64_t size);
 
-/** One more reference; NULL gives NULL. */
+/** Take a reference to a report, and return the report. It may be NULL. */
 struct lvm_report *lvm_report_ref(struct lvm_report *report);
 
-/** Give a reference back; NULL is legal. */
+/** Drop a reference to a report, which may be NULL. */
 void lvm_report_unref(struct lvm_report *report);
 
 /** A group by name, or NULL. The report may be NULL. */
@@ -86,13 +92,16 @@ const struct lvm_group *lvm_group_find(const struct lvm_report *report, const ch
 /** A volume by name, or NULL. The group may be NULL. */
 const struct lvm_volume *lvm_volume_find(const struct lvm_group *group, const char *name);
 
-/** Whether LVM keeps a volume for itself, as that for the locks of sanlock. */
+/** Return whether a volume is internal to LVM, like the one that holds sanlock's locks. */
 bool lvm_volume_is_internal(const struct lvm_volume *volume);
 
 /** A disk by device number, or NULL. The group may be NULL. */
 const struct lvm_disk *lvm_disk_find(const struct lvm_group *group, dev_t number);
 
-/** The group that has a disk, or NULL. No group has the number 0. */
+/**
+ * Return the group that contains the disk with this device number, or NULL. The number 0 matches no
+ * disk.
+ */
 const struct lvm_group *lvm_group_of_disk(const struct lvm_report *report, dev_t number);
 
 #endif

@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 
-extern struct log_area storage_area; /**< backend.c */
+extern struct log_area storage_area; /**< Defined in backend.c. */
 #define AREA_STORAGE (&storage_area)
 
 #endif

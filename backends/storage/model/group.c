@@ -41,7 +41,7 @@ static void read_text(const struct lyd_node *node, const char *leaf, char *text,
     snprintf(text, size, "%s", leaf_value_or(node, leaf, ""));
 }
 
-/* Take out double and trailing slashes, and names that are a dot. */
+/* Normalise a path in place: remove repeated and trailing slashes, and "." components. */
 static void tidy_path(char *path)
 {
     char *to = path;
@@ -178,7 +178,10 @@ const struct storage_disk *storage_disk_find(const struct storage_group *group, 
     return NULL;
 }
 
-/* The rest of a path after a name; NULL if the path does not begin with the name. */
+/*
+ * Return the rest of a path after a leading name, or NULL if the path does not begin with the name.
+ * If doubled is set, each hyphen of the name appears twice in the path.
+ */
 static const char *skip_name(const char *path, const char *name, bool doubled)
 {
     for (; path && *name; name++) {

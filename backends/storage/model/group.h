@@ -1,5 +1,6 @@
 /*
- * A configured volume group as C values, for this node. Pure functions; any thread.
+ * The configuration of a volume group as C structs, resolved for this node. The functions are pure.
+ * Any thread.
  */
 #ifndef NORIA_STORAGE_GROUP_H
 #define NORIA_STORAGE_GROUP_H
@@ -16,10 +17,10 @@ struct lyd_node;
 #define STORAGE_TOP "/noria-storage:storage"
 #define STORAGE_GROUP STORAGE_TOP "/volume-group"
 
-/** Whose resources may use volume groups, too. */
+/** The path of the cluster's configuration, whose resources may also use volume groups. */
 #define STORAGE_CLUSTER "/noria-cluster:cluster"
 
-/** Replicated volumes, which may lie on logical ones. */
+/** The path of the DRBD resources, which may use logical volumes as their disks. */
 #define STORAGE_RESOURCE "/noria-volume:volumes/resource"
 
 #define STORAGE_NAME_SIZE 101
@@ -29,14 +30,14 @@ struct lyd_node;
 
 #define MEBIBYTE (UINT64_C(1) << 20)
 
-/** How a node uses a logical volume. The values are those of the model. */
+/** How a node activates a logical volume. The values match those of the YANG model. */
 enum storage_activation {
     STORAGE_INACTIVE = 1,
     STORAGE_EXCLUSIVE,
     STORAGE_SHARED,
 };
 
-/** The fate of data whose configuration is removed. */
+/** What happens to the data of a group or volume that is removed from the configuration. */
 enum storage_removal {
     STORAGE_REFUSE,
     STORAGE_KEEP,
@@ -45,7 +46,7 @@ enum storage_removal {
 
 /** Types of file systems. */
 enum storage_type {
-    STORAGE_BARE, /**< There is none. */
+    STORAGE_BARE, /**< The volume has no file system. */
     STORAGE_EXT4,
     STORAGE_XFS,
     STORAGE_GFS2,
@@ -54,24 +55,27 @@ enum storage_type {
 /** A logical volume. */
 struct storage_volume {
     char name[STORAGE_NAME_SIZE];
-    uint64_t size;                      /**< In bytes; 0: the share counts. */
-    unsigned share;                     /**< Of the group, in percent. */
-    enum storage_activation activation; /**< On this node. */
-    unsigned without;                   /**< How many nodes are excluded. */
+    uint64_t size;                      /**< In bytes. 0 means that share gives the size. */
+    unsigned share;                     /**< The size as a percentage of the group. */
+    enum storage_activation activation; /**< The activation on this node. */
+    unsigned without; /**< The number of nodes that are configured not to activate the volume. */
     enum storage_removal removal;
 
     enum storage_type type;
-    char mount_point[STORAGE_PATH_SIZE]; /**< "": it is not mounted. */
-    char options[STORAGE_PATH_SIZE];     /**< Of mount(8), or "". */
+    char mount_point[STORAGE_PATH_SIZE]; /**< "" if the volume is not to be mounted. */
+    char options[STORAGE_PATH_SIZE];     /**< The options for mount(8), or "". */
     char overwrite[STORAGE_SIGNATURE_SIZE];
-    char lock_table[STORAGE_TABLE_SIZE + STORAGE_NAME_SIZE * 2]; /**< Of GFS2; perhaps too long. */
-    unsigned journals, journal_size;                             /**< Of GFS2; the size in MiB. */
-    unsigned threshold;                                          /**< In percent. */
+    /** The name of the GFS2 lock table. Its length is not validated here. */
+    char lock_table[STORAGE_TABLE_SIZE + STORAGE_NAME_SIZE * 2];
+    /** The number of GFS2 journals, and the size of each in MiB. */
+    unsigned journals, journal_size;
+    unsigned threshold; /**< The usage in percent at which the file system counts as nearly full. */
 
-    /* Found on the node, while a change is planned: */
-    struct disk_content content;      /**< Its text is "" until the volume is examined. */
-    bool formatted;                   /**< The volume has had a file system. */
-    bool found_active, found_mounted; /**< The volume's state when a commit adopted it. */
+    /* The planning of a change fills in the following fields from the node's state. */
+    struct disk_content content; /**< content.text is "" until the volume is examined. */
+    bool formatted;              /**< The volume has had a file system. */
+    /** The volume was already active, or mounted, when a commit adopted it. */
+    bool found_active, found_mounted;
 };
 
 /** A disk of a group. */
@@ -79,9 +83,9 @@ struct storage_disk {
     char device[STORAGE_PATH_SIZE];
     char overwrite[STORAGE_SIGNATURE_SIZE];
 
-    /* Found on the node, while a change is planned: */
-    dev_t number;  /**< 0: there is no such device. */
-    uint64_t size; /**< In octets. */
+    /* The planning of a change fills in the following fields from the node's state. */
+    dev_t number;  /**< The device number, or 0 if the device does not exist. */
+    uint64_t size; /**< In bytes. */
     struct disk_content content;
 };
 
@@ -89,9 +93,9 @@ struct storage_disk {
 struct storage_group {
     char name[STORAGE_NAME_SIZE];
     bool shared;
-    bool sanlock;     /**< The locks are those of sanlock; else of dlm. */
-    unsigned host_id; /**< Of this node, for sanlock; 0: it has none. */
-    bool lent;        /**< The cluster manager activates and mounts its volumes. */
+    bool sanlock;     /**< True if a shared group uses sanlock, false if it uses dlm. */
+    unsigned host_id; /**< This node's sanlock host id, or 0 if it has none. */
+    bool lent; /**< The cluster manager, not the agent, activates and mounts the group's volumes. */
     enum storage_removal removal;
     struct storage_disk *disks;
     size_t disk_count;
@@ -100,23 +104,23 @@ struct storage_group {
 };
 
 /**
- * Read the configuration of a group.
- * @param node The list instance; NULL gives NULL.
- * @param host Name of this node.
- * @return To be freed with storage_group_free(); NULL for want of memory.
+ * Read the configuration of a volume group.
+ * @param node The group's list instance. If it is NULL, the result is NULL.
+ * @param host The name of this node.
+ * @return A group to free with storage_group_free(), or NULL if out of memory.
  */
 struct storage_group *storage_group_new(const struct lyd_node *node, const char *host);
 
 /**
  * Copy a group.
- * @return To be freed with storage_group_free(); NULL for NULL, or without memory.
+ * @return A copy to free with storage_group_free(), or NULL if group is NULL or memory runs out.
  */
 struct storage_group *storage_group_copy(const struct storage_group *group);
 
-/** Free a group; NULL is legal. */
+/** Free a group, which may be NULL. */
 void storage_group_free(struct storage_group *group);
 
-/** Have every volume be inactive, and nothing be mounted. */
+/** Change a group's configuration so that every volume is inactive and unmounted. */
 void storage_group_rest(struct storage_group *group);
 
 /** A volume by name, or NULL. The group may be NULL. */
@@ -126,13 +130,15 @@ struct storage_volume *storage_volume_find(const struct storage_group *group, co
 const struct storage_disk *storage_disk_find(const struct storage_group *group, const char *device);
 
 /**
- * Whether a path is the device of a volume, as LVM names it: /dev/GROUP/VOLUME, or
- * /dev/mapper/GROUP-VOLUME with the hyphens of both doubled.
- * @param volume NULL: of any one of the group.
+ * Return whether a path is LVM's device name for a volume: /dev/GROUP/VOLUME, or
+ * /dev/mapper/GROUP-VOLUME with the hyphens in both names doubled.
+ * @param volume The volume's name, or NULL to match any volume of the group.
  */
 bool storage_is_volume(const char *path, const char *group, const char *volume);
 
-/** Name of a type, as blkid(8) and mount(8) have it; "" of none. */
+/**
+ * Return the name of a file system type as blkid(8) and mount(8) spell it, or "" for STORAGE_BARE.
+ */
 const char *storage_type_name(enum storage_type type);
 
 #endif

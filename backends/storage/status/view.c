@@ -1,5 +1,5 @@
 /*
- * What is shown of storage: volume groups and their volumes.
+ * The tables of volume groups and their volumes, for the command noria and the status page.
  */
 #include "view/data.h"
 #include "view/table.h"

@@ -37,7 +37,8 @@ struct command_runner volume_runner(uv_loop_t *loop, struct log_area *area)
 static void explain(struct command *tool, const char *name, const struct program_result *result)
 {
     char ending[PROGRAM_ENDING_SIZE], *text = drbd_diagnostics(result->errors.text);
-    for (char *at = text; at && *at; at++) /* the text goes into XML and onto terminals */
+    /* Keep only printable ASCII: the text goes into XML and onto terminals. */
+    for (char *at = text; at && *at; at++)
         if (*at < ' ' || *at > '~')
             *at = ' ';
     program_ending(result, ending);

@@ -42,7 +42,7 @@ static bool is_noise(const char *line)
 
 static char *keep_line(char *line)
 {
-    line += strncmp(line, "??: ", 4) ? 0 : 4; /* in place of a minor */
+    line += strncmp(line, "??: ", 4) ? 0 : 4; /* Skip the "??: " printed in place of a minor. */
     return is_noise(line) ? NULL : line;
 }
 
@@ -51,7 +51,10 @@ char *drbd_diagnostics(const char *output)
     return command_summary(output, " ", keep_line);
 }
 
-/* The object of a call: "drbdmeta MINOR ..." or "drbdsetup VERB OBJECT ...". */
+/*
+ * Return a copy of the object that a call acts on. Calls have the form "drbdmeta MINOR ..." or
+ * "drbdsetup VERB OBJECT ...".
+ */
 static char *object_of(const char *call)
 {
     const char *meta = strstr(call, "drbdmeta"), *word = call + strcspn(call, " ");
@@ -63,7 +66,10 @@ static char *object_of(const char *call)
     return strndup(word, strcspn(word, " \n"));
 }
 
-/* drbdmeta updates a disk's metadata before the attach, and may print that without failing. */
+/*
+ * Return whether a call attaches this object. drbdmeta updates a disk's metadata before an attach
+ * and may print messages, so its output is not a failure if the attach follows.
+ */
 static bool attaches(const char *call, const char *object)
 {
     const char *attach = strstr(call, " attach ");
@@ -73,7 +79,11 @@ static bool attaches(const char *call, const char *object)
            attach[strlen(" attach ") + length] == ' ';
 }
 
-/* Whether a call failed. @param said Its output. @param next The next call, or the end. */
+/*
+ * Return whether a call has failed.
+ * @param said The call's output.
+ * @param next The next call, or the end of the output.
+ */
 static bool has_failed(const struct command_failure *failure, const char *said, const char *next)
 {
     return strstr(said, COMMAND) || (*failure->text && !attaches(next, failure->object));

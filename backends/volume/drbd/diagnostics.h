@@ -7,16 +7,18 @@
 #include "agent/program/queue.h"
 
 /**
- * The output as one line, without noise and without command lines, which may hold a secret.
- * @return To be freed; NULL for want of memory.
+ * Condense a tool's output into one line. Noise is dropped, and so are command lines, which may
+ * contain a secret.
+ * @return A string that the caller frees, or NULL if out of memory.
  */
 char *drbd_diagnostics(const char *output);
 
 /**
- * Find the failed calls of a 'drbdadm -v' for several resources, which prints each call before the
- * call's output. A failure's object is a minor, a resource's name, or "ipv4:ADDRESS:PORT".
- * @param[out] count How many were found before memory ran out.
- * @return To be freed by command_failures_free(); NULL: there is none.
+ * Find the failed calls in the output of a 'drbdadm -v' for several resources. drbdadm prints each
+ * call of drbdsetup or drbdmeta before that call's output. A failure's object is a minor, a
+ * resource's name, or "ipv4:ADDRESS:PORT".
+ * @param[out] count The number of failures returned. Some may be missing if memory ran out.
+ * @return An array to free with command_failures_free(), or NULL if there is no failure.
  */
 struct command_failure *drbd_failures_find(const char *output, size_t *count);
 

@@ -7,7 +7,7 @@ static const char *const actions[] = {"exists",  "create", "change",   "rename",
 static const char *const objects[] = {"resource", "connection", "device", "peer-device",
                                       "path",     "helper",     "-",      NULL};
 
-/* The place of a word in a list, or -1. */
+/* Return the index of a word in a NULL-terminated list, or -1. */
 static int place_of(const char *const *words, const char *word)
 {
     for (int i = 0; word && words[i]; i++)
@@ -33,7 +33,10 @@ bool drbd_event_read(char *line, struct drbd_event *event)
     return object == DRBD_ALL || drbd_event_get(event, "name");
 }
 
-/* A value may have colons: "local:ipv4:10.0.0.1:7788". */
+/*
+ * Only the first colon separates the key, since a value may contain colons:
+ * "local:ipv4:10.0.0.1:7788".
+ */
 const char *drbd_event_get(const struct drbd_event *event, const char *key)
 {
     size_t length = strlen(key);

@@ -1,6 +1,7 @@
 /*
- * Lines of `drbdsetup events2`: "change device name:r0 volume:0 disk:UpToDate".
- * What the words mean is said in drbdsetup(8); DRBD 8.4 and 9 print one format. Pure; any thread.
+ * Parses the lines of `drbdsetup events2`, such as "change device name:r0 volume:0 disk:UpToDate".
+ * drbdsetup(8) explains the words; DRBD 8.4 and 9 print the same format. The functions are pure.
+ * Any thread.
  */
 #ifndef NORIA_VOLUME_EVENT_H
 #define NORIA_VOLUME_EVENT_H
@@ -8,18 +9,18 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** What has happened. */
+/** The action of an event, which is the first word of its line. */
 enum drbd_action {
-    DRBD_EXISTS, /**< The object was there before the first line. */
+    DRBD_EXISTS, /**< The object already existed when events2 started. */
     DRBD_CREATE,
     DRBD_CHANGE,
     DRBD_RENAME,
     DRBD_DESTROY,
     DRBD_CALL,     /**< A handler is called. */
-    DRBD_RESPONSE, /**< It has ended. */
+    DRBD_RESPONSE, /**< A handler has ended. */
 };
 
-/** To what. */
+/** The kind of object that an event is about, which is the second word of its line. */
 enum drbd_object {
     DRBD_RESOURCE,
     DRBD_CONNECTION,
@@ -31,17 +32,17 @@ enum drbd_object {
     DRBD_IGNORED, /**< The line has an action or an object that the agent does not know. */
 };
 
-/** A line. Its texts are parts of the buffer that it was read from. */
+/** A parsed line. Its strings point into the buffer from which it was parsed. */
 struct drbd_event {
     enum drbd_action action;
     enum drbd_object object;
-    const char *fields, *end; /**< Words "key:value", each ended by a zero. */
+    const char *fields, *end; /**< The range of the "key:value" words, each terminated by NUL. */
 };
 
 /**
- * Read a line.
- * @param line Cut into pieces, to which the event points.
- * @return false: the line is about a known object, but does not name its resource.
+ * Parse a line of events2.
+ * @param line It is split in place, and the event points into it.
+ * @return false if the line is about a known kind of object, but does not name its resource.
  */
 bool drbd_event_read(char *line, struct drbd_event *event);
 

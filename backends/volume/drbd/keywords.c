@@ -53,7 +53,8 @@ const char *drbd_word(const char *const *words, const char *word)
     for (size_t i = 0; !found && i < sizeof(others) / sizeof(*others); i++)
         if (!strcmp(others[i].word, word))
             found = find(words, others[i].as);
-    return found ? found : drbd_roles[0]; /* one address: the table compares pointers */
+    /* Always return the same "Unknown" pointer, because the state table compares pointers. */
+    return found ? found : drbd_roles[0];
 }
 
 const char *drbd_known(const char *word)

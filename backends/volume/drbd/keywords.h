@@ -1,5 +1,5 @@
 /*
- * DRBD's words, which the model has, too (drbdsetup(8)). Constant.
+ * Constant lists of DRBD's state keywords (drbdsetup(8)), which the YANG model also uses.
  */
 #ifndef NORIA_VOLUME_KEYWORDS_H
 #define NORIA_VOLUME_KEYWORDS_H
@@ -9,25 +9,29 @@
 /** The value of any field for which DRBD has printed a word that the agent does not know. */
 #define DRBD_UNKNOWN "Unknown"
 
-/** Lists of words, each ended by NULL. */
+/** The NULL-terminated lists of keywords. */
 extern const char *const drbd_roles[],
     *const drbd_disk_states[],
         *const drbd_connection_states[],
             *const drbd_replication_states[],
                 *const drbd_orderings[],
                     *const drbd_blocked[],
-                        *const drbd_answers[]; /**< "yes" and "no", kept as "true" and "false". */
+                        /** DRBD's "yes" and "no", stored as "true" and "false". */
+                        *const drbd_answers[];
 
-/** The list's own copy of a word; DRBD_UNKNOWN if the list lacks the word. */
+/**
+ * Look a word up in a list. Return the list's own static string, or DRBD_UNKNOWN if the list lacks
+ * the word.
+ */
 const char *drbd_word(const char *const *words, const char *word);
 
-/** The word itself; NULL if it is NULL or DRBD_UNKNOWN. */
+/** Return word, or NULL if word is NULL or DRBD_UNKNOWN. */
 const char *drbd_known(const char *word);
 
 /**
- * Read why something is suspended: "no" or "user,quorum".
- * @param possible The reasons that the field can have. Any other word gives DRBD_OTHER.
- * @return enum drbd_reason.
+ * Parse the reasons why something is suspended, such as "no" or "user,quorum".
+ * @param possible The reasons that this field can have. Any other word gives DRBD_OTHER.
+ * @return A bit mask of enum drbd_reason.
  */
 unsigned drbd_reasons(const char *text, unsigned possible);
 

@@ -18,12 +18,18 @@
 
 #define SECTOR 512
 
-/* @param option For drbdmeta, or NULL. @param value Of the command, or NULL. */
+/*
+ * Run a drbdmeta command on a volume's metadata.
+ * @param option An option for drbdmeta, or NULL.
+ * @param value The command's argument, or NULL.
+ */
 static bool run(struct command *tool, const struct drbd_place *place, const char *option,
                 const char *command, const char *value)
 {
-    /* DRBD 9 reads generation identifiers for one peer; the current UUID is the same for all
-     * peers. */
+    /*
+     * With DRBD 9, get-gi and set-gi work on the generation identifiers of one peer. Any peer will
+     * do, because the current UUID is the same for all.
+     */
     const bool for_peer = place->version == DRBD_9 && strstr(command, "-gi");
     const char *index = place->index ? place->index : "flex-external";
     command_add(tool, "drbdmeta", option, for_peer ? "--node-id=0" : NULL, place->minor,
@@ -41,7 +47,10 @@ static struct drbd_place with_other_version(const struct drbd_place *place)
     return other;
 }
 
-/* drbdmeta ends with 1 where it finds none, and with 10 or more where it cannot open or read. */
+/*
+ * Read the device UUID. drbdmeta exits with 1 if it finds no metadata, and with 10 or more if it
+ * cannot open or read the device.
+ */
 static enum drbd_metadata read_uuid(const struct drbd_place *place, uint64_t *uuid)
 {
     struct command tool = {.output_max = VOLUME_OUTPUT_MAX};
@@ -59,7 +68,10 @@ enum drbd_metadata drbd_metadata_look(const struct drbd_place *place, uint64_t *
     const enum drbd_metadata found = read_uuid(place, uuid);
     if (found != DRBD_METADATA_NONE)
         return found;
-    /* apply-al, which precedes each attach, also moves metadata to the end of a grown disk. */
+    /*
+     * Run apply-al, as every attach does: it also moves internal metadata to the end of a grown
+     * disk.
+     */
     if (!place->meta && run(&(struct command){0}, place, NULL, "apply-al", NULL))
         return read_uuid(place, uuid);
     return read_uuid(&other, uuid) == DRBD_METADATA_VALID ? DRBD_METADATA_OTHER
@@ -75,7 +87,10 @@ uint64_t drbd_metadata_uuid(const struct drbd_place *place)
     return uuid;
 }
 
-/* After a crash, the activity log has to go into the bitmap while it has the old format. */
+/*
+ * Run apply-al first: after a crash, the activity log must be applied to the bitmap while the
+ * metadata still have the old format.
+ */
 bool drbd_metadata_convert(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE])
 {
     const struct drbd_place old = with_other_version(place);
@@ -109,8 +124,10 @@ bool drbd_metadata_declare(const struct drbd_place *place, char fault[VOLUME_FAU
     uint64_t uuid;
     if (getrandom(&uuid, sizeof(uuid), 0) != sizeof(uuid))
         return volume_fail(fault, "The kernel gives no random number.");
-    /* The current UUID, whose lowest bit would mean "primary"; three UUIDs that are not set; and
-     * the flags "consistent" and "was up to date". */
+    /*
+     * The fields are the current UUID, three unset UUIDs, and the flags "consistent" and "was up to
+     * date". The UUID's lowest bit must be 0, since it means "primary".
+     */
     snprintf(identifiers, sizeof(identifiers), "%016" PRIX64 ":0:0:0:1:1", uuid << 1);
     return run(&tool, place, "--force", "set-gi", identifiers) ||
            volume_fail(fault, "%s", tool.text);
@@ -118,7 +135,10 @@ bool drbd_metadata_declare(const struct drbd_place *place, char fault[VOLUME_FAU
 
 /* Disks. */
 
-/* A file of a block device in /sys. @return To be freed; NULL if it is missing or empty. */
+/*
+ * Read an attribute of a block device from /sys. Return a string that the caller frees, or NULL if
+ * the file is missing or empty.
+ */
 static char *read_attribute(const char *device, const char *above, const char *name)
 {
     struct stat status;
@@ -134,7 +154,7 @@ static char *read_attribute(const char *device, const char *above, const char *n
     return NULL;
 }
 
-/* FNV-1a: identities are stored, so the function must not change. */
+/* Add text to an FNV-1a hash. The identities are stored, so this function must not change. */
 static uint64_t mix(uint64_t hash, const char *text)
 {
     for (; text && *text; text++)

@@ -1,6 +1,6 @@
 /*
- * DRBD's metadata on detached disks (drbdmeta(8)), and the identity of a disk. Functions that run
- * drbdmeta wait for it: for the threads of jobs.
+ * Reads and writes DRBD's metadata on detached disks (drbdmeta(8)), and identifies disks. The
+ * functions that run drbdmeta block, so call them only on the thread of a job.
  */
 #ifndef NORIA_VOLUME_METADATA_H
 #define NORIA_VOLUME_METADATA_H
@@ -10,12 +10,12 @@
 #include "backends/volume/drbd/commands.h"
 #include "backends/volume/model/version.h"
 
-/** Where a volume is on this node. Its texts are borrowed. */
+/** The devices that a volume uses on this node. The strings are borrowed. */
 struct drbd_place {
     const char *minor;
-    const char *disk;  /**< NULL: the node is diskless on purpose. */
-    const char *meta;  /**< NULL: the metadata are internal. */
-    const char *index; /**< Of the metadata on that device, or NULL. */
+    const char *disk;  /**< The backing disk, or NULL if the node is diskless on purpose. */
+    const char *meta;  /**< The meta-disk, or NULL if the metadata are internal. */
+    const char *index; /**< The index of the metadata on the meta-disk, or NULL. */
     enum drbd_version version;
     const atomic_bool *hurry;
 };
@@ -25,36 +25,53 @@ enum drbd_metadata {
     DRBD_METADATA_UNKNOWN,
     DRBD_METADATA_NONE,
     DRBD_METADATA_VALID,
-    DRBD_METADATA_OTHER, /**< In the format of the other version of DRBD. */
+    DRBD_METADATA_OTHER, /**< The metadata have the format of the other DRBD version (8.4 or 9). */
 };
 
 /**
- * Look whether a volume has metadata. Internal ones follow the end of a disk that has grown.
- * @param[out] uuid The random device UUID that drbdadm gives to new metadata; 0: they have none.
+ * Check whether a volume has metadata. If the disk has grown, internal metadata are moved to its
+ * new end.
+ * @param[out] uuid The random device UUID that drbdadm gives to new metadata, or 0 if they have
+ *     none.
  */
 enum drbd_metadata drbd_metadata_look(const struct drbd_place *place, uint64_t *uuid);
 
-/** The device UUID of metadata of either version; 0: none was read. It writes nothing. */
+/**
+ * Return the device UUID in the metadata of either DRBD version, or 0 if none can be read. Writes
+ * nothing to the disk.
+ */
 uint64_t drbd_metadata_uuid(const struct drbd_place *place);
 
-/** Convert metadata of DRBD 8.4 for DRBD 9. Only for DRBD_METADATA_OTHER: it resets any others. */
+/**
+ * Convert metadata from DRBD 8.4 to DRBD 9. Call it only for DRBD_METADATA_OTHER, because it resets
+ * any other metadata.
+ */
 bool drbd_metadata_convert(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE]);
 
-/** Erase metadata of the other version, if there are any. @return false with the fault. */
+/**
+ * Erase metadata of the other DRBD version, if there are any. On failure, return false with the
+ * error in fault.
+ */
 bool drbd_metadata_wipe_other(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE]);
 
 /** Whether a volume's metadata are unchanged since create-md: they describe no data yet. */
 bool drbd_metadata_are_new(const struct drbd_place *place);
 
-/** Have new metadata say that the disk holds current data. @return false with the fault. */
+/**
+ * Mark new metadata as consistent and up to date, so that DRBD keeps the disk's data. On failure,
+ * return false with the error in fault.
+ */
 bool drbd_metadata_declare(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE]);
 
-/** The identity of all disks without one of their own: the FNV-1a hash of nothing. */
+/**
+ * The value of drbd_disk_identity() for any disk that cannot be identified. It is the FNV-1a hash
+ * of the empty string.
+ */
 #define DRBD_NO_IDENTITY UINT64_C(0xcbf29ce484222325)
 
 /**
- * A number that stays with a disk under any name: made of its WWID or serial number, the UUID of a
- * mapped device, or the file of a loop device. Reads /sys alone; any thread.
+ * Return a hash that identifies a disk whatever its path is. It is made from the WWID or serial
+ * number, the UUID of a mapped device, or the file of a loop device. Reads only /sys. Any thread.
  * @return DRBD_NO_IDENTITY for a disk that has none of these.
  */
 uint64_t drbd_disk_identity(const char *device);
@@ -66,7 +83,9 @@ enum drbd_backing { DRBD_BACKING_UNKNOWN, DRBD_BACKING_SAME, DRBD_BACKING_OTHER 
  */
 enum drbd_backing drbd_disk_backs(const char *device, const char *minor);
 
-/** The size of a block device in octets; 0 if it is missing. Reads /sys alone; any thread. */
+/**
+ * Return the size of a block device in bytes, or 0 if it is missing. Reads only /sys. Any thread.
+ */
 uint64_t drbd_disk_size(const char *device);
 
 #endif

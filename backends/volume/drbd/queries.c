@@ -1,5 +1,5 @@
 /*
- * Queries of the table about roles and current data. Declared in table.h.
+ * Queries on the DRBD state table about roles and current data. They are declared in table.h.
  */
 #include <string.h>
 

@@ -5,7 +5,10 @@
 
 #include "base/array.h"
 
-/* Cut a line into its words. @return To be freed; NULL for want of memory. */
+/*
+ * Split a line into words in place. Return an array that the caller frees, or NULL if out of
+ * memory.
+ */
 static char **split(char *line, size_t *count)
 {
     char **words = calloc(strlen(line) / 2 + 2, sizeof(*words));
@@ -22,7 +25,10 @@ static char **split(char *line, size_t *count)
     return words;
 }
 
-/* drbdadm names the program for the loaded module, "drbdsetup-84", which drbdsetup runs itself. */
+/*
+ * Reduce *word to the plain program name, and return whether it is drbdsetup or drbdmeta. drbdadm
+ * prints the variant for the loaded module, such as "drbdsetup-84", which drbdsetup runs by itself.
+ */
 static bool name_program(char **word)
 {
     char *slash = strrchr(*word, '/');

@@ -1,6 +1,7 @@
 /*
- * The commands that `drbdadm -d` prints in place of running them: one in each line, with a blank
- * between words and a backslash before a blank or a backslash within one. Pure; any thread.
+ * Parses the commands that `drbdadm -d` prints instead of running them. Each line is one command,
+ * with blanks between its words. A backslash escapes a blank or a backslash within a word. The
+ * functions are pure. Any thread.
  */
 #ifndef NORIA_VOLUME_SCRIPT_H
 #define NORIA_VOLUME_SCRIPT_H
@@ -8,17 +9,24 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** Such commands. A plain value of its owner. */
+/**
+ * A parsed list of the commands that `drbdadm -d` has printed. It is a plain value that belongs to
+ * its owner.
+ */
 struct drbd_script {
-    /** Each is ended by NULL, begins with "drbdsetup" or "drbdmeta", and has two more words. */
+    /**
+     * Each command is a NULL-terminated argument list: "drbdsetup" or "drbdmeta", and at least two
+     * more words.
+     */
     char ***commands;
     size_t count, room;
 };
 
 /**
- * Parse the commands.
- * @param text Cut into pieces, to which the script points.
- * @return false, with an empty script: a line is no such command, or there is no memory.
+ * Parse the output of `drbdadm -d`.
+ * @param text It is split in place, and the script points into it.
+ * @return false, with an empty script, if a line is not a drbdsetup or drbdmeta command, or if out
+ *     of memory.
  */
 bool drbd_script_read(char *text, struct drbd_script *script);
 

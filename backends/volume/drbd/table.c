@@ -11,7 +11,7 @@
 
 #define SECOND INT64_C(1000000000)
 
-/* Least time between two samples of a rate. */
+/* The minimum time between two samples of the sync rate. */
 #define SAMPLE (2 * SECOND)
 
 /* Looking up. */
@@ -121,10 +121,10 @@ void drbd_table_clear(struct drbd_table *table)
     *table = (struct drbd_table){0};
 }
 
-/* The last one takes the place of the one that goes. */
+/* Remove an element from an array by moving the last element into its place. */
 #define REMOVE(runtimes, count, runtime) (*(runtime) = (runtimes)[--(count)])
 
-/* Figures. */
+/* Parsing fields and statistics. */
 
 static bool read_number(const char *text, uint64_t *number)
 {
@@ -137,7 +137,10 @@ static bool read_number(const char *text, uint64_t *number)
     return true;
 }
 
-/* These functions leave their result unchanged if the line lacks the field. */
+/*
+ * This and the following take_*() functions leave their result unchanged if the event lacks the
+ * field.
+ */
 
 static void take_figure(const struct drbd_event *event, const char *key, uint64_t *number,
                         unsigned *unknown, enum drbd_figure figure)
@@ -147,7 +150,7 @@ static void take_figure(const struct drbd_event *event, const char *key, uint64_
         *unknown = read_number(text, number) ? *unknown & ~(unsigned)figure : *unknown | figure;
 }
 
-/* @return false: the field is there, and is no number. */
+/* Parse a field as a number. Return false if the field is present but is not a valid number. */
 static bool take_index(const struct drbd_event *event, const char *key, unsigned *number)
 {
     const char *text = drbd_event_get(event, key);
@@ -247,7 +250,10 @@ struct take {
     const struct drbd_watcher *watcher; /* may be NULL */
 };
 
-/* States that DRBD leaves by itself soon, or that say no more than that a connection is lost. */
+/*
+ * Return whether a state is transient: DRBD soon leaves it by itself, or it only says that a
+ * connection was lost.
+ */
 static bool is_passing(const char *state)
 {
     static const char *const passing[] = {
@@ -261,7 +267,10 @@ static bool is_passing(const char *state)
     return false;
 }
 
-/* Report a state that is not transient. The model has the value "Unknown" only for roles. */
+/*
+ * Report a change to the watcher, unless the new state is transient. An unknown state is reported
+ * only for roles, because only they have the value "Unknown" in the YANG model.
+ */
 static void report_change(const struct take *take, enum drbd_news news, struct drbd_change change,
                           const char **reported, const char *state)
 {
@@ -335,7 +344,7 @@ static void take_connection(const struct take *take, struct drbd_resource *resou
                   &connection->reported, connection->state);
 }
 
-/* A synchronisation or verification begins: its progress is counted anew. */
+/* Reset the progress at the start of a synchronisation or verification. */
 static void begin_run(const struct take *take, struct drbd_peer_device *device)
 {
     device->first = device->out_of_sync;
@@ -372,9 +381,9 @@ static void take_peer_device(const struct take *take, struct drbd_resource *reso
     report_change(take, DRBD_NEWS_REPLICATION, change, &device->reported, device->replication);
 }
 
-/* Objects come and go. */
+/* Creating and destroying objects. */
 
-/* Report a connection's peer devices as off before DRBD destroys them. */
+/* Remove the object of a "destroy" event from the table. */
 static void destroy(const struct take *take, struct drbd_resource *resource,
                     struct drbd_connection *connection, unsigned volume)
 {
@@ -425,7 +434,10 @@ static bool take_object(const struct take *take, struct drbd_resource *resource,
     }
 }
 
-/* DRBD 8.4 has one connection, and no name for it until it is configured. */
+/*
+ * Return the name of the connection that an event is about, or NULL. DRBD 8.4's only connection has
+ * no name until it is configured, so it defaults to "peer".
+ */
 static const char *peer_name(const struct drbd_event *event)
 {
     const char *name = drbd_event_get(event, "conn-name");
@@ -448,7 +460,10 @@ static void take_path(const struct drbd_resource *resource, const struct drbd_ev
         connection->reached = !strcmp(established, "yes");
 }
 
-/* A resource or a node whose name does not fit is not in the agent's configuration. */
+/*
+ * Return whether a name fits into the table. A resource or node whose name does not fit cannot be
+ * in the agent's configuration.
+ */
 static bool fits(const char *name)
 {
     return *name && strlen(name) < DRBD_NAME_SIZE;

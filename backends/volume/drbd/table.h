@@ -1,9 +1,11 @@
 /*
- * The kernel's DRBD state, built from the lines of `drbdsetup events2`.
+ * The state table: a mirror of the kernel's DRBD state, built from the lines of `drbdsetup
+ * events2`.
  *
- * A table's owner lets one thread at a time use it. States have DRBD's own names, as in the model.
- * An unknown keyword, as from a newer DRBD, affects only its field: a state or an answer is then
- * DRBD_UNKNOWN, a reason is DRBD_OTHER, and a figure keeps its value and has its bit in `unknown`.
+ * The owner of a table must let only one thread at a time use it. States keep DRBD's own names, as
+ * in the YANG model. An unknown keyword, as from a newer DRBD, affects only its own field. A state
+ * or a yes/no value becomes DRBD_UNKNOWN, and a reason becomes DRBD_OTHER. A statistic keeps its
+ * old value, and its bit is set in `unknown`.
  */
 #ifndef NORIA_VOLUME_TABLE_H
 #define NORIA_VOLUME_TABLE_H
@@ -13,10 +15,10 @@
 
 #include "backends/volume/drbd/event.h"
 
-/** Room for the name of a resource or a node. */
+/** The buffer size for the name of a resource or a node. */
 #define DRBD_NAME_SIZE 65
 
-/** Why reads and writes, or a synchronisation, wait: bits. */
+/** Bit flags for the reasons why I/O or a synchronisation is suspended. */
 enum drbd_reason {
     DRBD_USER = 1,
     DRBD_NO_DATA = 2,
@@ -27,7 +29,7 @@ enum drbd_reason {
     DRBD_OTHER = 64, /**< A reason that the agent does not know. */
 };
 
-/** The figures of devices, connections and peers' devices: bits. */
+/** Bit flags for the statistics of devices, connections and peer devices. */
 enum drbd_figure {
     DRBD_SIZE = 1 << 0,
     DRBD_READ = 1 << 1,
@@ -51,36 +53,39 @@ enum drbd_figure {
 /** A volume on another node. */
 struct drbd_peer_device {
     unsigned volume;
-    const char *replication, *disk;       /**< "Off", "DUnknown"; never NULL. */
+    const char *replication, *disk;       /**< Never NULL; the defaults are "Off" and "DUnknown". */
     const char *reported, *reported_disk; /**< The last states that were not transient. */
-    const char *client;                   /**< "true", "false"; NULL: the module does not say. */
-    unsigned suspended;                   /**< enum drbd_reason. */
+    /** "true" if the peer is diskless on purpose, "false" if not, or NULL if DRBD does not say. */
+    const char *client;
+    unsigned suspended; /**< Why I/O is suspended (enum drbd_reason bits). */
     uint64_t received, sent, out_of_sync, pending, unacked;
-    unsigned unknown; /**< enum drbd_figure: those that were no numbers. */
-    double done;      /**< Per cent as the module says it, or -1. */
+    unsigned unknown; /**< The statistics that could not be parsed (enum drbd_figure bits). */
+    double done;      /**< The progress in per cent as DRBD reports it, or -1. */
 
-    /* Of the synchronisation or verification in progress: */
+    /* The following fields describe the running synchronisation or verification. */
 
-    uint64_t first;     /**< KiB out of sync at its beginning. */
-    uint64_t sample;    /**< out_of_sync at the time sampled. */
-    int64_t sampled;    /**< Nanoseconds since 1970 UTC; 0: never. */
-    int64_t progressed; /**< The last progress, or the first sighting. */
-    bool gets_on;       /**< There was progress since the first sighting. */
-    uint64_t rate;      /**< KiB a second; 0: not known. */
+    uint64_t first;  /**< The KiB that were out of sync at its start. */
+    uint64_t sample; /**< The value of out_of_sync at the last sample. */
+    /** The time of the last sample in nanoseconds since 1970 UTC, or 0 if there is none. */
+    int64_t sampled;
+    int64_t progressed; /**< When progress was last seen, or else when the run was first seen. */
+    bool gets_on;       /**< There has been progress since the run was first seen. */
+    uint64_t rate;      /**< In KiB per second, or 0 if unknown. */
 };
 
 /** The connection to another node. */
 struct drbd_connection {
-    char name[DRBD_NAME_SIZE]; /**< As DRBD has it; DRBD 8.4 calls each "peer". */
+    char name[DRBD_NAME_SIZE]; /**< DRBD's name for the peer. With DRBD 8.4 it is always "peer". */
     const char *state, *role;
     const char *reported; /**< The last state that was not transient. */
     const char *congested;
     bool reached;  /**< DRBD 9: a network path to the peer is established. */
-    bool refused;  /**< DRBD 9: the last attempt has reached the peer, and was given up. */
+    bool refused;  /**< DRBD 9: the last attempt to connect reached the peer, but was aborted. */
     unsigned peer; /**< Node-id of the other node; 0 with DRBD 8.4. */
-    uint64_t in_flight, sync_flight; /**< Sectors of requests, and of a synchronisation. */
-    unsigned unknown;                /**< enum drbd_figure: those that were no numbers. */
-    int64_t changed;                 /**< When the state changed; 0: not while the agent watched. */
+    /** The sectors in flight, for application requests and for synchronisation. */
+    uint64_t in_flight, sync_flight;
+    unsigned unknown; /**< The statistics that could not be parsed (enum drbd_figure bits). */
+    int64_t changed;  /**< When the state last changed, or 0 if the agent has seen no change. */
     struct drbd_peer_device *devices;
     size_t count, room;
 };
@@ -89,24 +94,28 @@ struct drbd_connection {
 struct drbd_device {
     unsigned volume, minor;
     const char *disk;
-    const char *reported;        /**< The last state that was not transient. */
-    const char *client, *quorum; /**< Or NULL. */
+    const char *reported; /**< The last state that was not transient. */
+    /** DRBD's fields "client" and "quorum", or NULL if not reported. */
+    const char *client, *quorum;
     uint64_t size, read, written, al_writes, bm_writes, upper_pending, lower_pending;
-    unsigned unknown; /**< enum drbd_figure: those that were no numbers. */
+    unsigned unknown; /**< The statistics that could not be parsed (enum drbd_figure bits). */
     const char *al_suspended, *blocked;
-    int64_t diskless, outdated; /**< Since when diskless, or without current data; 0: not. */
-    int64_t unusable;           /**< Since when its file system cannot be used; 0: not. */
+    /**
+     * Since when the device has had no disk, and no current data. Each is 0 if it does not apply.
+     */
+    int64_t diskless, outdated;
+    int64_t unusable; /**< Since when its file system has been unusable, or 0 if it is usable. */
 };
 
 /** A resource. */
 struct drbd_resource {
     char name[DRBD_NAME_SIZE];
     const char *role;
-    unsigned suspended; /**< enum drbd_reason. */
+    unsigned suspended; /**< Why I/O is suspended (enum drbd_reason bits). */
     const char *write_ordering;
-    const char *may_promote, *force_io_failures; /**< Or NULL. */
-    int64_t promotion_score;                     /**< Or -1. */
-    int64_t changed;                             /**< Of the role; as above. */
+    const char *may_promote, *force_io_failures; /**< "true" or "false", or NULL if not reported. */
+    int64_t promotion_score;                     /**< -1 if not reported. */
+    int64_t changed; /**< When the role last changed, or 0 if the agent has seen no change. */
     struct drbd_device *devices;
     size_t device_count, device_room;
     struct drbd_connection *connections;
@@ -117,7 +126,7 @@ struct drbd_resource {
 struct drbd_table {
     struct drbd_resource *resources;
     size_t count, room;
-    bool complete; /**< "exists -" has come. */
+    bool complete; /**< The initial state is complete: the line "exists -" has arrived. */
 };
 
 /** The kind of a change. */
@@ -130,13 +139,15 @@ enum drbd_news {
     DRBD_NEWS_REPLICATION,
 };
 
-/** A change between two states that are not transient. Borrowed for the call. */
+/**
+ * A change from one stable (not transient) state to another. It is valid only during the callback.
+ */
 struct drbd_change {
     enum drbd_news news;
     const struct drbd_resource *resource;
-    const struct drbd_connection *connection; /**< Or NULL. */
+    const struct drbd_connection *connection; /**< NULL if the change does not concern a peer. */
     unsigned volume;
-    const char *before, *after; /**< NULL of DRBD_NEWS_SUSPENDED. */
+    const char *before, *after; /**< The old and new state; NULL for DRBD_NEWS_SUSPENDED. */
 };
 
 /** The receiver of changes. The initial state is not reported. */
@@ -146,22 +157,22 @@ struct drbd_watcher {
 };
 
 /**
- * Take a line in.
+ * Apply an event to the table. An event whose object cannot be identified is skipped.
  * @param now Nanoseconds since 1970 UTC.
  * @param watcher May be NULL.
- * @return false: the line does not fit what was said before, or there is no memory. The table is
- *         to be read anew. A line whose object cannot be identified is skipped.
+ * @return false if the event contradicts the earlier ones, or if out of memory. The table must then
+ *     be read again from scratch.
  */
 bool drbd_table_take(struct drbd_table *table, const struct drbd_event *event, int64_t now,
                      const struct drbd_watcher *watcher);
 
-/** Take only the figures of a line, of an object that is there. */
+/** Apply only the statistics of an event, and only if its object is already in the table. */
 void drbd_table_count(struct drbd_table *table, const struct drbd_event *event, int64_t now);
 
 /** Free a table's content, and empty it. */
 void drbd_table_clear(struct drbd_table *table);
 
-/** Find a resource, a device or a peer's device. @return NULL if the table has none such. */
+/** Find a resource, a device or a peer device. Return NULL if the table does not have it. */
 struct drbd_resource *drbd_resource_find(const struct drbd_table *table, const char *name);
 struct drbd_device *drbd_device_find(const struct drbd_resource *resource, unsigned volume);
 struct drbd_peer_device *drbd_peer_device_find(const struct drbd_connection *connection,
@@ -171,19 +182,24 @@ struct drbd_peer_device *drbd_peer_device_find(const struct drbd_connection *con
 struct drbd_connection *drbd_connection_of(const struct drbd_resource *resource,
                                            const struct drbd_event *event);
 
-/** Whether a resource is primary on this node. @param resource NULL: it is down. */
+/**
+ * Return whether a resource is primary on this node. resource may be NULL, for one that is down.
+ */
 bool drbd_is_primary(const struct drbd_resource *resource);
 
 /** Whether a connection is established. */
 bool drbd_is_connected(const struct drbd_connection *connection);
 
-/** Whether data go to or come from a peer. Peers connect first, and compare their data then. */
+/**
+ * Return whether data are replicated to or from a peer. Being connected is not enough, because
+ * peers first connect and then compare their data.
+ */
 bool drbd_replicates(const struct drbd_connection *connection);
 
 /** Whether a peer is connected and has current data of a volume. */
 bool drbd_peer_is_current(const struct drbd_connection *connection, unsigned volume);
 
-/** The first peer of which that is true, or NULL. */
+/** Return the first connected peer that has current data of a volume, or NULL. */
 const struct drbd_connection *drbd_current_peer(const struct drbd_resource *resource,
                                                 unsigned volume);
 
@@ -197,7 +213,10 @@ bool drbd_has_primary_peer(const struct drbd_resource *resource);
 bool drbd_is_syncing(const char *replication);
 bool drbd_is_verifying(const char *replication);
 
-/** Per cent of a synchronisation that are done; -1: none is running, or the figure is unknown. */
+/**
+ * Return the progress of a synchronisation or verification in per cent, or -1 if none is running or
+ * the progress is unknown.
+ */
 double drbd_done(const struct drbd_peer_device *device);
 
 #endif

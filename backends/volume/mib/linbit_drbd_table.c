@@ -1,9 +1,10 @@
 /*
- * LINBIT-DRBD-MIB: what was made for drbd-reactor's SNMP agent goes on.
+ * Implements LINBIT-DRBD-MIB, so that monitoring set up for drbd-reactor's SNMP agent keeps
+ * working.
  *
- * Objects, types and values are as drbd-reactor 1.4 gives them: sizes in kibibytes, whatever the
- * MIB says, and scalars without the 0 of an instance. Of DRBD 8.4, which that program does not
- * know, there is what 8.4 tells.
+ * Objects, types and values are the same as in drbd-reactor 1.4: sizes are in kibibytes, whatever
+ * the MIB says, and scalars have no instance suffix .0. drbd-reactor does not support DRBD 8.4; for
+ * that version, the table has the values that 8.4 reports.
  */
 #include <net-snmp/net-snmp-config.h>
 
@@ -33,7 +34,7 @@ const struct snmp_table linbit_drbd_scalars = {
     .column_count = sizeof(scalars) / sizeof(*scalars),
 };
 
-/* Rows are by minor, and there is one only while DRBD has the device. */
+/* Index the rows by minor. A volume has a row only while its DRBD device exists. */
 static size_t by_minor(const struct lyd_node *row, const uint32_t *numbers, uint32_t *index)
 {
     const char *minor = leaf_value(row, "minor");
@@ -51,7 +52,10 @@ static bool set_text(struct snmp_value *value, const char *text)
     return true;
 }
 
-/* Whether DRBD 8.4 runs, which never has some leaves. Only DRBD 9 reports a promotion score. */
+/*
+ * Return whether DRBD 8.4 is running, which never reports some leaves. Only DRBD 9 reports a
+ * promotion score.
+ */
 static bool is_drbd_8(const struct lyd_node *row)
 {
     return !leaf_value(lyd_parent(row), "promotion-score");
@@ -81,7 +85,10 @@ static bool suspended(const struct lyd_node *row, struct snmp_value *value)
     return true;
 }
 
-/* The volume's disk on this node, else its disk for all nodes. */
+/*
+ * Give the volume's disk on this node, or else the disk configured for all nodes. A diskless volume
+ * gives "none".
+ */
 static bool backing_device(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *disk = leaf_value(row, "disk"), *state = leaf_value(row, "disk-state");
@@ -99,7 +106,7 @@ static bool backing_device(const struct lyd_node *row, struct snmp_value *value)
     return state && set_text(value, disk && strcmp(state, "Diskless") != 0 ? disk : "none");
 }
 
-/* The size in a unit in which it fits 32 bits, as hrStorageTable has it. */
+/* Scale the size to a unit in which it fits into 32 bits, as hrStorageTable does. */
 static void measure(const struct lyd_node *row, uint64_t *size, uint64_t *unit)
 {
     const char *text = leaf_value(row, "size");
@@ -125,7 +132,7 @@ static bool size_units(const struct lyd_node *row, struct snmp_value *value)
     return true;
 }
 
-/* How many peers there are, or how many whose leaf has a value. */
+/* Count the peers whose leaf has the value state, or all peers if leaf is NULL. */
 static bool count_peers(const struct lyd_node *row, const char *leaf, const char *state,
                         struct snmp_value *value)
 {
@@ -147,7 +154,7 @@ static bool peers(const struct lyd_node *row, struct snmp_value *value)
     return count_peers(row, NULL, NULL, value);
 }
 
-/* A function for each state, which counts the peers in it. */
+/* These macros define a function that counts the peers in the given state. */
 #define COUNT_DISKS(state)                                                                         \
     static bool disk_##state(const struct lyd_node *row, struct snmp_value *value)                 \
     {                                                                                              \

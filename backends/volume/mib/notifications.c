@@ -3,7 +3,7 @@
  */
 #include "backends/volume/mib/tables.h"
 
-/* Numbers below noriaNotificationObjects. */
+/* The sub-identifiers below noriaNotificationObjects. */
 enum {
     NORIA_VOLUME_RESOURCE = 40,
     NORIA_VOLUME_NUMBER,

@@ -7,14 +7,14 @@
 #include "agent/datastore/lookup.h"
 #include "backends/volume/mib/tables.h"
 
-/* The entry of a list of the resource that has the peer's name, or NULL. */
+/* Return the entry with the peer's name from the given list of the resource, or NULL. */
 static const struct lyd_node *of_resource(const struct lyd_node *row, const char *list)
 {
     const char *name = leaf_value(row, "name");
     return name ? lookup_child(lyd_parent(lyd_parent(row)), list, name) : NULL;
 }
 
-/* A peer has the number of its node, which is configured. */
+/* Return the row number of a peer, which is that of its configured node. */
 static uint32_t number(const struct entry *entry, const struct lyd_node *row)
 {
     const struct lyd_node *node = of_resource(row, "node");
@@ -22,7 +22,7 @@ static uint32_t number(const struct entry *entry, const struct lyd_node *row)
     return node && entry ? entry_row_number(entry, node) : 0;
 }
 
-/* The value of an enumeration of the connection to the peer. */
+/* Get the value of an enumeration leaf of the connection to the peer. */
 static bool of_connection(const struct lyd_node *row, const char *leaf, struct snmp_value *value)
 {
     const struct lyd_node *connection = of_resource(row, "peer"), *child;
@@ -45,7 +45,7 @@ static bool role(const struct lyd_node *row, struct snmp_value *value)
     return of_connection(row, "role", value);
 }
 
-/* In hundredths of a percent. */
+/* Give the progress in hundredths of a per cent. */
 static bool done(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *text = leaf_value(row, "done");
@@ -54,7 +54,7 @@ static bool done(const struct lyd_node *row, struct snmp_value *value)
     return text;
 }
 
-/* Not known where the state of the replication is not. */
+/* Give whether the sync is paused. There is no value if the replication state is unknown. */
 static bool paused(const struct lyd_node *row, struct snmp_value *value)
 {
     value->number = leaf_value(row, "resync-suspended") ? 1 : 2;

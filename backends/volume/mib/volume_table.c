@@ -6,7 +6,7 @@
 
 #include "backends/volume/mib/tables.h"
 
-/* The size in mebibytes: in kibibytes, 4 TiB would be too many for a Gauge32. */
+/* Give the size in MiB. In KiB, a Gauge32 would overflow at 4 TiB. */
 static bool size(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *text = leaf_value(row, "size");
@@ -15,7 +15,7 @@ static bool size(const struct lyd_node *row, struct snmp_value *value)
     return text;
 }
 
-/* Whether anything suspends reads and writes, if DRBD has the device. */
+/* Give whether I/O is suspended for any reason. There is no value unless the DRBD device exists. */
 static bool suspended(const struct lyd_node *row, struct snmp_value *value)
 {
     value->number = leaf_value(lyd_parent(row), "suspended") ? 1 : 2;

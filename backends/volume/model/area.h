@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 
-extern struct log_area volume_area; /**< backend.c */
+extern struct log_area volume_area; /**< Defined in backend.c. */
 #define AREA_VOLUME (&volume_area)
 
 #endif

@@ -10,9 +10,9 @@
 #include "base/array.h"
 #include "base/mount_line.h"
 
-/* Something that one volume alone may have. */
+/* A claim on something that only one volume may use. */
 struct claim {
-    char what[300]; /* "disk /dev/sdb": claims are compared by it */
+    char what[300]; /* The key for comparisons, such as "disk /dev/sdb". */
     const struct lyd_node *resource, *volume;
 };
 

@@ -1,5 +1,5 @@
 /*
- * Where the model of volumes is in the YANG data.
+ * The YANG paths that the volume backend uses.
  */
 #ifndef NORIA_VOLUME_NAMES_H
 #define NORIA_VOLUME_NAMES_H
@@ -7,10 +7,10 @@
 #define VOLUME_TOP "/noria-volume:volumes"
 #define VOLUME_RESOURCE VOLUME_TOP "/resource"
 
-/** Whose instances resources may follow. */
+/** The VRRP configuration, whose instances a resource may follow. */
 #define VOLUME_VRRP "/noria-vrrp:vrrp"
 
-/** Whose logical volumes may be disks. */
+/** The storage configuration, whose logical volumes may serve as DRBD disks. */
 #define VOLUME_STORAGE "/noria-storage:storage"
 
 #endif

@@ -7,7 +7,10 @@
 #include "agent/datastore/lookup.h"
 #include "distribution.h"
 
-/* SHARED_SECRET_MAX of linux/drbd.h is 64 with the zero byte. A longer one can crash the kernel. */
+/*
+ * The longest shared secret. SHARED_SECRET_MAX in linux/drbd.h is 64, including the NUL byte; a
+ * longer secret can crash the kernel.
+ */
 #define SECRET_MOST 63
 
 /* This program finds the volume in the CIB, and runs DRBD's handlers for pacemaker. */
@@ -103,7 +106,7 @@ const char *volume_on_node(const struct lyd_node *volume, const char *node, cons
         const char *diskless = leaf_value(child, "diskless"), *own = leaf_value(child, leaf);
         if (diskless && !strcmp(diskless, "true"))
             return NULL;
-        /* An index belongs to the device beside it. */
+        /* If the on-node entry has its own meta-disk, the volume's common index does not apply. */
         if (own || (!strcmp(leaf, "meta-disk-index") && leaf_value(child, "meta-disk")))
             return own;
     }
@@ -183,13 +186,16 @@ bool volume_auto_promotes(const struct lyd_node *resource)
 
 /* Values. */
 
-/* The longest texts that the kernel holds: its fields in linux/drbd_genl.h, less the zero byte. */
+/*
+ * The longest strings that the kernel accepts: the field sizes in linux/drbd_genl.h, less the NUL
+ * byte.
+ */
 static const struct {
     const char *leaf;
     size_t most;
 } lengths[] = {{"shared-secret", SECRET_MOST}, {"cpu-mask", 31}, {"disk", 127}, {"meta-disk", 127}};
 
-/* Whether a leaf had its value before. */
+/* Return whether a leaf already had the same value in the previous configuration. */
 static bool is_stored(const struct lyd_node *before, const struct lyd_node *leaf, const char *path)
 {
     struct lyd_node *former = NULL;
@@ -272,7 +278,10 @@ static void write_option(FILE *out, const struct lyd_node *leaf)
     fprintf(out, "        %s %s%.*s%s;\n", leaf->schema->name, quote, length, value, quote);
 }
 
-/* The leaves of a container except fencing, whose section depends on the version. */
+/*
+ * Write all leaves of a container as options, except fencing, whose section depends on the DRBD
+ * version.
+ */
 static void write_options(FILE *out, const struct lyd_node *resource, const char *container)
 {
     const struct lyd_node *leaf;
@@ -347,7 +356,9 @@ static void write_mesh(FILE *out, const struct lyd_node *resource)
 void volume_resource_write(FILE *out, const struct lyd_node *resource, enum drbd_version version)
 {
     const struct lyd_node *node;
-    /* 'adjust' of DRBD 8.4 reads the name back without quotes, so a keyword must not pass as one.
+    /*
+     * Do not quote the name for DRBD 8.4, so that drbdadm rejects a name that is a keyword. Its
+     * 'adjust' reads the name back without quotes, and would fail on a keyword later.
      */
     fprintf(out, version == DRBD_8_4 ? "resource %s {\n" : "resource \"%s\" {\n",
             leaf_value(resource, "name"));

@@ -1,5 +1,6 @@
 /*
- * The file that drbdadm reads (drbd.conf(5)), from the YANG data. Pure functions; any thread.
+ * Generates drbdadm's configuration file (drbd.conf(5)) from the YANG data. The functions are pure.
+ * Any thread.
  */
 #ifndef NORIA_VOLUME_RESOURCE_FILE_H
 #define NORIA_VOLUME_RESOURCE_FILE_H
@@ -11,53 +12,63 @@
 #include "backends/volume/model/version.h"
 #include "base/outcome.h"
 
-/** The head of the file. A busy node may need more than the default time-out of 5 s. */
+/**
+ * The beginning of drbd.conf. It raises the command timeout, because a busy node may need more than
+ * the default of 5 s.
+ */
 #define VOLUME_FILE_HEAD                                                                           \
     "# Written by noriad: changes are overwritten.\nglobal { usage-count no; cmd-timeout-short "   \
     "30; }\n"
 
 /**
- * Refuse what the loaded DRBD lacks.
- * @param resource An instance of the list resource.
- * @return REFUSED with the path of the leaf.
+ * Refuse options that the loaded DRBD version does not support.
+ * @param resource An entry of the list "resource".
+ * @return REFUSED, with the path of the leaf in err.
  */
 enum outcome volume_resource_check(const struct lyd_node *resource, enum drbd_version version,
                                    struct error *err);
 
 /**
- * Refuse values that DRBD cannot hold or use, where a commit sets them. Earlier versions have
- * stored such values, and those stay.
- * @param before The resource as it was, or NULL.
- * @return REFUSED with the path of the leaf.
+ * Refuse values that DRBD cannot store or use, but only if this commit sets them. Earlier versions
+ * of the agent have accepted such values, and those remain valid.
+ * @param before The resource's previous configuration, or NULL.
+ * @return REFUSED, with the path of the leaf in err.
  */
 enum outcome volume_values_check(const struct lyd_node *before, const struct lyd_node *resource,
                                  struct error *err);
 
-/** Write the section of one resource that volume_resource_check() has passed. */
+/**
+ * Write the drbd.conf section of one resource. The resource must have passed
+ * volume_resource_check().
+ */
 void volume_resource_write(FILE *out, const struct lyd_node *resource, enum drbd_version version);
 
 /**
- * What a volume has on a node: the leaf of its on-node, else the volume's own.
+ * Return a volume's setting on one node: the leaf in that node's on-node entry, or else the
+ * volume's own leaf.
  * @param leaf "disk", "meta-disk" or "meta-disk-index".
- * @return NULL if it is not configured, or if the node is diskless on purpose.
+ * @return NULL if the leaf is not configured, or if the node is diskless on purpose.
  */
 const char *volume_on_node(const struct lyd_node *volume, const char *node, const char *leaf);
 
-/** The device of a volume's external metadata on a node; NULL: they are internal. */
+/**
+ * Return the device of a volume's external metadata on a node, or NULL if the metadata are
+ * internal.
+ */
 const char *volume_meta_disk(const struct lyd_node *volume, const char *node);
 
 /**
- * Whether a volume has another minor, disk or place of metadata on a node than before.
- * @param before NULL: it is new.
+ * Return whether a volume's minor, disk or metadata location on a node has changed.
+ * @param before The volume's previous configuration, or NULL if it is new.
  */
 bool volume_disks_differ(const struct lyd_node *before, const struct lyd_node *after,
                          const char *node);
 
 /**
- * The next entry of a list below a node.
+ * Iterate over the entries of a list below a node.
  * @param parent May be NULL.
- * @param after NULL: the first one.
- * @return NULL behind the last one.
+ * @param after The previous entry, or NULL to get the first.
+ * @return The next entry, or NULL after the last.
  */
 const struct lyd_node *volume_next(const struct lyd_node *parent, const char *list,
                                    const struct lyd_node *after);
@@ -65,7 +76,7 @@ const struct lyd_node *volume_next(const struct lyd_node *parent, const char *li
 /** The configuration of a volume of a resource, or NULL. @param resource May be NULL. */
 const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number);
 
-/** Whether a cluster manager gives a resource its role. */
+/** Return whether a cluster manager decides a resource's role. */
 bool volume_is_clustered(const struct lyd_node *resource);
 
 /** Whether DRBD fences a peer that the primary has lost. */

@@ -1,5 +1,5 @@
 /*
- * Generations of DRBD, which have different options and files.
+ * The major versions of DRBD, which differ in their options and files.
  */
 #ifndef NORIA_VOLUME_VERSION_H
 #define NORIA_VOLUME_VERSION_H

@@ -1,18 +1,24 @@
 #include "backends/volume/policy/policy.h"
 
-/* Transient states of DRBD end within this time, and the other members hear of a change. */
+/* Within this time, DRBD's transient states end and the other members learn of a change. */
 #define SETTLE_MS 3000
 
-/* How long another node has to keep its role beyond the time in which its death would show. */
+/*
+ * Before this node's data count as stale, another node must keep its role for this long beyond the
+ * time needed to detect its death.
+ */
 #define BYPASSED_MS 5000
 
-/* How long another node has to serve before an offer of the address is forgotten. */
+/* How long another node must serve before this node forgets that it has offered the address. */
 #define OFFER_KEPT_MS 60000
 
 /* How long a former primary asks the other members to replace it. */
 #define HEIR_MS 30000
 
-/* Whether a condition has held for some time. @param since Kept by the caller. */
+/*
+ * Return whether a condition has been true for at least ms milliseconds.
+ * @param since When the condition became true. The caller keeps it between calls.
+ */
 static bool lasts(bool holds, uint64_t *since, uint64_t now, uint64_t ms)
 {
     if (!holds)
@@ -38,14 +44,21 @@ static bool is_trusted(const struct volume_facts *facts)
     return facts->met || facts->ahead;
 }
 
-/* DRBD's word on a connected peer is newer than the group's. */
+/*
+ * Return whether the device group reports a primary that DRBD does not see. For a connected peer,
+ * DRBD's information is newer than the group's, and so wins.
+ */
 static bool has_hidden_primary(const struct volume_facts *facts)
 {
     return !facts->primary && facts->members.serving > facts->peers.primary &&
            (!facts->peers.all || facts->peers.replicating < facts->peers.all);
 }
 
-/* If this node is ahead too, both have written. With a quorum, a lone primary could not write. */
+/*
+ * Return whether a disconnected member claims newer data. The claim is ignored if this node is
+ * ahead too, since both have then written. It is also ignored with a quorum, which keeps a lone
+ * primary from writing.
+ */
 static bool is_behind_member(const struct volume_facts *facts)
 {
     return facts->member_ahead && !facts->ahead && !facts->uses_quorum &&
@@ -58,7 +71,7 @@ enum volume_fitness policy_fitness(const struct volume_facts *facts)
 {
     if (facts->quorum_lost || !facts->reaches_some)
         return VOLUME_UNFIT;
-    if (!facts->reaches_all) /* a primary keeps serving while a further volume has no data */
+    if (!facts->reaches_all) /* A primary stays fit while an additional volume has no data. */
         return facts->primary ? VOLUME_FIT : VOLUME_UNFIT;
     if (!facts->up_to_date || facts->client)
         return VOLUME_BORROWS;
@@ -107,7 +120,10 @@ bool policy_is_last_copy(const struct volume_facts *facts)
     return facts->last_copy;
 }
 
-/* A primary claims nothing: its last report would outdate the peer that has to replace it. */
+/*
+ * A primary never makes this claim: if it died, its last report would mark as stale the peer that
+ * has to replace it.
+ */
 bool policy_claims_newest(const struct volume_facts *facts)
 {
     return facts->ahead && !facts->primary && !facts->peers.with_disks && !facts->client &&
@@ -124,17 +140,27 @@ const char *policy_bypass_step(struct bypass_state *state, const struct volume_f
     /* With a quorum, DRBD itself keeps a node with stale data from becoming primary. */
     const bool exposed = facts->up && !facts->primary && !facts->peers.primary &&
                          is_trusted(facts) && !facts->uses_quorum;
-    /* A peer without good data writes only after an operator has forced it, and is ready then. */
+    /*
+     * If this node has the last good copy, the other primary counts only once it is ready. A peer
+     * without good data writes only after an operator has forced it, and then reports that it is
+     * ready.
+     */
     const bool member_writes =
         exposed && has_hidden_primary(facts) && (!facts->last_copy || facts->members.ready_serving);
     const bool master_writes = exposed && !facts->peers.connected && facts->master_elsewhere &&
                                !facts->last_copy &&
                                (facts->members.serving || !all_peers_report(facts));
-    /* A member that reports its demotion was alive, unlike one that the ring drops. */
+    /*
+     * A member that was primary and now reports its demotion was alive, and so may have written. A
+     * member that the device group has dropped may simply have died.
+     */
     const bool member_wrote =
         exposed && !facts->members.serving && !facts->peers.connected && state->primary_since &&
         facts->now - state->primary_since >= SETTLE_MS && all_peers_report(facts);
-    /* The demotion may be over before DRBD on this node notices the lost link. */
+    /*
+     * Also accept a member's claim of newer data: its demotion may be over before DRBD on this node
+     * notices the lost link.
+     */
     const bool member_claims =
         exposed && facts->up_to_date && !facts->peers.connected && is_behind_member(facts);
     const bool by_member = lasts(member_writes, &state->primary_since, facts->now,
@@ -146,7 +172,7 @@ const char *policy_bypass_step(struct bypass_state *state, const struct volume_f
     return by_master ? "another node is master of its VRRP instance without it" : NULL;
 }
 
-/* The address. */
+/* Steering the VRRP address. */
 
 static enum volume_priority find_limit(const struct volume_facts *facts,
                                        enum volume_fitness fitness)
@@ -166,12 +192,15 @@ static enum volume_priority find_limit(const struct volume_facts *facts,
     return facts->ahead ? PRIORITY_AHEAD : PRIORITY_SECOND_CHOICE;
 }
 
-/* Whether a better node may exist, though no member says that it is ready for the instance. */
+/*
+ * Return whether to offer the VRRP address to other nodes. A better node may exist, even though no
+ * member reports that it is ready for the instance.
+ */
 static bool is_worth_offering(const struct volume_facts *facts, enum volume_fitness fitness)
 {
     if (facts->failing)
         return true;
-    if (fitness == VOLUME_BORROWS) /* an offer interrupts a primary's service */
+    if (fitness == VOLUME_BORROWS) /* An offer would interrupt a primary's service. */
         return facts->peers.current &&
                !(facts->primary && (facts->up_to_date || all_peers_report(facts)));
     if (facts->members.ready || facts->peers.current)
@@ -180,8 +209,9 @@ static bool is_worth_offering(const struct volume_facts *facts, enum volume_fitn
 }
 
 /*
- * A low priority does not move an address without preemption. So a master that is not fit leaves
- * the election: for as long as a taker is known, and else once, for the time of one election.
+ * Without preemption, a low VRRP priority does not move the address. So a master that is not fit
+ * leaves the election. It stays out for as long as another node is known to be ready. Otherwise it
+ * stays out once, for the duration of one election.
  */
 void policy_address_step(struct address_state *state, const struct volume_facts *facts)
 {
@@ -196,11 +226,17 @@ void policy_address_step(struct address_state *state, const struct volume_facts 
             .unfit_since = state->unfit_since};
         return;
     }
-    /* The group counts these nodes as ready, so two of them would wait for each other. */
+    /*
+     * A node that the device group counts as ready does not give way to another ready node, or two
+     * such nodes would wait for each other.
+     */
     const bool seems_ready = fitness != VOLUME_UNFIT && facts->up_to_date;
     const bool has_taker = !seems_ready && ((facts->address_takers && facts->members.ready) ||
                                             (state->gives_way && facts->peers.primary));
-    /* A master with half a copy serves nobody, and no member would tell it of a new taker. */
+    /*
+     * Decide whether to repeat the offer. A master without a complete copy repeats it, because it
+     * serves nobody and no member would report a node that becomes ready.
+     */
     const bool repeats = master ? fitness == VOLUME_BORROWS && !facts->up_to_date &&
                                       !facts->primary && !all_peers_report(facts)
                                 : facts->peers.primary;
@@ -217,7 +253,7 @@ void policy_address_step(struct address_state *state, const struct volume_facts 
     state->waits = state->gives_way;
 }
 
-/* Resources without an instance. */
+/* Resources without a VRRP instance. */
 
 static bool has_cause_to_leave(const struct succession_state *state,
                                const struct volume_facts *facts)
@@ -226,15 +262,22 @@ static bool has_cause_to_leave(const struct succession_state *state,
         return true;
     if (!facts->members.ready)
         return false;
-    /* The agent cannot move the users of a bare device, which work on with the peer's disk. */
+    /*
+     * After a disk failure, step down only if the resource is managed. The agent cannot move the
+     * users of a bare device, and they keep working through the peer's disk.
+     */
     return policy_fitness(facts) == VOLUME_UNFIT ||
            (!facts->up_to_date && facts->peers.current && facts->managed && state->was_fit);
 }
 
-/* A primary that leaves asks for an heir, since the others may see its cause late or never. */
+/*
+ * A primary that steps down asks the other members for a successor, because they may notice its
+ * reason late or never.
+ */
 void policy_succession_step(struct succession_state *state, const struct volume_facts *facts)
 {
-    if (facts->follows || facts->clustered) { /* a cluster stops the volume's users first */
+    /* A cluster manager makes its own moves, and stops the volume's users first. */
+    if (facts->follows || facts->clustered) {
         *state = (struct succession_state){.leaves = facts->follows && facts->maintenance};
         return;
     }
@@ -242,7 +285,8 @@ void policy_succession_step(struct succession_state *state, const struct volume_
     state->was_fit = facts->primary && (state->was_fit || fit);
     const bool has_cause = facts->primary && has_cause_to_leave(state, facts);
     state->leaves = lasts(has_cause, &state->cause_since, facts->now, SETTLE_MS);
-    if (facts->primary) { /* the cause may end during the demotion */
+    /* Keep asking for a successor during the demotion, even if the cause has ended. */
+    if (facts->primary) {
         state->resumes = facts->maintenance;
         state->heir_until =
             has_cause || (facts->releasing && state->heir_until) ? facts->now + HEIR_MS : 0;

@@ -1,5 +1,6 @@
 /*
- * What is shown of replicated volumes: a row for each volume and peer, and their services.
+ * The tables of replicated volumes for the command noria and the status page: one with a row for
+ * each volume and peer, and one of their services.
  */
 #include "view/data.h"
 #include "view/table.h"

@@ -44,7 +44,10 @@ void ledger_mount_read(const struct lyd_node *place, struct ledger_mount *mount)
     COPY(mount->options, leaf_value(place, "file-system/mount-options"));
 }
 
-/* The file: a line for each mount and service, with tabs between fields, which hold none. */
+/*
+ * Write the ledger's file, with one line for each mount and service. Tabs separate the fields,
+ * which never contain a tab.
+ */
 
 static void print(FILE *out, const struct ledger *ledger)
 {
@@ -61,12 +64,15 @@ static void print(FILE *out, const struct ledger *ledger)
     }
 }
 
-/* No fsync: a boot ends the mounts and services, too. */
+/*
+ * Store the ledger in its file. No fsync is needed, because a reboot also ends the mounts and
+ * services.
+ */
 static void store(const struct ledger *ledger)
 {
     char *text = NULL;
     size_t size = 0;
-    bool printed = true; /* an empty ledger has no text, which removes the file */
+    bool printed = true; /* An empty ledger has no text, which removes the file. */
     if (!ledger_is_empty(ledger)) {
         FILE *out = open_memstream(&text, &size);
         if (out)

@@ -1,10 +1,11 @@
 /*
- * The ledger of a resource: the file systems that the agent has mounted for it, and the services
- * that it has started. The agent stops and unmounts by the ledger, since the configuration may have
- * changed by then. A file in the run folder keeps the ledger for the next agent, until a boot.
+ * A resource's ledger records the file systems that the agent has mounted for it, and the services
+ * that it has started. The agent stops and unmounts according to the ledger, because the
+ * configuration may have changed by then. A file in the run folder preserves the ledger across a
+ * restart of the agent, until a reboot.
  *
- * Only the thread that has the resource's turn changes a ledger. Other threads call only the
- * functions that say "any thread".
+ * Only the thread that holds the resource's turn (its lock, see turn.h) may change a ledger. Other
+ * threads may call only the functions marked "Any thread".
  */
 #ifndef NORIA_VOLUME_LEDGER_H
 #define NORIA_VOLUME_LEDGER_H
@@ -15,7 +16,7 @@
 #include "backends/volume/drbd/commands.h"
 #include "backends/volume/drbd/table.h"
 
-/** States of a service, in the order of the model. */
+/** The states of a service, in the same order as in the YANG model. */
 enum ledger_state {
     SERVICE_STOPPED,
     SERVICE_STARTING,
@@ -24,7 +25,9 @@ enum ledger_state {
     SERVICE_FAILED,
 };
 
-/** A service. Texts that are not configured are "". A plain value. */
+/**
+ * A service's configuration and state, as a plain value. Strings that are not configured are "".
+ */
 struct ledger_service {
     char name[65], unit[256], start[1025], stop[1025], status[1025], user[33];
     unsigned start_seconds, stop_seconds;
@@ -32,54 +35,60 @@ struct ledger_service {
     char fault[VOLUME_FAULT_SIZE]; /**< Why it has failed. */
 };
 
-/** A file system. A plain value. */
+/** A mounted file system, as a plain value. */
 struct ledger_mount {
     unsigned minor;
     char type[16], point[256], options[256];
 };
 
-/** A ledger. */
+/** The record of what the agent has mounted and started for one resource. */
 struct ledger {
     char resource[DRBD_NAME_SIZE];
     char *file;                      /**< Owned. */
-    const atomic_bool *hurry;        /**< For the programs that are run. */
+    const atomic_bool *hurry;        /**< When it becomes true, running programs are cut short. */
     uv_mutex_t lock;                 /**< Held while the services change. */
-    struct ledger_service *services; /**< In the order of their start. Owned. */
+    struct ledger_service *services; /**< In the order in which they were started. Owned. */
     size_t service_count, service_room;
     struct ledger_mount *mounts; /**< Owned. */
     size_t mount_count, mount_room;
 };
 
 /**
- * Open a ledger, with the entries that an earlier agent has stored.
- * @param folder The backend's in the run folder.
- * @return To be freed with ledger_free(); NULL for want of memory.
+ * Open a ledger, and load the entries that an earlier run of the agent has stored.
+ * @param folder The volume backend's subfolder of the run folder.
+ * @return A ledger to free with ledger_free(), or NULL if out of memory.
  */
 struct ledger *ledger_open(const char *folder, const char *resource, const atomic_bool *hurry);
 
-/** Free a ledger; its file stays. NULL is legal. */
+/** Free a ledger, which may be NULL. Its file stays. */
 void ledger_free(struct ledger *ledger);
 
 /** Whether nothing is mounted or started. */
 bool ledger_is_empty(const struct ledger *ledger);
 
-/** Read the configuration of a service, and of a volume with a file system. */
+/**
+ * ledger_service_read() reads the configuration of a service, and ledger_mount_read() that of a
+ * volume's file system.
+ */
 void ledger_service_read(const struct lyd_node *node, struct ledger_service *service);
 void ledger_mount_read(const struct lyd_node *place, struct ledger_mount *mount);
 
-/** Record a service at an index, or append it. @return false for want of memory. */
+/**
+ * Store a service at an index. An index equal to service_count appends it. Return false if out of
+ * memory.
+ */
 bool ledger_service_put(struct ledger *ledger, size_t index, const struct ledger_service *service);
 
 /** Forget the last service. */
 void ledger_service_drop(struct ledger *ledger);
 
-/** Copy a service's record. Any thread. @return false: the service is not started. */
+/** Copy the record of the named service. Return false if the service is not started. Any thread. */
 bool ledger_service_get(struct ledger *ledger, const char *name, struct ledger_service *service);
 
 /** The recorded mount of a device, or NULL. */
 const struct ledger_mount *ledger_mount_find(const struct ledger *ledger, unsigned minor);
 
-/** Record the mount of a device. @param mount NULL: the device is not mounted. */
+/** Record the mount of a device, or remove the record if mount is NULL. */
 void ledger_mount_put(struct ledger *ledger, unsigned minor, const struct ledger_mount *mount);
 
 /** The name of a state in the model. Any thread. */

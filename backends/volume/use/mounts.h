@@ -1,6 +1,6 @@
 /*
- * The mounts of DRBD's devices on the node, even if the agent has a mount namespace of its own. Any
- * thread.
+ * Finds the mounts of DRBD devices in the node's mount namespace, even if the agent runs in a
+ * namespace of its own. Any thread.
  */
 #ifndef NORIA_VOLUME_MOUNTS_H
 #define NORIA_VOLUME_MOUNTS_H
@@ -10,39 +10,43 @@
 
 #include "base/mount_line.h"
 
-/** Of DRBD's devices (Documentation/admin-guide/devices.txt). */
+/** The major number of DRBD devices (the kernel's Documentation/admin-guide/devices.txt). */
 #define VOLUME_MAJOR 147
 
-/** The mounts that a process sees, as text. @return To be freed; NULL if they cannot be read. */
+/**
+ * Return the text of a process's mountinfo, which the caller frees, or NULL if it cannot be read.
+ */
 char *volume_mounts_of(pid_t pid);
 
-/** The node's mounts: volume_mounts_of() process 1. */
+/** Return the node's mounts, which is volume_mounts_of(1). */
 char *volume_mounts(void);
 
 /**
- * Read the next mount.
- * @param[in,out] at A place in such a text; NULL is legal.
- * @return false behind the last one.
+ * Parse the next mount.
+ * @param[in,out] at The current position in the text from volume_mounts(). *at may be NULL.
+ * @return false after the last mount.
  */
 bool volume_mount_next(const char **at, struct mount_line *mount);
 
 /**
- * Find the newest mount of a device.
- * @param mounts Of volume_mounts(); NULL: there is none.
- * @param where Only at this folder, however its path is written; NULL: anywhere.
- * @param[out] mount Of use if there is one.
+ * Find the newest mount of a DRBD device, and return whether there is one.
+ * @param mounts The text from volume_mounts(). NULL counts as no mounts.
+ * @param where Match only this folder, however its path is written. NULL matches any folder.
+ * @param[out] mount Valid only if a mount was found.
  */
 bool volume_mount_find(const char *mounts, unsigned minor, const char *where,
                        struct mount_line *mount);
 
-/** Whether a mount takes no writes, though its options do not ask for that. @param options Or NULL.
+/**
+ * Return whether a mount is read-only although its configured options do not ask for that, or has
+ * stopped after an error. options may be NULL.
  */
 bool volume_mount_is_closed(const struct mount_line *mount, const char *options);
 
-/** Find a mount at a folder whose device is not DRBD's. */
+/** Find a mount of a non-DRBD device at a folder, and return whether there is one. */
 bool volume_mount_find_other(const char *mounts, const char *where, struct mount_line *mount);
 
-/** volume_mount_find() where only the answer matters. */
+/** Return whether a DRBD device is mounted. The parameters are those of volume_mount_find(). */
 bool volume_is_mounted(const char *mounts, unsigned minor, const char *where);
 
 #endif

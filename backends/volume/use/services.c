@@ -15,7 +15,7 @@
 
 #define STATUS_SECONDS 20
 
-/* Run one of a service's commands, or have systemd do the same to its unit. */
+/* Run "systemctl VERB" on a service's unit, or the given command if the service has no unit. */
 static bool run(const struct ledger_service *service, const char *verb, const char *command,
                 struct command *tool)
 {
@@ -57,7 +57,7 @@ bool service_has_ended(const struct ledger_service *service, const atomic_bool *
     return tool.status > 0;
 }
 
-/* False also if that is unknown. */
+/* Return whether a service is running, or false if that is unknown. */
 static bool service_runs(const struct ledger_service *service, const atomic_bool *hurry)
 {
     struct command tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
@@ -65,7 +65,10 @@ static bool service_runs(const struct ledger_service *service, const atomic_bool
            run(service, "is-active", service->status, &tool);
 }
 
-/* "program" if a command's program is missing, else NULL. It may lie on the resource's volume. */
+/*
+ * Return "program" if a command's program is missing, or else NULL. A program on one of the
+ * resource's volumes is not checked, since the volume may not be mounted.
+ */
 static const char *find_missing_program(const struct lyd_node *resource, const char *command)
 {
     CHILDREN(resource, "volume", place) {
@@ -74,7 +77,10 @@ static const char *find_missing_program(const struct lyd_node *resource, const c
             return NULL;
     }
     char **words = command_line_split(command, NULL);
-    /* The sandbox hides these folders, so the agent cannot check them. */
+    /*
+     * The agent's sandbox hides /tmp, /var/tmp, /home and /root, so programs there cannot be
+     * checked.
+     */
     const bool missing = words && *words && path_answers(*words) && access(*words, F_OK) &&
                          errno == ENOENT && strncmp(command, "/tmp/", 5) != 0 &&
                          strncmp(command, "/var/tmp/", 9) != 0 &&
@@ -151,14 +157,15 @@ void services_stop(struct ledger *ledger, size_t keep, char fault[VOLUME_FAULT_S
     while (ledger->service_count > keep && !atomic_load(ledger->hurry)) {
         struct ledger_service service = ledger->services[ledger->service_count - 1];
         struct command tool = {.hurry = ledger->hurry, .limit_ms = service.stop_seconds * 1000};
-        const bool ran = service.state == SERVICE_RUNNING; /* else its stop may well fail */
+        /* Stopping a service that was not running may fail, which is not a fault. */
+        const bool ran = service.state == SERVICE_RUNNING;
         if (ran) {
             service.state = SERVICE_STOPPING;
             ledger_service_put(ledger, ledger->service_count - 1, &service);
         }
         const bool stopped = run(&service, "stop", service.stop, &tool);
         if (!stopped && atomic_load(ledger->hurry))
-            return; /* the next agent stops it */
+            return; /* The agent stops the service after its restart. */
         if (ran && stopped)
             log_notice(AREA_VOLUME, "%s: service %s stopped", ledger->resource, service.name);
         else if (ran)
@@ -179,7 +186,10 @@ static bool start(struct ledger *ledger, struct ledger_service *service,
     service->state = SERVICE_STARTING;
     if (!ledger_service_put(ledger, index, service))
         return volume_fail(fault, "The agent has no memory.");
-    /* The service may run already, as on an adopted pair. systemd itself starts no unit twice. */
+    /*
+     * The service may already be running, as on an adopted pair of nodes. A unit needs no such
+     * check, because systemd never starts it twice.
+     */
     const bool runs = (!*service->unit && service_runs(service, ledger->hurry)) ||
                       run(service, "start", service->start, &tool);
     service->state = runs ? SERVICE_RUNNING : SERVICE_FAILED;
@@ -200,7 +210,8 @@ bool services_start(struct ledger *ledger, const struct lyd_node *resource,
          index++) {
         ledger_service_read(node, &service);
         service.state = SERVICE_RUNNING;
-        if (index < ledger->service_count) /* it may have other limits, or another stop command */
+        /* Update the record: the timeouts or the stop command may have changed. */
+        if (index < ledger->service_count)
             ledger_service_put(ledger, index, &service);
         else if (!start(ledger, &service, fault))
             return false;

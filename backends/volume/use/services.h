@@ -1,6 +1,7 @@
 /*
- * Services that follow a resource: units of systemd, or a start and a stop command. The functions
- * wait for programs: for the threads of jobs.
+ * Starts and stops the services that run where a resource is primary. A service is a systemd unit,
+ * or a pair of start and stop commands. The functions block on programs, so call them on the thread
+ * of a job.
  */
 #ifndef NORIA_VOLUME_SERVICES_H
 #define NORIA_VOLUME_SERVICES_H
@@ -8,41 +9,47 @@
 #include "backends/volume/use/ledger.h"
 
 /**
- * How many services of a ledger, from the first one on, run as they are configured.
- * @param resource Its configuration.
+ * Return how many of a ledger's services, counted from the first, are running and match the
+ * configuration.
+ * @param resource The resource's configuration.
  */
 size_t services_count_right(const struct ledger *ledger, const struct lyd_node *resource);
 
 /**
- * Stop the services of a ledger, the last one first. A stop that fails does not hold up the others:
- * the unmount shows whether the service still uses the volume.
- * @param keep So many of the first ones go on.
- * @param[out] fault Why the first stop failed, or "".
+ * Stop the services of a ledger in reverse order. A failed stop does not hold up the others; the
+ * later unmount shows whether the service still uses the volume.
+ * @param keep The number of services at the start of the ledger that keep running.
+ * @param[out] fault Why the first failed stop has failed, or "".
  */
 void services_stop(struct ledger *ledger, size_t keep, char fault[VOLUME_FAULT_SIZE]);
 
 /**
- * Start the configured services behind those that the ledger has, in order.
- * @return false with the fault of the first one that failed; the later ones are not started.
+ * Start, in order, the configured services that follow those already in the ledger.
+ * @return false if a service fails, with its error in fault. The later services are then not
+ *     started.
  */
 bool services_start(struct ledger *ledger, const struct lyd_node *resource,
                     char fault[VOLUME_FAULT_SIZE]);
 
 /**
- * Check the leaf "user" or a command of a configured service. Starts no program; any thread.
- * @return What this node lacks, "user" or "program"; or NULL.
+ * Check that the user or program named by a leaf of a service exists on this node. Starts no
+ * program. Any thread.
+ * @return "user" or "program" for what is missing, or NULL.
  */
 const char *service_find_lack(const struct lyd_node *service, const char *leaf);
 
 /**
- * Examine a configured service on a secondary.
+ * Check on a secondary whether a configured service could start.
  * @param[out] lack Why the service could not start, or "".
- * @return Whether its unit runs.
+ * @return Whether the service's unit is running.
  */
 bool service_survey(const struct lyd_node *service, const atomic_bool *hurry,
                     char lack[VOLUME_FAULT_SIZE]);
 
-/** Ask whether a service has ended; false if that is unknown. @param[out] fault The evidence. */
+/**
+ * Return whether a service has ended, or false if that is unknown.
+ * @param[out] fault Says how the end was detected.
+ */
 bool service_has_ended(const struct ledger_service *service, const atomic_bool *hurry,
                        char fault[VOLUME_FAULT_SIZE]);
 

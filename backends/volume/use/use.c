@@ -15,10 +15,12 @@
 #include "backends/volume/use/services.h"
 #include "backends/volume/use/users.h"
 
-/* mkfs writes much on a large volume. */
+/* The timeout of mkfs, which writes a lot on a large volume. */
 #define MAKE_MS 600000
 
-/* A program that only looks at a file system keeps it busy for a moment. */
+/*
+ * The pause before a retry. Even a program that only inspects a file system keeps it busy briefly.
+ */
 #define MOMENT_MS 200
 
 #define DEVICE_SIZE 32
@@ -35,7 +37,10 @@ static bool run(struct use *use, bool outside, const char *const *arguments)
     return volume_tool_run(&tool, arguments) || volume_fail(use->fault, "%s", tool.text);
 }
 
-/* Run a command that fails while something uses a volume. */
+/*
+ * Run a command that fails while something uses a volume, and retry it once. Before the retry, end
+ * the volume's users if when-busy says so.
+ */
 static bool run_when_free(struct use *use, unsigned minor, bool outside,
                           const char *const *arguments)
 {
@@ -51,7 +56,10 @@ static bool run_when_free(struct use *use, unsigned minor, bool outside,
     return false;
 }
 
-/* Roles. DRBD 8.4 has one for each volume, DRBD 9 one for the resource. */
+/*
+ * Return the object whose role drbdsetup changes. DRBD 8.4 has a role for each volume (minor), and
+ * DRBD 9 one for the whole resource.
+ */
 
 static const char *role_object(const struct use *use, const struct use_volume *volume,
                                char minor[DEVICE_SIZE])
@@ -67,7 +75,10 @@ static bool demote(struct use *use, const struct use_volume *volume)
                          ARGUMENTS("drbdsetup", "secondary", role_object(use, volume, minor)));
 }
 
-/* The first volumes must not stay primary when a later one is refused. */
+/*
+ * Demote the first count volumes again, after the promotion of a later one was refused. Does
+ * nothing if the resource was primary before.
+ */
 static void demote_first(struct use *use, size_t count)
 {
     char minor[DEVICE_SIZE];
@@ -77,7 +88,10 @@ static void demote_first(struct use *use, size_t count)
                                          role_object(use, &use->volumes[count], minor)));
 }
 
-/* On a primary of DRBD 9, "primary --force" does nothing. A new volume needs a first UUID there. */
+/*
+ * Declare the data of the forced volumes current, by giving each its first UUID. This is needed on
+ * a DRBD 9 primary, where "primary --force" does nothing.
+ */
 static bool declare_current(struct use *use)
 {
     char minor[DEVICE_SIZE];
@@ -112,7 +126,9 @@ static bool promote(struct use *use)
             return false;
         }
     }
-    /* The device ends before its disk does, so what was erased of the disk may not cover its end.
+    /*
+     * Wipe the DRBD device of an erased disk too. The device ends before its disk does, so the wipe
+     * of the disk may have missed the end of the device.
      */
     for (size_t i = 0; i < use->count; i++)
         if (use->volumes[i].forced && use->volumes[i].erased &&
@@ -123,7 +139,10 @@ static bool promote(struct use *use)
 
 /* Unmounting. */
 
-/* The newest mount of some devices. */
+/*
+ * Find the newest mount of any chosen volume, and return whether there is one. Sets *covered if
+ * another file system is mounted over it.
+ */
 static bool find_last(const char *mounts, const bool *chosen, const struct use *use,
                       struct mount_line *last, bool *covered)
 {
@@ -142,7 +161,10 @@ static bool find_last(const char *mounts, const bool *chosen, const struct use *
     return found;
 }
 
-/* Unmount all mounts of some volumes, also those of others, the newest first. */
+/*
+ * Unmount all mounts of the chosen volumes, newest first, including mounts that the agent has not
+ * made.
+ */
 static bool unmount(struct use *use, const bool *chosen)
 {
     for (;;) {
@@ -169,7 +191,10 @@ static bool unmount(struct use *use, const bool *chosen)
     return true;
 }
 
-/* Stop services, then unmount. A stop that has failed is often why the unmount does. */
+/*
+ * Stop the services, then unmount. If the unmount fails, also report any failed stop, which is
+ * often the cause.
+ */
 static bool withdraw(struct use *use, size_t keep, const bool *chosen)
 {
     char stop[VOLUME_FAULT_SIZE], other[VOLUME_FAULT_SIZE];
@@ -196,7 +221,8 @@ bool use_end(struct use *use)
     for (size_t i = 0; fine && use->primary && i < use->count; i++)
         if (chosen[i] && (use->version == DRBD_8_4 || (use->whole && !i)))
             fine = demote(use, &use->volumes[i]);
-    while (fine && use->whole && use->ledger->mount_count) /* of devices that have gone */
+    /* Forget the mounts of devices that no longer exist. */
+    while (fine && use->whole && use->ledger->mount_count)
         ledger_mount_put(use->ledger, use->ledger->mounts->minor, NULL);
     free(chosen);
     return fine;
@@ -219,18 +245,28 @@ static bool is_misplaced(const struct use *use, const struct use_volume *volume,
     const struct lyd_node *place = place_of(use, volume);
     if (!volume_is_mounted(mounts, volume->minor, NULL))
         return false;
-    if (!place) /* an operator's mount of a bare volume stays */
+    /*
+     * Without a configured file system, only the agent's own mount is wrong. An operator's mount
+     * stays.
+     */
+    if (!place)
         return ledger_mount_find(use->ledger, volume->minor);
     ledger_mount_read(place, &wanted);
     const struct ledger_mount *former = ledger_mount_find(use->ledger, volume->minor);
-    /* A remount would keep the options that are not named any more. */
+    /*
+     * Changed options also need an unmount, because a remount would keep the options that were
+     * removed.
+     */
     return !volume_mount_find(mounts, volume->minor, wanted.point, &mount) ||
            strcmp(mount.type, wanted.type) != 0 ||
            (mount.read_only && volume_mount_is_closed(&mount, wanted.options)) ||
            (former && strcmp(former->options, wanted.options) != 0);
 }
 
-/* A file system is made once in the life of a volume, and only on a device that is proven empty. */
+/*
+ * Create the file system, but only on a device that is proven empty. This happens once in the life
+ * of a volume.
+ */
 static bool make(struct use *use, struct use_volume *volume, const char *type)
 {
     char device[DEVICE_SIZE];
@@ -248,7 +284,7 @@ static bool make(struct use *use, struct use_volume *volume, const char *type)
     return true;
 }
 
-/* Name the device's content, which may explain why the mount has failed. */
+/* Improve the error of a failed mount by describing what the device holds. Always returns false. */
 static bool explain(struct use *use, const struct use_volume *volume,
                     const struct ledger_mount *wanted)
 {
@@ -293,7 +329,10 @@ static bool mount_new(struct use *use, struct use_volume *volume, const struct l
                            wanted->type);
     if (leaf_flag(place, "file-system/create") && !volume->used && !make(use, volume, wanted->type))
         return false;
-    /* Unlike mkdir, install makes the folders above it open to all, whatever the umask. */
+    /*
+     * Use install for a missing folder: unlike mkdir, it makes the parent folders accessible to all
+     * users, whatever the umask.
+     */
     const bool missing = access(wanted->point, F_OK) && errno == ENOENT;
     if (!run(use, true,
              ARGUMENTS(missing ? "install" : "mkdir", missing ? "-d" : "-p", wanted->point)))
@@ -328,7 +367,10 @@ static bool mount_one(struct use *use, struct use_volume *volume, const char *mo
     return true;
 }
 
-/* Shorter mount points come first, as others may lie below them. @param done Room for flags. */
+/*
+ * Mount all file systems. Shorter mount points come first, because others may be nested in them.
+ * @param done Scratch space for one flag per volume.
+ */
 static bool mount_all(struct use *use, bool *done)
 {
     char *mounts = volume_mounts();
@@ -352,14 +394,20 @@ static bool mount_all(struct use *use, bool *done)
     return fine;
 }
 
-/* Find the volumes that are mounted in a wrong way. @return How many services may go on. */
+/*
+ * Mark in chosen the volumes whose mounts differ from the configuration. Return how many services
+ * may keep running.
+ */
 static size_t choose_misplaced(struct use *use, bool *chosen)
 {
     char *mounts = volume_mounts();
     size_t keep = services_count_right(use->ledger, use->node);
     for (size_t i = 0; mounts && i < use->count; i++) {
         const struct use_volume *volume = &use->volumes[i];
-        /* A service has lost its files where somebody has unmounted them. */
+        /*
+         * If somebody else has unmounted a volume, the services have lost their files and must
+         * restart.
+         */
         const bool lost = ledger_mount_find(use->ledger, volume->minor) &&
                           !volume_is_mounted(mounts, volume->minor, NULL);
         chosen[i] = is_misplaced(use, volume, mounts) || (lost && !place_of(use, volume));

@@ -1,10 +1,11 @@
 /*
- * Putting the volumes of a resource to use, and taking them out of use:
+ * Puts the volumes of a resource into use, and takes them out of use:
  *
- *     primary ─► mount ─► start the services        stop the services ─► unmount ─► secondary
+ *     primary -> mount -> start the services        stop the services -> unmount -> secondary
  *
- * Both ways begin with what the kernel holds and the ledger says, so that they can be run again at
- * any point. The functions wait for programs: for the thread of a job that has the resource's turn.
+ * Both directions start from the kernel's state and the ledger (ledger.h), so they can be run again
+ * after an interruption at any point. The functions block on programs. Call them on the thread of a
+ * job that holds the resource's turn (its lock, see turn.h).
  */
 #ifndef NORIA_VOLUME_USE_H
 #define NORIA_VOLUME_USE_H
@@ -12,42 +13,47 @@
 #include "backends/volume/model/version.h"
 #include "backends/volume/use/ledger.h"
 
-/** A volume as the kernel has it. */
+/** The current state of one volume that exists in the kernel. */
 struct use_volume {
     unsigned number, minor;
     bool current; /**< This node or a connected peer has current data. */
     bool forced;  /**< An operator has declared the local data current. */
-    bool erased;  /**< Erased on an operator's order, and not writable since. */
-    bool used;    /**< In and out: has held data, so mkfs is never run. */
-    bool leaves;  /**< use_end() takes it out of use. */
+    /** The disk was erased on an operator's order, and has not been writable since. */
+    bool erased;
+    bool used;   /**< Input and output: the volume has held data, so mkfs is never run on it. */
+    bool leaves; /**< use_end() must take this volume out of use. */
 };
 
-/** A resource on its way into use or out of it. Its members are borrowed. */
+/**
+ * The input and output of use_begin() and use_end() for one resource. Its pointers are borrowed.
+ */
 struct use {
     struct ledger *ledger;
     const struct lyd_node *node; /**< The resource's configuration; NULL after its removal. */
     enum drbd_version version;
-    bool primary;        /**< As the kernel has it. */
-    bool peer_primary;   /**< Another node is primary. */
-    bool without_quorum; /**< An operator wants it primary though it has no quorum. */
-    bool whole;          /**< use_end() is for the resource, and not for some volumes. */
+    bool primary;      /**< The resource is currently primary in the kernel. */
+    bool peer_primary; /**< Another node is primary. */
+    /** An operator wants the resource to become primary although it has no quorum. */
+    bool without_quorum;
+    bool whole; /**< use_end() applies to the whole resource, not only to the volumes that leave. */
     struct use_volume *volumes;
     size_t count;
 
-    bool disturbed;   /**< Out: a file system or a service was taken away. */
-    bool first_mount; /**< Out: the fault is that of a file system that was not mounted before. */
-    char fault[VOLUME_FAULT_SIZE]; /**< Out: the error. */
+    bool disturbed;   /**< Output: a file system was unmounted, or a service was stopped. */
+    bool first_mount; /**< Output: the fault concerns a file system that was not mounted before. */
+    char fault[VOLUME_FAULT_SIZE]; /**< Output: the error message. */
 };
 
 /**
- * Make the resource primary, and have its file systems and services as they are configured.
- * @return false with the fault.
+ * Make the resource primary, and bring its file systems and services in line with the
+ * configuration.
+ * @return false on failure, with the error in use->fault.
  */
 bool use_begin(struct use *use);
 
 /**
- * Stop the services, unmount the volumes that leave, and give up their role.
- * @return false with the fault, which names what still uses a volume.
+ * Stop the services, unmount the volumes that are taken out of use, and make them secondary.
+ * @return false on failure. use->fault then has the error, which names what still uses a volume.
  */
 bool use_end(struct use *use);
 

@@ -17,10 +17,10 @@
 #include "base/file.h"
 #include "privilege/privilege.h"
 
-/* The most processes that are named; the others are counted. */
+/* The maximum number of processes that a message names. The others are only counted. */
 #define NAMED_MOST 10
 
-/* How long processes have after each of the two signals, and how often they are looked at. */
+/* The time that processes get to exit after SIGTERM and after SIGKILL, and the polling interval. */
 #define GRACE_MS 5000
 #define LOOK_MS 100
 
@@ -54,7 +54,7 @@ static struct processes find(bool (*is)(pid_t pid, unsigned minor), unsigned min
     return found;
 }
 
-/* "postgres (812)". */
+/* Format a process as its name and PID, such as "postgres (812)". */
 static const char *describe(pid_t pid, char text[64])
 {
     char path[64];
@@ -112,7 +112,11 @@ void volume_users_name(unsigned minor, const atomic_bool *hurry, char fault[VOLU
     fclose(out);
 }
 
-/* Send one of the two signals, and wait for its effect. @return Whether there were users. */
+/*
+ * Send SIGTERM, or SIGKILL if `kills` is set, to the processes that use the volume, and wait for
+ * them to release it.
+ * @return Whether any process used the volume.
+ */
 static bool signal_users(const char *resource, unsigned minor, bool kills, const atomic_bool *hurry)
 {
     char text[64];

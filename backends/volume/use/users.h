@@ -1,6 +1,6 @@
 /*
- * The processes and mounts that keep a volume busy. The functions scan all processes, which takes a
- * while on a large node: for the threads of jobs.
+ * Find the processes and mounts that keep a volume busy. The functions scan all processes, which
+ * takes a while on a large node, so call them only on the thread of a job.
  */
 #ifndef NORIA_VOLUME_USERS_H
 #define NORIA_VOLUME_USERS_H

@@ -17,23 +17,21 @@
 #define WORD_SIZE 65
 #define OR_NOT_STRICT ", or set strict false"
 
-/* Warnings after which keepalived does what is configured. */
+/* Warnings that can be ignored, because keepalived still behaves as configured. */
 static const char *const harmless[] = {
-    "No VIP specified; at least one is sensible",
-    "has only 1 virtual router",
-    "as address owner and some not",
-    "\"or\" for routes is deprecated",
-    "is configured on VRRP instance and sync group",
-    "excess moved to eVIPs",
-    "first IPv6 VIP address",
-    "should be link-local multicast",
-    "does not have any delay set",
+    "No VIP specified; at least one is sensible", "has only 1 virtual router",
+    "as address owner and some not", "\"or\" for routes is deprecated",
+    "is configured on VRRP instance and sync group", "excess moved to eVIPs",
+    "first IPv6 VIP address", "should be link-local multicast", "does not have any delay set",
     "Truncating auth_pass",
-    "unicast with use_vmac requires vmac_xmit_base", /* this and the next are about an ipvlan */
-    "vmac_xmit_base is only valid with a vmac",
+    /* This warning and the next one occur with an ipvlan. */
+    "unicast with use_vmac requires vmac_xmit_base", "vmac_xmit_base is only valid with a vmac",
     NULL};
 
-/* The first row whose phrase is in a message counts. */
+/*
+ * Maps a phrase in keepalived's message to the setting at fault and to advice. The first matching
+ * row wins.
+ */
 static const struct phrase {
     const char *text, *setting, *advice;
 } phrases[] = {
@@ -86,14 +84,17 @@ struct synonym {
     const char *keyword, *setting;
 };
 
-/* Blocks that have the name of an entry. */
+/* Maps keepalived's named blocks to the corresponding YANG lists. */
 static const struct synonym lists[] = {
     {"vrrp_instance", "instance"},     {"vrrp_sync_group", "sync-group"},
     {"vrrp_script", "script"},         {"track_file", "file"},
     {"vrrp_track_process", "process"}, {"bfd_instance", "bfd-session"},
     {"track_group", "track-group"},    {NULL}};
 
-/* Keywords whose values keepalived may refuse. Other keywords differ only by their underscores. */
+/*
+ * Maps the keywords whose values keepalived may reject to Noria's settings. For other keywords, the
+ * setting has the same name with hyphens for underscores.
+ */
 static const struct synonym keywords[] = {
     {"virtual_ipaddress", "virtual-address"},
     {"virtual_ipaddress_excluded", "excluded-address"},
@@ -138,10 +139,17 @@ static const struct synonym keywords[] = {
     {"idle_tx", "idle-transmit"},
     {NULL}};
 
-/* Where in the file a message points. The generator indents each level by four blanks. */
+/*
+ * The place in keepalived.conf that a message refers to. The generator indents each level by four
+ * spaces.
+ */
 struct place {
-    const char *lines[3]; /* the line and the heads of its blocks, by level; "": none */
-    const char *text;     /* the message without the file's name */
+    /*
+     * The line and the first lines of its enclosing blocks, indexed by nesting level. Unused levels
+     * are "".
+     */
+    const char *lines[3];
+    const char *text; /* The message without its file and line prefix. */
 };
 
 static const char *next_line(const char *text)
@@ -273,12 +281,19 @@ static bool is_harmless(const char *message, const char *file)
             return true;
     if (!strstr(message, "xmit_base is incompatible"))
         return false;
-    /* Unicast demands transmit-base, so the operator has no other choice. */
+    /*
+     * Ignore this warning for an instance with unicast peers, because unicast requires
+     * transmit-base.
+     */
     const char *block = locate(message, file).lines[0], *end = strstr(block, "\n}");
     return end && memmem(block, end - block, " unicast_peer {", strlen(" unicast_peer {"));
 }
 
-/* @param lines A keyword's line, and the line in its block. Only their first words are used. */
+/*
+ * Derive the name of Noria's setting from lines of keepalived.conf.
+ * @param lines The line of a keyword, and the line inside that keyword's block. Only their first
+ *     words are used.
+ */
 static void name_setting(const char *const lines[2], char *setting, size_t size)
 {
     char keyword[WORD_SIZE];
@@ -315,7 +330,7 @@ static enum outcome refuse_message(const char *message, const char *file, struct
         snprintf(path, sizeof(path), "/noria-vrrp:vrrp/%s[name='%s']", list, name);
         snprintf(object, sizeof(object), "vrrp %s %s", list, name);
     }
-    if (!*place.lines[1]) /* static blocks skip a level */
+    if (!*place.lines[1]) /* The static blocks skip one level of indentation. */
         place.lines[1] = place.lines[2];
     while (phrase->text && !strstr(place.text, phrase->text))
         phrase++;
@@ -339,7 +354,7 @@ enum outcome vrrp_complaints_judge(const char *messages, const char *configurati
         copy_line(messages, line);
         if (is_harmless(line, configuration))
             explained = true;
-        else if (strstr(line, "WARNING")) /* an error says more */
+        else if (strstr(line, "WARNING")) /* Keep looking, since an error is more informative. */
             memcpy(warning, line, sizeof(warning));
         else if (*line && !strstr(line, "NOTICE") &&
                  !strstr(line, "'keepalived_script' does not exist"))

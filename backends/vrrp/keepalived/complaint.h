@@ -1,5 +1,6 @@
 /*
- * What "keepalived -t" prints, in the words of Noria's configuration. Pure; any thread.
+ * Translate the messages of "keepalived -t" into the terms of Noria's configuration. Pure
+ * functions. Any thread.
  */
 #ifndef NORIA_VRRP_COMPLAINT_H
 #define NORIA_VRRP_COMPLAINT_H
@@ -7,10 +8,11 @@
 #include "base/outcome.h"
 
 /**
- * Judge the messages of a test that has failed. keepalived fails it for each warning, too.
+ * Evaluate the messages of a failed "keepalived -t". That test also fails for mere warnings.
  * @param configuration The generated text that was tested.
- * @return DONE if keepalived does what is configured in spite of all messages. Else REFUSED, with
- *         the path of the object and the name of the setting of the first other message.
+ * @return DONE if all messages are harmless, so that keepalived will behave as configured.
+ *     Otherwise REFUSED, and the error names the object and the setting of the first harmful
+ *     message.
  */
 enum outcome vrrp_complaints_judge(const char *messages, const char *configuration,
                                    struct error *err);

@@ -1,7 +1,8 @@
 /*
- * keepalived's own account of its instances: a file that it writes when it is asked to.
+ * Parse the JSON state dump that keepalived writes on request.
  *
- * It says what its FIFO has said to an agent before this one, and what instances have counted.
+ * The dump has the instances' counters. It also has their states, which the FIFO may have reported
+ * only to an earlier agent process.
  */
 #ifndef NORIA_VRRP_DUMP_H
 #define NORIA_VRRP_DUMP_H
@@ -11,10 +12,10 @@
 
 #include "backends/vrrp/keepalived/notice.h"
 
-/** Name of the file, in the folder that TMPDIR names for keepalived. */
+/** The name of the dump file. It is in the folder that keepalived's TMPDIR names. */
 #define VRRP_DUMP "keepalived.json"
 
-/** What an instance has counted (RFC 8347, statistics). */
+/** The counters of an instance (RFC 8347, statistics). */
 struct vrrp_counters {
     unsigned long long advertisements_received;
     unsigned long long advertisements_sent;
@@ -31,34 +32,34 @@ struct vrrp_counters {
     unsigned long long became_master;
 };
 
-/** Why an instance is master, as yang/noria-vrrp.yang numbers it. */
+/** Why an instance is master. The values match yang/noria-vrrp.yang. */
 enum vrrp_reason { VRRP_NOT_MASTER, VRRP_PRIORITY, VRRP_PREEMPTED, VRRP_NO_RESPONSE };
 
-/** One instance in the file. */
+/** One instance in the dump. */
 struct vrrp_dumped {
-    const char *name; /**< Valid during the call. */
+    const char *name; /**< Valid only during the callback. */
     enum vrrp_state state;
-    enum vrrp_state wanted; /**< State that it is to come to. */
-    int priority;           /**< Effective. */
-    int master_priority;    /**< Of the master that it last heard. */
-    bool placed;            /**< Its addresses are on their interfaces. */
+    enum vrrp_state wanted; /**< The state that the instance is heading for. */
+    int priority;           /**< The effective priority. */
+    int master_priority;    /**< The priority of the master that was last heard. */
+    bool placed;            /**< The instance's addresses are on their interfaces. */
     struct vrrp_counters counters;
 };
 
-/** The name of a reason, "preempted". A static string. */
+/** Return the name of a reason, such as "preempted". The string is static. */
 const char *vrrp_reason_name(enum vrrp_reason reason);
 
 /**
- * Why an instance that was backup is master now.
- * @param before What it had counted as backup; NULL: not known.
+ * Work out why an instance has changed from backup to master.
+ * @param before The instance's counters while it was backup, or NULL if they are unknown.
  */
 enum vrrp_reason vrrp_reason_of(const struct vrrp_dumped *dumped,
                                 const struct vrrp_counters *before);
 
 /**
- * Read a dump.
+ * Parse a dump.
  * @param take Called for each instance.
- * @return false if the text is not whole (yet).
+ * @return false if the text is incomplete, which may mean that keepalived is still writing it.
  */
 bool vrrp_dump_read(const char *text, size_t length,
                     void (*take)(const struct vrrp_dumped *dumped, void *arg), void *arg);

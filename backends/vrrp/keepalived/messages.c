@@ -15,8 +15,9 @@
 #define AGAIN_MS 1000
 
 struct vrrp_messages {
-    uv_timer_t again; /* first */
-    int fifo;         /* open for reading, so that messages wait for the next process */
+    uv_timer_t again; /* Must be first, because the timer is cast to this struct. */
+    /* Kept open for reading, so that messages are buffered until the next noria-log runs. */
+    int fifo;
     struct program *program;
     struct child_watch *watch;
 };
@@ -26,7 +27,10 @@ int vrrp_messages_make(const char *folder)
     char path[PATH_MAX];
     snprintf(path, sizeof(path), "%s/" FIFO, folder);
     unlink(path);
-    /* If the journal hangs, keepalived loses messages. It must not stop advertising. */
+    /*
+     * The FIFO is non-blocking: if the journal hangs, keepalived should lose messages rather than
+     * stop advertising.
+     */
     const int fd = mkfifo(path, 0600) ? -1 : open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC);
     if (fd >= 0)
         fcntl(fd, F_SETPIPE_SZ, PIPE_SIZE);
@@ -39,7 +43,8 @@ static void on_ended(void *arg, const struct program_result *result)
 {
     struct vrrp_messages *messages = arg;
     messages->program = NULL;
-    if (result->fault || result->status) /* else it has read to the end */
+    /* A clean exit means that noria-log has read to the end. */
+    if (result->fault || result->status)
         uv_timer_start(&messages->again, start_reader, AGAIN_MS, 0);
 }
 
@@ -48,7 +53,10 @@ static void start_reader(uv_timer_t *timer)
     struct vrrp_messages *messages = (struct vrrp_messages *)timer;
     struct flock lock = {.l_type = F_WRLCK};
     char *arguments[] = {PROGRAM, NULL};
-    /* Unconfined, it is in keepalived's unit, to which the journal then ascribes the messages. */
+    /*
+     * An unconfined noria-log runs in keepalived's systemd unit, so the journal attributes the
+     * messages to that unit.
+     */
     const struct program_options options = {.arguments = arguments,
                                             .socket = &messages->fifo,
                                             .unconfined = true,
@@ -71,7 +79,7 @@ struct vrrp_messages *vrrp_messages_follow(uv_loop_t *loop, const char *folder)
         free(messages);
         return NULL;
     }
-    fcntl(messages->fifo, F_SETFL, 0); /* noria-log waits in read(2) */
+    fcntl(messages->fifo, F_SETFL, 0); /* Make it blocking, as noria-log waits in read(2). */
     uv_timer_init(loop, &messages->again);
     start_reader(&messages->again);
     if (!messages->program || !program_pid(messages->program)) {

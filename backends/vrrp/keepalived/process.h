@@ -1,9 +1,9 @@
 /*
- * The keepalived that speaks VRRP for the agent: found, started, watched, reloaded, ended.
+ * Find, start, watch, reload and stop the keepalived process that runs VRRP for the agent.
  *
- * It is a session leader of its own and outlives the agent: the next agent finds it by its file of
- * process identifiers and goes on with it. If it ends by itself it is started again, later and
- * later while it does not stay up. Core thread.
+ * keepalived leads its own session and outlives the agent. The next agent process finds it by its
+ * PID file and adopts it. If keepalived exits unexpectedly, it is restarted, with a growing delay
+ * while it keeps failing. Core thread.
  */
 #ifndef NORIA_VRRP_PROCESS_H
 #define NORIA_VRRP_PROCESS_H
@@ -13,60 +13,77 @@
 #include <sys/types.h>
 #include <uv.h>
 
-/** The process, from the backend's start to its stop. */
+/** The supervision state of keepalived. It exists from the backend's start to its stop. */
 struct vrrp_process {
     uv_loop_t *loop;
-    const char *folder; /**< Of its files. Borrowed. */
-    /** It runs, or does not and why: a text. Core thread. */
+    const char *folder; /**< The folder of keepalived's files. Borrowed. */
+    /**
+     * Called when keepalived has started or stopped. `reason` says why it has failed, and is NULL
+     * otherwise. Core thread.
+     */
     void (*changed)(struct vrrp_process *process, const char *reason);
-    /** Whether its start has to wait; asked again and again. One that runs is taken over at once.
+    /**
+     * Return whether keepalived's start must wait. Polled until it returns false. A keepalived that
+     * already runs is adopted without waiting.
      */
     bool (*waits)(void *arg);
     void *arg;
 
-    bool wanted;               /**< It is to run. */
-    bool looked;               /**< Whether one runs that an agent before this one has started. */
-    pid_t pid;                 /**< 0: it does not. */
-    bool waited;               /**< waits() has said so. */
-    bool ending;               /**< It was told to end. */
-    int64_t since;             /**< When it was started or found, in nanoseconds since 1970 UTC. */
-    uint32_t restarts;         /**< How often it was started again. */
-    unsigned failures;         /**< Ends in a row without having stayed up. */
-    bool reload_due;           /**< As soon as it can take a signal. */
-    bool account_due;          /**< Likewise, and when the last reload is over. */
-    bool refused;              /**< The last signal could not be sent. */
-    uint64_t settled;          /**< When that is, on the loop's clock. */
-    struct program *program;   /**< NULL: it does not run. */
-    struct program *version;   /**< keepalived -v, while it is asked, or NULL. */
-    bool usable;               /**< The keepalived that is installed is new enough. */
-    uv_timer_t again;          /**< Until the next attempt, or until it can take a signal. */
+    bool wanted; /**< keepalived should be running. */
+    bool looked; /**< The search for a keepalived left by an earlier agent process has been done. */
+    pid_t pid;   /**< 0 if keepalived is not running. */
+    bool waited; /**< waits() has returned true at least once. */
+    bool ending; /**< keepalived was sent SIGTERM. */
+    int64_t since; /**< When keepalived was started or adopted, in nanoseconds since 1970 UTC. */
+    uint32_t restarts; /**< How often keepalived was restarted. */
+    unsigned failures; /**< The number of consecutive failed starts and early exits. */
+    bool reload_due;   /**< A reload is pending until keepalived can handle signals. */
+    /**
+     * A request for a state dump is pending until keepalived can handle signals and the last reload
+     * is over.
+     */
+    bool account_due;
+    bool refused;            /**< The last signal could not be sent. */
+    uint64_t settled;        /**< When the last reload counts as finished, on the loop's clock. */
+    struct program *program; /**< NULL if keepalived is not running. */
+    struct program *version; /**< The running `keepalived -v`, or NULL. */
+    bool usable;             /**< The installed keepalived is new enough. */
+    uv_timer_t again; /**< The timer for the next attempt to start keepalived or to signal it. */
     void (*closed)(void *arg); /**< See vrrp_process_close(). */
 
-    struct vrrp_messages *messages; /**< Of the present or the last process; or NULL. */
+    /** The log forwarding of the current or last keepalived, or NULL. */
+    struct vrrp_messages *messages;
 };
 
-/** Prepare; the members up to arg are set. @return false if the loop has no room. */
+/**
+ * Initialise the supervision. The caller must have set the members from `loop` to `arg`.
+ * @return false if the timer cannot be created.
+ */
 bool vrrp_process_open(struct vrrp_process *process);
 
 /**
- * Let it run from now on: one that runs already with our configuration is taken over.
- * @return Whether it ran before, and so has not read the configuration as it is now.
+ * Keep keepalived running from now on. A keepalived that already runs with the agent's
+ * configuration file is adopted.
+ * @return Whether keepalived was already running, and so has not read the current configuration.
  */
 bool vrrp_process_want(struct vrrp_process *process);
 
-/** Have it read its configuration again. */
+/** Make keepalived reload its configuration. */
 void vrrp_process_reload(struct vrrp_process *process);
 
-/** Have it write an account of its instances (dump.h). */
+/** Make keepalived write the state dump of its instances (dump.h). */
 void vrrp_process_account(struct vrrp_process *process);
 
-/** Whether a signal has stopped the parent, or the child that speaks VRRP. */
+/** Return whether a signal has stopped keepalived's parent process or its VRRP child. */
 bool vrrp_process_is_stopped(const struct vrrp_process *process);
 
-/** End it: it gives its addresses up. */
+/** Terminate keepalived, which makes it give its addresses up. */
 void vrrp_process_end(struct vrrp_process *process);
 
-/** Let it run on without the agent. @param closed Called when the handles are closed. */
+/**
+ * Stop supervising keepalived, and leave it running.
+ * @param closed Called when the libuv handles are closed.
+ */
 void vrrp_process_close(struct vrrp_process *process, void (*closed)(void *arg));
 
 #endif

@@ -1,16 +1,16 @@
 /*
- * keepalived's record of what it has found of the things that are tracked, and of other masters:
- * a file that it writes when it is asked to, for what the dump (dump.h) does not have.
+ * Parse the "record", a text file that keepalived writes on request. It has what the JSON dump
+ * (dump.h) lacks: the results of tracking, and information about other masters.
  */
 #ifndef NORIA_VRRP_RECORD_H
 #define NORIA_VRRP_RECORD_H
 
 #include <stddef.h>
 
-/** Name of the file, in the folder that TMPDIR names for keepalived. */
+/** The name of the record file. It is in the folder that keepalived's TMPDIR names. */
 #define VRRP_RECORD "keepalived.data"
 
-/** What something in the record is. */
+/** The kinds of objects in the record. */
 enum vrrp_kind {
     VRRP_KIND_NONE,
     VRRP_KIND_INSTANCE,
@@ -20,13 +20,13 @@ enum vrrp_kind {
     VRRP_KIND_BFD
 };
 
-/** Longest name or value in the record that counts. */
+/** The buffer size for a name or value from the record. Longer ones are truncated. */
 #define VRRP_RECORDED_MAX 96
 
 /**
- * Read a record.
- * @param take Called for each line about something with a name: "Status", "GOOD"; a line that is no
- *             such pair is the name, and its value is empty.
+ * Parse the text of a record.
+ * @param take Called for each line about a named object. "Status = GOOD" gives the field "Status"
+ *     and the value "GOOD". A line without " = " is passed as the field, with an empty value.
  */
 void vrrp_record_read(const char *text, size_t length,
                       void (*take)(enum vrrp_kind kind, const char *name, const char *field,

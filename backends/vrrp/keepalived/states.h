@@ -1,7 +1,8 @@
 /*
- * The states of instances and groups, as keepalived last said them, and what operators ordered.
+ * The states of instances and groups as keepalived last reported them, and the operators' orders on
+ * them.
  *
- * The core thread writes; readers read with the lock.
+ * Only the core thread writes them. Other threads read them under the lock.
  */
 #ifndef NORIA_VRRP_STATES_H
 #define NORIA_VRRP_STATES_H
@@ -14,136 +15,181 @@
 #include "backends/vrrp/keepalived/dump.h"
 #include "backends/vrrp/keepalived/record.h"
 
-/** What can be ordered of an instance: kinds of struct order, whose value is the priority. */
+/**
+ * The kinds of struct order for an instance. For VRRP_ORDER_PRIORITY, the order's value is the
+ * priority.
+ */
 enum vrrp_order_kind { VRRP_ORDER_NONE, VRRP_ORDER_FAIL_OVER, VRRP_ORDER_PRIORITY };
 
-/** What keeps an instance from preempting (hold.h). Core thread. */
+/** The state of a hold, which keeps an instance from preempting (hold.h). Core thread. */
 struct vrrp_hold {
-    bool held;       /**< It has the lowest priority. */
-    bool barred;     /**< Its readiness is the cause. */
-    bool steps_down; /**< It is master, and passes through its fault state. */
-    bool inherited;  /**< An earlier agent has left it so, and its state is not known yet. */
-    bool learning;   /**< The master may have connections that this node does not know. */
-    uint64_t learning_since; /**< 0: it does not take part yet. */
-    int master_priority;     /**< The highest that was heard since then, or 0. */
-    uint64_t grace_until;    /**< It waits until then for the master's agent. */
+    bool held;       /**< The instance has the lowest priority. */
+    bool barred;     /**< The instance is held because it is not ready. */
+    bool steps_down; /**< The instance is master, and is put through its fault state to give up. */
+    /** The hold comes from an earlier agent process, and the instance's state is not known yet. */
+    bool inherited;
+    bool learning;           /**< The master may have connections that this node does not know. */
+    uint64_t learning_since; /**< When learning began. 0 while the instance is not listening yet. */
+    int master_priority;     /**< The highest priority that was heard since learning_since, or 0. */
+    uint64_t grace_until;    /**< The hold waits for the master's agent until this time. */
 };
 
 /** An instance or a group. */
 struct vrrp_item {
     bool group;
-    bool configured; /**< It is in the configuration, and enabled. */
-    bool disabled;   /**< It is not told to keepalived, which says nothing more of it. */
+    bool configured; /**< The item is in the configuration. */
+    /** The instance is left out of keepalived.conf, so keepalived does not report on it. */
+    bool disabled;
     char name[65];
-    char member_of[65]; /**< The group of an instance, or nothing. */
-    int next_in_group;  /**< Distance to the next item in the ring of a group and its members. */
-    char master[46];    /**< Address of the master that it last heard, or nothing. */
+    char member_of[65]; /**< The sync group of an instance, or "". */
+    /** The array offset to the next item in the circular list of a group and its members. */
+    int next_in_group;
+    char master[46]; /**< The address of the master that was last heard, or "". */
     enum vrrp_state state;
-    enum vrrp_state wanted;   /**< As keepalived last said; 0: not known. */
-    bool placed;              /**< The addresses are, as keepalived last said. */
-    enum vrrp_reason reason;  /**< Why it is master. */
-    bool reason_due;          /**< It is not known yet. Core thread. */
-    int priority;             /**< Effective; -1: not known. */
-    int64_t last_change;      /**< Of the state, or 0. */
-    int64_t up_since;         /**< When it began to take part, or 0: it does not. */
-    uint32_t to_master;       /**< How often it became master. */
-    int64_t priority_changed; /**< When the priority last was another, or 0. */
-    struct order order;       /**< As it holds. */
+    enum vrrp_state wanted; /**< The target state that keepalived last reported. 0 means unknown. */
+    bool placed; /**< keepalived last reported the addresses as being on their interfaces. */
+    enum vrrp_reason reason; /**< Why the instance is master. */
+    bool reason_due;         /**< `reason` is not known yet. Core thread. */
+    int priority;            /**< The effective priority, or -1 if it is unknown. */
+    int64_t last_change;     /**< When the state last changed, or 0. */
+    int64_t up_since; /**< Since when the item has been backup or master, or 0 if it is neither. */
+    uint32_t to_master;       /**< How often the item has become master. */
+    int64_t priority_changed; /**< When the priority last changed, or 0. */
+    struct order order;       /**< The operator's order that is in force. */
     struct vrrp_hold hold;
-    bool filed;                 /**< Its file has a number of ours. Core thread. */
-    int filed_as;               /**< Which. */
-    int64_t order_ended;        /**< When an order last ended, or 0. */
-    int64_t removed_at;         /**< When others removed an address. Core thread. */
-    char removed[46];           /**< Which. Core thread. */
-    bool told_master;           /**< The last state that was told is master. Core thread. */
-    bool abandoned;             /**< It was master when keepalived ended. Core thread. */
-    bool stripped;              /**< It has lost addresses while keepalived hung. Core thread. */
-    bool deposed;               /**< It has lost all of them, and does not count as master. */
-    char fault[384];            /**< Why it is in its fault state. Core thread. */
-    bool fault_may_pass;        /**< A start or the end of an order has it, too. Core thread. */
-    bool due;                   /**< It is to be judged (observe.c). Core thread. */
-    bool unsettled;             /**< It is judged again each second. Core thread. */
-    uint64_t heard_at;          /**< When it last heard a master, on the loop's clock. */
-    int heard_priority;         /**< That master's. Core thread, as the last and the next. */
-    char rival[320];            /**< A sentence about another master, or nothing. */
-    uint64_t rival_heard;       /**< When another master was, on the loop's clock, or 0. */
-    uint64_t rival_since;       /**< When listener.c first heard one, likewise. Core thread. */
-    int64_t rival_since_change; /**< What last_change was then. Core thread. */
-    char successor[46];         /**< The master last heard since the order changed, or nothing. */
-    bool counted;               /**< The counters are known. */
-    struct vrrp_counters counters; /**< As keepalived last said. */
-    struct vrrp_counters earlier;  /**< As it said some seconds before. Core thread. */
-    uint64_t counted_at;           /**< When it last said (uv_hrtime()). Core thread. */
+    bool filed; /**< The agent has written `filed_as` into the item's tracked file. Core thread. */
+    int filed_as;        /**< The number in the tracked file. */
+    int64_t order_ended; /**< When an order last ended, or 0. */
+    int64_t removed_at;  /**< When another program removed a virtual address. Core thread. */
+    char removed[46];    /**< The address that was removed. Core thread. */
+    bool told_master;    /**< The last state that the agent has announced is master. Core thread. */
+    bool abandoned;      /**< The item was master when keepalived exited. Core thread. */
+    bool stripped;       /**< The item has lost addresses while keepalived hung. Core thread. */
+    bool deposed;        /**< The item has lost all its addresses, and does not count as master. */
+    char fault[384];     /**< Why the item is in the fault state. Core thread. */
+    /** The fault may be transient, as after a start or at the end of an order. Core thread. */
+    bool fault_may_pass;
+    bool due;          /**< The item needs to be judged (observe.c). Core thread. */
+    bool unsettled;    /**< The item is judged again each second. Core thread. */
+    uint64_t heard_at; /**< When a master was last heard, on the loop's clock. */
+    /**
+     * The priority of the master that was last heard. Like heard_at and rival, it is for the core
+     * thread only.
+     */
+    int heard_priority;
+    char rival[320];      /**< A sentence that describes a second master, or "". */
+    uint64_t rival_heard; /**< When a second master was last heard, on the loop's clock, or 0. */
+    /** When listener.c first heard a second master, on the loop's clock, or 0. Core thread. */
+    uint64_t rival_since;
+    /** The value of last_change at the time rival_since. Core thread. */
+    int64_t rival_since_change;
+    /** The address of the master that was last heard since the order changed, or "". */
+    char successor[46];
+    bool counted;                  /**< The counters are known. */
+    struct vrrp_counters counters; /**< The counters that keepalived last reported. */
+    struct vrrp_counters earlier;  /**< The counters of some seconds before. Core thread. */
+    /** When keepalived last reported counters, by uv_hrtime(). Core thread. */
+    uint64_t counted_at;
 };
 
-/** Something that can be tracked, as keepalived last recorded it. */
+/** A tracked script, file, process or BFD session, as keepalived last reported it. */
 struct vrrp_object {
     enum vrrp_kind kind;
     char name[65];
-    int number; /**< Result of a script, content of a file, processes, 1 of a session that is up. */
-    bool met;   /**< The quorum of processes. */
+    /**
+     * A script's result, a file's content, the number of processes, or 1 for a BFD session that is
+     * up.
+     */
+    int number;
+    bool met; /**< The quorum of tracked processes is met. */
 };
 
-/** All of them. */
+/** The states of all instances, groups and tracked objects. */
 struct vrrp_states {
     uv_mutex_t lock;
-    struct vrrp_item *items; /**< In the order of their names, groups last. Owned. */
+    struct vrrp_item *items; /**< Sorted by name, with groups last. Owned. */
     size_t count, room;
     struct vrrp_object *objects; /**< Owned. */
     size_t object_count, object_room;
-    char groups[2][46];    /**< Multicast groups of IPv4 and of IPv6. */
-    int64_t running_since; /**< 0: keepalived does not run. */
-    uint64_t asked;        /**< When it was last asked for counters (uv_hrtime()); 0: never. */
+    char groups[2][46];    /**< The IPv4 and IPv6 multicast groups. */
+    int64_t running_since; /**< 0 if keepalived is not running. */
+    /** When keepalived was last asked for counters, by uv_hrtime(). 0 means never. */
+    uint64_t asked;
     uint32_t restarts;
 };
 
-/** Link each group with its members, after items were added or member_of changed. With the lock. */
+/**
+ * Link each group with its members. Call it with the lock held, after items were added or member_of
+ * has changed.
+ */
 void vrrp_states_link(struct vrrp_states *states);
 
-/** Loop over an item of the states, its sync group, and that group's other members. Core thread. */
+/**
+ * Loop `other` over an item, its sync group, and that group's other members. The item must be in
+ * states->items. Core thread.
+ */
 #define EACH_IN_SYNC_GROUP(item, other)                                                            \
     for (__typeof__ (&*(item))(other) = (item); (other);                                           \
          (other) = (other) + (other)->next_in_group == (item) ? NULL                               \
                                                               : (other) + (other)->next_in_group)
 
-/** The instance path of an item. */
+/** The YANG instance path of an instance or group. */
 struct vrrp_path {
     char text[128];
 };
 
-/** Make it. Any thread. */
+/** Return the YANG instance path of an item. Any thread. */
 struct vrrp_path vrrp_item_path(const struct vrrp_item *item);
 
-/** An item by its name, made if asked for; NULL if there is none, or for want of memory. It moves
- * when another one is made. With the lock, or on the core thread. */
+/**
+ * Find an item by name, and add it if it is missing and `make` is set. Adding an item invalidates
+ * pointers to other items. Call it with the lock held, or on the core thread.
+ * @return NULL if there is no such item, or if out of memory.
+ */
 struct vrrp_item *vrrp_states_find(struct vrrp_states *states, bool group, const char *name,
                                    bool make);
 
-/** What changed by a notice: the state before. @return The item; NULL if nothing has changed. */
+/**
+ * Apply a notification from keepalived's FIFO.
+ * @param[out] before The item's previous state.
+ * @return The item if its state has changed, and NULL otherwise.
+ */
 struct vrrp_item *vrrp_states_take(struct vrrp_states *states, const struct vrrp_notice *notice,
                                    enum vrrp_state *before);
 
-/** What keepalived says of an instance, all of it. @return As vrrp_states_take(). */
+/**
+ * Apply an instance's entry in keepalived's dump. `before` and the result are as for
+ * vrrp_states_take().
+ */
 struct vrrp_item *vrrp_states_take_dumped(struct vrrp_states *states,
                                           const struct vrrp_dumped *dumped,
                                           enum vrrp_state *before);
 
-/** Take keepalived's record of what is tracked, and of other masters. */
+/**
+ * Apply the text of keepalived's record (record.h), which describes tracked objects and other
+ * masters.
+ */
 void vrrp_states_take_record(struct vrrp_states *states, const char *text, size_t length);
 
 /**
- * keepalived has ended: an item takes part no more.
- * @param[out] before Its state before. @return Whether that was another.
+ * Reset an item to VRRP_INITIALIZE, for example because keepalived has exited.
+ * @param[out] before The previous state.
+ * @return Whether the state has changed.
  */
 bool vrrp_states_reset(struct vrrp_states *states, struct vrrp_item *item, enum vrrp_state *before);
 
-/** Forget what is not configured any more; the members configured are set before. */
+/**
+ * Remove the items that are not configured. The caller must first update each item's `configured`.
+ */
 void vrrp_states_tidy(struct vrrp_states *states);
 
-/** Add an order to the node of an instance (orders.c). Any thread. */
+/** Add an order to the operational state of an instance. Defined in orders.c. Any thread. */
 enum outcome vrrp_order_add(const struct order *order, struct lyd_node *node, struct error *err);
 
-/** Add the state of entries to readers' nodes (backend.h, operational). Any thread. */
+/**
+ * Add the operational state to the nodes of a read request (see `operational` in backend.h). Any
+ * thread.
+ */
 enum outcome vrrp_states_add(struct vrrp_states *states, const struct state_request *request,
                              struct error *err);
 

@@ -1,5 +1,6 @@
 /*
- * Trials: what keepalived itself says of a configuration before it gets it (keepalived -t).
+ * Trials: dry runs in which `keepalived -t` checks a configuration before the running keepalived
+ * gets it.
  */
 #ifndef NORIA_VRRP_TRIAL_H
 #define NORIA_VRRP_TRIAL_H
@@ -9,7 +10,7 @@
 
 /**
  * Have keepalived check a configuration file. Core thread.
- * @param done Gets the result for vrrp_trial_judge().
+ * @param done Receives the result, which it should pass to vrrp_trial_judge().
  * @return The program, as program_start() returns it.
  */
 struct program *vrrp_trial_start(uv_loop_t *loop, const char *file,
@@ -18,9 +19,9 @@ struct program *vrrp_trial_start(uv_loop_t *loop, const char *file,
 
 /**
  * Turn the result of a trial into an outcome. Any thread.
- * @param configuration The text that was tried.
- * @return DONE, also if keepalived is not installed; REFUSED, as in complaint.h; FAILED if
- *         keepalived cannot be run or does not end.
+ * @param configuration The text that was checked.
+ * @return DONE if keepalived accepts the text or is not installed. REFUSED as described in
+ *     complaint.h. FAILED if keepalived cannot be run or does not exit.
  */
 enum outcome vrrp_trial_judge(const struct program_result *result, const char *configuration,
                               struct error *err);

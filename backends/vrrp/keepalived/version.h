@@ -1,5 +1,5 @@
 /*
- * The version of keepalived that is installed.
+ * Check the version of the installed keepalived.
  */
 #ifndef NORIA_VRRP_VERSION_H
 #define NORIA_VRRP_VERSION_H
@@ -8,20 +8,21 @@
 
 #include "agent/program/program.h"
 
-/** The oldest version that knows all that is generated: 2.2.0. */
+/** The oldest keepalived version that supports everything the agent generates: 2.2.0. */
 #define VRRP_VERSION_MAJOR 2
 #define VRRP_VERSION_MINOR 2
 
 /**
- * What is to be said against the version that a keepalived states ("Keepalived v2.2.7
- * (01/16,2022)", as keepalived -v does). Pure; any thread.
- * @return NULL: nothing. Else a text, to be freed.
+ * Check the output of `keepalived -v`, such as "Keepalived v2.2.7 (01/16,2022)". Pure function. Any
+ * thread.
+ * @return NULL if the version is acceptable. Otherwise an error message, which the caller frees.
  */
 char *vrrp_version_complaint(const char *said);
 
 /**
- * Ask the keepalived that is installed: keepalived -v. Core thread.
- * @param done Called from the loop with what vrrp_version_judge() is to judge.
+ * Run `keepalived -v`. Core thread.
+ * @param done Called from the event loop with the result, which it should pass to
+ *     vrrp_version_judge().
  * @return The program, as program_start() returns it.
  */
 struct program *vrrp_version_ask(uv_loop_t *loop,
@@ -29,8 +30,9 @@ struct program *vrrp_version_ask(uv_loop_t *loop,
                                  void *arg);
 
 /**
- * What is to be said against the keepalived that was asked.
- * @return NULL: nothing, it is there and new enough. Else a text, to be freed.
+ * Evaluate the result of vrrp_version_ask().
+ * @return NULL if keepalived is installed and new enough. Otherwise an error message, which the
+ *     caller frees.
  */
 char *vrrp_version_judge(const struct program_result *result);
 

@@ -1,5 +1,5 @@
 /*
- * The notifications of VRRP, as data.
+ * The tables that describe the SNMP notifications of VRRP.
  */
 #ifndef NORIA_VRRP_NOTIFICATIONS_H
 #define NORIA_VRRP_NOTIFICATIONS_H
@@ -7,10 +7,10 @@
 #include "agent/mib/foreign_notification.h"
 #include "agent/mib/notification.h"
 
-/** Ended by one without a module. */
+/** The VRRP notifications of NORIA-MIB. An entry without a module ends the array. */
 extern const struct snmp_notification vrrp_notifications[];
 
-/** Those of other MIBs, ended by one without a module. */
+/** The VRRP notifications of other MIBs. An entry without a module ends the array. */
 extern const struct snmp_foreign_notification vrrp_foreign_notifications[];
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * The MIB tables of VRRP: one file each, all data.
+ * The MIB tables of VRRP. Each is defined as data in its own file.
  */
 #ifndef NORIA_VRRP_MIB_TABLES_H
 #define NORIA_VRRP_MIB_TABLES_H

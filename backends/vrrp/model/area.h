@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 
-extern struct log_area vrrp_area; /**< backend.c */
+extern struct log_area vrrp_area; /**< Defined in backend.c. */
 #define AREA_VRRP (&vrrp_area)
 
 #endif

@@ -1,38 +1,40 @@
 /*
- * What of VRRP is configured. Pure functions over a snapshot; any thread.
+ * Queries on the VRRP configuration. They are pure functions of a snapshot. Any thread.
  */
 #ifndef NORIA_VRRP_CONFIGURED_H
 #define NORIA_VRRP_CONFIGURED_H
 
 #include "agent/datastore/snapshot.h"
 
-/** Names of the lists of the model. */
+/** The paths of the model's top container and lists. */
 #define VRRP_TOP "/noria-vrrp:vrrp"
 #define VRRP_INSTANCE VRRP_TOP "/instance"
 #define VRRP_GROUP VRRP_TOP "/sync-group"
 #define VRRP_STATIC VRRP_TOP "/static-address"
 
-/** The time between two advertisements of an instance. @param instance May be NULL: 0. */
+/** Return an instance's advertisement interval, or 0 if `instance` is NULL. */
 uint64_t vrrp_interval_ms(const struct lyd_node *instance);
 
-/** The members of all sync groups, sorted by name. It borrows from its snapshot. */
+/** The members of all sync groups, sorted by name. The nodes are borrowed from the snapshot. */
 struct vrrp_members {
-    const struct lyd_node **nodes; /**< To be freed. */
+    const struct lyd_node **nodes; /**< The caller frees the array. */
     size_t count, room;
 };
 
-/** List the members of all sync groups. @return false: no memory; the list is empty. */
+/** List the members of all sync groups. If out of memory, return false and leave the list empty. */
 bool vrrp_members_list(const struct schema *schema, const struct snapshot *snapshot,
                        struct vrrp_members *members);
 
-/** The first sync group that has an instance, or NULL. @return The entry's node. */
+/** Return the node of the first sync group that contains an instance, or NULL. */
 const struct lyd_node *vrrp_group_of(const struct vrrp_members *members, const char *instance);
 
-/** The highest priority of an instance, or of the members of a sync group. */
+/**
+ * Return the priority of an instance, or the highest priority among the members of a sync group.
+ */
 unsigned vrrp_highest_priority(const struct schema *schema, const struct snapshot *snapshot,
                                const struct lyd_node *node);
 
-/** The priority of a node that owns the addresses. keepalived lets nothing change it. */
+/** The priority of the address owner. keepalived never adjusts this priority. */
 #define VRRP_PRIORITY_OWNER 255
 
 #endif

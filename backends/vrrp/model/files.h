@@ -1,5 +1,6 @@
 /*
- * The files of the VRRP backend, in a folder of its own below the run folder, for root alone.
+ * The files of the VRRP backend. They are in their own folder below the run folder, and only root
+ * may access them.
  */
 #ifndef NORIA_VRRP_FILES_H
 #define NORIA_VRRP_FILES_H
@@ -9,49 +10,60 @@
 /** The generated configuration. */
 #define VRRP_CONFIGURATION "keepalived.conf"
 
-/** keepalived's process identifiers: of the parent, and of those that speak VRRP and BFD. */
+/** keepalived's PID files, for the parent process and for its VRRP and BFD children. */
 #define VRRP_PID "keepalived.pid"
 #define VRRP_CHILD_PID "vrrp.pid"
 #define VRRP_BFD_PID "bfd.pid"
 
-/** Where keepalived writes what happens, a line each. */
+/** The FIFO into which keepalived writes its notifications, one per line. */
 #define VRRP_FIFO "notify"
 
-/** Whoever holds the lock on it is the agent that is alive. */
+/** A file that the agent keeps locked to show that it is alive. */
 #define VRRP_ALIVE "alive"
 
-/** Names of the agent's own tracked files and scripts begin so; no configured one may. */
+/**
+ * The name prefix of the agent's own tracked files and scripts. Configured names must not use it.
+ */
 #define VRRP_OWN "noria."
 
-/** Kinds of the agent's own tracked files, "KIND.NAME". */
+/**
+ * The kinds of files that the agent writes for keepalived to track. A file is named "KIND.NAME".
+ */
 #define VRRP_QUORUM "quorum" /**< 1 while the quorum of a virtual server is lost, else 0. */
 #define VRRP_VOLUME "volume" /**< 1 while a replicated resource is not primary here, else 0. */
-#define VRRP_AGENT "agent"   /**< 1 while the agent is unwell; the one name is VRRP_AGENT_NAME. */
-#define VRRP_ORDER "order"   /**< What is added to the priority of an instance. */
-#define VRRP_GROUP_ORDER "group" /**< The same for all members of a group. */
+/** 1 while the agent is unhealthy. The only file of this kind is VRRP_AGENT_NAME. */
+#define VRRP_AGENT "agent"
+#define VRRP_ORDER "order"       /**< The number that is added to an instance's priority. */
+#define VRRP_GROUP_ORDER "group" /**< Like VRRP_ORDER, but for all members of a sync group. */
 
 /** The name of the one file of the kind VRRP_AGENT. */
 #define VRRP_AGENT_NAME "health"
 
-/** A number for VRRP_ORDER that makes an instance faulty: below what keepalived adds. */
+/**
+ * The value in a VRRP_ORDER file that puts the instance into the fault state. It is below the range
+ * that keepalived adds to the priority.
+ */
 #define VRRP_ORDER_FAULT (-254)
 
-/** A number for VRRP_ORDER that leaves an instance the priority 1. */
+/** The value in a VRRP_ORDER file that lowers the instance's priority to 1. */
 #define VRRP_ORDER_HELD (-253)
 
-/** Whether a tracked file has a number. Any thread. */
+/** Return whether a tracked file contains `value`. Any thread. */
 bool vrrp_file_has(const char *folder, const char *kind, const char *name, int value);
 
 /**
- * Put a number into a tracked file; keepalived notices. Any thread.
- * @return false with errno.
+ * Write a number into a tracked file. keepalived notices the change by itself. Any thread.
+ * @return false on failure, with errno set.
  */
 bool vrrp_file_set(const char *folder, const char *kind, const char *name, int value);
 
-/** The same without reading the file first, which would look like keepalived's heartbeat. */
+/**
+ * Like vrrp_file_set(), but do not read the file first. The heartbeat (heartbeat.c) would mistake
+ * that read for keepalived's answer.
+ */
 bool vrrp_file_write(const char *folder, const char *kind, const char *name, int value);
 
-/** Remove a tracked file; one that is not there is no error. */
+/** Remove a tracked file. A missing file is not an error. */
 void vrrp_file_remove(const char *folder, const char *kind, const char *name);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * From configuration to keepalived.conf(5): a function of validated entries. Any thread.
+ * Generate keepalived.conf(5) from validated configuration entries. Any thread.
  *
- * The model's patterns let no character into a value that means something to keepalived's parser;
- * every word that an operator chose is in quotes all the same.
+ * The YANG patterns keep characters that are special to keepalived's parser out of all values. Even
+ * so, every word that an operator has chosen is quoted.
  */
 #ifndef NORIA_VRRP_GENERATE_H
 #define NORIA_VRRP_GENERATE_H
@@ -13,36 +13,37 @@
 
 struct ifaddrs;
 
-/** What a generation knows of the node; {0}: nothing. */
+/** What the generator knows about this node. {0} means that it knows nothing. */
 struct vrrp_host {
     const struct ifaddrs *addresses; /**< Borrowed. */
-    bool in_group;                   /**< Its addresses are then left out of unicast peers. */
+    /** The node is in a device group, so its own addresses are left out of the unicast peers. */
+    bool in_group;
 };
 
-/** What was generated. */
+/** A generated keepalived.conf. */
 struct vrrp_text {
     char *text;       /**< Owned. */
-    size_t length;    /**< Without the zero at its end. */
-    size_t instances; /**< How many are enabled; if none, keepalived need not run. */
+    size_t length;    /**< Excludes the terminating zero. */
+    size_t instances; /**< The number of enabled instances. If it is 0, keepalived need not run. */
 };
 
 /**
- * Generate the configuration.
- * @param folder Where the FIFO and the agent's own tracked files are (files.h).
- * @param memo For the same schema and folder each time: what it was the last time saves work. May
- *        be NULL.
- * @param[out] text To be freed with vrrp_text_clear().
- * @return REFUSED, with the path, for what YANG cannot rule out and keepalived cannot do: an
- *         instance in two groups, an address that two instances place.
+ * Generate keepalived.conf.
+ * @param folder The folder of the FIFO and of the agent's own tracked files (files.h).
+ * @param memo A cache of the previous result, or NULL. Always use it with the same schema and
+ *     folder.
+ * @param[out] text Free it with vrrp_text_clear().
+ * @return REFUSED, with the path, for a configuration that YANG allows but keepalived cannot run,
+ *     such as an instance in two groups, or one address in two instances.
  */
 enum outcome vrrp_generate(const struct schema *schema, const struct snapshot *snapshot,
                            const char *folder, struct vrrp_memo *memo, struct vrrp_host host,
                            struct vrrp_text *text, struct error *err);
 
 /**
- * Generate a part of the configuration, to be tried: without what is static and without the
- * instances that are not in the slice. Of a snapshot that vrrp_generate() has not refused.
- * @param slice NULL: all of it.
+ * Generate part of keepalived.conf for a dry run. The static settings and the instances outside the
+ * slice are left out. vrrp_generate() must have accepted the snapshot.
+ * @param slice NULL generates the whole configuration.
  */
 enum outcome vrrp_generate_slice(const struct schema *schema, const struct snapshot *snapshot,
                                  const char *folder, const struct vrrp_slice *slice,

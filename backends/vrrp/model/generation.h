@@ -1,5 +1,6 @@
 /*
- * A generation of keepalived.conf(5) at work, for the files that write its parts. Any thread.
+ * The generator's internal interface, shared by the files that write parts of keepalived.conf(5).
+ * Any thread.
  */
 #ifndef NORIA_VRRP_GENERATION_H
 #define NORIA_VRRP_GENERATION_H
@@ -8,117 +9,136 @@
 
 #include "backends/vrrp/model/generate.h"
 
-/** What is at work. */
+/** The state of one run of the generator. */
 struct generation {
     const struct schema *schema;
     const struct snapshot *snapshot;
     const char *folder;
-    const struct vrrp_slice *slice; /**< NULL: all of it is written. */
-    const struct vrrp_memo *memo;   /**< Of the last time. NULL: none. */
-    struct vrrp_memo next;          /**< Of this time. */
+    /** The instances to write, or NULL for the whole configuration. */
+    const struct vrrp_slice *slice;
+    const struct vrrp_memo *memo; /**< The cache from the previous run, or NULL. */
+    struct vrrp_memo next;        /**< The cache that this run builds. */
     struct vrrp_host host;
-    bool tried; /**< For keepalived's test, which has to see the operator's own programs. */
+    bool tried; /**< The text is for `keepalived -t`, which must see the operator's own programs. */
     struct vrrp_members members;
     FILE *out;
     size_t instances;
-    bool agent_tracked; /**< Something tracks the agent. */
+    bool agent_tracked; /**< An instance or group tracks the agent. */
 };
 
-/** A leaf and the keyword that it is written with. */
+/** Maps a YANG leaf to its keyword in keepalived.conf. */
 struct vrrp_keyword {
     const char *leaf;
     const char *keyword;
 };
 
-/** Whether a node has a name. */
+/** Return whether a node's schema name is `name`. */
 bool vrrp_is_child(const struct lyd_node *node, const char *name);
 
-/** Room for the name of an interface. */
+/** The buffer size for an interface name. */
 #define VRRP_INTERFACE_ROOM 16
 
 /**
- * The name of an instance's ipvlan, which keepalived is always told: left alone, it places the
- * addresses on the interface below.
- * @return name; NULL: the instance has none.
+ * Write the name of an instance's ipvlan interface into `name`. The agent always gives keepalived a
+ * name, because without one keepalived puts the addresses on the underlying interface.
+ * @return `name`, or NULL if the instance has no ipvlan.
  */
 const char *vrrp_ipvlan_of(const struct lyd_node *instance, char name[VRRP_INTERFACE_ROOM]);
 
-/** The entries of a list. @return Where they begin in the snapshot; *count is how many. */
+/**
+ * Find the entries of a list. Return the index of the first in the snapshot, and their number in
+ * *count.
+ */
 size_t vrrp_range_of(const struct generation *generation, const char *path, size_t *count);
 
-/** A line 'keyword value', if the leaf is there. */
+/** Write the line 'keyword value' if the leaf exists. */
 void vrrp_write_word(const struct generation *generation, const char *keyword,
                      const struct lyd_node *node, const char *leaf);
 
-/** The same, with the value in quotes. */
+/** Like vrrp_write_word(), but quote the value. */
 void vrrp_write_quoted(const struct generation *generation, const char *keyword,
                        const struct lyd_node *node, const char *leaf);
 
 /**
- * The same of a command, in which quotes and backslashes have a meaning of their own. Its program's
- * folder is written without symbolic links: keepalived 2.3 takes a program below one, as /bin/true
- * is today, for insecure.
+ * Like vrrp_write_quoted(), but for a command, in which quotes and backslashes are special.
+ * Symbolic links in the program's folder are resolved, because keepalived 2.3 treats a program
+ * below a link as insecure. /bin/true is such a program on current systems.
  */
 void vrrp_write_command(const struct generation *generation, const char *keyword,
                         const struct lyd_node *node, const char *leaf);
 
-/** The same of a command whose end keepalived does not look at: noria-hook runs it, and reports. */
+/**
+ * Like vrrp_write_command(), but for a command whose exit status keepalived ignores. noria-hook
+ * runs the command and reports the result.
+ */
 void vrrp_write_hook(const struct generation *generation, const char *keyword,
                      const struct lyd_node *node, const char *leaf);
 
-/** A line 'keyword', if the leaf is true. */
+/** Write the line 'keyword' if the leaf is true. */
 void vrrp_write_flag(const struct generation *generation, const char *keyword,
                      const struct lyd_node *node, const char *leaf);
 
-/** Each of a table of words, if its leaf is there; a table ends with {0}. */
+/**
+ * Write the line 'keyword value' for each entry of `words` whose leaf exists. The table ends with
+ * {0}.
+ */
 void vrrp_write_words(const struct generation *generation, const struct lyd_node *node,
                       const struct vrrp_keyword *words);
 
-/** ' keyword value' within a line, of each of a table, if its leaf is there. */
+/** Append ' keyword value' to the current line for each entry of `parts` whose leaf exists. */
 void vrrp_write_parts(const struct generation *generation, const struct lyd_node *node,
                       const struct vrrp_keyword *parts);
 
-/** ' keyword' within a line, of each of a table, if its leaf is true. */
+/** Append ' keyword' to the current line for each entry of `flags` whose leaf is true. */
 void vrrp_write_flags(const struct generation *generation, const struct lyd_node *node,
                       const struct vrrp_keyword *flags);
 
-/** A block of all instances of a list below a node, by a function of its own; none if there are
- * none.
+/**
+ * Write a block named `block`, and call `write` inside it for each entry of the list `list` below
+ * `node`. If the list is empty, nothing is written.
  */
 void vrrp_write_each(const struct generation *generation, const struct lyd_node *node,
                      const char *list, const char *block,
                      void (*write)(const struct generation *, const struct lyd_node *));
 
-/** All entries of a list, by a function of its own. */
+/** Call `write` for each entry of the list at `path`. */
 void vrrp_write_list(const struct generation *generation, const char *path,
                      void (*write)(const struct generation *, const struct lyd_node *));
 
-/* generate_tracked.c: what is tracked, and who tracks it. */
+/* generate_tracked.c: the tracked objects, and the references to them in instances and groups. */
 
-/** Scripts, files, processes, sessions, and the agent's own files. */
+/**
+ * Write the definitions of the tracked scripts, files, processes and BFD sessions, and of the
+ * agent's own files.
+ */
 void vrrp_write_tracked(const struct generation *generation);
 
 /**
- * What an instance or a group tracks.
- * @param order Its kind of file for orders (files.h). @param weighted Whether that counts as it is.
+ * Write what an instance or a group tracks.
+ * @param order The kind of the tracked file that carries its orders (files.h).
+ * @param weighted Whether that file's value is added to the priority. If not, the file gets weight
+ *     0.
  */
 void vrrp_write_tracking(const struct generation *generation, const struct lyd_node *node,
                          const char *order, bool weighted);
 
-/** A file of the agent's own, which keepalived reads what the agent knows from. */
+/** Write the definition of a tracked file through which the agent passes a value to keepalived. */
 void vrrp_write_own_file(const struct generation *generation, const char *kind, const char *name);
 
-/* generate_placed.c: what goes where the master is, and what is static. */
+/*
+ * generate_placed.c: addresses, routes and rules, both those that follow the master and static
+ * ones.
+ */
 
-/** The addresses, routes and rules of an instance. */
+/** Write the addresses, routes and rules of an instance. */
 void vrrp_write_placed(const struct generation *generation, const struct lyd_node *node);
 
-/** The static ones, and the groups that track them. */
+/** Write the static addresses, routes and rules, and the groups that track them. */
 void vrrp_write_static(const struct generation *generation);
 
 /* generate_globals.c */
 
-/** All that is not about an instance or a group. */
+/** Write the global settings, which belong to no instance or group. */
 void vrrp_write_globals(const struct generation *generation);
 
 #endif

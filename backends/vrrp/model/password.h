@@ -1,5 +1,6 @@
 /*
- * The rule on passwords that YANG's types do not have, as stored configurations may break it.
+ * A check of VRRP passwords. It is not part of the YANG type, because stored configurations may
+ * violate it.
  */
 #ifndef NORIA_VRRP_PASSWORD_H
 #define NORIA_VRRP_PASSWORD_H
@@ -7,8 +8,9 @@
 #include "agent/datastore/snapshot.h"
 
 /**
- * Check the passwords that a commit sets. Pure.
- * @return REFUSED if keepalived would replace a part of one; the error does not quote it.
+ * Check the passwords that a commit sets. Pure function.
+ * @return REFUSED if a password contains a parameter that keepalived would expand. The error does
+ *     not quote the password.
  */
 enum outcome vrrp_passwords_check(const struct change_set *changes, struct error *err);
 

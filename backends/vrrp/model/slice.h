@@ -1,34 +1,41 @@
 /*
- * The part of a configuration that a change is about, so that of hundreds of instances only those
- * are tried that have changed. What keepalived judges by several instances together is in it
- * together: a group, and all instances with interfaces of their own, whose names may collide. What
- * else they share (VRIDs, names, addresses) the model, owners.h and id_space.h rule out.
+ * A slice is the part of the configuration that a change affects. Only the slice goes through
+ * `keepalived -t`, since there may be hundreds of instances.
  *
- * Pure functions; any thread.
+ * Instances that keepalived checks against each other enter the slice together: the members of a
+ * group, and all instances with their own interfaces, whose names may collide. The YANG model,
+ * owners.h and id_space.h rule out the other conflicts (VRIDs, names, addresses).
+ *
+ * Pure functions. Any thread.
  */
 #ifndef NORIA_VRRP_SLICE_H
 #define NORIA_VRRP_SLICE_H
 
 #include "agent/datastore/snapshot.h"
 
-/** Instances by name. */
+/** A set of instance names. */
 struct vrrp_slice {
-    const char **names; /**< Sorted when it is made. Owned; the names are the entries'. */
+    /**
+     * Sorted once the slice is complete. The array is owned, and the names are borrowed from the
+     * entries.
+     */
+    const char **names;
     size_t count, room;
 };
 
 /**
- * Find the part.
- * @param[out] slice To be freed with vrrp_slice_clear().
- * @return false: all of it is to be tried, as the change is about all, or for want of memory.
+ * Find the instances that a change affects.
+ * @param[out] slice Free it with vrrp_slice_clear().
+ * @return false if the whole configuration must be checked, because the change affects all of it or
+ *     memory has run out.
  */
 bool vrrp_slice_of(const struct schema *schema, const struct change_set *changes,
                    struct vrrp_slice *slice);
 
-/** Whether an instance is in it. */
+/** Return whether an instance is in the slice. */
 bool vrrp_slice_has(const struct vrrp_slice *slice, const char *instance);
 
-/** Free what it owns, and empty it. */
+/** Free what a slice owns, and empty it. */
 void vrrp_slice_clear(struct vrrp_slice *slice);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * The synchronisation daemons of IPVS that follow instances, as the configuration of directors has
- * them. Any thread.
+ * Queries on the IPVS connection sync daemons that follow VRRP instances. The answers come from the
+ * directors' configuration. Any thread.
  */
 #ifndef NORIA_VRRP_SYNC_H
 #define NORIA_VRRP_SYNC_H
@@ -8,15 +8,21 @@
 #include "agent/core/agent.h"
 #include "agent/core/backend.h"
 
-/** Add their interface to the instances of a reader's request. */
+/** Add the sync daemons' interface to the state of each instance in a read request. */
 enum outcome vrrp_sync_add(struct agent *agent, const struct state_request *request,
                            struct error *err);
 
-/** The interface of the daemons that follow an instance. Borrowed; NULL: none do. */
+/**
+ * Return the interface of the sync daemons that follow an instance, or NULL if none do. The string
+ * is borrowed.
+ */
 const char *vrrp_sync_interface(const struct schema *schema, const struct snapshot *running,
                                 const char *instance);
 
-/** How long a backup takes to learn a master's connections; 0: they are not synchronised. */
+/**
+ * Return how long a backup takes to learn a master's connections, or 0 if connections are not
+ * synchronised.
+ */
 uint64_t vrrp_sync_learning_ms(const struct schema *schema, const struct snapshot *running);
 
 #endif

@@ -1,8 +1,10 @@
 /*
- * noria-log: passes keepalived's messages from standard input to syslog, without those about the
- * agent's requests for statistics. systemd cannot filter a unit's messages before version 253.
+ * noria-log passes keepalived's messages from standard input to syslog. It drops the messages that
+ * the agent's requests for statistics cause, because systemd cannot filter a unit's messages before
+ * version 253.
  *
- * It ends with keepalived, and outlives the agent. The next agent finds it by its lock.
+ * noria-log exits with keepalived, and outlives the agent. The next agent process finds it by its
+ * lock on the FIFO.
  */
 #include <fcntl.h>
 #include <stdio.h>
@@ -13,7 +15,7 @@
 
 #define NOISE "Printing VRRP "
 
-/* A line begins with the time: "Sat Dec 26 16:38:38 2026: ". */
+/* Skip the timestamp at the start of a line, such as "Sat Dec 26 16:38:38 2026: ". */
 static const char *skip_time(const char *line)
 {
     int length = 0;

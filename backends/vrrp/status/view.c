@@ -1,5 +1,6 @@
 /*
- * What is shown of VRRP: the instances, and which of them hold their addresses here.
+ * The VRRP tables for the command noria and the status page. They show the instances, and which of
+ * them are master on this node.
  */
 #include "view/table.h"
 

@@ -1,9 +1,10 @@
 /*
- * Each node tells the others a sum of each file that is to be the same, by Heartbeat's own
+ * Each node sends the others a checksum of each file that must be identical, using Heartbeat's own
  * messages.
  *
- * The key of a sum is authkeys, which nodes that hear each other have in common: scripts may hold
- * passwords, and sums without a key would help to guess them.
+ * The checksums are HMACs whose key is the file authkeys, which nodes that hear each other have in
+ * common. A key is needed because scripts may contain passwords, and plain checksums would help to
+ * guess them.
  */
 #include "backends/cluster/heartbeat/noria-heartbeat/files.h"
 #include "base/milliseconds.h"
@@ -22,10 +23,13 @@
 #define FOLDER "/etc/ha.d/"
 #define SCRIPTS FOLDER "resource.d"
 
-/* The second line of scripts that noriad has written; the others come with packages. */
+/*
+ * The start of the second line in scripts that noriad has written. Other scripts come from
+ * packages.
+ */
 #define MARK "# Written by noriad"
 
-/* Name of this client, and type of its messages. */
+/* The name of this Heartbeat client, and the type of its messages. */
 #define NAME "noria"
 
 /* The interval at which a node sends its checksums and reports differences. */
@@ -34,11 +38,14 @@
 #define FILE_MAX 1000000
 #define SUM_SIZE (2 * EVP_MAX_MD_SIZE + 1)
 
-/* What is compared. */
+/* The files that are compared. */
 enum { HARESOURCES, HA_CF, RESOURCE_D, FILES };
 static const char *const names[FILES] = {"haresources", "ha.cf", "resource.d"};
 
-/* @return A text to be freed; that of a file that cannot be read is empty. NULL: no memory. */
+/*
+ * Return a file's text, which the caller frees. It is empty if the file cannot be read. Return NULL
+ * if out of memory.
+ */
 static char *read_file(const char *path)
 {
     char *text = calloc(1, FILE_MAX + 1);
@@ -50,7 +57,10 @@ static char *read_file(const char *path)
     return text;
 }
 
-/* Of ha.cf what says how the node is connected differs: it is left out, as comments are. */
+/*
+ * Return whether a line counts for the checksum. Comments do not, and neither do the node-specific
+ * lines of ha.cf, such as its links.
+ */
 static bool matters(int file, const char *line)
 {
     static const char *const own[] = {"ucast",    "bcast", "mcast", "serial", "baud",
@@ -93,7 +103,10 @@ static void put_scripts(FILE *stream)
         free(entries);
 }
 
-/* @param[out] sum In hexadecimal digits; "": no memory. */
+/*
+ * Compute the checksum of one file.
+ * @param[out] sum The checksum in hexadecimal, or "" if out of memory.
+ */
 static void make_sum(int file, const char *key, char sum[SUM_SIZE])
 {
     char *text = NULL, path[64];
@@ -108,7 +121,7 @@ static void make_sum(int file, const char *key, char sum[SUM_SIZE])
         put_scripts(stream);
     else
         put_file(file, path, stream);
-    /* libplumb has another HMAC(). */
+    /* Avoid HMAC(), because libplumb defines another function of that name. */
     if (!fclose(stream) && EVP_Q_mac(NULL, "HMAC", NULL, "SHA256", NULL, key, strlen(key),
                                      (unsigned char *)text, size, octets, sizeof(octets), &length))
         for (size_t i = 0; i < length; i++)
@@ -136,8 +149,10 @@ static void send_sums(ll_cluster_t *heartbeat, char sums[FILES][SUM_SIZE])
         ha_msg_del(message);
 }
 
-/* Heartbeat has two nodes with resources: what comes is from this one or the other one.
- * @return Whether it was sums of the other one. */
+/*
+ * Read one message, and return whether it held the other node's checksums. A cluster with
+ * haresources has two nodes, so any sender but this node is the other one.
+ */
 static bool hear(ll_cluster_t *heartbeat, const char *local, char others[FILES][SUM_SIZE])
 {
     struct ha_msg *message = heartbeat->llc_ops->readmsg(heartbeat, 0);
@@ -163,7 +178,10 @@ static void say(char sums[FILES][SUM_SIZE], char others[FILES][SUM_SIZE])
     fflush(stdout);
 }
 
-/* Heartbeat leaves a client waiting that ha.cf does not allow to send messages. */
+/*
+ * Return whether ha.cf allows this client to send messages. Otherwise Heartbeat would leave the
+ * client waiting.
+ */
 static bool may_send(void)
 {
     char *text = read_file(FOLDER "ha.cf");

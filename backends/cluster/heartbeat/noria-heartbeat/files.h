@@ -5,10 +5,10 @@
 #define NORIA_HEARTBEAT_FILES_H
 
 /**
- * Tell which files differ, for as long as Heartbeat runs: a line "files" with their names, at least
- * every 10 s.
- * @return Exit status of the program: 1 if ha.cf lacks a line "apiauth noria uid=root", or
- * Heartbeat does not run; 2 once the connection is lost.
+ * Report which files differ between the nodes, for as long as Heartbeat runs. At least every 10 s,
+ * print a line with the word "files" and their names.
+ * @return The program's exit status: 1 if Heartbeat is not running or ha.cf lacks the line "apiauth
+ *     noria uid=root", and 2 once the connection is lost.
  */
 int files_follow(void);
 

@@ -1,20 +1,21 @@
 /*
- * noria-heartbeat: tells noriad what Heartbeat 3 knows, for as long as both run.
+ * noria-heartbeat reports the state of Heartbeat 3 to noriad, for as long as both run.
  *
- * It is a program of its own, as Heartbeat's library waits for as long as Heartbeat hangs. The
- * state is told whole, by lines, whenever it has changed:
+ * It is a separate program because Heartbeat's client library blocks for as long as Heartbeat
+ * hangs. Whenever the state changes, the program prints all of it in these lines:
  *
  *     cluster NAME
  *     local NODE
- *     node NODE STATUS PLANNED     init, up, active or dead; 1: its Heartbeat was stopped
+ *     node NODE STATUS PLANNED     init, up, active or dead; 1 if its Heartbeat was stopped
  *     link NODE LINK STATUS        up or dead
  *     resources WHICH              none, local, foreign, all or transition
  *     end
  *
- * A line "same" says that nothing has changed and Heartbeat answers. Without Heartbeat the program
- * ends with status 1, and with 2 once the connection is lost.
+ * A line "same" means that Heartbeat responds and nothing has changed. The exit status is 1 if
+ * Heartbeat is not running, and 2 once the connection is lost.
  *
- * With the argument "files" it tells which of Heartbeat's files differ between the nodes (files.h).
+ * With the argument "files", the program reports which of Heartbeat's files differ between the
+ * nodes (files.h).
  */
 #include <hb_api.h>
 #include <heartbeat.h>
@@ -26,23 +27,29 @@
 
 #include "backends/cluster/heartbeat/noria-heartbeat/files.h"
 
-/* The interval of polls while Heartbeat sends nothing; and while resources move. */
+/* The poll interval while Heartbeat sends nothing, and the shorter one while resources move. */
 #define ASK_MS 10000
 #define ASK_SOON_MS 500
 
-/* The most nodes reported; with haresources Heartbeat has two, and its ping nodes. */
+/*
+ * The maximum number of nodes to report. With haresources, Heartbeat has two nodes plus its ping
+ * nodes.
+ */
 #define NODES 32
 
-/* A node. That it was stopped Heartbeat passes on, and forgets. */
+/*
+ * What this program remembers about a node. Heartbeat announces a node's planned shutdown once, but
+ * does not keep that fact.
+ */
 struct node {
     char name[HOSTLENG];
-    bool planned; /**< Its Heartbeat was stopped, and has not returned. */
+    bool planned; /**< The node's Heartbeat was stopped on purpose, and has not returned. */
     bool dead;
 };
 
 static struct node nodes[NODES];
 
-/* @return NULL if there are too many. */
+/* Return the record of a node, creating it if it is new. Return NULL if the table is full. */
 static struct node *node_of(const char *name)
 {
     for (size_t i = 0; i < NODES; i++) {
@@ -96,9 +103,9 @@ static void put_node(ll_cluster_t *heartbeat, const char *name, const char *loca
 }
 
 /*
- * All that Heartbeat says.
- * @param[out] moves Whether resources are on their way.
- * @return To be freed; NULL for want of memory.
+ * Query Heartbeat, and format its whole state as a report.
+ * @param[out] moves Whether resources are moving between the nodes.
+ * @return The report, which the caller frees, or NULL if out of memory.
  */
 static char *read_state(ll_cluster_t *heartbeat, bool *moves)
 {
