@@ -14,7 +14,6 @@
 #include "backends/health/source.h"
 #include "backends/health/virtual_way.h"
 #include "base/clock.h"
-#include "base/text.h"
 
 /* How much earlier than due a run may begin: this, and no more than such a part of the interval. */
 #define EARLY_MAX (25 * HEALTH_MS)
@@ -362,31 +361,17 @@ static bool by_way(const struct probe_wish *wish)
     return wish->target.toward.any.sa_family != AF_UNSPEC;
 }
 
-/* A node with its defaults, as a text that begins with '<'. No value has the end mark in it. */
-static void add_config(struct text *text, const struct lyd_node *node)
-{
-    text_add_string(text, "<");
-    text_add_string(text, node->schema->name);
-    text_add_string(text, ">");
-    if (node->schema->nodetype & LYD_NODE_TERM)
-        text_add_string(text, lyd_get_value(node));
-    for (const struct lyd_node *child = lyd_child(node); child; child = child->next)
-        add_config(text, child);
-    text_add_string(text, "\x1f");
-}
-
 /* All that tells one probe from another. */
 static char *text_of(const struct probe_wish *wish)
 {
     const struct check_target *target = &wish->target;
-    char address[INET6_ADDRSTRLEN], source[INET6_ADDRSTRLEN] = "", *text = NULL;
-    struct text config = {0};
+    char address[INET6_ADDRSTRLEN], source[INET6_ADDRSTRLEN] = "", *text = NULL, *config = NULL;
     bool named = wish->checker->alone || by_way(wish);
     if (target->source.any.sa_family != AF_UNSPEC)
         check_address_text(&target->source, source);
-    add_config(&config, wish->config);
-    if (config.failed ||
-        asprintf(&text,
+    if (lyd_print_mem(&config, wish->config, LYD_XML, LYD_PRINT_SHRINK | LYD_PRINT_WD_ALL))
+        return NULL;
+    if (asprintf(&text,
                  "%s %" PRIu16 " %s %" PRIu16 " %s %" PRIu32 " %" PRIu64 " %" PRIu64 " %" PRIu64
                  " %s %s %s %s %s %d %s",
                  check_address_text(&target->address, address),
@@ -394,9 +379,9 @@ static char *text_of(const struct probe_wish *wish)
                  target->interface, target->mark, wish->timing.interval, wish->timing.timeout,
                  wish->timing.retry, named ? wish->server : "", named ? wish->server_port : "",
                  named ? wish->virtual_name : "", named ? wish->virtual_address : "",
-                 named ? wish->virtual_port : "", wish->tunnel, config.data) < 0)
+                 named ? wish->virtual_port : "", wish->tunnel, config) < 0)
         text = NULL;
-    text_free(&config);
+    free(config);
     return text;
 }
 
