@@ -1,9 +1,9 @@
 /*
- * Libraries that are opened when something needs them: a node where nothing does can do without.
+ * Load shared libraries on demand, so that a node needs only the libraries that it uses.
  *
- * Whoever uses one lists the functions that it calls, X(TABLE, FUNCTION) each. From the list come
- * the table, whose members have the names and the types of the header's functions, and the places
- * that library_open() fills:
+ * The user of a library lists the functions that it calls, each as X(TABLE, FUNCTION). Two things
+ * are generated from that list: a table of function pointers, with the names and types of the
+ * header's functions, and the array that tells library_open() which pointers to fill:
  *
  *     #define GREETER_FUNCTIONS(X) X(greeter, greet) X(greeter, greet_all)
  *     static struct { GREETER_FUNCTIONS(LIBRARY_MEMBER) } greeter;
@@ -11,7 +11,7 @@
  *         GREETER_FUNCTIONS(LIBRARY_FUNCTION){NULL}};
  *     static struct library library = {"libgreeter.so.1", NORIA_PACKAGE_GREETER, functions};
  *
- * Each library is opened by one thread.
+ * Only one thread may open a given library.
  */
 #ifndef NORIA_LIBRARY_H
 #define NORIA_LIBRARY_H
@@ -34,8 +34,8 @@ struct library_function {
 
 /** A library that is loaded on demand. */
 struct library {
-    const char *file;                         /**< The soname, such as "libcurl.so.4". */
-    const char *package;                      /**< Its package (dist/distribution.cmake). */
+    const char *file;    /**< The soname, such as "libcurl.so.4". */
+    const char *package; /**< The package that provides the library (dist/distribution.cmake). */
     const struct library_function *functions; /**< An entry with a NULL name ends the array. */
     bool open;                                /**< The library is loaded, and stays loaded. */
 };

@@ -27,8 +27,9 @@
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
 /*
- * The lists are those of amd64 and arm64. libseccomp passes over a call that the processor lacks,
- * such as open(2) on arm64, so the one that glibc takes in its place is listed, too.
+ * These lists of system calls are for amd64 and arm64. libseccomp ignores a call that the
+ * architecture lacks, such as open(2) on arm64. So the call that glibc uses in its place is listed
+ * too.
  */
 
 /*
@@ -220,7 +221,10 @@ static int allow_datagrams(scmp_filter_ctx filter)
     return error;
 }
 
-/* libseccomp tells each refusal of the kernel as ECANCELED, so the kernel is asked. */
+/*
+ * Return whether the kernel lacks seccomp. The kernel is asked directly, because libseccomp reports
+ * every kernel error as ECANCELED.
+ */
 static bool lacks_seccomp(void)
 {
     return prctl(PR_GET_SECCOMP) < 0 && errno == EINVAL;

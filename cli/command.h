@@ -50,10 +50,12 @@ struct command {
     unsigned char least, most;
     /** The command edits and commits in one session, and so accepts --private. */
     bool may_be_private;
-    bool gives_orders;  /**< The command gives orders, so it warns if orders cannot be stored. */
-    bool names_entries; /**< Its words lead to an entry, whose address may stand for its name. */
-    const char *work;   /**< What its progress is called (progress.h); NULL: the general words. */
-    const char *help;   /**< Options and examples for "noria COMMAND --help". May be NULL. */
+    bool gives_orders; /**< The command gives orders, so it warns if orders cannot be stored. */
+    /** Its arguments name an entry, and the entry's address is accepted in place of its name. */
+    bool names_entries;
+    /** The label of its progress indicator (progress.h). NULL selects the default label. */
+    const char *work;
+    const char *help; /**< Options and examples for "noria COMMAND --help". May be NULL. */
 };
 
 /** The value of command.most that means no limit. */
@@ -79,7 +81,9 @@ extern const char command_common_options[];
 /** Find a command by its name. Return NULL if there is none. */
 const struct command *command_find(const char *name);
 
-/** command_find() that also takes other words for a command (guesses.h), or tells what was meant.
+/**
+ * Like command_find(), but also accept synonyms of a command (guesses.h). If nothing matches, print
+ * an error that suggests what was meant, and return NULL.
  */
 const struct command *command_look_up(const char *name);
 
@@ -92,7 +96,7 @@ void command_help(const struct command *command);
  */
 bool command_check(const struct command *command, int argc, char **argv);
 
-/** Run a command whose words are checked. @param argv May be changed. */
+/** Run a command whose arguments have passed command_check(). @param argv May be changed. */
 enum status command_perform(const struct command *command, struct session *session, int argc,
                             char **argv);
 

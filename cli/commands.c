@@ -111,7 +111,7 @@ void command_help(const struct command *command)
 bool command_check(const struct command *command, int argc, char **argv)
 {
     int words = argc - 1, most = command->most;
-    *argv = (char *)command->name; /* it may have been called by another word */
+    *argv = (char *)command->name; /* The user may have typed a synonym. */
     if (words < command->least)
         return command_usage(argv[0], "%.*s is missing", (int)strcspn(command->usage, " "),
                              command->usage),

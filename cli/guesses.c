@@ -3,7 +3,10 @@
 #include <stddef.h>
 #include <string.h>
 
-/* Words with a space behind each, and what they mean. Ended by one without words. */
+/*
+ * A list of words, each followed by a space, and the command or advice for them. A row without
+ * words ends a table.
+ */
 struct guess {
     const char *words, *means;
 };

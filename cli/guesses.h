@@ -1,13 +1,19 @@
 /*
- * Words that people try as commands, from other programs or from memory.
+ * Recognise words that users try as commands, because they know them from other programs or
+ * misremember a name.
  */
 #ifndef NORIA_CLIENT_GUESSES_H
 #define NORIA_CLIENT_GUESSES_H
 
-/** The command that runs for such a word, or NULL. Only commands that change nothing do. */
+/**
+ * Return the name of the command for which a word is an accepted synonym, or NULL. Only commands
+ * that change nothing have synonyms.
+ */
 const char *guess_command(const char *word);
 
-/** What to type in place of such a word, or NULL. */
+/**
+ * Return advice on what to type in place of a word that is not a command, or NULL if there is none.
+ */
 const char *guess_advice(const char *word);
 
 #endif

@@ -9,7 +9,10 @@
 #include <time.h>
 #include <unistd.h>
 
-/* The thread reads it only while the main thread is within a step. */
+/*
+ * The state of the progress indicator. Its thread reads it only between progress_begin() and
+ * progress_end().
+ */
 static struct {
     const char *work;
     struct timespec named;
@@ -18,7 +21,10 @@ static struct {
     sem_t ended;
 } progress;
 
-/* A job in the background leaves the terminal alone. */
+/*
+ * Return whether standard error is a terminal that can show progress. A background job must not
+ * write to the terminal.
+ */
 static bool is_watched(void)
 {
     const char *kind = getenv("TERM");

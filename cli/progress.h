@@ -1,20 +1,23 @@
 /*
- * A line on standard error that shows that long work goes on: "Committing: 4 s". It appears after a
- * second, only at a terminal, and is erased when the work ends.
+ * A progress indicator on standard error, such as "Committing: 4 s". It appears after one second,
+ * only on a terminal, and is erased when the work ends.
  *
- * The main thread calls these; a thread of its own writes the line. Nothing else may write to the
- * terminal between progress_begin() and progress_end().
+ * The main thread calls these functions, and a separate thread writes the line. Nothing else may
+ * write to the terminal between progress_begin() and progress_end().
  */
 #ifndef NORIA_CLIENT_PROGRESS_H
 #define NORIA_CLIENT_PROGRESS_H
 
-/** Say what the command does from now on. @param work A constant text; NULL: nothing is shown. */
+/**
+ * Set the label of the progress indicator, and restart its count of seconds.
+ * @param work A constant string, or NULL to show no indicator.
+ */
 void progress_name(const char *work);
 
-/** A step of that work begins, which may take long. */
+/** Start the progress indicator before a step that may take long. */
 void progress_begin(void);
 
-/** The step has ended. */
+/** Stop the progress indicator and erase its line. */
 void progress_end(void);
 
 #endif

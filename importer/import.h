@@ -39,7 +39,7 @@ struct import {
     /** The files are from another node: assume that programs, users and files exist. */
     bool other_node;
     bool alone;   /**< Never read other files, such as included ones. */
-    bool recoded; /**< Whether a file had octets that are not UTF-8. */
+    bool recoded; /**< Whether any file had bytes that are not valid UTF-8. */
     /** The result: its first top-level node, or NULL. Owned by the import. */
     struct lyd_node *tree;
     struct leftover *leftovers;

@@ -86,7 +86,7 @@ struct output {
     char *begin, *to;
     unsigned line; /* the number of the current line */
     bool comment;  /* a comment has begun in the current line */
-    bool recoded;  /* whether any line has Windows-1252 */
+    bool recoded;  /* Whether any line had bytes that were decoded as Windows-1252. */
     /* The first line with Windows-1252 outside a comment, or 0 if there is none. */
     unsigned western;
 };

@@ -83,14 +83,17 @@ bool program_is_missing(const char *path)
     return *path == '/' && stat(path, &state) && (errno == ENOENT || errno == ENOTDIR);
 }
 
-/* Rights. */
+/* File permissions. */
 
 struct identity {
     uid_t user;
     gid_t group;
 };
 
-/* Whether a file, or one of the folders above it, has a fault. Links are followed first. */
+/*
+ * Return whether is_fault() is true for a file or for any folder above it. Symbolic links are
+ * resolved first.
+ */
 static bool has_on_path(const char *file, struct identity who,
                         bool (*is_fault)(const char *, const struct stat *, struct identity))
 {
@@ -105,7 +108,10 @@ static bool has_on_path(const char *file, struct identity who,
     return found;
 }
 
-/* An access control list may grant what the mode does not. */
+/*
+ * Return whether a user lacks execute permission on a path. A path with an access control list
+ * never counts, because the list may grant what the mode does not.
+ */
 static bool is_closed(const char *path, const struct stat *state, struct identity who)
 {
     const mode_t right = state->st_uid == who.user    ? S_IXUSR
@@ -137,7 +143,7 @@ static bool has_open_folder(const char *path)
     return open;
 }
 
-/* A path as one word of the shell. @return To be freed. */
+/* Escape a path so that the shell reads it as one word. @return A string that the caller frees. */
 static char *quote(const char *path)
 {
     char *word = import_need(malloc(2 * strlen(path) + 1)), *to = word;
@@ -148,7 +154,10 @@ static char *quote(const char *path)
     return word;
 }
 
-/* A folder of another user, such as a home, is not for root to take. */
+/*
+ * If other users can write to a folder on the path, advise a copy. Root must not take over another
+ * user's folder, such as a home directory.
+ */
 char *program_advise_protection(const char *path)
 {
     char *real = realpath(path, NULL), *word = quote(path), *advice = NULL;

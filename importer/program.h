@@ -31,23 +31,30 @@ char *program_find_fault(const char *path);
 void program_note_fault(struct import *import, struct place place, const char *keyword,
                         const char *command);
 
-/** Whether a file or folder is missing. One that the user of the import may not see is not. */
+/**
+ * Return whether a file or folder is missing. A path that the importing user may not access does
+ * not count as missing.
+ */
 bool program_is_missing(const char *path);
 
 /**
- * Say why a user other than root cannot run a program.
- * @return To be freed; NULL: the user can, or that is not known.
+ * Return why a user other than root may not run a program.
+ * @return A string that the caller frees. NULL if the user may run the program, or if that is
+ *     unknown.
  */
 char *program_find_denial(const char *path, uid_t user, gid_t group);
 
 /**
- * Find out whether only root can change a program and its folders, as keepalived's
- * enable_script_security demands.
- * @return What to do if others can; to be freed. NULL: they cannot.
+ * Check that only root can modify a program and its folders, as keepalived's enable_script_security
+ * demands.
+ * @return Advice for the operator if other users can, which the caller frees. Otherwise NULL.
  */
 char *program_advise_protection(const char *path);
 
-/** The advice to import a copy of a file in /etc/noria. @return To be freed. */
+/**
+ * Return the advice to copy a file to /etc/noria and import again with the copy.
+ * @return A string that the caller frees.
+ */
 char *program_advise_copy(const char *path, const char *mode);
 
 #endif

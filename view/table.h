@@ -131,7 +131,11 @@ struct view_section {
     /** The section's noria command and its line in --help. May be NULL. */
     const char *command, *summary;
     const char *nothing; /**< The message that the command prints if there are no rows. */
-    const char *witness; /**< A leaf without which `nothing` is not known to be true; or NULL. */
+    /**
+     * A leaf that must be in the data before the text `nothing` is printed. If the leaf is absent,
+     * the rows may only be hidden or not watched. May be NULL.
+     */
+    const char *witness;
     const struct event_sentence *sentences; /**< May be NULL. */
 };
 

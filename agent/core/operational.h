@@ -29,8 +29,8 @@ enum outcome operational_read(struct agent *agent, const struct entry_choice *ch
                               struct operational *state, struct error *err);
 
 /**
- * operational_read() for a reader that needs no nodes for the shared defaults (schema/defaults.h):
- * it costs less.
+ * Like operational_read(), but cheaper: the trees get no nodes for the default values that entries
+ * share (schema/defaults.h).
  */
 enum outcome operational_read_bare(struct agent *agent, const struct entry_choice *choices,
                                    struct operational *state, struct error *err);

@@ -12,10 +12,14 @@
 #include "base/text.h"
 #include "base/xml_scan.h"
 
-/* A shorter text is not worth a second pass. */
+/*
+ * Minimum size of an XML text, in bytes, for bulk_cut(). A shorter text is not worth a second pass.
+ */
 #define LENGTH_MIN 16384
 
-/* So many more instances may be parsed in vain than are cut, as in an edit that names few leaves.
+/*
+ * Stop parsing a container's list instances one by one when the failures outnumber the successes by
+ * this number. That happens in an edit that names only a few leaves of each instance.
  */
 #define MISSES_MAX 64
 
@@ -38,7 +42,7 @@ struct cutter {
     struct bulk *bulk;
     const char *kept; /* the text before this point has been cut out or copied to bulk->rest */
     const char *end;
-    struct text alone; /* the instance at hand, in its container */
+    struct text alone; /* The current list instance as XML, wrapped in its container. */
     bool failed;
 };
 
@@ -89,7 +93,10 @@ static bool declares(const char *at, const char *behind, const char *namespace)
     return false;
 }
 
-/* The unit of the list that a start tag in a container names, if its entries can be valid alone. */
+/*
+ * Return the unit of the list that a start tag inside the container 'top' names. Return NULL if
+ * there is no such list, or if its entries cannot be validated on their own.
+ */
 static const struct unit *list_of(const struct schema *schema, const struct lysc_node *top,
                                   const char *tag)
 {
@@ -103,9 +110,10 @@ static const struct unit *list_of(const struct schema *schema, const struct lysc
 }
 
 /*
- * Whether a leaf in a node needs the tree of the whole edit: access control looks for secrets
- * there, and a value may mean something else with its prefixes. An identity is refused without
- * them.
+ * Return whether the node has a leaf that must stay in the tree of the whole edit. A secret must,
+ * because access control looks for secrets in that tree. So must a value whose meaning may depend
+ * on the request's XML prefixes. An identity need not: if it lacks its prefix, parsing has already
+ * failed.
  */
 static bool needs_edit(const struct lyd_node *node)
 {
@@ -120,7 +128,10 @@ static bool needs_edit(const struct lyd_node *node)
     return false;
 }
 
-/* The valid entry of an element, or NULL: the edit tells what is wrong with it. */
+/*
+ * Parse one list element on its own and return its valid entry. Return NULL if that does not work;
+ * the element then stays in the edit, which reports any error in it.
+ */
 static struct entry *read_alone(struct cutter *cutter, const struct unit *unit, const char *xml,
                                 const char *behind)
 {

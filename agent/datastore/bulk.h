@@ -1,13 +1,14 @@
 /*
- * The bulk of a large configuration in XML: the list instances that are valid on their own.
+ * Fast parsing of a large XML configuration. Its "bulk" is the list instances that are valid on
+ * their own.
  *
- * libyang reads each value of a request twice, and an edit copies each node. So bulk_cut() has it
- * parse these instances one by one, right into their entries. An instance that has a mistake, or
- * anything unusual, stays in the rest of the text. bulk_attach() then hands the entries to their
- * containers in the tree of that rest, where edit_snapshot() takes them as if they were children
- * without attributes.
+ * libyang reads each value of a request twice, and an edit copies each node. To avoid that cost,
+ * bulk_cut() has libyang parse these instances one by one, directly into their entries. An instance
+ * with a mistake, or with anything unusual, stays in the remaining text, which is parsed as usual.
+ * bulk_attach() then attaches the entries to their containers in the tree of the remaining text.
+ * edit_snapshot() treats them as children without attributes.
  *
- * One thread.
+ * Only one thread may use a bulk.
  */
 #ifndef NORIA_DATASTORE_BULK_H
 #define NORIA_DATASTORE_BULK_H

@@ -7,8 +7,9 @@
 #include "base/hash_table.h"
 
 /*
- * The pointer 'priv' of the child at this position leads to the index. Other trees use 'priv' for
- * other things, but a parent with so many children has a hash table there.
+ * Position of the child whose 'priv' pointer holds its parent's index. Trees that are not entries
+ * use 'priv' for other things. They can be told apart: in them, a parent with this many children
+ * has a libyang hash table.
  */
 #define BEARER 4
 

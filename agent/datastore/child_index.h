@@ -17,8 +17,9 @@
 struct child_index;
 
 /**
- * Index a plain tree. The tree must not change afterwards.
- * @return false for want of memory.
+ * Build the child indexes of a tree that has no libyang hash tables (plain.h). The tree must not
+ * change afterwards.
+ * @return false if out of memory.
  */
 bool child_indexes_make(struct lyd_node *tree);
 

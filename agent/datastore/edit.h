@@ -1,8 +1,9 @@
 /*
- * Edits: what edit-config says, made on a snapshot.
+ * Apply the content of an <edit-config> to a snapshot of the configuration.
  *
- * Pure functions of a snapshot and an edit; any thread may call them. An edited entry is
- * valid if the quick validation finds it right (entry_new_checked()); no other is validated here.
+ * These are pure functions of a snapshot and an edit, so any thread may call them. An edited entry
+ * is marked valid if it passes the agent's own quick validation (entry_new_checked()). No other
+ * validation happens here.
  */
 #ifndef NORIA_DATASTORE_EDIT_H
 #define NORIA_DATASTORE_EDIT_H

@@ -73,9 +73,9 @@ enum outcome entry_new_valid(const struct unit *unit, struct lyd_node *tree,
                              const struct entry *previous, struct entry **entry, struct error *err);
 
 /**
- * entry_new() of an entry that is valid at once if the quick validation (structure.h, musts.h)
- * finds it right. An entry that lacks a row of the previous one stays work in progress: the row
- * keeps its number if a later edit of the candidate brings it back.
+ * Like entry_new(), but mark the entry valid at once if it passes the quick validation
+ * (structure.h, musts.h). An entry that lacks a row of 'previous' stays unvalidated, so that the
+ * row keeps its number if a later edit of the candidate brings it back.
  */
 enum outcome entry_new_checked(const struct schema *schema, const struct unit *unit,
                                struct lyd_node *tree, const struct entry *previous,
@@ -97,8 +97,10 @@ enum outcome entry_validate(const struct schema *schema, struct entry *entry, st
                             struct error *err);
 
 /**
- * entry_validate() of an entry that nobody else knows: by libyang, without a copy of its tree.
- * @param entry Not valid, with its only reference; taken, also on failure.
+ * Like entry_validate(), for an entry that only the caller holds. libyang validates the entry's
+ * tree in place, without a copy.
+ * @param entry An unvalidated entry with a single reference. The call takes that reference, even on
+ *     failure.
  */
 enum outcome entry_validate_taken(const struct schema *schema, struct entry *entry,
                                   struct entry **valid, struct error *err);

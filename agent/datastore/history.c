@@ -25,10 +25,13 @@
 /* The maximum number of attempts to read the files, which a concurrent compaction can rename. */
 #define ATTEMPTS 10
 
-/* To read and check a file of this size takes a millisecond. */
+/*
+ * From this size on, the revisions listed in a file are cached. Reading and checking a file of this
+ * size takes a millisecond.
+ */
 #define LARGE_FILE (1 << 20)
 
-/* Of so many large files the revisions are remembered. */
+/* Number of large files whose lists of revisions are cached. */
 #define MEMOS 4
 
 /* A snapshot or journal file, either current or archived. */
@@ -289,19 +292,25 @@ static void put_before(struct listing *listing)
     list_clear(part);
 }
 
-/* What was read of a large file: each 'noria commit' asks for the list, and a journal only grows.
+/*
+ * The cached list of revisions of one large file. Every 'noria commit' asks for the list, and a
+ * journal only grows, so only new records need to be read.
  */
 struct memo {
     struct part part;
-    off_t last, end; /* where the last whole record begins and ends; end 0: there is none */
-    unsigned char header[RECORD_HEADER_SIZE]; /* of that record */
+    /* Offsets of the start and the end of the last complete record. 'end' is 0 if there is none. */
+    off_t last, end;
+    unsigned char header[RECORD_HEADER_SIZE]; /* Header of the last complete record. */
     struct revision_list list;
 };
 
 static pthread_mutex_t memos_lock = PTHREAD_MUTEX_INITIALIZER;
 static struct memo memos[MEMOS];
 
-/* The memo of a file; else that of the oldest file, which is needed least. */
+/*
+ * Return the cache slot of a file. If the file has none, return a free slot, or else the slot of
+ * the oldest file, which is needed least.
+ */
 static struct memo *memo_for(const struct part *part)
 {
     struct memo *oldest = memos;
@@ -314,7 +323,10 @@ static struct memo *memo_for(const struct part *part)
     return oldest;
 }
 
-/* Whether a file still has what was read of it. A record of a commit that failed is overwritten. */
+/*
+ * Return whether the file still contains the cached records. It may not, because the record of a
+ * failed commit is overwritten.
+ */
 static bool memo_holds(const struct memo *memo, const struct part *part, int fd)
 {
     unsigned char header[RECORD_HEADER_SIZE];
@@ -324,7 +336,10 @@ static bool memo_holds(const struct memo *memo, const struct part *part, int fd)
            !memcmp(header, memo->header, sizeof(header));
 }
 
-/* Read the records that a memo lacks. @return false if the file is gone or damaged. */
+/*
+ * Read the file's records that are not yet in the cache slot.
+ * @return false if the file is gone or damaged.
+ */
 static bool memo_update(struct memo *memo, const struct part *part, int folder)
 {
     struct listing all = {.newest = UINT64_MAX, .part = &memo->list};
@@ -353,7 +368,11 @@ static bool memo_update(struct memo *memo, const struct part *part, int folder)
     return well && (!part->kept || memo->end == part->size);
 }
 
-/* @return false if the file has to be read: it is damaged, or has commits that are on their way. */
+/*
+ * List the revisions of a large file from the cache.
+ * @return false if the caller must read the file itself, because it is damaged or has commits that
+ *     are still in progress.
+ */
 static bool list_large(const struct parts *parts, const struct part *part, struct listing *listing)
 {
     pthread_mutex_lock(&memos_lock);

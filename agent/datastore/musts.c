@@ -1,6 +1,6 @@
 /*
- * The "must" rules of an entry. libyang has checked their syntax; they are evaluated from their
- * text.
+ * Evaluate the YANG "must" rules of an entry directly from their XPath text. libyang has already
+ * checked their syntax.
  */
 #include "agent/datastore/musts.h"
 
@@ -13,19 +13,22 @@
 
 #define NAME_SIZE 64
 
-/* A node with those above it, which a shared default does not know. */
+/*
+ * A node and the chain of its ancestors. The chain is needed because a default node that entries
+ * share has no link to its parent in this entry.
+ */
 struct place {
     const struct lyd_node *node;
-    const struct place *above; /* NULL: it is the entry's node */
+    const struct place *above; /* NULL for the entry's own node. */
 };
 
-/* A rule that is being evaluated. */
+/* The state of evaluating one "must" expression. */
 struct rule {
     const struct lysc_must *must;
     const struct place *context;
-    const char *at; /* the text that is left */
-    size_t depth;   /* of parentheses */
-    bool unsure;    /* it is not simple, and results mean nothing */
+    const char *at; /* The text that is not yet parsed. */
+    size_t depth;   /* Number of open parentheses. */
+    bool unsure; /* The expression is too complex for this evaluator, so results are meaningless. */
 };
 
 static size_t name_length(const char *at)
@@ -38,7 +41,10 @@ static size_t name_length(const char *at)
     return length;
 }
 
-/* @param token Signs, or a word in lower case. */
+/*
+ * Skip white space, and return whether the remaining expression begins with a token.
+ * @param token Punctuation, or a word in lower case.
+ */
 static inline bool begins(struct rule *rule, const char *token)
 {
     while (isspace((unsigned char)*rule->at))
@@ -54,14 +60,17 @@ static inline bool take(struct rule *rule, const char *token)
     return there;
 }
 
-/* Behind the literal that a text begins with; NULL if there is none. */
+/* Return the position after the quoted string that starts at 'at', or NULL if none starts there. */
 static const char *behind_literal(const char *at)
 {
     const char *end = *at == '\'' || *at == '"' ? strchr(at + 1, *at) : NULL;
     return end ? end + 1 : NULL;
 }
 
-/* Pass over what cannot change the result: to the closing parenthesis, or to an "or" before it. */
+/*
+ * Skip the operands that cannot change the result (short-circuit evaluation). Stop at the closing
+ * parenthesis or, with to_or, at an "or" before it.
+ */
 static void skip(struct rule *rule, bool to_or)
 {
     if (!to_or && !rule->depth)
@@ -76,7 +85,10 @@ static void skip(struct rule *rule, bool to_or)
     }
 }
 
-/* The module of the name that follows. */
+/*
+ * Consume the prefix of the next name, if it has one, and return the name's module. Return NULL for
+ * an unknown prefix.
+ */
 static const struct lys_module *take_prefix(struct rule *rule)
 {
     const char *prefix = rule->at;
@@ -112,7 +124,7 @@ static const struct lyd_node *take_child(struct rule *rule, const struct lyd_nod
     return child;
 }
 
-/* The first node that a path selects, or NULL. */
+/* Consume a path, and return the first node that it selects, or NULL. */
 static const struct lyd_node *take_path(struct rule *rule)
 {
     const struct place *place = rule->context;
@@ -146,7 +158,7 @@ static long long number_of(struct rule *rule, const struct lyd_node *node)
     return rule->unsure ? 0 : strtoll(lyd_get_value(node), NULL, 10);
 }
 
-/* What a comparison accepts. */
+/* Bits for the orderings that make a comparison true: "<=" is LESS | EQUAL. */
 enum { LESS = 1, EQUAL = 2, GREATER = 4 };
 
 static unsigned take_operator(struct rule *rule)
@@ -157,7 +169,10 @@ static unsigned take_operator(struct rule *rule)
     return take(rule, "=") ? order | EQUAL : order;
 }
 
-/* libyang compares a value of another type with the literal's canonical form. */
+/*
+ * Consume a quoted string, and compare a node's value with it. Only enumerations and booleans are
+ * supported: for other types, libyang first converts the string to its canonical form.
+ */
 static bool compare_literal(struct rule *rule, const struct lyd_node *node, unsigned accepted)
 {
     const char *text = rule->at + 1;
@@ -171,7 +186,9 @@ static bool compare_literal(struct rule *rule, const struct lyd_node *node, unsi
     return (!strncmp(value, text, length) && !value[length]) == (accepted == EQUAL);
 }
 
-/* A path alone, or a comparison. One with a path that selects nothing is false. */
+/*
+ * Consume and evaluate a comparison, or a lone path. The result is false if a path selects nothing.
+ */
 static bool take_comparison(struct rule *rule)
 {
     const struct lyd_node *node = take_path(rule);
@@ -195,7 +212,10 @@ static bool take_comparison(struct rule *rule)
     return node && accepted & (own < other ? LESS : own == other ? EQUAL : GREATER);
 }
 
-/* The arguments of contains(): a path, and a literal that is not empty. */
+/*
+ * Consume the arguments of contains() and evaluate the call. Only a path followed by a non-empty
+ * quoted string is supported.
+ */
 static bool take_contains(struct rule *rule)
 {
     const struct lyd_node *node = take_path(rule);

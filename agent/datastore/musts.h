@@ -1,9 +1,10 @@
 /*
- * The "must" rules of an entry, as far as they are simple.
+ * A fast evaluator for the simple YANG "must" rules of an entry.
  *
- * With structure.h this is the quick way to validate an entry. A simple rule has "and", "or",
- * not(), contains(), and paths that it compares with a number, a literal or another path. What
- * need not be evaluated may be any XPath. Pure; any thread.
+ * Together with structure.h, it is the quick way to validate an entry. A simple rule consists of
+ * "and", "or", not(), contains(), and paths that are compared with a number, a quoted string or
+ * another path. Operands that short-circuit evaluation skips may be any XPath. Pure functions. Any
+ * thread.
  */
 #ifndef NORIA_DATASTORE_MUSTS_H
 #define NORIA_DATASTORE_MUSTS_H
@@ -12,8 +13,9 @@
 #include <stdbool.h>
 
 /**
- * Whether all rules of an entry's node, of the nodes below it and of their shared defaults hold.
- * @return false if libyang has to decide: one does not hold, or is not simple.
+ * Check the "must" rules of an entry's node, of its descendants, and of their shared default nodes.
+ * @return true if all rules hold. false if a rule fails or is too complex; libyang must then
+ *     decide.
  */
 bool musts_hold(const struct lyd_node *instance);
 

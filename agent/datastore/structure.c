@@ -1,7 +1,7 @@
 /*
- * The structure of an entry. libyang keeps children in the order of their schema, so one pass goes
- * over both side by side. A child that is left over is a mistake, such as a second case of a
- * choice.
+ * Check the structure of an entry against its schema. libyang keeps children in schema order, so
+ * one pass walks the data and the schema side by side. A child that is left over at the end is a
+ * mistake, such as a second case of a choice.
  */
 #include "agent/datastore/structure.h"
 
@@ -10,13 +10,14 @@
 #include "agent/schema/libyang.h"
 #include "agent/schema/libyang_fields.h"
 
-/* A pass over the children of one node. */
+/* The state of a pass over one node's children. The first pass checks; the second adds defaults. */
 struct pass {
-    struct lyd_node *parent;       /* NULL: a container that a later pass adds */
-    struct lyd_node *next;         /* the first child that is not passed yet */
-    const struct lyd_node *shared; /* the same of the shared defaults */
-    size_t given;                  /* children so far that are no defaults */
-    bool completes;                /* an earlier pass has found all right, and changed nothing */
+    struct lyd_node *parent;       /* NULL for a missing container, which the second pass adds. */
+    struct lyd_node *next;         /* The next child to visit. */
+    const struct lyd_node *shared; /* The next shared default node to visit. */
+    size_t given;                  /* Number of visited children that are not defaults. */
+    /* True in the second pass, which changes the tree. The first pass has found no mistake. */
+    bool completes;
 };
 
 static bool pass_schemas(struct pass *pass, const struct lysc_node *above);
@@ -31,7 +32,7 @@ static bool pass_children(struct lyd_node *node, const struct lysc_node *schema,
     return true;
 }
 
-/* Whether a value is valid whatever else the configuration holds. */
+/* Return whether a leaf's value can be validated without the rest of the configuration. */
 static bool stands_alone(const struct lysc_node *leaf)
 {
     return !libyang_checks_in_tree(((const struct lysc_node_leaf *)leaf)->type);
@@ -45,7 +46,10 @@ static bool pass_node(struct lyd_node *node, bool completes)
         return pass_children(node, node->schema, completes);
     if (completes)
         node->flags &= LYD_DEFAULT;
-    /* A new default is a value that a client has tagged as one. */
+    /*
+     * Leave a node with both LYD_DEFAULT and LYD_NEW to libyang: a client has tagged that value as
+     * a default.
+     */
     return (node->schema->nodetype & LYD_NODE_TERM) && stands_alone(node->schema) &&
            !((node->flags & LYD_DEFAULT) && (node->flags & LYD_NEW));
 }
@@ -61,7 +65,10 @@ static bool allows_count(const struct lysc_node *schema, uint32_t count)
     return count == 1 || (!count && !(schema->flags & LYS_MAND_TRUE));
 }
 
-/* Of two equal instances, a search finds the same one for both. */
+/*
+ * Return whether a list or leaf-list instance is a duplicate. A search returns the same node for
+ * two equal instances, so one of them does not find itself.
+ */
 static bool is_twice(const struct lyd_node *node)
 {
     struct lyd_node *found;
@@ -108,7 +115,9 @@ static bool pass_choice(struct pass *pass, const struct lysc_node_choice *choice
     const size_t given = pass->given;
     if (!own || own->parent != &choice->node)
         return usual ? pass_schemas(pass, usual) : !(choice->flags & LYS_MAND_TRUE);
-    /* libyang removes the defaults of a case in which nothing is given any more. */
+    /*
+     * Leave a non-default case that holds only defaults to libyang, which removes those defaults.
+     */
     return pass_schemas(pass, own) && (pass->given > given || own == usual);
 }
 
@@ -116,7 +125,10 @@ static bool pass_schemas(struct pass *pass, const struct lysc_node *above)
 {
     if (lysc_node_when(above))
         return false;
-    /* The children of one case are followed by those of the next. */
+    /*
+     * Check the parent too: libyang links the children of one case directly to those of the next
+     * case.
+     */
     for (const struct lysc_node *schema = lysc_node_child(above); schema && schema->parent == above;
          schema = schema->next) {
         if (!(schema->flags & LYS_CONFIG_W))

@@ -1,8 +1,8 @@
 /*
- * The structure of an entry: its choices, mandatory nodes, numbers of instances and defaults.
+ * Check the structure of an entry: its choices, mandatory nodes, numbers of instances and defaults.
  *
- * With musts.h this is the quick way to validate an entry. It never refuses one: where something is
- * wrong or unusual, it leaves the entry to libyang. Pure; any thread.
+ * Together with musts.h, this is the quick way to validate an entry. It never rejects an entry:
+ * anything wrong or unusual is left to libyang. Pure functions. Any thread.
  */
 #ifndef NORIA_DATASTORE_STRUCTURE_H
 #define NORIA_DATASTORE_STRUCTURE_H
@@ -11,11 +11,11 @@
 #include <stdbool.h>
 
 /**
- * Check the structure of a tree. If it is right, add the defaults that are not shared
- * (schema/defaults.h), and mark the nodes as libyang's validation does.
- * @param tree A top-level container with one instance of a list, of the caller's own.
- * @return false if libyang has to decide: also on "when", references, "unique" and metadata, and
- *         for want of memory.
+ * Check the structure of a tree. If it is correct, add the defaults that entries do not share
+ * (schema/defaults.h), and set the nodes' flags as libyang's validation does.
+ * @param tree A top-level container with one list instance. The caller must own it.
+ * @return false if libyang must decide: the tree has a mistake, involves "when", references,
+ *     "unique" or metadata, or memory ran out.
  */
 bool structure_complete(struct lyd_node *tree);
 

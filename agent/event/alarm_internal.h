@@ -30,11 +30,11 @@ struct alarm_control {
 /** The state of the alarm service. */
 struct alarms {
     struct agent *agent;
-    uv_mutex_t lock; /**< Guards the next five. */
+    uv_mutex_t lock; /**< Guards the next five fields. */
     struct alarm_list list;
     /**
-     * What alarms_rename() has prepared, while it has the mark 'recalled': an active version under
-     * each new path, and a cleared one under each old path.
+     * Copies of active alarms, prepared by alarms_rename(): an active copy under each new path, and
+     * a cleared copy under each old path. A copy is pending while its flag 'recalled' is set.
      */
     struct alarm_list renamed;
     int64_t renamed_until; /**< By milliseconds_now(). */

@@ -51,9 +51,12 @@ void alarm_clear(struct agent *agent, const struct alarm_id *id, const char *tex
 void alarm_clear_unconfirmed(struct agent *agent, const struct alarm_id *id, const char *text);
 
 /**
- * An entry gets another name. Its judges then clear its active alarms and raise them anew. The
- * clearing will name the rename, and each new alarm has no delay and continues the old history.
- * @param from, to The entry's paths. @param name The new one.
+ * Prepare the alarms of a configuration entry for the entry's rename. The code that judges the
+ * entry later clears its active alarms and raises them under the new path. The clearing text then
+ * mentions the rename, and each new alarm is raised without delay and continues the old alarm's
+ * history.
+ * @param from, to The entry's old and new path.
+ * @param name The entry's new name.
  */
 void alarms_rename(struct agent *agent, const char *from, const char *to, const char *name);
 

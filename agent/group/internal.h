@@ -30,9 +30,10 @@
 struct group_probed_link {
     unsigned silent_ticks;
     unsigned small_in_a_row;
-    int mtu;                 /**< The size of the member's large probes. */
-    json_int_t starts[2];    /**< The last two times at which its agent says that it has started. */
-    json_int_t earlier_sent; /**< When the earlier of those two agents last sent a probe. */
+    int mtu; /**< The size of the member's large probes. */
+    /** The last two different agent start times that the member's probes have reported. */
+    json_int_t starts[2];
+    json_int_t earlier_sent; /**< When the agent with the earlier start time last sent a probe. */
     unsigned twin_ticks;     /**< Above 0 if two agents have recently sent probes as this member. */
 };
 
@@ -45,10 +46,12 @@ struct group_probes {
     size_t socket_count;
 };
 
-/** The search for another machine that acts as this member (twin.c). */
+/** The search for a twin: another machine that acts as this member (twin.c). */
 struct group_twin {
-    uint32_t found_for; /**< The member that has one, until the agent's end; or 0. */
-    int64_t asking_ms;  /**< Since when the link is asked, or 0. */
+    /** Id of the member for which a twin was found, or 0. It stays set until the agent exits. */
+    uint32_t found_for;
+    /** When the ARP or neighbour discovery queries began, or 0 if none are running. */
+    int64_t asking_ms;
     struct neighbours neighbours;
 };
 
@@ -292,13 +295,16 @@ bool group_check_identity(struct group *group);
 
 /* twin.c */
 
-/** Whether another machine is known to act as this member. */
+/** Return whether this member is known to have a twin: another machine that acts as this member. */
 bool group_has_twin(const struct group *group);
 
-/** Look for one on the link of an own address. @return Whether the answer is still to come. */
+/**
+ * Search for a twin by ARP or neighbour discovery for one of this node's own addresses.
+ * @return true while the search still waits for a reply.
+ */
 bool group_ask_for_twin(struct group *group, const char *address);
 
-/** Close the sockets of that search. */
+/** Close the sockets that group_ask_for_twin() has opened. */
 void group_stop_asking(struct group *group);
 
 /* key_change.c */

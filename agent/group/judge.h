@@ -37,7 +37,7 @@ struct group_observation {
     bool too_few;          /**< See group_has_too_few(). */
     unsigned token_ms;     /**< The failure-timeout in use. */
     const char *host_name; /**< NULL if it is not known. */
-    bool has_twin;         /**< See group_has_twin(). */
+    bool has_twin;         /**< Another machine acts as this member. */
 };
 
 /** The kinds of conditions that group_judge() can report. */

@@ -1,17 +1,22 @@
 /*
- * Probes: datagrams between the members' agents, beside the ring. They find what keeps a ring from
- * working, and so cannot travel over it. They go to the ring's ports, where corosync drops them.
+ * Probes are datagrams that the members' agents exchange outside the corosync ring. They detect
+ * faults that keep the ring from working, so they cannot travel over it. They are sent to the
+ * ring's ports, where corosync drops them.
  *
- * A probe is PRIVILEGE_PROBE_MARK, an HMAC, and one of these:
+ * A probe consists of PRIVILEGE_PROBE_MARK, an HMAC, and one of these messages:
  *
- *     {"large": true}                                  padded with spaces to the path's MTU
- *     {"follows": MTU, "start": TIME, "sent": TIME}    sent after it; the start is the agent's
- *     {"roster": ROSTER}                               for a member that is away
- *     {"twin": MEMBER, "start": TIME, "sent": TIME}    two agents send as that member: the start of
- *                                                      the later one, the last probe of the earlier
+ *     {"large": true}
+ *         Padded with spaces to the path's MTU.
+ *     {"follows": MTU, "start": TIME, "sent": TIME}
+ *         Sent after the large probe. "start" is when the sending agent started.
+ *     {"roster": ROSTER}
+ *         The list of members, sent to a member that is not in the ring.
+ *     {"twin": MEMBER, "start": TIME, "sent": TIME}
+ *         Two agents send as MEMBER. "start" is when the later agent started, and "sent" is
+ *         when the earlier agent sent its last probe.
  *
- * A replay changes nothing: rosters only grow, and an agent that has ended sent nothing after the
- * next one's start. Earlier releases neither send nor read probes.
+ * A replayed probe changes nothing: rosters only grow, and an agent that has exited sent nothing
+ * after its successor's start. Earlier releases neither send nor read probes.
  */
 #include <netinet/udp.h>
 #include <openssl/crypto.h>
@@ -127,7 +132,10 @@ static void probe_member(struct group *group, const struct roster_member *member
 
 /* Receiving. */
 
-/* An agent that has restarted never sends its former start again. */
+/*
+ * Record the agent start time from a probe. A restarted agent never sends its previous start time
+ * again, so if that time returns, two agents are sending as one member.
+ */
 static void note_start(struct group_probed_link *seen, json_int_t start, json_int_t sent)
 {
     if (start != seen->starts[0]) {
@@ -140,7 +148,9 @@ static void note_start(struct group_probed_link *seen, json_int_t start, json_in
         seen->earlier_sent = sent;
 }
 
-/* Of two agents that run at once, the later one gives way. */
+/*
+ * Handle a report that two agents run as one member. The agent that started later leaves the ring.
+ */
 static void note_twin(struct group *group, json_int_t member, json_int_t start, json_int_t sent)
 {
     if (member == group->membership.self && start == group->probes.start && sent > start)

@@ -1,9 +1,10 @@
 /*
- * A twin: another machine that acts as this member, with the same address and UUID.
+ * Detect a twin: another machine that acts as this member, with the same IP address and UUID.
  *
- * A node whose MAC address is not the noted one asks the link for its own address. If the noted MAC
- * address answers, the original still runs. Proxy ARP and a new network card cause no such answer.
- * All other twins are found by the other members (probes.c).
+ * If the node's MAC address differs from the recorded one, the node queries the link for its own IP
+ * address. If the recorded MAC address replies, the original machine is still running. Neither
+ * proxy ARP nor a new network card causes such a reply. The other members detect all other twins
+ * (probes.c).
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -20,19 +21,23 @@
 #include "base/state_folder.h"
 #include "privilege/privilege.h"
 
-/* The member's id, and below it the MAC address of its first link. It is in no backup. */
+/*
+ * This file holds one number: the member's id in the high bits, and the MAC address of its first
+ * link in the low 48 bits. Backups do not include the file.
+ */
 #define INTERFACE_FILE "group-interface"
 #define MAC_BITS 48
 
-/* Two probes go out in this time, in milliseconds. */
+/* How long to wait for a twin's reply, in milliseconds. Two queries are sent in this time. */
 #define ASKING_MS 1500
 
 struct inquiry {
     char interface[IF_NAMESIZE];
     int family;
     uint8_t octets[sizeof(struct in6_addr)];
-    uint64_t own, noted; /* MAC addresses; 0: there is none */
-    bool has_noted;      /* an interface of this node has the noted one, and may answer */
+    uint64_t own, noted; /* The current and the recorded MAC address; 0 if there is none. */
+    /* An interface of this node has the recorded MAC address, and might itself reply. */
+    bool has_noted;
     bool answered;
 };
 
@@ -91,7 +96,10 @@ static void on_heard(void *arg, struct link_address address, uint64_t mac)
         inquiry->answered = true;
 }
 
-/* @return Whether the answer is still to come. */
+/*
+ * Read any replies, and send another query for the node's own address unless the search is over.
+ * @return true while the search still waits for a reply.
+ */
 static bool ask(struct group_twin *twin, struct inquiry *inquiry)
 {
     if (!twin->asking_ms) {

@@ -82,8 +82,9 @@ struct history_feed *history_feed_new(struct agent *agent, const struct history_
 bool history_feed_send(struct history_feed *feed, struct sample *sample);
 
 /**
- * Have the files of an entry's resources renamed before the next sample is sent. Any thread.
- * @param label The first label of those resources.
+ * Request that the history files of a configuration entry's resources be renamed before the next
+ * sample is sent. Any thread.
+ * @param label The name of the first metric label of those resources.
  */
 void history_feed_rename(struct history_feed *feed, const char *label, const char *from,
                          const char *to);

@@ -72,7 +72,10 @@ static void on_sample(void *arg, struct sample *sample, const struct snapshot *r
     free(message);
 }
 
-/* The first label of an entry's metrics is called as its list. */
+/*
+ * Rename the history files of a renamed entry. The first label of an entry's metrics has the name
+ * of the entry's YANG list.
+ */
 static void on_rename(void *arg, const struct rename *rename)
 {
     const struct metrics_history *history = arg;

@@ -23,9 +23,13 @@ struct fed {
 struct history_feed {
     struct agent *agent;
     const struct history_settings *settings;
-    uv_mutex_t lock; /* Guards the next two, and the end of the connection. */
+    uv_mutex_t lock; /* Guards the next two fields, and the closing of the connection. */
     bool cut;
-    struct text renames; /* A label and the names of two files, a zero behind each. */
+    /*
+     * Pending renames. Each is three NUL-terminated strings: a label, the old name and the new
+     * name.
+     */
+    struct text renames;
     struct history_client client;
     struct fed *sources; /* In the order of a sample's sources. Owned. */
     size_t source_count;
@@ -149,7 +153,7 @@ static void add_values(struct history_feed *feed, struct sample *sample, size_t 
     }
 }
 
-/* Renames. */
+/* Renaming the history files of resources. */
 
 void history_feed_rename(struct history_feed *feed, const char *label, const char *from,
                          const char *to)

@@ -14,7 +14,11 @@
 #define VALUES_MOST 180 /* the most points in a graph; finer values are averaged */
 #define SECOND INT64_C(1000000000)
 
-/* Put values together until they are few enough. A short history fills its graph. */
+/*
+ * Parse the reply to a "read" request into a graph, averaging adjacent values so that at most
+ * VALUES_MOST remain. Unknown values at the start are skipped, so a short history fills the whole
+ * graph.
+ */
 static void read_values(char *answer, struct page_graph *graph)
 {
     char *rest;
@@ -39,7 +43,7 @@ static void read_values(char *answer, struct page_graph *graph)
         graph->values[graph->count++] = known ? sum / (double)known : (double)NAN;
     }
     if (graph->count && isnan(graph->values[graph->count - 1]))
-        graph->count--; /* its interval is not over */
+        graph->count--; /* The last interval has not ended yet. */
 }
 
 static bool find(void *arg, const char *kind, const char *resource, const char *metric,

@@ -14,9 +14,9 @@ struct neighbours {
     int fds[2];       /**< For ARP and for ICMPv6, or -1. */
 };
 
-/** An address on a link. All is borrowed. */
+/** An IP address on a network interface. The pointers are borrowed. */
 struct link_address {
-    const char *interface; /**< NULL in an answer. */
+    const char *interface; /**< NULL when neighbours_read() reports the address. */
     int family;
     const uint8_t *octets;
 };
@@ -28,8 +28,9 @@ int neighbours_announce(struct neighbours *neighbours, struct link_address addre
 int neighbours_probe(struct neighbours *neighbours, struct link_address address);
 
 /**
- * Read what has come.
- * @param heard Gets an address that a neighbour has, and that one's MAC address, or 0.
+ * Read the pending ARP replies and neighbour advertisements.
+ * @param heard Called for each of them with the neighbour's IP address and its MAC address (0 if
+ *     unknown).
  */
 void neighbours_read(struct neighbours *neighbours,
                      void (*heard)(void *arg, struct link_address address, uint64_t mac),
@@ -38,7 +39,9 @@ void neighbours_read(struct neighbours *neighbours,
 /** Close the sockets, on a helper thread: the kernel takes milliseconds for a packet socket. */
 void neighbours_close(struct neighbours *neighbours, uv_loop_t *loop);
 
-/** The MAC address in an entry of getifaddrs(3); 0: the entry is no Ethernet link's. */
+/**
+ * Return the MAC address in an entry from getifaddrs(3), or 0 if the entry has no Ethernet address.
+ */
 uint64_t neighbours_mac_of(const struct ifaddrs *entry);
 
 #endif

@@ -32,7 +32,7 @@ struct order_target {
     /** When to end the order, by milliseconds_now(). 0 if it does not end after a duration. */
     int64_t due;
     bool over;       /**< The engine has been asked to end the order. */
-    bool copied;     /**< What holds is a copy for a rename (orders_copy()). */
+    bool copied;     /**< The order is a copy that orders_copy() made for a rename. */
     uint64_t number; /**< The sequence number of the last order, or of its cancellation. */
     struct order_giving *newest; /**< The newest order still waiting for its write, or NULL. */
 };

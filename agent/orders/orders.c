@@ -382,7 +382,7 @@ static void on_due(uv_timer_t *due)
     }
 }
 
-/* Targets that are renamed or deleted. */
+/* Handling of targets that are renamed or deleted. */
 
 void orders_copy(struct orders *orders, const char *from, const char *to)
 {
@@ -393,7 +393,7 @@ void orders_copy(struct orders *orders, const char *from, const char *to)
     struct order_target *target = made ? find_or_add(orders, to) : NULL;
     if (!target) {
         free(made);
-        return; /* orders_update_copy() tries again */
+        return; /* Out of memory; orders_update_copy() will retry. */
     }
     uv_mutex_lock(&orders->lock);
     target->order = made;

@@ -67,9 +67,9 @@ struct orders_type {
      */
     const struct order_kind *kinds;
     /**
-     * Path of the unit whose entries, by their key "name", are the targets. Orders are forgotten
-     * and renamed with them, and each is told as the event resource-order. NULL: the engine sees to
-     * all that.
+     * Path of the configuration list (the unit) whose entries are the targets, identified by their
+     * key "name". An order is then dropped or renamed together with its entry, and is reported as
+     * the event resource-order. If NULL, the engine does all that itself.
      */
     const char *unit;
     /**
@@ -168,12 +168,15 @@ bool orders_is_over(const struct orders *orders, const char *target);
 const char *orders_why_unstored(const struct orders *orders);
 
 /**
- * Give a target that is being renamed its order under the new name, too. hold() is called as for a
- * stored order, and nobody is told. A type with a unit does not need this, or the next function.
+ * Copy the order of a target that is being renamed to the new name. hold() is called with
+ * ORDER_STORED, and no event is sent. An engine that sets orders_type.unit needs neither this
+ * function nor orders_update_copy().
  */
 void orders_copy(struct orders *orders, const char *from, const char *to);
 
-/** Have the new name follow what was ordered under the old one since, unless it has its own order.
+/**
+ * Update the copy under the name 'to' if the order under 'from' has changed since orders_copy(). Do
+ * nothing if 'to' has received an order of its own.
  */
 void orders_update_copy(struct orders *orders, const char *from, const char *to);
 

@@ -38,9 +38,10 @@ double page_graph_last(const struct page_graph *graph);
 double page_graph_most(const struct page_graph *graph);
 
 /**
- * Draw a graph; nothing if it has no two values in a row.
+ * Append a graph to the HTML. Draw nothing unless the graph has two consecutive known values.
  * @param label Text for screen readers, which says what the graph shows.
- * @param least The value that reaches the top, if none is larger; 0: the largest one does.
+ * @param least The lowest value for the top of the vertical axis. With 0, the graph's largest value
+ *     is the top.
  */
 void page_graph_draw(struct text *html, const struct page_graph *graph, const char *label,
                      double least);

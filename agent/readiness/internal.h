@@ -137,7 +137,10 @@ void services_send_heartbeats(struct services *services);
 /** Free the gates of services that no longer exist, or all gates if `all` is true. */
 void services_drop_gates(struct services *services, bool all);
 
-/** Give a service its gate under its new name: for renames_follow(). @param arg The part. */
+/**
+ * Callback for renames_follow(): copy a renamed service's failover state (gate.h) to its new name.
+ * @param arg The struct services.
+ */
 void services_renamed(void *arg, const struct rename *rename);
 
 /* maintenance.c */

@@ -8,15 +8,19 @@
 #include "agent/readiness/internal.h"
 #include "base/milliseconds.h"
 
-/* After a rename, the members need this long to report on the new name. */
+/* Time that the members need after a rename to report on the service under its new name. */
 #define RENAME_MS 3000
 
-/* A service gets a gate when it is first unready, or is renamed. */
+/*
+ * The gate of one service: the state that decides whether this node may serve it (gate.h). It is
+ * created when the service is first not ready, or is renamed.
+ */
 struct named_gate {
     struct hash_link link;
     struct gate gate;
-    int64_t renamed_until; /* Until then it repeats its last answer. By milliseconds_now(). */
-    char *former;          /* The name before a rename, or NULL. Owned. */
+    /* After a rename, the gate repeats its last decision until this time, by milliseconds_now(). */
+    int64_t renamed_until;
+    char *former; /* The name before a rename, or NULL. Owned. */
     char name[];
 };
 
@@ -25,7 +29,10 @@ static bool has_name(const void *thing, const void *name)
     return !strcmp(((const struct named_gate *)thing)->name, name);
 }
 
-/* The gate of a service that has just been renamed, or NULL. */
+/*
+ * Return the gate of a service that is being renamed or has just been renamed. Otherwise return
+ * NULL.
+ */
 static struct named_gate *find_renamed(const struct services *services, enum service_kind kind,
                                        const char *name)
 {

@@ -157,7 +157,9 @@ struct edits {
     struct entry **puts; /* the entries to add or replace; holds one reference to each */
     const struct entry **dels;
     size_t put_count, put_room, del_count, del_room;
-    /* New entries of lists are made by one edit for each list, which is quick for many. */
+    /*
+     * All new entries of one list are created by a single edit, which is fast when there are many.
+     */
     struct text *texts;         /* the XML of the new entries, indexed by the unit's rank */
     struct entry_place *places; /* where the new entries must appear, to check their keys */
     size_t place_count, place_room;

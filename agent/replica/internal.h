@@ -133,11 +133,11 @@ struct replica {
     uint64_t call_mark, call_deadline;
     /** The ids of the members that were held when `call` began; 0 in other slots. */
     uint32_t held_before[PROTOCOL_MEMBERS_MAX];
-    struct backend_call *sync_call;      /**< The operation sync-from, or NULL. */
+    struct backend_call *sync_call;      /**< The pending call of the RPC sync-from, or NULL. */
     const struct replica_orders *orders; /**< The callbacks for orders, or NULL. */
     int64_t stale_until;    /**< See replica_may_be_stale(); by milliseconds_now(), or 0. */
-    uint64_t shown_edition; /**< Of shown.conflicts. */
-    size_t shown_merged;    /**< How many merged settings that text has. */
+    uint64_t shown_edition; /**< Version of the conflict list that shown.conflicts holds. */
+    size_t shown_merged;    /**< Number of merged settings in shown.conflicts. */
     struct shown_state shown;
 };
 
@@ -284,7 +284,7 @@ bool replica_sync_approve(struct replica *replica);
 /** Reply to the sync-from call when its job has ended. */
 void replica_sync_ended(struct replica *replica, enum job_end end, const struct error *error);
 
-/** End a call whose job cannot begin. */
+/** Fail the pending sync-from call if its job cannot start. */
 void replica_sync_advance(struct replica *replica);
 
 /* state.c */

@@ -80,7 +80,10 @@ static size_t show_sync_states(struct replica *replica, struct replica_observati
     return in_sync;
 }
 
-/* The list may be long, so it is written only when it changes. */
+/*
+ * Publish the list of conflicts for readers on other threads. The list may be long, so it is
+ * rewritten only when it changes.
+ */
 static void show_conflicts(struct replica *replica, const struct open_conflicts *open)
 {
     struct shown_state *shown = &replica->shown;
@@ -133,7 +136,10 @@ static enum outcome add_names(struct lyd_node *status, const char *leaf, const c
     return outcome;
 }
 
-/* The core thread does not wait while the nodes of a long list are made. */
+/*
+ * Add the group's sync status to the state tree. The conflict list may be long, so it is copied
+ * under the lock and its nodes are built afterwards, without blocking the core thread.
+ */
 static enum outcome add_status(struct shown_state *shown, struct lyd_node *top, struct error *err)
 {
     struct text conflicts = {0};

@@ -9,7 +9,10 @@
 /* The only list that has tens of thousands of instances. */
 #define LONG_LIST "/noria-virtual-server:virtual-servers/virtual-server"
 
-/* An instance of it, with one of each list in it that shares defaults. libyang adds these. */
+/*
+ * A sample virtual server, with one instance of each inner list that shares its defaults. libyang
+ * adds the default nodes to this sample.
+ */
 #define SAMPLE                                                                                     \
     "<virtual-servers xmlns='urn:noria:yang:noria-virtual-server'><virtual-server><name>x</name>"  \
     "<real-server><address>192.0.2.1</address><port>0</port></real-server>"                        \
@@ -49,7 +52,10 @@ static bool is_constant(const struct lysc_node *schema)
     return true;
 }
 
-/* Take the constant defaults out of an instance of the sample, and out of the instances in it. */
+/*
+ * Move the constant default nodes of one list instance in the sample to the list's schema node,
+ * where all instances share them. Do the same for nested list instances.
+ */
 static bool share_from(struct lyd_node *instance)
 {
     struct lyd_node **shared = (struct lyd_node **)&((struct lysc_node *)instance->schema)->priv;
@@ -70,7 +76,10 @@ static bool share_from(struct lyd_node *instance)
     return true;
 }
 
-/* libyang makes the text of some values when it is first asked for it, which no two threads may. */
+/*
+ * Make libyang build the text of a default value at once. libyang builds some texts lazily on first
+ * use, which is not thread-safe.
+ */
 static LY_ERR settle_default(struct lysc_node *schema, void *arg, ly_bool *skip)
 {
     (void)libyang_default(schema, 0);

@@ -16,8 +16,9 @@
 #include <stdbool.h>
 
 /**
- * Make the shared defaults of the very long lists, and the canonical text of every default.
- * @return false for want of memory.
+ * Create the default nodes that all instances of a very long list share. Also build the canonical
+ * text of every default value in the schema.
+ * @return false if out of memory.
  */
 bool defaults_share(const struct ly_ctx *ctx);
 

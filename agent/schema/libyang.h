@@ -1,6 +1,6 @@
 /*
- * Hides the differences between the major versions of libyang. The build uses either libyang_2.c or
- * libyang_3.c, to match the installed library. All other code is the same for both versions.
+ * Hides the differences between the major versions of libyang. The build chooses the files
+ * libyang_N.c that match the installed library. All other code is the same for all versions.
  */
 #ifndef NORIA_SCHEMA_LIBYANG_H
 #define NORIA_SCHEMA_LIBYANG_H
@@ -61,7 +61,10 @@ bool libyang_has_metadata(const struct lyd_node *node);
  */
 void libyang_drop_order(struct lyd_node *node);
 
-/** Whether libyang prints a prefix in XML also for an identity of the leaf's own module. */
+/**
+ * Return whether libyang's XML output gives an identity a prefix even if the identity belongs to
+ * the leaf's own module.
+ */
 bool libyang_prefixes_own_identities(void);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * libyang 6.
+ * The implementation of libyang.h for libyang 6.
  */
 #include <stdint.h>
 #include <stdio.h>
@@ -130,9 +130,10 @@ bool libyang_prefixes_own_identities(void)
 }
 
 /*
- * lyd_validate_unique() of libyang 6.4 crashes at a leaf that has a default and is absent, as one
- * in another case of a choice is. It passes over an instance that lacks the first leaf. So a leaf
- * without a default comes first: in our modules, it is in the same case.
+ * Work around a crash in lyd_validate_unique() of libyang 6.4. It crashes on a leaf that has a
+ * default but is absent, such as a leaf in another case of a choice. However, it skips an instance
+ * that lacks the first leaf of the "unique" statement. So move a leaf without a default to the
+ * front: in our modules, that leaf is in the same case.
  */
 static LY_ERR order_uniques(struct lysc_node *node, void *arg, ly_bool *skip)
 {
@@ -151,7 +152,10 @@ static LY_ERR order_uniques(struct lysc_node *node, void *arg, ly_bool *skip)
     return LY_SUCCESS;
 }
 
-/* In place of schema_values.c, which knows the binary format of libyang 2 and 3 alone. */
+/*
+ * With libyang 6, this function only applies the workaround for "unique". It replaces the one in
+ * schema_values.c, which knows only the binary value format of libyang 2 and 3.
+ */
 void schema_quicken_values(struct ly_ctx *ctx, const struct sample *sample)
 {
     const struct lys_module *module;

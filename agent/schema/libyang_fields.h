@@ -1,6 +1,7 @@
 /*
- * The fields of libyang's structures that version 6 has changed. Read them by these functions.
- * They are inline, so that the command has them without the agent's code.
+ * Accessors for the fields of libyang's structures that differ in version 6. Always use them in
+ * place of the fields. They are inline so that the command 'noria' can use them without linking the
+ * agent's code.
  */
 #ifndef NORIA_SCHEMA_LIBYANG_FIELDS_H
 #define NORIA_SCHEMA_LIBYANG_FIELDS_H
@@ -13,52 +14,61 @@
 /* After libyang's headers, which it does not include itself. */
 #include <libyang/plugins_types.h>
 
-/** The functions that store, print and compare the values of a type. */
+/** Return a type's plugin: the functions that store, print and compare its values. */
 static inline struct lyplg_type *libyang_plugin(const struct lysc_type *type);
 
-/** Give a type other functions. @param plugin Outlives the context. */
+/** Replace a type's plugin. @param plugin Must outlive the libyang context. */
 static inline void libyang_set_plugin(struct lysc_type *type, struct lyplg_type *plugin);
 
-/** Whether the values of a type are checked against other nodes, as those of a leafref are. */
+/**
+ * Return whether the values of a type are validated against other nodes, as those of a leafref are.
+ */
 static inline bool libyang_checks_in_tree(const struct lysc_type *type);
 
-/** Whether a node is a leaf with a default. */
+/** Return whether a schema node is a leaf with a default value. */
 static inline bool libyang_has_default(const struct lysc_node *node);
 
 /**
- * Where an anydata or anyxml node keeps the first node of its tree, which has no parent.
- * @param node May be NULL. Used by one thread.
- * @return NULL: it is another node, or holds text.
+ * Return the address of the pointer in which an anydata or anyxml node holds its tree. The tree's
+ * top-level nodes have no parent.
+ * @param node May be NULL. No other thread may be using it.
+ * @return NULL if the node is of another kind, or holds text.
  */
 static inline struct lyd_node **libyang_any_place(const struct lyd_node *node);
 
-/** The text that an anydata or anyxml node holds; NULL: it holds none. @param node May be NULL. */
+/**
+ * Return the text that an anydata or anyxml node holds, or NULL if it holds no text.
+ * @param node May be NULL.
+ */
 static inline const char *libyang_any_text(const struct lyd_node *node);
 
-/** Have an anydata or anyxml node hold a copy of a tree. */
+/** Store a copy of a tree in an anydata or anyxml node. */
 static inline LY_ERR libyang_any_copy(struct lyd_node *node, struct lyd_node *tree);
 
 /**
- * The canonical text of a default of a leaf or leaf-list; NULL: the node has no such default.
- * It lasts until the end of the caller's block.
+ * Return the canonical text of default number 'index' of a leaf or leaf-list, or NULL if there is
+ * no such default. The text is valid until the end of the caller's block.
  */
 #define libyang_default(node, index) libyang_default_in(node, index, LIBYANG_DEFAULT_ROOM)
 
-/** The node as an anydata or anyxml node; NULL if it is none. */
+/** Cast a node to an anydata or anyxml node. Return NULL if it is of another kind. */
 static inline struct lyd_node_any *libyang_as_any(const struct lyd_node *node)
 {
     const bool any = node && node->schema && node->schema->nodetype & LYD_NODE_ANY;
     return any ? (struct lyd_node_any *)node : NULL;
 }
 
-/** The tree of an anydata or anyxml node, or NULL. Borrowed. */
+/** Return the tree that an anydata or anyxml node holds, or NULL. The node still owns the tree. */
 static inline struct lyd_node *libyang_any_tree(const struct lyd_node *node)
 {
     struct lyd_node **place = libyang_any_place(node);
     return place ? *place : NULL;
 }
 
-/** Take that tree out of the node. @return To be freed with lyd_free_all(); NULL: it has none. */
+/**
+ * Detach the tree that an anydata or anyxml node holds.
+ * @return The tree, which the caller frees with lyd_free_all(), or NULL if there is none.
+ */
 static inline struct lyd_node *libyang_any_take(struct lyd_node *node)
 {
     struct lyd_node **place = libyang_any_place(node), *tree = place ? *place : NULL;
@@ -69,7 +79,9 @@ static inline struct lyd_node *libyang_any_take(struct lyd_node *node)
 
 #ifndef NORIA_SCHEMA_LIBYANG_6_H
 
-/** What a plugin counts for each byte of a value. */
+/**
+ * Size of one byte in the unit of libyang's type plugins. They count bytes, or bits in libyang 6.
+ */
 #define LIBYANG_BYTE 1
 #define LIBYANG_DEFAULT_ROOM NULL
 
@@ -140,7 +152,10 @@ static inline void libyang_set_plugin(struct lysc_type *type, struct lyplg_type 
     type->plugin_ref = (uintptr_t)plugin;
 }
 
-/* Each union has a function for that, which only asks its types. */
+/*
+ * In libyang 6 every union has validate_tree, which only delegates to the member types. So check
+ * those types instead.
+ */
 static inline bool libyang_checks_in_tree(const struct lysc_type *type)
 {
     if (type->basetype != LY_TYPE_UNION)
@@ -157,7 +172,10 @@ static inline bool libyang_has_default(const struct lysc_node *node)
     return node->nodetype == LYS_LEAF && ((const struct lysc_node_leaf *)node)->dflt.str;
 }
 
-/* The schema has a default only as its module writes it. */
+/*
+ * libyang 6 keeps a default only as the module spells it, so compute the canonical text into
+ * 'room'.
+ */
 static inline const char *libyang_default_in(const struct lysc_node *node, size_t index, char *room)
 {
     const struct lysc_node_leaflist *list = (const struct lysc_node_leaflist *)node;
@@ -176,7 +194,10 @@ static inline const char *libyang_default_in(const struct lysc_node *node, size_
     return fits ? room : value->str;
 }
 
-/* libyang makes the node the parent of its tree, which would then be in each path. */
+/*
+ * libyang 6 makes the anydata node the parent of its tree. Clear those parent links, or the node
+ * would appear in every path within the tree.
+ */
 static inline struct lyd_node **libyang_any_place(const struct lyd_node *node)
 {
     struct lyd_node_any *any = libyang_as_any(node);

@@ -20,7 +20,7 @@ struct standing_fact {
     const char *kind; /**< A static string. */
     char *name;       /**< Owned. */
     int value;
-    bool frozen; /**< Its name is being given up by a rename, so it keeps its value. */
+    bool frozen; /**< A rename is replacing the fact's name, so the value must not change. */
 };
 
 /** All current standing facts, and their followers. */
@@ -33,7 +33,10 @@ struct standing {
 /** Free the standing facts, and leave the struct empty. */
 void standing_clear(struct standing *standing);
 
-/** Give a VRRP instance its facts under its new name. */
+/**
+ * Handle one phase of a VRRP instance's rename: copy the facts about the instance to its new name,
+ * and finally drop those of the unused name.
+ */
 void standing_rename_instance(struct steering *steering, const struct rename *rename);
 
 /** An order for a host. */
@@ -157,7 +160,10 @@ void steering_forget(struct steering *steering, const struct change_set *changes
 /** Like steering_forget(), but for one virtual server. */
 void steering_forget_of(struct steering *steering, const struct entry *server);
 
-/** Forget the orders on the real servers of a name, and tell nobody: another name has them. */
+/**
+ * Drop the orders on the real servers of the virtual server 'name', without sending events. It is
+ * for renames, where the orders live on under the other name.
+ */
 void steering_forget_orders(struct steering *steering, const char *name);
 
 /**
@@ -168,7 +174,7 @@ void steering_transaction_ended(void *arg, const struct change_set *changes);
 
 /* renames.c */
 
-/** Follow a rename: for renames_follow(). */
+/** Callback for renames_follow(): move orders and VRRP facts to an entry's new name. */
 void steering_renamed(void *arg, const struct rename *rename);
 
 /* The following functions are in workplaces.c. */

@@ -1,14 +1,19 @@
 /*
- * Orders on real servers, and the roles of VRRP instances, follow a rename.
+ * When a virtual server or a VRRP instance is renamed, move the orders on its real servers, or its
+ * role, to the new name.
  *
- * Both names have them while the transaction runs: the engines plan with the new name, and running
- * still shows the old one. Health checks give their results anew under the new name.
+ * Both names have the orders and roles while the transaction runs, because the engines plan with
+ * the new name while the running datastore still shows the old one. Check results are not moved:
+ * the health checks report them again under the new name.
  */
 #include <string.h>
 
 #include "agent/steering/internal.h"
 
-/* Call a function with both targets of each real server that has an order under a name. */
+/*
+ * For each real server of the virtual server 'name' that has an order, call a function with the
+ * order's target under the old and under the new name.
+ */
 static void each_order(struct steering *steering, const char *name, const struct rename *rename,
                        void (*function)(struct steering *steering, const char *from,
                                         const char *to))
@@ -49,7 +54,7 @@ static void rename_server(struct steering *steering, const struct rename *rename
     if (rename->phase == RENAME_PLANNED) {
         each_order(steering, rename->from, rename, copy_order);
     } else if (rename->phase == RENAME_APPLIES && service) {
-        steering_note(steering, service); /* its drains are counted from now on */
+        steering_note(steering, service); /* Start counting drains under the new name. */
     } else if (rename->phase == RENAME_STORED) {
         each_order(steering, rename->from, rename, update_order);
         each_order(steering, rename->to, rename, update_order);

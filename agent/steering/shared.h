@@ -48,7 +48,9 @@ void shared_orders_note(struct steering *steering, enum order_scope scope, const
 /** Record that an order has been dropped together with its real server. */
 void shared_orders_forget(struct steering *steering, const char *target, bool is_elsewhere);
 
-/** A real server has got its order by a rename: enter it under that target, and tell the members.
+/**
+ * Record in the order book that a rename has moved a real server's order to 'target', and send that
+ * record to the other members.
  */
 void shared_orders_adopt(struct steering *steering, const char *target);
 

@@ -40,8 +40,9 @@ struct transaction {
     struct snapshot *effective;
     struct snapshot *replaced; /**< A reference to the previous effective configuration. */
     struct change_set effects; /**< The changes from `replaced` to `effective`. Owned. */
-    struct change_set joined;  /**< The effects by renames_join(). Owned. */
-    bool applies;              /**< Its first apply has begun. */
+    /** 'effects' with each rename as one change (renames_join()). Owned. */
+    struct change_set joined;
+    bool applies; /**< The first backend's apply step has begun. */
     /**
      * One for each backend, in the order of agent->backends. Parts without changes are skipped.
      * Owned.

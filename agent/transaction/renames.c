@@ -10,7 +10,10 @@
 #include "base/log.h"
 #include "base/text.h"
 
-/* The children that say which object of its engine an entry is. Ended by NULL. */
+/*
+ * For each list that supports renames, the child nodes that identify an entry's object in its
+ * engine. Each array of names ends with NULL.
+ */
 static const struct identity {
     const char *unit;
     const char *children[8];
@@ -38,7 +41,7 @@ static const char *name_of(const struct entry *entry)
     return leaf_value(entry->node, "name");
 }
 
-/* The name that a VRRP instance has after the changes. */
+/* Return the name that a VRRP instance has after the changes, which may rename it. */
 static const char *new_instance_name(const struct change_set *joined, const char *name)
 {
     for (size_t i = 0; i < joined->count; i++) {
@@ -50,7 +53,10 @@ static const char *new_instance_name(const struct change_set *joined, const char
     return name;
 }
 
-/* The members of a sync group are VRRP instances, which the same commit may rename. */
+/*
+ * Append the values of a node and its descendants to an identity string. A leaf-list holds the VRRP
+ * instances of a sync group; their new names are used, because the same commit may rename them.
+ */
 static void add_values(struct text *text, const struct lyd_node *node,
                        const struct change_set *joined)
 {
@@ -68,7 +74,11 @@ static int compare_texts(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* The order of members means nothing. @return To be freed; NULL for want of memory. */
+/*
+ * Build the string that identifies an entry's object in its engine. The parts are sorted, because
+ * the order of members is irrelevant.
+ * @return A string that the caller frees, or NULL if out of memory.
+ */
 static char *identity_of(const struct identity *identity, const struct entry *entry,
                          const struct change_set *joined)
 {
@@ -97,7 +107,11 @@ static char *identity_of(const struct identity *identity, const struct entry *en
     return text_take(&whole);
 }
 
-/* Move each renamed entry from its deletion to its creation. @return Whether there was memory. */
+/*
+ * Pair each deleted entry with a created entry of the same identity. The creation becomes the
+ * rename, and the deletion is left empty.
+ * @return false if out of memory.
+ */
 static bool pair(const struct identity *identity, struct change_set *joined, struct change *changes,
                  size_t count)
 {
@@ -132,7 +146,10 @@ static bool pair(const struct identity *identity, struct change_set *joined, str
     return whole;
 }
 
-/* Join the changes of one unit, from the first on. @return How many these are; 0: no memory. */
+/*
+ * Detect the renames among the changes of one list (unit), which begin at index 'first'.
+ * @return The number of that list's changes, or 0 if out of memory.
+ */
 static size_t join_unit(struct change_set *joined, size_t first)
 {
     struct change *changes = &joined->changes[first];

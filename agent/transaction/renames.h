@@ -1,9 +1,10 @@
 /*
- * Renames: a commit that deletes one entry and adds another that is the same object in its engine,
- * such as a virtual server with the same address, port and protocol.
+ * Detect renames. A rename is a commit that deletes one entry and adds another that is the same
+ * object in its engine, such as a virtual server with the same address, port and protocol.
  *
- * No request says "rename". So every wire, a rollback and a member that catches up give the same
- * result. Whoever keeps something by an entry's name follows the renames, and moves it.
+ * There is no "rename" request. So every management protocol, a rollback and a member that catches
+ * up all give the same result. Code that stores data under an entry's name subscribes with
+ * renames_follow(), and moves the data to the new name.
  */
 #ifndef NORIA_TRANSACTION_RENAMES_H
 #define NORIA_TRANSACTION_RENAMES_H
@@ -12,52 +13,63 @@
 
 struct transactions;
 
-/** The units whose entries can be renamed. */
+/** The paths of the lists whose entries can be renamed. */
 #define RENAMES_SERVER "/noria-virtual-server:virtual-servers/virtual-server"
 #define RENAMES_INSTANCE "/noria-vrrp:vrrp/instance"
 #define RENAMES_SYNC_GROUP "/noria-vrrp:vrrp/sync-group"
 
 /**
- * Copy a change set, with one change for each rename in place of its deletion and its creation.
- * A pure function; any thread.
- * @param[out] joined To be freed with change_set_free(), also on failure.
+ * Copy a change set, replacing the deletion and the creation of each rename by a single change.
+ * Pure function. Any thread.
+ * @param[out] joined The copy. Free it with change_set_free(), even on failure.
  */
 enum outcome renames_join(const struct change_set *changes, struct change_set *joined,
                           struct error *err);
 
-/** Whether a change of such a set is a rename. */
+/** Return whether a change from renames_join() is a rename. */
 bool change_is_rename(const struct change *change);
 
-/** How far the transaction of a rename has come. Running shows the old name until RENAME_STORED. */
+/**
+ * The phase of the transaction that contains a rename. The running datastore shows the old name
+ * until RENAME_STORED.
+ */
 enum rename_phase {
-    RENAME_PLANNED, /**< Before the first prepare. It ends as STORED or DROPPED. */
-    RENAME_APPLIES, /**< Before the first apply. */
-    RENAME_REVERTS, /**< Before the first revert. */
-    RENAME_STORED,  /**< The old name is gone. Before the transaction's followers are told. */
-    RENAME_DROPPED, /**< The new name is gone: the transaction has failed, or was only a check. */
+    /** Before the first prepare step. RENAME_STORED or RENAME_DROPPED always follows. */
+    RENAME_PLANNED,
+    RENAME_APPLIES, /**< Before the first apply step. */
+    RENAME_REVERTS, /**< Before the first revert step. */
+    /** The old name is gone. This phase comes before the callbacks of transactions_follow(). */
+    RENAME_STORED,
+    RENAME_DROPPED, /**< The new name is gone: the transaction has failed, or was only a dry run. */
 };
 
-/** A rename as its followers get it. All is borrowed for the call. */
+/** A rename, as passed to a subscriber's callback. The pointers are valid only during the call. */
 struct rename {
     const struct unit *unit;
     const char *from, *to;
     enum rename_phase phase;
 };
 
-/** Who keeps something by the names of entries. */
+/** A subscriber to renames, for code that stores data under the names of entries. */
 struct rename_follower {
     void (*told)(void *arg, const struct rename *rename);
     void *arg;
     struct rename_follower *next; /**< The queue's. */
 };
 
-/** Be told of each phase of each rename. Core thread. @param follower Borrowed until unfollowed. */
+/**
+ * Subscribe to renames: follower->told() is called for each phase of each rename. Core thread.
+ * @param follower Must stay valid until renames_unfollow().
+ */
 void renames_follow(struct transactions *queue, struct rename_follower *follower);
 
-/** Be told no more. Core thread; not from told(). */
+/** Unsubscribe from renames. Do not call it from told(). Core thread. */
 void renames_unfollow(struct transactions *queue, struct rename_follower *follower);
 
-/** Tell the followers and the alarms of the renames in a joined set. For transaction.c. */
+/**
+ * Report a phase of each rename in a set from renames_join() to the subscribers and to the alarm
+ * list. It is meant for transaction.c.
+ */
 void renames_tell(struct transactions *queue, const struct change_set *joined,
                   enum rename_phase phase);
 

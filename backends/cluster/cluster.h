@@ -159,9 +159,10 @@ struct cluster_peers cluster_peers_foresee(const struct backend *backend,
                                            const struct snapshot *after);
 
 /**
- * An entry of the running datastore as one member's engines get it. peers.c
+ * Compute an entry of the running datastore as one member's engines see it. Defined in peers.c.
  * @param entry May be NULL.
- * @param[out] own With one reference; NULL if the entry is not for that member.
+ * @param[out] own A new reference to the result, or NULL if the entry does not apply to that
+ *     member.
  */
 enum outcome cluster_entry_of_member(const struct backend *backend, const struct snapshot *snapshot,
                                      const struct entry *entry, const char *member,

@@ -209,7 +209,10 @@ void cluster_founding_run(struct backend_step *step, bool back,
     configure(founding, back ? RESOURCES : NODES, back, back ? end_cluster : on_started);
 }
 
-/* The note. */
+/*
+ * The marker file, which exists while the commit that configures the cluster's first nodes is
+ * unfinished.
+ */
 
 static bool change_note(int folder, const char *data, size_t size)
 {
@@ -237,7 +240,11 @@ void cluster_founding_note(const struct backend_step *step)
         set_note(cluster, true);
 }
 
-/* A person gives an unfinished cluster up by stopping it, and making another commit. */
+/*
+ * After a transaction, remove the marker file if the cluster's first commit is over. An interrupted
+ * first commit is over when a later commit configures nodes, or when the operator abandons the
+ * cluster by stopping it and making another commit.
+ */
 static void on_transaction(void *arg, const struct change_set *changes)
 {
     struct cluster *cluster = arg;

@@ -15,20 +15,26 @@
 
 struct cluster;
 
-/** Whether an agent has ended during a commit of the first nodes, which a person has to repeat. */
+/**
+ * Tracks whether an agent has exited during the commit that configures the cluster's first nodes.
+ * The operator must then repeat that commit.
+ */
 struct cluster_founding {
     struct transactions_follower follower;
-    bool noted;      /**< The state folder has the note of such a commit. */
-    bool unfinished; /**< The note is that of an earlier agent. */
+    bool noted; /**< The marker file of an unfinished first commit exists in the state folder. */
+    bool unfinished; /**< The marker file was left by an earlier run of the agent. */
 };
 
-/** Read the note of an earlier agent, and begin to follow commits. */
+/** Check for a marker file left by an earlier run of the agent, and subscribe to commits. */
 void cluster_founding_open(struct cluster *cluster, const struct snapshot *running);
 
-/** Store the note if a step that is being applied has the first nodes. A failure is logged. */
+/**
+ * Create the marker file if the step that is being applied configures the cluster's first nodes. A
+ * failure is logged.
+ */
 void cluster_founding_note(const struct backend_step *step);
 
-/** Follow commits no more. The note stays. */
+/** Unsubscribe from commits. The marker file is kept. */
 void cluster_founding_close(struct cluster *cluster);
 
 /**

@@ -26,16 +26,19 @@
 #define ADD(SURVEY, ...)                                                                           \
     cluster_reply_add((SURVEY)->call, CLUSTER_TAKEN_DOWN, (SURVEY)->err, __VA_ARGS__)
 
-/* A look at a commit with the values of one member after the other. */
+/*
+ * The state for examining what a commit interrupts. The commit is examined once for each member,
+ * with that member's own values.
+ */
 struct survey {
     struct backend_call *call;
     const struct change_set *changes;
     bool restores;
     struct cluster_restarts *restarts;
-    struct group_member members[GROUP_MEMBERS_MAX]; /* without a group: this node */
+    struct group_member members[GROUP_MEMBERS_MAX]; /* Without a device group, only this node. */
     size_t member_count;
     const struct group_member *member;
-    bool own; /* the member is this node */
+    bool own; /* 'member' is this node. */
     struct error *err;
 };
 
@@ -54,7 +57,10 @@ static bool may_move(const struct agent *agent, const struct lyd_node *before,
                (primary_here ? STANDING_MASTER : STANDING_BACKUP);
 }
 
-/* If no member has told that role yet, each of the others may have it. */
+/*
+ * Return whether the current member may be the volume's primary. If another member serves the
+ * volume, but none has reported the role yet, each of the other members may be.
+ */
 static bool may_be_primary(const struct survey *survey, const char *volume)
 {
     struct agent *agent = survey->call->backend->agent;

@@ -1,6 +1,7 @@
 /*
- * What a commit takes down without the cluster: replicated volumes that serve, and logical volumes
- * that are mounted. Each member counts with its own values. Core thread.
+ * Find what a commit takes down outside the cluster manager's control: replicated volumes that are
+ * in service, and logical volumes that are mounted. Each member is examined with its own values.
+ * Core thread.
  */
 #ifndef NORIA_CLUSTER_INTERRUPTIONS_H
 #define NORIA_CLUSTER_INTERRUPTIONS_H
@@ -11,20 +12,23 @@
 /** The name of the leaf-list in the preview's reply that lists what is taken down. */
 #define CLUSTER_TAKEN_DOWN "taken-down"
 
-/** Resources whose volumes lose a mount or a service. Zero-initialise it, and free() its list. */
+/**
+ * The cluster resources that restart because their volumes lose a mount or a service.
+ * Zero-initialise the struct, and free() its list afterwards.
+ */
 struct cluster_restarts {
     struct cluster_restart {
-        const char *resource;       /**< Borrowed from the configuration after the commit. */
-        char node[GROUP_NAME_SIZE]; /**< "": on any node. */
+        const char *resource; /**< Its name, borrowed from the configuration after the commit. */
+        char node[GROUP_NAME_SIZE]; /**< Where it restarts; "" means on any node. */
     } *list;
     size_t count, room;
 };
 
 /**
- * Add to the reply of a preview what a commit takes down.
- * @param changes Of the running datastore, with all members' entries.
- * @param restores The commit is a rollback, which also removes a primary.
- * @param[out] restarts Gets those of the volumes that the cluster has.
+ * Add what a commit takes down to the reply of the RPC preview-changes.
+ * @param changes The changes to the running datastore, with the entries of all members.
+ * @param restores The commit is a rollback, which removes a volume even where it is primary.
+ * @param[out] restarts Receives the resources of the affected volumes that the cluster manages.
  */
 enum outcome cluster_interruptions_add(struct backend_call *call, const struct change_set *changes,
                                        bool restores, struct cluster_restarts *restarts,

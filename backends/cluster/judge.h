@@ -80,7 +80,7 @@ struct cluster_facts {
     bool elects;         /**< The engine needs a coordinator. */
     bool had_quorum;     /**< The node has had quorum since the engine's start. */
     bool is_new;         /**< The agent has just started a new cluster. */
-    bool unfinished;     /**< An agent has ended during the first commit. */
+    bool unfinished;     /**< An agent has exited during the cluster's first commit. */
     bool committing;     /**< The cluster may be ahead of the configuration. */
 };
 

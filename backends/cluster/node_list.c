@@ -9,7 +9,7 @@
 
 #define NODES CLUSTER_TOP "/node"
 
-/* A node's address on a link, or NULL. */
+/* Return a node's address on the corosync link with this number, or NULL. */
 static const char *address_on(const struct lyd_node *node, const char *number)
 {
     CHILDREN(node, "link", link)
@@ -46,7 +46,9 @@ static enum outcome check_pair(const struct lyd_node *one, const struct lyd_node
     return DONE;
 }
 
-/* corosync starts with a wrong address, and the cluster fences the node as one it has never seen.
+/*
+ * Reject a new link address of this node that none of its interfaces has. corosync would start
+ * despite the wrong address, and the cluster would fence the node as one that it has never seen.
  */
 static enum outcome check_own_addresses(const struct schema *schema,
                                         const struct change_set *changes, struct error *err)

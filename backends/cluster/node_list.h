@@ -1,5 +1,5 @@
 /*
- * Mistakes in the list of nodes with which corosync cannot form a cluster. Any thread.
+ * Check the list of nodes for mistakes that would keep corosync from forming a cluster. Any thread.
  */
 #ifndef NORIA_CLUSTER_NODE_LIST_H
 #define NORIA_CLUSTER_NODE_LIST_H
@@ -7,7 +7,7 @@
 #include "agent/datastore/snapshot.h"
 
 /**
- * Check the nodes after a change against each other, and against this node's interfaces.
+ * Check the nodes of the new configuration against each other, and against this node's interfaces.
  * @return REFUSED with the first mistake.
  */
 enum outcome cluster_node_list_check(const struct schema *schema, const struct change_set *changes,

@@ -159,7 +159,10 @@ static enum outcome check_volumes(struct backend_step *step)
     return cluster_volumes_check(&change, &step->error);
 }
 
-/* Only a new commit is checked. In a device group, a node refuses before the others have it. */
+/*
+ * Check the node list, but only for a new commit, not for a rollback, restore or catch-up. In a
+ * device group, a node rejects the commit before the other members have applied it.
+ */
 static enum outcome check_nodes(struct backend_step *step, const struct cluster_changes *plan)
 {
     if (!cluster_is_for_nodes(&plan->set) || plan->peers.catches_up || step->rollback ||

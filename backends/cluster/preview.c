@@ -30,9 +30,9 @@ struct asked {
     bool elsewhere;
     const char **joining; /* The new nodes that the commit starts. The struct owns the array. */
     struct cluster_restarts restarts;
-    struct transaction_request
-        validation;       /* its snapshots are owned, and have all members' entries */
-    struct error failure; /* of a warning that was not added */
+    struct transaction_request validation; /* The dry run of the commit. Its snapshots are owned,
+                                              and have the entries of all members. */
+    struct error failure;                  /* Set if a warning could not be added to the reply. */
     struct cluster_changes changes;
     struct cluster_waiter waiter;
 };
@@ -183,7 +183,10 @@ static enum outcome find_changes(struct asked *asked, const struct change_set *a
     return outcome;
 }
 
-/* A validation does not see the volumes of other members. */
+/*
+ * In a device group, check the volumes of all members. The dry run of the commit sees only those of
+ * this member.
+ */
 static enum outcome check_volumes(const struct asked *asked, const struct change_set *all,
                                   struct error *err)
 {
@@ -300,7 +303,10 @@ static bool starts_cluster(const struct asked *asked)
            cluster_has_nodes(cluster, asked->changes.after);
 }
 
-/* Whether no cluster runs here, and neither the commit nor the question is about one. */
+/*
+ * Return whether the preview involves no cluster: none runs here, and neither the commit nor the
+ * request concerns one.
+ */
 static bool is_without_cluster(const struct asked *asked)
 {
     const struct cluster *cluster = asked->call->backend->data;
@@ -364,7 +370,10 @@ static void wait_for_cluster(struct asked *asked)
         cluster_wait(asked->call->backend->data, &asked->waiter);
 }
 
-/* Only a refusal is certain to come again. */
+/*
+ * Called when the dry run ends. Only a rejection ends the preview, because no other failure is
+ * certain to recur in the real commit.
+ */
 static void on_validated(struct transaction_request *request, enum outcome outcome, bool stale,
                          struct error *err)
 {
@@ -374,7 +383,10 @@ static void on_validated(struct transaction_request *request, enum outcome outco
         wait_for_cluster(request->arg);
 }
 
-/* The preview promises nothing of a commit that any engine of this node would refuse. */
+/*
+ * Start a dry run of the commit, so that the preview makes no prediction for a commit that any
+ * engine of this node would reject.
+ */
 static void validate(struct asked *asked)
 {
     struct transaction_request *request = &asked->validation;

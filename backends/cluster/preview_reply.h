@@ -1,23 +1,27 @@
 /*
- * The sentences in the reply of a preview. Core thread.
+ * Add messages to the reply of the RPC preview-changes. Core thread.
  */
 #ifndef NORIA_CLUSTER_PREVIEW_REPLY_H
 #define NORIA_CLUSTER_PREVIEW_REPLY_H
 
 #include "agent/core/backend.h"
 
-/** Add a text to a leaf-list of the reply, unless it is there. @return FAILED for no memory. */
+/**
+ * Add a formatted text to a leaf-list of the reply, unless the leaf-list already has that text.
+ * @return FAILED if out of memory.
+ */
 enum outcome cluster_reply_add(struct backend_call *call, const char *list, struct error *err,
                                const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/** Warn that this node lacks the agent of a resource. */
+/** Add a warning to the reply that a resource's resource agent is not installed on this node. */
 enum outcome cluster_reply_warn_of_agent(struct backend_call *call, const char *resource,
                                          const char *agent, struct error *err);
 
 /**
- * Warn if a resource is to run on a node that lacks its replicated volume.
- * @param after The running datastore after the commit, with all members' entries.
- * @param resource Its name, or that of an instance of a clone.
+ * Add a warning to the reply if a resource would run on a node that lacks the resource's replicated
+ * volume.
+ * @param after The running datastore after the commit, with the entries of all members.
+ * @param resource The name of the resource, or of an instance of a clone.
  */
 enum outcome cluster_reply_check_volume(struct backend_call *call, const struct snapshot *after,
                                         const char *resource, const char *node, struct error *err);

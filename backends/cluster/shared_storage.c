@@ -176,7 +176,7 @@ static void make_volume(struct making *making, const char *group, const struct l
     add_name(name, leaf_value(volume, "name"));
     char *mount = make_mount(name, group, volume);
     if (!mount) {
-        make(making, "group", NULL); /* this fails for lack of memory */
+        make(making, "group", NULL); /* NULL content makes this record "out of memory". */
         return;
     }
     make(making, shared ? "clone" : "group",

@@ -14,7 +14,7 @@ struct search {
     bool (*matches)(struct search *search, const struct lyd_node *primitive);
     const struct lyd_node *like; /* The primitive that the others are compared with. */
     const char *volume;          /* The name of the volume to look for. */
-    const char *name;            /* of the primitive that is looked for */
+    const char *name;            /* The name of the primitive to find. */
     const struct cluster_volumes_change *change;
     enum mistake mistake;
 };

@@ -28,7 +28,10 @@ struct cluster_volumes_change {
 const char *cluster_volume_of(const struct schema *schema, const struct snapshot *configuration,
                               const struct lyd_node *primitive);
 
-/** A primitive by its name, or by that of an instance ("disk:1"); or NULL. Borrowed. */
+/**
+ * Find a primitive by its name, or by the name of one of its clone instances ("disk:1").
+ * @return A node that belongs to the configuration, or NULL.
+ */
 const struct lyd_node *cluster_volumes_find_resource(const struct schema *schema,
                                                      const struct snapshot *configuration,
                                                      const char *name);

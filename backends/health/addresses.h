@@ -33,7 +33,10 @@ bool address_watch_has(const struct address_watch *watch, const struct address_r
 /** Return the range of addresses that a prefix covers. @param length The prefix length in bits. */
 struct address_range address_range_of_prefix(const union check_address *address, unsigned length);
 
-/** The addresses of a virtual server, or of a member of one. @return false: it names none. */
+/**
+ * Get the address range of a virtual server, or of one of its "member" entries.
+ * @return false if the node has no address.
+ */
 bool address_range_of_service(const struct lyd_node *service, struct address_range *range);
 
 /** Whether an address is in a range. */

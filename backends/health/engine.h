@@ -65,9 +65,10 @@ struct health_engine {
     struct health_poller *poller;
     struct health_timers *timers;
     struct silences *silences;
-    struct health_drops *drops;     /**< See drops.h. Owned. */
-    struct health_sources *sources; /**< See source.h. Owned. */
-    struct health_child *child;     /**< The unprivileged process that runs checks (child.h). */
+    struct health_drops *drops; /**< See drops.h. Owned. */
+    /** Which real servers have each source address (source.h). Owned. */
+    struct health_sources *sources;
+    struct health_child *child; /**< The unprivileged process that runs checks (child.h). */
     struct hooks *hooks;
     struct announcements *announcements;
     struct health_fifos *fifos; /**< Owned. NULL until the backend has started. */

@@ -157,12 +157,13 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
 void service_free(struct health_service *service);
 
 /**
- * Put a service to work in place of the same virtual server's former one, up to service_settle();
- * what both have in common is carried over. Where nothing is known of a check, what another service
- * has found by the same one holds for it, too: so all services of a commit begin before one
- * settles. Cannot fail, and can be undone by the reverse. service.c
- * @param from At work, from then on at rest; NULL: there was none.
- * @param to NULL: the virtual server is not checked any more.
+ * Start a virtual server's new service in place of its former service; service_settle() completes
+ * the switch. State that both have in common is carried over. A check without a result adopts the
+ * result that another service has for the same check, so call this for all services of a commit
+ * before settling any. It cannot fail, and a call with 'from' and 'to' swapped undoes it. Defined
+ * in service.c.
+ * @param from The active service, which becomes inactive. NULL if there was none.
+ * @param to The new service. NULL if the virtual server is no longer checked.
  */
 void service_begin(struct health_engine *engine, struct health_service *from,
                    struct health_service *to);

@@ -11,15 +11,21 @@
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 
-/* Finding a source takes a socket, so runs with an answer do it only so often. */
+/*
+ * Minimum interval between look-ups of the source address of a check that gets replies. Each
+ * look-up costs a socket.
+ */
 #define NOTE_AGAIN (60 * HEALTH_SECOND)
 
-/* One source address, in a list. Thousands of failing checks share one pass over the servers. */
+/*
+ * One item of a linked list that caches, for each source address, the real servers that have it
+ * too. The cache lets thousands of failing checks share one pass over the virtual servers.
+ */
 struct health_sources {
     struct health_sources *next;
     union check_address address;
-    uint64_t revision;            /* of the configuration that was read */
-    union check_address *holders; /* real servers; owned */
+    uint64_t revision;            /* Revision of the configuration that was read. */
+    union check_address *holders; /* The real servers that have 'address' too. Owned. */
     size_t count, room;
 };
 
@@ -44,7 +50,10 @@ static bool is_placed_by_vrrp(const struct schema *schema, const struct snapshot
     return false;
 }
 
-/* @param marked Whether a firewall mark, which names no address, may stand for this one. */
+/*
+ * Return whether a virtual server, or one of its "member" entries, serves an address.
+ * @param marked Whether a firewall mark, which names no address, counts as a match.
+ */
 static bool serves(const struct lyd_node *server, const union check_address *address, bool marked)
 {
     struct address_range range;
@@ -121,7 +130,10 @@ static bool is_held_by_server(struct health_engine *engine, const struct check_t
     return false;
 }
 
-/* A check of UDP may pass by silence. Commands, pings and libraries only tell of a time-out. */
+/*
+ * Return whether a run of a check got no reply. That includes a UDP check that passes on silence.
+ * For commands, pings and checks that use a library, a timeout is the only sign.
+ */
 static bool is_unanswered(const struct check_job *job, const struct probe_result *result)
 {
     const bool timed_out = result->latency >= job->timeout * HEALTH_MS / 10 * 9;
@@ -141,7 +153,10 @@ static void note_answer(const struct check_job *job, struct answered_source *ans
         answered->address.any.sa_family = AF_UNSPEC;
 }
 
-/* The first IPv4 address of a subnet stays its source, whatever is added later. */
+/*
+ * Return advice for the operator on how to get another source address. With IPv4, adding an address
+ * is not enough: the first address in a subnet remains the source.
+ */
 static const char *advise(const struct check_target *target, const union check_address *source)
 {
     if (check_address_same(source, &target->source))

@@ -1,7 +1,8 @@
 /*
- * Checks that start from a virtual address. Linux takes one as the source if the node has no other
- * address towards a real server. With dr and tun the real server has that address too, so its
- * answer never leaves it. A real server of nat lacks the address, which may be its gateway.
+ * Detect health checks that get no reply because their source is a virtual address. Linux picks a
+ * virtual address as the source if the node has no other address towards a real server. With the
+ * forwarding methods dr and tun, the real server has that address too, so its reply never leaves
+ * the server. With nat, the real server lacks the address, which may even be its gateway.
  *
  * Core thread.
  */
@@ -10,12 +11,16 @@
 
 #include "backends/health/probe.h"
 
-/** The real servers that have each source address, by the configuration. NULL: none is known. */
+/**
+ * A cache of the real servers that have each source address too, according to the configuration. A
+ * NULL pointer is an empty cache.
+ */
 struct health_sources;
 
 /**
- * The source that a probe's server has last answered; zero at first. A real server that redirects
- * the virtual address by its packet filter does answer it.
+ * The source address to which a health check's real server last replied; all zero at first. It is
+ * recorded because a real server that redirects the virtual address with its packet filter does
+ * reply to that address.
  */
 struct answered_source {
     union check_address address;
@@ -23,14 +28,15 @@ struct answered_source {
 };
 
 /**
- * Make a result CHECK_UNABLE if no answer has come, and the source of the run explains that.
- * @param error Room for the result's new error.
+ * Change a check result to CHECK_UNABLE if no reply came and the check's source address explains
+ * why.
+ * @param error Buffer for the result's new error message.
  */
 void health_source_excuse(struct health_engine *engine, const struct check_job *job,
                           struct answered_source *answered, struct probe_result *result,
                           char error[CHECK_ERROR_SIZE]);
 
-/** Free what is known. NULL is legal. */
+/** Free the cache of source addresses. NULL is allowed. */
 void health_sources_free(struct health_sources *sources);
 
 #endif

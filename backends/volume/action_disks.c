@@ -375,7 +375,10 @@ static bool peer_has_data(const struct action *action)
     return false;
 }
 
-/* Whether the volume has a detached disk that this node can attach; else the action has ended. */
+/*
+ * Return whether the volume has a detached disk that this node can attach. If not, reject the
+ * action, which ends it.
+ */
 static bool can_attach(struct action *action, const struct drbd_place *place, const char *more)
 {
     if (!place->disk)

@@ -187,7 +187,10 @@ static void add_create_md(const struct action *action, struct command_queue *com
                                 slots ? option : target, slots ? target : NULL));
 }
 
-/* Whether a name still leads to the attached device; else the fault says why not. */
+/*
+ * Return whether a device path still refers to the disk that DRBD has attached. If not, write the
+ * reason to action->fault.
+ */
 static bool is_attached_device(struct action *action, const char *device, const char *minor,
                                uint64_t identity)
 {

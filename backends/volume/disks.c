@@ -213,7 +213,10 @@ static bool is_written(const struct drbd_resource *resource, const struct drbd_d
     return strcmp(device->disk, "Inconsistent") != 0 || drbd_current_peer(resource, device->volume);
 }
 
-/* Whether a configured name has passed to another device since the attach. */
+/*
+ * Return whether the configured path of the disk or meta-disk has moved to another device since
+ * DRBD attached it.
+ */
 static bool is_renamed(const struct drbd_place *place)
 {
     return place->disk &&
@@ -227,7 +230,8 @@ static void note_attached(struct volume *volume, struct volume_runtime *runtime,
     const struct drbd_place place = volume_disk_place(volume, volume_place_of(node, disk->number));
     disk->fresh = false;
     disk->noted = disk->probe = true;
-    if (is_renamed(&place) && disk->identity) { /* the stored identities are the attached ones */
+    /* Keep the stored identities: they belong to the attached devices. */
+    if (is_renamed(&place) && disk->identity) {
         disk->state = VOLUME_DISK_FINE;
         return;
     }

@@ -50,7 +50,10 @@ static void create(struct volume *volume, const struct lyd_node *place)
     action_begin(volume->backend, &own->call, action_create_metadata);
 }
 
-/* A primary of DRBD 9 attaches its disk only before its peers have theirs (negotiation.c). */
+/*
+ * Return whether this node must wait for a primary peer to attach its disk first. With DRBD 9, a
+ * primary can safely attach a disk only before its peers have attached theirs (negotiation.c).
+ */
 static bool waits_for_primary(const struct volume *volume, const char *name, unsigned number)
 {
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, name);

@@ -1,9 +1,11 @@
 /*
- * A disk that DRBD 9.3.3 attaches over a connection can stay Negotiating for ever: the node drops
- * a peer's state that comes before its own change of state. That blocks the attach, and all changes
- * of role. A new connection makes the nodes compare their data again.
+ * Work around a hang in DRBD 9.3.3. A disk that is attached while peers are connected can stay in
+ * the state Negotiating for ever, because the node drops a peer's state that arrives before its own
+ * state change. That blocks the attach and all role changes. Reconnecting makes the nodes compare
+ * their data again.
  *
- * A primary would serve the attached disk unchecked meanwhile, so it begins no such attach.
+ * During such a hang, a primary would serve the attached disk without having compared its data. So
+ * a primary never begins such an attach.
  */
 #include <stdio.h>
 #include <string.h>
@@ -12,7 +14,10 @@
 
 #define PATIENCE_MS 5000
 
-/* DRBD negotiates only with peers that have a disk. It does not know yet those of a new volume. */
+/*
+ * DRBD negotiates only with peers that have a disk. For a new volume, DRBD does not know the peer's
+ * disk yet, so assume that the peer has one.
+ */
 bool volume_attach_may_hang(const struct volume *volume, const struct drbd_resource *resource,
                             unsigned number)
 {

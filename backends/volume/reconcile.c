@@ -27,8 +27,9 @@
 struct candidate {
     struct drbd_place place;
     struct volume_disk disk;
-    bool barred;   /* The disk stays detached without being examined. */
-    bool may_hang; /* it stays detached while this node is primary */
+    bool barred; /* The disk stays detached without being examined. */
+    /* The attach could hang, so the disk stays detached while this node is primary. */
+    bool may_hang;
 };
 
 /* The work for one resource. */

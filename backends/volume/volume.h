@@ -69,7 +69,8 @@ enum volume_disk_state {
     VOLUME_DISK_FINE,
     VOLUME_DISK_LOST, /**< A fault or a user has detached the disk. An operator must attach it. */
     VOLUME_DISK_BARE, /**< The disk has no metadata. */
-    VOLUME_DISK_MISSING, /**< No such device yet, as after a boot; or its attach may hang. */
+    /** The device does not exist yet, as after a boot, or attaching it could hang. */
+    VOLUME_DISK_MISSING,
     /** The device is not the expected disk, or its metadata have another DRBD version. */
     VOLUME_DISK_FOREIGN,
 };
@@ -94,7 +95,7 @@ struct volume_disk {
      * attached.
      */
     uint64_t found_uuid;
-    bool postponed; /**< It is fresh, and its first metadata are still to be tried. */
+    bool postponed; /**< The disk is fresh, and creating its first metadata has been put off. */
     /** A commit has changed the disk, and the kernel may still use the previous one. */
     bool changed;
     bool required;  /**< The commit that configures this disk fails if the device is missing. */
@@ -577,10 +578,14 @@ void volume_roles_follow(struct volume *volume, const char *name);
 
 /* negotiation.c */
 
-/** Why such a disk is not attached. */
+/** The message for a disk that stays detached because of volume_attach_may_hang(). */
 #define VOLUME_ATTACH_MAY_HANG "DRBD 9 can hang if a primary attaches a disk beside a peer's disk."
 
-/** Whether this node must be secondary to attach a volume's disk. @param resource May be NULL. */
+/**
+ * Return whether attaching a volume's disk could hang DRBD unless this node becomes secondary
+ * first.
+ * @param resource May be NULL.
+ */
 bool volume_attach_may_hang(const struct volume *volume, const struct drbd_resource *resource,
                             unsigned number);
 
@@ -617,7 +622,10 @@ struct volume_plan {
 /** In a device group, call create-metadata for the volumes that a stored commit has added. */
 void volume_create_first_metadata(struct volume *volume, const struct change_set *changes);
 
-/** Make up for those calls that had to wait, or that the last agent has not made. */
+/**
+ * Make the create-metadata calls that volume_create_first_metadata() has postponed, or that the
+ * previous run of the agent did not make.
+ */
 void volume_resume_first_metadata(struct volume *volume);
 
 /**
@@ -633,7 +641,9 @@ const char *volume_change_name(const struct change *change);
 bool volume_is_logical(const struct schema *schema, const struct snapshot *running,
                        const char *disk);
 
-/** How to make a resource secondary, as a sentence. A static string. */
+/**
+ * Return a sentence that tells the operator how to make a resource secondary. The string is static.
+ */
 const char *volume_demotion_advice(const struct lyd_node *node);
 
 /**

@@ -188,9 +188,15 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
     return true;
 }
 
-/* Renames. keepalived knows an instance by its interface and router ID, so it keeps the state. */
+/*
+ * Renames of instances and sync groups. keepalived identifies an instance by its interface and
+ * router ID, so a renamed instance keeps its state.
+ */
 
-/* The file of the old name stays: keepalived would take its removal for the end of an order. */
+/*
+ * Move the state of an instance or sync group to its new name. The tracked file with the old name
+ * is kept: keepalived would take its removal as the end of an operator's order.
+ */
 static void rename_item(struct vrrp *vrrp, const struct entry *from, const struct entry *to)
 {
     const bool group = !strcmp(from->unit->path, RENAMES_SYNC_GROUP);
@@ -213,11 +219,15 @@ static void rename_item(struct vrrp *vrrp, const struct entry *from, const struc
         vrrp_tell_renamed(vrrp, &gone);
 }
 
-/* @param back To the names before the change. */
+/*
+ * Move the state of all instances and sync groups that the changes rename.
+ * @param back Move the state back to the names from before the changes.
+ */
 static void rename_items(struct vrrp *vrrp, const struct change_set *changes, bool back)
 {
     struct change_set joined;
-    renames_join(changes, &joined, NULL); /* without memory, they go and come */
+    /* If memory runs out, a rename is handled as a deletion and a creation. */
+    renames_join(changes, &joined, NULL);
     for (size_t i = 0; i < joined.count; i++) {
         const struct change *change = &joined.changes[i];
         if (change_is_rename(change) && strcmp(change->unit->path, RENAMES_SERVER) != 0)

@@ -217,7 +217,10 @@ void vrrp_note_fault(const struct vrrp *vrrp, struct vrrp_item *item, bool may_p
  */
 void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item);
 
-/** An item has lost this name by a rename. The steering moves its standing. */
+/**
+ * Withdraw the conditions and the standby role under the old name of a renamed instance or group.
+ * agent/steering moves the facts that other engines follow.
+ */
 void vrrp_tell_renamed(struct vrrp *vrrp, const struct vrrp_item *item);
 
 /** Reset all instances after keepalived has exited, and announce their new state. */

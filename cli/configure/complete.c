@@ -138,7 +138,10 @@ static size_t drop_options(const struct command *command, const char *subcommand
     return kept;
 }
 
-/* 'show' also takes the containers that have nothing but state. */
+/*
+ * Offer the top-level containers as completions for 'show', which also accepts containers that hold
+ * only state.
+ */
 static void offer_parts(struct session *session, const char *begin)
 {
     const struct ly_ctx *ctx = session_schema(session, NULL);

@@ -27,9 +27,10 @@ enum outcome complete_configuration(struct session *session, const char *command
 bool complete_explain(struct session *session, char **words);
 
 /**
- * Offer all that can follow a command: options, names, and words of the configuration.
+ * Offer all completions for a command's next argument: options, names, and words of the
+ * configuration.
  * @param session May be NULL.
- * @param words The command and the whole words behind it. They are rearranged.
+ * @param words The command and the complete words after it. This function rearranges them.
  */
 void complete_arguments(struct session *session, const struct command *command, char **words,
                         size_t count, const char *begin);

@@ -82,7 +82,7 @@ struct search {
     bool takes_value; /* Result: `word` is an option that needs a value. */
 };
 
-/* The options in a text such as "[--confirm SECONDS|--cancel]". */
+/* Search the options in a usage text such as "[--confirm SECONDS|--cancel]". */
 static void search_syntax(struct search *search, const char *syntax, const char *about,
                           const char *known)
 {
@@ -179,7 +179,7 @@ static const struct source {
      "number", "a revision"},
 };
 
-/* Words that need no agent. */
+/* Fixed completions, which need no connection to the agent. */
 static const struct {
     const char *command, *word, *choices, *about;
 } fixed[] = {

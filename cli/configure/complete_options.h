@@ -30,17 +30,20 @@ bool complete_takes_value(const struct command *command, const char *subcommand,
 
 /**
  * Offer the names that can follow a word, such as member names after "--member".
- * @param session If NULL, nothing is offered.
+ * @param session If NULL, only the fixed choices are offered.
  * @param command The command's name, or "" for a global option.
  * @param word An option, a subcommand, or the command's name.
  */
 void complete_names(struct session *session, const char *command, const char *word,
                     const char *begin);
 
-/** What gets the offers in place of standard output. */
+/** A callback that receives the completions in place of standard output. */
 typedef void (*complete_taker)(void *arg, const char *word, const char *about);
 
-/** Give the offers to a function from now on. @param take NULL: print them again. */
+/**
+ * Send all further completions to a callback.
+ * @param take NULL restores printing to standard output.
+ */
 void complete_redirect(complete_taker take, void *arg);
 
 #endif

@@ -16,7 +16,10 @@
 
 #define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 
-/* By the byte order mark, or by the zero beside a first letter of ASCII. @return NULL: neither. */
+/*
+ * Detect UTF-16 by its byte order mark, or by the zero byte of a first ASCII character.
+ * @return The name of the encoding, or NULL if the data is not UTF-16.
+ */
 static const char *utf16_of(const char *data, size_t size)
 {
     if (size < 2 || size % 2)
@@ -26,7 +29,11 @@ static const char *utf16_of(const char *data, size_t size)
     return !memcmp(data, "\xFE\xFF", 2) || (!data[0] && data[1]) ? "UTF-16BE" : NULL;
 }
 
-/* @param[in,out] size Of the data, then of the result. @return To be freed; NULL with errno. */
+/*
+ * Convert UTF-16 data to UTF-8.
+ * @param[in,out] size The size of the data on entry, and of the result on return.
+ * @return A string that the caller frees, or NULL with errno set.
+ */
 static char *convert(const char *encoding, char *data, size_t *size)
 {
     size_t room = *size / 2 * 3;
@@ -60,7 +67,8 @@ char *file_text_read(const char *name)
         reason = (text = convert(encoding, data, &size)) ? 0 : errno;
         free(data);
     }
-    if (!text || strlen(text) != size) { /* it has a NUL */
+    /* The conversion has failed, or the text contains a NUL byte. */
+    if (!text || strlen(text) != size) {
         free(text);
         return errno = reason ? reason : EILSEQ, NULL;
     }
@@ -73,7 +81,10 @@ char *file_text_read(const char *name)
 #define CONVERT(FORMAT) "convert it with 'noria-import " FORMAT " FILE | noria load -'"
 #define BY_HAND "noria-import does not convert it, and noria.conf(5) has Noria's settings"
 
-/* The first row counts whose sign is in the text. */
+/*
+ * Patterns that identify the files of other programs. The first row whose regular expression
+ * matches is used.
+ */
 static const struct {
     const char *sign, *kind, *advice;
 } foreign_files[] = {

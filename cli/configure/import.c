@@ -1,5 +1,5 @@
 /*
- * import: this process becomes noria-import.
+ * The command 'noria import': it replaces this process with the program noria-import.
  */
 #include <errno.h>
 #include <limits.h>
@@ -22,7 +22,7 @@ enum status configure_import(struct session *session, int argc, char **argv)
         return command_usage("import", "write '--format json' in place of --json");
     const char *slash =
         readlink("/proc/self/exe", own, sizeof(own) - 1) > 0 ? strrchr(own, '/') : NULL;
-    if (slash) { /* the one of the same version */
+    if (slash) { /* Prefer the importer in this program's own folder, which has the same version. */
         snprintf(beside, sizeof(beside), "%.*s/" IMPORTER, (int)(slash - own), own);
         execv(beside, arguments);
     }

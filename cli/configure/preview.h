@@ -7,9 +7,9 @@
 #include "cli/session.h"
 
 /**
- * Show the preview, and ask if it interrupts a service, warns, or is not known. Does nothing unless
- * standard input and output are a terminal.
- * @return Whether the commit is to be made.
+ * Show the preview of the commit. Ask for confirmation if the commit interrupts a service, causes a
+ * warning, or has unknown effects. Do nothing unless standard input and output are a terminal.
+ * @return Whether to go ahead with the commit.
  */
 bool preview_is_accepted(struct session *session);
 

@@ -98,7 +98,7 @@ static void take_offer(void *arg, const char *word, const char *about)
     add_next(next, word, about);
 }
 
-/* Options, and names that the agent knows, as a shell gets them. */
+/* Collect the completions that a shell would get: options, and names that the agent knows. */
 static void find_arguments(const struct prompt *prompt, char *const *words, size_t count,
                            struct next *next)
 {

@@ -1,6 +1,7 @@
 /*
- * rename: an entry of the candidate gets another name. The edit deletes the entry and adds it; the
- * agent sees that both are one object (agent/transaction/renames.h).
+ * The command 'noria rename': give an entry of the candidate configuration a new name. The edit
+ * deletes the entry and adds it under the new name. The agent recognises that both are one object
+ * (agent/transaction/renames.h).
  */
 #include <stdlib.h>
 #include <string.h>
@@ -10,7 +11,7 @@
 #include "cli/grammar/draft.h"
 #include "cli/grammar/rename.h"
 
-/* Whether running has the entry at which a place ends. */
+/* Find out whether the running datastore has the entry that the path 'place' leads to. */
 static enum outcome find_running(struct session *session, const struct lyd_node *place, bool *found,
                                  struct error *err)
 {
@@ -26,16 +27,18 @@ static enum outcome find_running(struct session *session, const struct lyd_node 
 }
 
 /*
- * If running has both names, the agent would take the commit for an edit of the one that stays,
- * and leave the orders with the name.
- * @param place It gets the new name.
+ * Reject the rename if the running datastore has entries under both the old and the new name. The
+ * agent would take that commit for an edit of the entry with the new name, and operators' orders
+ * would not move with the renamed entry.
+ * @param place The path of the entry. This function changes its key to the new name.
  */
 static enum outcome check_free(struct session *session, struct lyd_node *place, const char *name,
                                struct error *err)
 {
     const struct lyd_node *entry = rename_end_of(place);
     bool has_old = false, has_new = false;
-    if (lyd_parent(entry) != place) /* the agent keeps nothing by the names within an entry */
+    /* The agent stores nothing under the names of nested entries. */
+    if (lyd_parent(entry) != place)
         return DONE;
     enum outcome outcome = find_running(session, place, &has_old, err);
     if (has_old && !lyd_change_term(lyd_child(entry), name))
@@ -47,7 +50,10 @@ static enum outcome check_free(struct session *session, struct lyd_node *place, 
                   LYD_NAME(entry), name);
 }
 
-/* "rename OLD NEW" means a virtual server. */
+/*
+ * Parse the path of the entry to rename. A lone name, as in "rename OLD NEW", means a virtual
+ * server.
+ */
 static enum outcome read_place(const struct ly_ctx *ctx, char **words, size_t count,
                                struct lyd_node **place, struct error *err)
 {
@@ -56,7 +62,10 @@ static enum outcome read_place(const struct ly_ctx *ctx, char **words, size_t co
     return count == 1 ? DONE : draft_path(ctx, words, count, place, err);
 }
 
-/* A leaf behind the entry is no part of a place. @return Whether the last word is the key. */
+/*
+ * Return whether the last word is the entry's key. This detects a leaf named after the entry, which
+ * the parsed path leaves out.
+ */
 static bool ends_with_key(const struct lyd_node *place, const char *word)
 {
     const struct lyd_node *key = lyd_child(rename_end_of(place));

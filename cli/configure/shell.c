@@ -198,7 +198,7 @@ enum status configure_shell(struct session *session, int argc, char **argv)
     if (!session_schema(session, &err))
         return command_failed(&err);
     passwords_leave_input();
-    progress_name(NULL); /* it would write over the prompt */
+    progress_name(NULL); /* The progress indicator would overwrite the prompt. */
     shell.prompt = prompt_begin(session);
     if (!shell.prompt) {
         fail_memory(&err);

@@ -1,6 +1,6 @@
 /*
- * Words that hold the values of several leaves: "192.0.2.80:80", "192.0.2.1/24", "53/udp",
- * "udp:0.0.0.0:161", "192.0.2.1-192.0.2.9". Pure functions; any thread.
+ * Parse command-line words that hold the values of several leaves: "192.0.2.80:80", "192.0.2.1/24",
+ * "53/udp", "udp:0.0.0.0:161", "192.0.2.1-192.0.2.9". Pure functions. Any thread.
  */
 #ifndef NORIA_CLI_ENDPOINT_H
 #define NORIA_CLI_ENDPOINT_H
@@ -28,14 +28,16 @@ struct endpoint {
  */
 bool endpoint_split(const struct lysc_node *leaf, const char *word, struct endpoint *endpoint);
 
-/** An IP address as a word names it. */
+/** An IP address parsed from a command-line word, with an optional port and protocol. */
 struct endpoint_address {
-    char address[INET6_ADDRSTRLEN]; /**< Canonical. */
+    char address[INET6_ADDRSTRLEN]; /**< In canonical form. */
     char port[sizeof("65535")];     /**< Or "". */
-    const char *protocol;           /**< "tcp", "udp", "sctp"; or NULL. A static string. */
+    const char *protocol; /**< The static string "tcp", "udp" or "sctp". NULL if none is given. */
 };
 
-/** Read such a word without a schema. A prefix length is left out. @return false: it is no address.
+/**
+ * Parse a word such as "192.0.2.80:80" without a schema. A prefix length is dropped.
+ * @return false if the word is not an address.
  */
 bool endpoint_read_address(const char *word, struct endpoint_address *address);
 

@@ -238,7 +238,10 @@ static void list_all_names(FILE *out, const struct place *place)
     fputs(told ? "." : "nothing.", out);
 }
 
-/* The list at a place whose name people leave out, as in "vrrp VI_1"; or NULL. */
+/*
+ * Return the list at this place whose name users tend to leave out, as "instance" in "vrrp VI_1".
+ * Return NULL if there is none.
+ */
 static const struct lysc_node *main_list(const struct place *place)
 {
     const struct lysc_node *list = place_find(place, "virtual-server");
@@ -247,7 +250,10 @@ static const struct lysc_node *main_list(const struct place *place)
     return list && list->nodetype == LYS_LIST ? list : NULL;
 }
 
-/* The line that has a word as the name of an entry, or as a setting of one. */
+/*
+ * Print a hint that shows how to use an unknown word: as the name of a list entry, or as a setting
+ * of an entry.
+ */
 static void suggest_entry(FILE *out, const struct place *place, const char *word)
 {
     const struct lysc_node *list = main_list(place);

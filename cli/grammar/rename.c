@@ -14,10 +14,11 @@
 #define NACM "/ietf-netconf-acm:nacm/"
 #define PATH_SIZE 256
 
-/* Lists by patterns of their schema paths. The first row that fits counts. */
+/* Which lists allow a rename, by patterns of their schema paths. The first matching row is used. */
 static const struct {
     const char *pattern;
-    const char *obstacle; /* NULL: its entries can be renamed. */
+    /* Why a rename is rejected, with advice. NULL if the entries can be renamed. */
+    const char *obstacle;
 } lists[] = {
     {SERVER, NULL},
     {SERVER "/member", NULL},
@@ -55,7 +56,7 @@ static const struct {
           "name, and delete the old one"},
 };
 
-/* The metrics whose resources begin with the name of an entry. */
+/* The metrics whose resource names begin with the name of an entry of the list. */
 static const struct {
     const char *list, *metrics;
 } measured[] = {
@@ -108,7 +109,10 @@ static void set_name(struct renaming *renaming, struct lyd_node *leaf)
     note_path(renaming, named);
 }
 
-/* Replace the beginning of a value, if a separator or the end follows it. */
+/*
+ * If a leaf's value begins with 'from', followed by the separator or the end, replace that prefix
+ * with 'to'.
+ */
 static void replace_start(struct renaming *renaming, struct lyd_node *leaf, const char *from,
                           const char *to, char separator)
 {
@@ -123,7 +127,7 @@ static void replace_start(struct renaming *renaming, struct lyd_node *leaf, cons
     free(changed);
 }
 
-/* What names an entry. */
+/* Finding and updating the references to a renamed entry. */
 
 static bool refers_to(const struct lysc_node *leaf, const struct lysc_node *list)
 {
@@ -132,7 +136,11 @@ static bool refers_to(const struct lysc_node *leaf, const struct lysc_node *list
     const struct lysc_type_leafref *type =
         (const struct lysc_type_leafref *)((const struct lysc_node_leaf *)leaf)->type;
     struct ly_set *atoms = NULL;
-    if (type->basetype != LY_TYPE_LEAFREF) /* a recipient of e-mail may name what is to come */
+    /*
+     * noria-mail uses plain strings, not leafrefs, because a recipient may name an entry that does
+     * not exist yet.
+     */
+    if (type->basetype != LY_TYPE_LEAFREF)
         return !strcmp(leaf->module->name, "noria-mail") && !strcmp(leaf->name, list->name);
     const bool refers =
         !lys_find_expr_atoms(leaf, leaf->module, type->path, type->prefixes, 0, &atoms) &&
@@ -149,7 +157,10 @@ static const char *sibling_value(const struct lyd_node *leaf, const char *name)
     return sibling ? lyd_get_value(sibling) : "";
 }
 
-/* The schema of the leaf whose value this is: a member value stands for another leaf. */
+/*
+ * Return the schema node of the leaf that a value is meant for. A member-value entry overrides
+ * another leaf on one group member, so return that other leaf for it.
+ */
 static const struct lysc_node *meant_leaf(const struct lyd_node *leaf)
 {
     return is_called(leaf, "value") && is_called(lyd_parent(leaf), "member-value")
@@ -169,19 +180,25 @@ static void follow_name(struct renaming *renaming, struct lyd_node *leaf)
             replace_start(renaming, leaf, renaming->from, renaming->to, ' ');
 }
 
-/* Member values, placements and rules of access control name their nodes by paths. */
+/*
+ * Update a leaf "path" that points to a renamed node. Member values, placements and access control
+ * rules have such leaves.
+ */
 static void follow_paths(struct renaming *renaming, struct lyd_node *leaf)
 {
     for (size_t i = 0; is_called(leaf, "path") && i + 1 < renaming->moved.count; i += 2)
         replace_start(renaming, leaf, renaming->moved.list[i], renaming->moved.list[i + 1], '/');
 }
 
-/* @param first The first of some siblings. */
+/*
+ * Call a function for each leaf and leaf-list value in 'first', its following siblings, and their
+ * descendants.
+ */
 static void each_leaf(struct renaming *renaming, struct lyd_node *first,
                       void (*function)(struct renaming *renaming, struct lyd_node *leaf))
 {
     for (struct lyd_node *node = first, *next; node; node = next) {
-        next = node->next; /* libyang 3 moves an entry whose key changes */
+        next = node->next; /* Save it first: libyang 3 moves an entry whose key changes. */
         if (node->schema && node->schema->nodetype & LYD_NODE_TERM)
             function(renaming, node);
         else
@@ -189,7 +206,10 @@ static void each_leaf(struct renaming *renaming, struct lyd_node *first,
     }
 }
 
-/* Checks. That of a real server replaces the virtual server's check of the same name. */
+/*
+ * Health checks. A real server's check overrides the virtual server's check of the same name, so
+ * both are renamed together.
+ */
 
 static bool is_check_name(const struct lyd_node *leaf, const char *name)
 {
@@ -211,7 +231,12 @@ static bool has_check(const struct lyd_node *node, const char *name)
     return node;
 }
 
-/* @return The children of the node whose checks of that name are one check. */
+/*
+ * Find the real server or virtual server in which all checks with this check's name must be renamed
+ * together.
+ * @param[out] taken Whether a check there already has the new name.
+ * @return The first child of that server.
+ */
 static struct lyd_node *scope_of_check(const struct lyd_node *check, const char *new_name,
                                        bool *taken)
 {
@@ -226,7 +251,7 @@ static struct lyd_node *scope_of_check(const struct lyd_node *check, const char 
     return lyd_child(owner);
 }
 
-/* The entry. */
+/* Renaming the entry itself. */
 
 static enum outcome check_list(const struct renaming *renaming, const struct lyd_node *entry,
                                struct error *err)

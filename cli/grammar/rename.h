@@ -1,5 +1,5 @@
 /*
- * A new name for a list entry in a tree of configuration. Pure functions; any thread.
+ * Rename a list entry in a configuration tree. Pure functions. Any thread.
  */
 #ifndef NORIA_CLI_RENAME_H
 #define NORIA_CLI_RENAME_H
@@ -9,17 +9,22 @@
 #include "base/outcome.h"
 
 /**
- * Give an entry another name. All that names it follows: references, member values, placements,
- * rules of access control, thresholds, and the checks of real servers that replace a check.
- * @param tree The whole configuration; its first node stays. It may be half changed after an error.
- * @param place The way to the entry, as draft_path() gives it.
- * @return REFUSED: there is no such entry, the name is wrong or taken, or a new name would stop a
- *         service or touch data. The error then names the safe way.
+ * Rename an entry, and update everything that names it: references, member values, placements,
+ * access control rules, thresholds, and the real servers' checks that override a renamed check.
+ * @param tree The whole configuration. Its first node stays the same. After an error, it may be
+ *     partly changed.
+ * @param place The path to the entry, from draft_path().
+ * @return REFUSED if the entry does not exist, if the name is invalid or taken, or if the rename
+ *     would stop a service or affect data. In the last case, the error describes the safe
+ *     procedure.
  */
 enum outcome rename_entry(struct lyd_node *tree, const struct lyd_node *place, const char *name,
                           struct error *err);
 
-/** The node at which a way of draft_path() ends; NULL for NULL. Borrowed. */
+/**
+ * Return the last node of a path from draft_path(), or NULL if the path is NULL. The node belongs
+ * to the path.
+ */
 const struct lyd_node *rename_end_of(const struct lyd_node *place);
 
 #endif

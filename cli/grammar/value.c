@@ -259,7 +259,8 @@ static const struct lysc_pattern *broken_pattern(const struct lysc_type *type, c
 {
     struct lysc_pattern *const *patterns =
         type->basetype == LY_TYPE_STRING ? ((const struct lysc_type_str *)type)->patterns : NULL;
-    const char *named = strstr(message, "\" does not "); /* conform to, or match */
+    /* The message goes on with "conform to" or "match". */
+    const char *named = strstr(message, "\" does not ");
     LY_ARRAY_COUNT_TYPE i;
     LY_ARRAY_FOR(patterns, i)
     {

@@ -1,5 +1,5 @@
 /*
- * Virtual servers, real servers and VRRP instances that are named by an address.
+ * Look up virtual servers, real servers and VRRP instances that the user names by an address.
  */
 #include <ctype.h>
 #include <stdio.h>
@@ -10,7 +10,10 @@
 #include "cli/look/display.h"
 #include "view/data.h"
 
-/* Virtual servers with a name, with an address, or with a member or real server of that address. */
+/*
+ * A subtree filter for the virtual servers that have a given name or address, or a member or real
+ * server with that address.
+ */
 #define SERVERS                                                                                    \
     FILTER_SERVERS_BEGIN                                                                           \
     "<virtual-server><name>%1$s</name><port/></virtual-server>"                                    \
@@ -27,11 +30,12 @@
     "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><virtual-address><address/>"       \
     "</virtual-address></instance></vrrp>"
 
-/* The entries that a word can mean. The names are borrowed from the data. */
+/* The entries that a command-line word may refer to. The names point into 'data'. */
 struct meant {
-    struct lyd_node *data;      /* Owned. */
-    const char *first, *second; /* Of those with that name, or else with that address. */
-    const char *owner;          /* Of a virtual server with such a real server. */
+    struct lyd_node *data; /* Owned. */
+    /* The entry with that name, or else two of the entries with that address. */
+    const char *first, *second;
+    const char *owner; /* A virtual server that has a real server with that address. */
 };
 
 bool look_is_at(const struct lyd_node *entry, const struct endpoint_address *address)
@@ -51,12 +55,16 @@ static bool has_at(const struct lyd_node *entry, const char *list,
     return false;
 }
 
-/* @param list "virtual-server" or "instance". */
+/*
+ * Find the entries that a word refers to, by name or by address.
+ * @param list "virtual-server" or "instance".
+ */
 static enum outcome find_meant(struct session *session, NC_DATASTORE source, const char *list,
                                const char *word, const struct endpoint_address *address,
                                struct meant *meant, struct error *err)
 {
-    char filter[sizeof(SERVERS) + 1024]; /* the word is an address: short, and no markup */
+    /* The word is an address, so it is short and needs no XML escaping. */
+    char filter[sizeof(SERVERS) + 1024];
     snprintf(filter, sizeof(filter), SERVERS, word, address->address);
     const enum outcome outcome = session_get_config(
         session, source, strcmp(list, "instance") != 0 ? filter : INSTANCES, &meant->data, err);
@@ -75,7 +83,10 @@ static enum outcome find_meant(struct session *session, NC_DATASTORE source, con
     return outcome;
 }
 
-/* @return The name in the data; NULL: the reason is told. */
+/*
+ * Choose the one virtual server that a word refers to.
+ * @return Its name, which points into meant->data, or NULL after printing an error.
+ */
 static const char *choose(const struct meant *meant, const char *command, const char *word,
                           const struct endpoint_address *address)
 {
@@ -125,7 +136,8 @@ const char *look_entry_name(struct session *session, NC_DATASTORE source, const 
     struct meant meant = {0};
     if (!endpoint_read_address(word, &address))
         return word;
-    find_meant(session, source, list, word, &address, &meant, &err); /* the command meets it, too */
+    /* Ignore errors: the command itself will hit and report the same error. */
+    find_meant(session, source, list, word, &address, &meant, &err);
     error_clear(&err);
     if (meant.second)
         terminal_error("several entries have %s: name one, such as %s or %s", word, meant.first,
@@ -135,7 +147,11 @@ const char *look_entry_name(struct session *session, NC_DATASTORE source, const 
     return meant.second ? NULL : room->text;
 }
 
-/* @return The number of the word that names an entry of the list; 0: there is none. */
+/*
+ * Find the argument that names a virtual server or a VRRP instance, and set *list to the name of
+ * its list.
+ * @return The argument's index, or 0 if there is none.
+ */
 static int find_key(int argc, char **argv, const char **list)
 {
     int at = 1;
@@ -149,7 +165,10 @@ static int find_key(int argc, char **argv, const char **list)
     return !strcmp(*argv, "rename") ? at * (at < argc) : 0;
 }
 
-/* A line of 'set' may add a virtual server that is called as an address. */
+/*
+ * Return whether a 'set' command may be adding an entry whose name looks like an address. The word
+ * must then not be looked up as an address.
+ */
 static bool may_add(int argc, char **argv, int key)
 {
     struct endpoint_address address;
@@ -162,7 +181,10 @@ static bool may_add(int argc, char **argv, int key)
            (!*address.port && strcmp(argv[key - 1], "instance") != 0);
 }
 
-/* @return The number of the word that is a real server's address, without a port; or 0. */
+/*
+ * Return the index of the argument that is a real server's address without a port, or 0 if there is
+ * none.
+ */
 static int find_portless(int argc, char **argv, int key, struct endpoint_address *address)
 {
     int at = key + 1;
@@ -174,7 +196,7 @@ static int find_portless(int argc, char **argv, int key, struct endpoint_address
     return isdigit((unsigned char)*next) || !strcmp(next, "port") ? 0 : at;
 }
 
-/* The port that a line gives its virtual server in front of a word, or "". */
+/* Return the port that the arguments before index 'end' give to the virtual server, or "". */
 static const char *port_in_line(char **argv, int key, int end, struct endpoint_address *room)
 {
     for (int i = key + 1; i + 1 < end; i++) {
@@ -186,7 +208,9 @@ static const char *port_in_line(char **argv, int key, int end, struct endpoint_a
     return "";
 }
 
-/* The port is that of the only real server with the address. A new one gets the virtual server's.
+/*
+ * Add the port to a real server's address that was typed without one. Use the port of the only real
+ * server with that address. A new real server gets the virtual server's port.
  */
 static void add_port(struct session *session, NC_DATASTORE source, int argc, char **argv, int key,
                      struct format *room)

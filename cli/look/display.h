@@ -90,7 +90,8 @@ enum colour look_colour_of(enum tone tone);
 /** A selection of conditions. An empty selection means all conditions that are not alarms. */
 struct look_choice {
     const struct view_section *section; /**< Selects the conditions of this section's areas. */
-    const struct lyd_node *among;       /**< With a section: not those of objects that it lacks. */
+    /** If set with 'section', leave out the conditions of objects that are not in this tree. */
+    const struct lyd_node *among;
     const char *path; /**< Selects the conditions that count for this object (view_path()). */
 };
 
@@ -148,23 +149,30 @@ const char *look_server_name(struct session *session, const char *command, const
                              struct format *room);
 
 /**
- * The same for a virtual server or a VRRP instance, where the command itself refuses a wrong name.
+ * Return the name of the virtual server or VRRP instance that a word refers to. Unlike
+ * look_server_name(), it leaves the rejection of an unknown word to the command.
  * @param list "virtual-server" or "instance".
- * @return The name, else the word. NULL: several have the address, which is told.
+ * @return The name, or the word itself if nothing matches. NULL, after printing an error, if
+ *     several entries have the address.
  */
 const char *look_entry_name(struct session *session, NC_DATASTORE source, const char *list,
                             const char *word, struct format *room);
 
 /**
- * Put the name for the address in a line such as "delete virtual-server 192.0.2.80:80".
- * A real server without a port gets its own, or as a new one the virtual server's.
- * @param room Holds the new words. @return false: an error is told.
+ * Replace an entry's address by its name in a command line such as "delete virtual-server
+ * 192.0.2.80:80". A real server given without a port gets its configured port or, if it is new, the
+ * virtual server's port.
+ * @param room Storage for the new arguments.
+ * @return false after printing an error.
  */
 bool look_name_entry(struct session *session, int argc, char **argv, struct format room[static 2]);
 
 struct endpoint_address;
 
-/** Whether the leaves address, port and protocol of an entry fit an address. */
+/**
+ * Return whether an entry's leaves address, port and protocol match an address. A port or protocol
+ * that the address lacks is not compared.
+ */
 bool look_is_at(const struct lyd_node *entry, const struct endpoint_address *address);
 
 /** Subtree filters. */

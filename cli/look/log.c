@@ -222,7 +222,7 @@ enum status look_log(struct session *session, int argc, char **argv)
     }
     choice.names = argv + optind;
     choice.name_count = (size_t)(argc - optind);
-    struct format name; /* events have the name of a virtual server, and not its address */
+    struct format name; /* Events carry a virtual server's name, not its address. */
     if (choice.name_count == 1 && strchr(*choice.names, ':') &&
         look_entry_name(session, NC_DATASTORE_RUNNING, "virtual-server", argv[optind], &name) ==
             name.text)

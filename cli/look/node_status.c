@@ -79,11 +79,14 @@ void look_node_status_free(struct look_node_status *node_status)
 
 /* Printing the conditions. */
 
-/* Whether a view's path leaves the data at the name of a list entry. */
+/*
+ * Return whether a condition's path (view_path()) names a list entry that is not among the entries
+ * in 'node'.
+ */
 static bool is_of_another(const char *path, const struct lyd_node *node)
 {
     const size_t length = strlen(LYD_NAME(node));
-    if (strcmp(LYD_NAME(node), "status") != 0) { /* paths leave that container out */
+    if (strcmp(LYD_NAME(node), "status") != 0) { /* View paths omit the container "status". */
         if (strncmp(path, LYD_NAME(node), length) != 0 || path[length] != *VIEW_STEP)
             return false;
         path += length + 1;

@@ -121,9 +121,12 @@ enum status look_section(struct session *session, const struct view_section *sec
     return status;
 }
 
-/* One object of a section. */
+/* Showing a single object of a section. */
 
-/* Whether a node, or one below it, has a name, an address or a device. */
+/*
+ * Return whether a word is the name, address, device, disk or mount point of a node or of one of
+ * its descendants.
+ */
 static bool is_named(const struct lyd_node *node, const char *word)
 {
     static const char *const leaves[] = {"name", "address", "device", "disk", "mount-point"};
@@ -137,8 +140,9 @@ static bool is_named(const struct lyd_node *node, const char *word)
 }
 
 /*
- * Take the objects of a table out of the data that the word does not name.
- * @param[in,out] tone The worst of those that stay. @return How many stay.
+ * Remove from the data all objects of a table that the word does not name.
+ * @param[in,out] tone Raised to the worst severity among the remaining objects.
+ * @return The number of remaining objects.
  */
 static size_t keep_named(const struct view_table *table, const struct lyd_node *top,
                          const char *word, const struct view_status *node_status, enum tone *tone)
@@ -146,7 +150,8 @@ static size_t keep_named(const struct view_table *table, const struct lyd_node *
     struct view_rows rows = {0};
     size_t kept = 0;
     if (strchr(table->objects, '[') && strchr(table->objects, '[') == strrchr(table->objects, '['))
-        view_rows_add(&rows, table, top, node_status); /* other objects go with their parents */
+        /* Objects of nested lists are kept or removed together with their parents. */
+        view_rows_add(&rows, table, top, node_status);
     for (size_t i = 0; i < rows.count; i++) {
         const struct view_row *row = &rows.list[i];
         if (i + 1 < rows.count && row[1].object == row->object)

@@ -137,7 +137,10 @@ static size_t count_lines(const struct lyd_node *node)
     return count;
 }
 
-/* All data are thousands of lines, so a terminal gets a list of the parts. Scripts get all. */
+/*
+ * List the top-level containers and their sizes. A terminal gets this list because the full data
+ * has thousands of lines. Scripts get the full data.
+ */
 static void show_parts(const struct lyd_node *data)
 {
     static const struct column columns[] = {{.heading = "PART"},
@@ -146,7 +149,10 @@ static void show_parts(const struct lyd_node *data)
                                             {.heading = NULL}};
     struct table *table = table_new(columns);
     for (const struct lyd_node *node = data; node; node = node->next) {
-        /* Other modules describe their containers as containers. */
+        /*
+         * Show descriptions only from Noria's modules: those of other modules just say that the
+         * node is a container.
+         */
         const bool own = node->schema && !strncmp(node->schema->module->name, "noria-", 6);
         const char *about = own && node->schema->dsc ? node->schema->dsc : "";
         table_cell(table, STRONG, "%s", LYD_NAME(node));
@@ -158,7 +164,10 @@ static void show_parts(const struct lyd_node *data)
                           "'noria status' sums the node up; 'noria config' has the settings.\n");
 }
 
-/* "show config", "show servers": a command whose name is no part of the data. */
+/*
+ * Return the command that is meant in "show config", "show servers" and the like, or NULL. These
+ * command names are not names of data.
+ */
 static const struct command *command_behind_show(const char *word)
 {
     static const char *const names[] = {"config", "status", "servers", "connections", "log"};

@@ -356,8 +356,11 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
 
 /* Checks that inspect this node directly. */
 
-/* Whether a real server has the address that this node reaches it from. Its checks also know of
- * the addresses of other virtual servers. */
+/*
+ * Return whether a real server itself has the source address from which this node reaches it. The
+ * errors of its health checks are searched too, because they also cover the addresses of other
+ * virtual servers.
+ */
 static bool has_source(const struct diagnosis *diagnosis, const char *address,
                        char source[NODE_ADDRESS_SIZE])
 {

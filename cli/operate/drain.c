@@ -39,7 +39,7 @@ struct target {
     struct format timeout;   /* in seconds; empty if not given */
     struct format host_text; /* the buffer that host points to */
     struct format server_text;
-    char replaced[512]; /* the order of another user that a drain replaces, or "" */
+    char replaced[512]; /* Describes another user's order that this drain replaces, or is "". */
     bool wait;
     /* How many real servers of the virtual server had an order before the command. */
     size_t orders;
@@ -92,7 +92,10 @@ static enum status find_real(const struct lyd_node *server, const char *word, st
     return target->address && target->port ? STATUS_WELL : STATUS_UNKNOWN;
 }
 
-/* @param order A node with owner, reason and since; or NULL. */
+/*
+ * If another user gave the order that this drain replaces, describe that order in target->replaced.
+ * @param order A node with the leaves owner, reason and since. May be NULL.
+ */
 static void note_replaced(struct session *session, const struct lyd_node *order, const char *kind,
                           struct target *target)
 {

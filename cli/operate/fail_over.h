@@ -33,7 +33,10 @@ enum status fail_over_end(struct session *session, const struct fail_over *reque
  */
 enum outcome fail_over_call_patiently(struct session *session, const char *xml, struct error *err);
 
-/** If a word that was given to 'drain' or 'resume' names an instance, show the right line. */
+/**
+ * If an argument of 'drain' or 'resume' names a VRRP instance, print the command line that the user
+ * should use instead.
+ */
 void fail_over_mention(struct session *session, const char *command, const char *word);
 
 #endif

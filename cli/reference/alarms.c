@@ -1,5 +1,6 @@
 /*
- * noria-alarms(7): each alarm type with the description of its identity, in alphabetical order.
+ * Generate the manual page noria-alarms(7). It lists the alarm types in alphabetical order, each
+ * with the description of its YANG identity.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -23,7 +24,7 @@ static const char introduction[] =
     ".SH ALARMS\n";
 
 struct alarm_type {
-    const char *name, *description; /* borrowed from the modules */
+    const char *name, *description; /* The strings belong to the YANG modules. */
 };
 
 struct alarm_types {
@@ -31,7 +32,10 @@ struct alarm_types {
     size_t count, room;
 };
 
-/* An identity that others are derived from is abstract, and is left out. */
+/*
+ * Collect the alarm types derived from an identity. An identity from which others are derived is
+ * abstract, and is left out.
+ */
 static bool collect(struct alarm_types *types, const struct lysc_ident *identity)
 {
     for (size_t i = 0; i < LY_ARRAY_COUNT(identity->derived); i++)

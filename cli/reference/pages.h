@@ -8,10 +8,13 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/** Write noria.conf(5), the reference of all settings. @return false: out of memory. */
+/** Write noria.conf(5), the reference of all settings. @return false if out of memory. */
 bool page_write_settings(FILE *out, const struct ly_ctx *ctx);
 
-/** Write noria-alarms(7). @return false: out of memory, or the modules have no alarm. */
+/**
+ * Write the manual page noria-alarms(7).
+ * @return false if out of memory, or if the modules define no alarms.
+ */
 bool page_write_alarms(FILE *out, const struct ly_ctx *ctx);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * noria.conf(5): each setting with its description, in the words of 'noria set'.
+ * Generate the manual page noria.conf(5). It lists each setting with its description, in the syntax
+ * of 'noria set'.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -69,7 +70,10 @@ static const char syntax[] =
     "The words of keepalived and other programs work, too, and are listed as \\(lqAlso\\(rq.\n"
     "NETCONF takes only YANG's own form of names and values.\n";
 
-/* The parts that most readers look for come first. The others follow in the modules' order. */
+/*
+ * The top-level containers that come first in the page, because most readers look for them. The
+ * others follow in the order of the modules.
+ */
 static const char *const first_parts[] = {
     "virtual-servers", "vrrp",    "directors", "health-engine", "mail",        "device-group",
     "group-sync",      "volumes", "storage",   "cluster",       "compute-pool"};
@@ -243,7 +247,7 @@ static size_t rank_of(const struct lysc_node *part)
     return rank;
 }
 
-/* Write each top-level container, in the page's order. */
+/* Call 'write' for each top-level container, in the order of the manual page. */
 static bool write_parts(struct page *page, const struct ly_ctx *ctx,
                         bool (*write)(struct page *, const struct lysc_node *))
 {
@@ -255,7 +259,9 @@ static bool write_parts(struct page *page, const struct ly_ctx *ctx,
     return true;
 }
 
-/* An entry of the contents has the first sentence of the part's description. */
+/*
+ * Write a container's entry in the table of contents, with the first sentence of its description.
+ */
 static bool write_contents_entry(struct page *page, const struct lysc_node *part)
 {
     const char *text = part->dsc ? part->dsc : "";

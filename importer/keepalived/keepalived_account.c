@@ -38,7 +38,10 @@ struct account account_of_node(const struct lyd_node *node, const char *user, co
                             group ? lyd_get_value(import_find(node, group)) : NULL};
 }
 
-/* @return Valid until the next call; NULL: this node does not know the user or its group. */
+/*
+ * Return the name of a user's primary group, or NULL if this node does not know the user or the
+ * group. The name is valid until the next call.
+ */
 static const char *find_own_group(const char *user)
 {
     const struct passwd *entry = getpwnam(user);
@@ -62,7 +65,10 @@ void account_include(struct account *runner, struct account hook)
     *runner = !runner->user || account_same(*runner, hook) ? hook : root;
 }
 
-/* Behind setpriv, nothing checks who can change the program. So it never gives root's rights. */
+/*
+ * setpriv is never used to gain root's user or group, because nothing checks who can modify the
+ * program that setpriv runs.
+ */
 char *account_command(struct import *import, const struct statement *all,
                       const struct statement *hook, struct account runner)
 {

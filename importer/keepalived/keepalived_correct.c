@@ -276,14 +276,17 @@ static bool correct_expression(struct import *import, struct statement *statemen
     return true;
 }
 
-/* Whether a command only opens a file, as "</dev/tcp/192.0.2.1/80" does. */
+/* Return whether a command is only an input redirection, such as "</dev/tcp/192.0.2.1/80". */
 static bool is_redirection(const struct words *words)
 {
     const char *first = words->count ? words->list[0] : "";
     return *first == '<' && first[1 + strspn(first + 1, " \t")] == '/';
 }
 
-/* keepalived gives a redirection to system(3), with its further words in quotes. */
+/*
+ * Wrap a redirection in "/bin/sh -c", with each further word in quotes. keepalived passes a
+ * redirection to system(3) in the same way.
+ */
 static char *write_for_shell(const struct words *words)
 {
     char *command = NULL;
@@ -308,7 +311,11 @@ static bool is_bash(const char *path)
     return bash;
 }
 
-/* @return Whether keepalived runs a redirection: it does so only for a result. */
+/*
+ * Turn a redirection into a shell command.
+ * @return Whether keepalived would run it. It does so only for 'script' and 'misc_path', whose exit
+ *     status it uses.
+ */
 static bool complete_redirection(struct import *import, struct statement *statement,
                                  const struct words *words)
 {

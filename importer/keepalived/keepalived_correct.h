@@ -26,7 +26,7 @@ void correct_values(struct import *import, struct statement **first);
  */
 void correct_for_node(struct import *import, struct statement **all);
 
-/** Files of the block SSL that are missing, or hidden from the agent. */
+/** Drop the files of the SSL block that are missing, or that the agent cannot read. */
 void correct_ssl(struct import *import, struct statement *all);
 
 /** Correct the settings of each virtual server that depend on each other. */
@@ -60,7 +60,10 @@ void correct_instances(struct import *import, struct statement **all);
  */
 void correct_own_macs(struct import *import, struct statement *instance, bool ipv6);
 
-/** Leave out each address that an earlier line places, and an instance that has no other. */
+/**
+ * Drop each address that an earlier line already assigns. Also drop an instance that has no address
+ * left.
+ */
 void correct_owners(struct import *import, struct statement *all);
 
 /**

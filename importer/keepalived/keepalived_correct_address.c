@@ -115,7 +115,7 @@ static void claim(struct import *import, void **owned, struct statement *block,
     }
 }
 
-/* @return Whether the instance has such a block with an address. */
+/* Return whether the instance has a non-empty block with this keyword. */
 static bool has_lines(const struct statement *instance, const char *keyword)
 {
     for (const struct statement *block = instance->child; block; block = block->next)
@@ -132,7 +132,10 @@ static void claim_all(struct import *import, void **owned, struct statement *ins
             claim(import, owned, block, interface_of(instance));
 }
 
-/* Without its addresses an instance would lose its family, and its peers would not accept it. */
+/*
+ * Claim an instance's addresses, dropping those that earlier lines have. If none is left, drop the
+ * whole instance: it would lose its address family, and its peers would not accept it.
+ */
 static void claim_instance(struct import *import, void **owned, struct statement *instance)
 {
     const bool had = has_lines(instance, "virtual_ipaddress");

@@ -184,7 +184,10 @@ static void correct_interval(const struct instance *instance)
 
 /* Authentication. */
 
-/* keepalived takes eight octets. A character that they end in stays whole. */
+/*
+ * Truncate a password to the eight bytes that keepalived uses. A UTF-8 character that straddles the
+ * limit is kept whole.
+ */
 static void cut_password(char *text)
 {
     size_t length = strnlen(text, 8);
@@ -194,8 +197,9 @@ static void cut_password(char *text)
 }
 
 /*
- * Whether Noria's type has it, and keepalived gets the same octets as from the file. keepalived
- * itself cannot have a '"' in one.
+ * Return whether a password fits Noria's YANG type, and would reach keepalived as the same bytes as
+ * in the imported file. '"' needs no check, because keepalived itself cannot have one in a
+ * password.
  */
 static bool is_password(const struct import *import, const char *text)
 {

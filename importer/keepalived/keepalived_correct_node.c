@@ -51,7 +51,10 @@ static char *find_account_fault(struct account account)
 
 /* Commands. */
 
-/* The agent itself runs the commands of virtual servers, and keepalived all others. */
+/*
+ * Return whether a command belongs to VRRP, so that keepalived runs it. The agent itself runs the
+ * commands of virtual servers.
+ */
 static bool is_of_vrrp(const struct statement *statement)
 {
     static const char *const others[] = {"misc_path", "notify_up",   "notify_down",
@@ -63,10 +66,12 @@ static bool is_of_vrrp(const struct statement *statement)
 }
 
 /*
- * The agent's keepalived always has enable_script_security. It would refuse a script, while a hook
- * only fails until its program is protected.
- * @param[out] fault As find_account_fault() returns.
- * @return Whether the command stays, unless there is a fault.
+ * Handle a program that users other than root can modify. The agent always runs keepalived with
+ * enable_script_security. keepalived would reject such a program as a script, so that command is
+ * dropped. A hook is kept: it only fails until its program is protected.
+ * @param[out] fault Set to a message, which the caller frees, if the imported file also has
+ *     enable_script_security.
+ * @return Whether to keep the command. The caller drops it anyway if *fault is set.
  */
 static bool correct_security(const struct correction *correction, const struct statement *statement,
                              const char *program, char **fault)
@@ -85,7 +90,14 @@ static bool correct_security(const struct correction *correction, const struct s
     return !refused || hook;
 }
 
-/* As correct_security(). @param account Its user and group exist. */
+/*
+ * Check that a command's program exists, that the account may run it, and that it is protected if
+ * it runs as root.
+ * @param account Its user and group must exist.
+ * @param[out] fault Set to a message, which the caller frees, if keepalived would not run the
+ *     program.
+ * @return Whether to keep the command. The caller drops it anyway if *fault is set.
+ */
 static bool correct_program(const struct correction *correction, const struct statement *statement,
                             struct account account, char **fault)
 {
@@ -122,7 +134,10 @@ static char *find_folder_fault(const char *path)
 
 /* Applying the checks to all statements. */
 
-/* @return Whether a statement that has a value stays. */
+/*
+ * Check a statement's value against the programs, users and folders of this node.
+ * @return Whether to keep the statement.
+ */
 static bool correct_statement(const struct correction *correction, const struct statement *block,
                               const struct statement *statement)
 {

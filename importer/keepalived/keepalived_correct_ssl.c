@@ -1,5 +1,6 @@
 /*
- * Files of the block SSL that the agent could not open, so that it would refuse the commit.
+ * Drop the files of keepalived's SSL block that the agent could not open, because it would reject
+ * the commit.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -17,7 +18,7 @@ static bool is_hidden(const char *path)
     return false;
 }
 
-/* @return Whether a file stays. */
+/* Return whether to keep the file that a statement names. If not, report why. */
 static bool correct_file(struct import *import, const struct statement *statement)
 {
     const char *keyword = statement->words[0], *path = statement->words[1];
@@ -42,7 +43,10 @@ static bool correct_file(struct import *import, const struct statement *statemen
     return false;
 }
 
-/* A certificate without its key would fail each check. */
+/*
+ * Drop the unusable files of an SSL block. If the certificate or the key goes, drop both: a
+ * certificate without its key would fail every check.
+ */
 static void correct_block(struct import *import, struct statement *block)
 {
     bool paired = true;

@@ -13,10 +13,13 @@
 struct lyd_node *keepalived_vrrp_entry(struct import *import, const struct statement *statement,
                                        struct lyd_node *vrrp, const char *list);
 
-/** The account that script-user names. @param node The container of VRRP, or a node in it. */
+/**
+ * Return the account under which VRRP hooks run, as the setting script-user names it.
+ * @param node The container vrrp, or a node inside it.
+ */
 struct account keepalived_vrrp_runner(const struct lyd_node *node);
 
-/** Take a hook, so that it runs as its user. */
+/** Import a hook's command into a leaf, in a form that runs as the hook's own user. */
 void keepalived_vrrp_command(const struct reading *reading, const struct statement *statement,
                              const char *leaf);
 

@@ -107,7 +107,9 @@ static void add_line(struct arguments *arguments, const struct line *line, const
 static const char *run(struct arguments *arguments, struct text *image)
 {
     rrd_clear_error();
-    /* RRDtool has declared its arguments as char **, and later as const char **. */
+    /*
+     * The cast is needed because older RRDtool versions take char **, and newer ones const char **.
+     */
     rrd_info_t *info = rrd_graph_v(arguments->count, (void *)arguments->words);
     for (const rrd_info_t *fact = info; fact; fact = fact->next)
         if (!strcmp(fact->key, "image"))

@@ -1,20 +1,20 @@
 /*
- * noria-history: keeps the history of metrics for the agent, which starts it and feeds it.
+ * noria-history stores the history of metrics. The agent starts it and sends it the samples.
  *
- * RRDtool's library waits for disks and has globals, so it has a process of its own. Requests come
- * over a Unix socket, a line each, with tabs between their words:
+ * RRDtool's library blocks on disks and has global variables, so it runs in this separate process.
+ * Requests arrive over a Unix socket, one per line, with tabs between the words:
  *
- *     group NUMBER KIND METRICS          what values are, from now on
- *     at TIME                            samples of a moment follow
- *     put NUMBER RESOURCE VALUES
- *     end
- *     rename KIND FROM TO                the first word of resources changes
+ *     group NUMBER KIND METRICS          name the metrics of later "put" lines with this NUMBER
+ *     at TIME                            begin the samples taken at TIME
+ *     put NUMBER RESOURCE VALUES         store the values of one resource
+ *     end                                end the samples taken at TIME
+ *     rename KIND FROM TO                change the first part of resource names
  *     read KIND RESOURCE METRIC FUNCTION START END RESOLUTION
  *     draw FORMAT WIDTH HEIGHT START END TITLE UNIT BASE (KIND RESOURCE METRIC LEGEND)...
  *
- * The last two are answered: "ok START STEP COUNT VALUES", "ok SIZE" and the image, or "no REASON".
- * What is wrong with the files is told on standard output: "trouble REASON", "damaged PATH",
- * "well". The program ends when the connection ends over which samples come.
+ * Only "read" and "draw" get a reply: "ok START STEP COUNT VALUES", "ok SIZE" followed by the
+ * image, or "no REASON". The state of the files is reported on standard output: "trouble REASON",
+ * "damaged PATH" or "well". The program exits when the connection that delivers the samples closes.
  */
 #include <errno.h>
 #include <getopt.h>
@@ -204,7 +204,10 @@ static bool run_request(struct client *client, char **words, size_t count)
     return true;
 }
 
-/* A rename writes the samples that it concerns, and must not be done twice. */
+/*
+ * Return whether a request belongs in the journal. Queries do not. Nor does a rename: it must not
+ * be replayed, and it writes the affected samples to their files itself.
+ */
 static bool is_for_journal(const char *line)
 {
     return strncmp(line, "read\t", 5) != 0 && strncmp(line, "draw\t", 5) != 0 &&

@@ -107,7 +107,7 @@ const char *store_read(struct store *store, const char *kind, const char *resour
 const char *store_file(struct store *store, const char *kind, const char *resource, char *path,
                        size_t size);
 
-/** Give a resource's file the name of another resource, whose own file it replaces. */
+/** Rename the file of resource 'from' to that of resource 'to', replacing any existing file. */
 void store_rename(struct store *store, const char *kind, const char *from, const char *to);
 
 /** Write everything, and free the store. @return Whether all could be written. */

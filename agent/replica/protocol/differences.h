@@ -107,7 +107,10 @@ struct conflicts {
     struct conflict *list; /**< Owned. */
     size_t count, room;
     struct shown_settings merged; /**< The settings that the merge changes without a conflict. */
-    size_t merged_total;          /**< More than `merged` has: that list has not come yet. */
+    /**
+     * Full length of the list `merged`. If it exceeds merged.count, the list has not arrived yet.
+     */
+    size_t merged_total;
     /** False if the list comes from an earlier version, which gives only one setting per entry. */
     bool detailed;
 };
@@ -115,10 +118,13 @@ struct conflicts {
 /** Append an empty conflict. Return NULL if out of memory. */
 struct conflict *conflicts_add(struct conflicts *conflicts);
 
-/** Append the fields that all versions read. */
+/** Append to a message the fields of the conflicts that every version of Noria reads. */
 void conflicts_write(struct text *out, const struct conflicts *conflicts);
 
-/** Append those that earlier versions ignore. @param merged With that list, which has no limit. */
+/**
+ * Append to a message the fields of the conflicts that earlier versions of Noria ignore.
+ * @param merged Whether to include the list conflicts->merged, whose size is unlimited.
+ */
 void conflicts_write_details(struct text *out, const struct conflicts *conflicts, bool merged);
 
 /**
@@ -128,7 +134,10 @@ void conflicts_write_details(struct text *out, const struct conflicts *conflicts
 void conflicts_read(struct wire_reader *reader, struct conflicts *conflicts);
 void conflicts_read_details(struct wire_reader *reader, struct conflicts *conflicts);
 
-/** Move the list `merged` from an earlier message about the same conflicts, if it was left out. */
+/**
+ * If a message has left out the list `merged`, move that list over from an earlier message about
+ * the same conflicts.
+ */
 void conflicts_keep_merged(struct conflicts *conflicts, struct conflicts *earlier);
 
 /** Free the conflicts, and empty the list. */

@@ -157,7 +157,7 @@ struct sync {
     uint32_t source;       /**< The member to sync from, or 0 if no package is awaited. */
     struct commit_id pull; /**< The id of the pull, or {0} if it has not been sent yet. */
     uint64_t since;
-    struct error error; /**< Why the last one has ended without a job. */
+    struct error error; /**< Why the last sync ended before its job could start. */
     char *orders;       /**< The orders of the last sync's job. Owned. */
 };
 
@@ -168,9 +168,10 @@ struct protocol {
     struct peer self;
     struct peer peers[PROTOCOL_MEMBERS_MAX]; /**< The other members. */
     size_t peer_count;
-    bool broken;           /**< The log lacks a stored delta, because memory ran out. */
-    bool status_changed;   /**< This member's status has changed and has not been sent yet. */
-    uint64_t told_edition; /**< Of the conflicts whose merged settings they have been told. */
+    bool broken;         /**< The log lacks a stored delta, because memory ran out. */
+    bool status_changed; /**< This member's status has changed and has not been sent yet. */
+    /** Version of the conflict list whose merged settings were last sent to the other members. */
+    uint64_t told_edition;
     bool taking_back;
     uint64_t spoke; /**< When this member last sent a vote. */
     uint64_t echo;  /**< The send time of our last vote that has come back over the ring. */

@@ -6,7 +6,11 @@
 #include "agent/replica/protocol/versions.h"
 #include "base/array.h"
 
-/* Each status message carries the conflicts. A decision takes only listed ones; the next follow. */
+/*
+ * Maximum number of conflicts that are listed at a time, since every status message carries the
+ * list. An operator's decision covers only the listed conflicts; the next ones are listed
+ * afterwards.
+ */
 #define CONFLICTS_SHOWN 1000
 
 static struct entry_versions versions_of(const struct planned_entry *entry, const char *base)

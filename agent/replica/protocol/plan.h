@@ -78,8 +78,9 @@ char *merge_plan_text(const struct merge_plan *plan, const char *name, bool *fai
 void merge_plan_changes(const struct merge_plan *plan, struct text changes[2]);
 
 /**
- * List the first conflicts of a detailed plan, each whole, and all settings that need no decision.
- * @return false for want of memory.
+ * List a merge's conflicts for the operator: the first conflicts, each with all its settings, and
+ * all settings that merge without a decision. plan->detailed must be set.
+ * @return false if out of memory.
  */
 bool merge_plan_show(const struct merge_plan *plan, struct conflicts *conflicts);
 

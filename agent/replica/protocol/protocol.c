@@ -169,7 +169,10 @@ void protocol_set_members(struct protocol *protocol, uint32_t self,
     if (peer_count)
         memcpy(protocol->peers, peers, peer_count * sizeof(*peers));
     protocol->peer_count = peer_count;
-    /* A ring that forms anew may have lost messages. */
+    /*
+     * Messages may have been lost when the ring re-formed, so repeat any sync request and resend
+     * the full conflict details.
+     */
     protocol->sync.pull = (struct commit_id){0};
     protocol->told_edition = 0;
     status_changed(protocol);

@@ -68,7 +68,7 @@ struct protocol_job {
     const char *decider; /**< For a merge: the user who made the last decision. Otherwise NULL. */
     bool merges;         /**< A catch-up in which this member has commits of its own. */
     bool replaces;       /**< A catch-up started by protocol_sync(). */
-    bool founds;         /**< A sync from a member that has lost all commits. */
+    bool founds;         /**< The job is a sync from a member that has lost all its commits. */
     const char *orders;  /**< For a sync: the other member's orders, or NULL if it sends none. */
     /** Only validate the changes for all members and prepare them. Change nothing. */
     bool only_check;
@@ -221,16 +221,27 @@ void protocol_ended(struct protocol *protocol, enum job_end end, struct error *e
  */
 enum outcome protocol_sync(struct protocol *protocol, uint32_t source, struct error *err);
 
-/** Whether the job of a sync is still to begin. That ends after a time without the package. */
+/**
+ * Return whether a sync is still waiting for the other member's configuration, so that its job has
+ * not begun. The wait ends after a timeout.
+ */
 bool protocol_awaits_sync(const struct protocol *protocol);
 
-/** End a sync whose job has not begun. @param[out] err Why it has failed, if it has. */
+/**
+ * Cancel a sync whose job has not begun.
+ * @param[out] err Receives the reason if the sync has failed.
+ */
 void protocol_end_sync(struct protocol *protocol, struct error *err);
 
-/** If all present members have lost their commits: another one, for a sync. Else NULL. */
+/**
+ * If all present members have lost their commits, return the name of another member that this one
+ * can sync from. Otherwise return NULL.
+ */
 const char *protocol_fresh_source(const struct protocol *protocol);
 
-/** Whether a member is known to run a version with reviews and syncs. */
+/**
+ * Return whether a member is known to run a version of Noria that supports merge reviews and syncs.
+ */
 bool protocol_can_sync(const struct protocol *protocol, const char *member);
 
 /** Return the name of a responsive member that has commits that the given member lacks, or NULL. */

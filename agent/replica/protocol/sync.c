@@ -9,7 +9,10 @@
 
 #include "agent/replica/protocol/internal.h"
 
-/* So long the package may take, in milliseconds. Its sender may be silent or away meanwhile. */
+/*
+ * Timeout for receiving the other member's configuration, in milliseconds. That member may be
+ * silent or absent for part of this time.
+ */
 #define SYNC_MS 25000
 
 static bool answers(const struct peer *peer)
@@ -29,7 +32,10 @@ const char *protocol_fresh_source(const struct protocol *protocol)
     return protocol->log->vector.count ? NULL : name;
 }
 
-/* A member without commits is a source only if no catch-up is going to fill it. */
+/*
+ * Return whether this member can sync from a peer. A peer without commits qualifies only if it is
+ * not about to catch up with another member.
+ */
 static bool is_source(const struct protocol *protocol, const struct peer *peer)
 {
     return answers(peer) &&
@@ -123,9 +129,10 @@ void sync_advance(struct protocol *protocol)
 }
 
 /*
- * Give the package of a member without commits a first one, as a founding does. A member that
- * returns with the former commits then shares none with it, so their differences are conflicts.
- * @param[out] delta The package borrows it.
+ * Add a first commit to the package (the configuration and log) of a member that has no commits, as
+ * founding a group does. A member that later returns with the old commits then has no commit in
+ * common with the new log, so all differences become conflicts.
+ * @param[out] delta Receives the text of the first commit. The package borrows it.
  */
 static bool begin_log(struct protocol *protocol, struct package *package, struct text *delta)
 {

@@ -106,7 +106,7 @@ void delta_of_commit(struct text *out, const struct version_log *log, enum delta
  */
 void delta_of_log(struct text *out, const struct version_log *log, const struct vector *known);
 
-/** Write the delta that begins a log with its first commit. */
+/** Write the delta that starts a new log, with 'id' as its first commit. */
 void delta_of_founding(struct text *out, struct commit_id id);
 
 /** Whether deltas begin with the mark DELTA_CONFIRM. */

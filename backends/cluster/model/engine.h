@@ -102,7 +102,10 @@ struct cluster_question {
     const char *const *joining;
     bool restores; /**< The change restores an old revision or a backup. */
     struct cluster_peers peers;
-    /** Called before done() for a new resource whose agent this node lacks; perhaps repeatedly. */
+    /**
+     * Called before done() for each new resource whose resource agent is not installed on this
+     * node. It may be called more than once for a resource.
+     */
     void (*lacks_agent)(void *arg, const char *resource, const char *agent);
     /**
      * Called once with the predicted actions. The arguments are borrowed for the call, but the

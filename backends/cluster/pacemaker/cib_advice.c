@@ -134,7 +134,10 @@ static void check_parameters(struct walk *walk, struct primitive *primitive,
     free(path);
 }
 
-/* The agent of a bundle's member is in the container. */
+/*
+ * Return whether a primitive's resource agent is not installed on this node. A primitive in a
+ * bundle never counts, because its resource agent is inside the container.
+ */
 static bool is_absent(const struct walk *walk, const struct primitive *primitive)
 {
     const char *agent = primitive->agent.text;

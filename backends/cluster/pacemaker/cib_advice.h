@@ -25,7 +25,9 @@ struct cib_advice {
      */
     bool follows;
     bool checks; /**< Reject the change if it introduces wrong parameters. */
-    /** As in struct cluster_question; may be NULL. */
+    /**
+     * Called for a new resource whose resource agent is not installed on this node. May be NULL.
+     */
     void (*lacks_agent)(void *arg, const char *resource, const char *agent);
     void *arg;
 };

@@ -103,7 +103,7 @@ static bool has_file(const char *name, int length, const char *suffix)
     return false;
 }
 
-/* A name may lack ".service", and may be an instance of a template (systemd.unit(5)). */
+/* The unit's name may omit ".service", and may name an instance of a template (systemd.unit(5)). */
 bool metadata_has_unit(const char *name)
 {
     const char *at = strchr(name, '@'), *dot = strrchr(name, '.');

@@ -48,7 +48,10 @@ struct program *metadata_read(struct metadata *metadata, uv_loop_t *loop, struct
 bool metadata_store(struct metadata *metadata, const char *agent,
                     const struct program_result *result);
 
-/** Whether this node has the file of a systemd unit. pacemaker gives metadata for any such name. */
+/**
+ * Return whether a systemd unit's file exists on this node. The metadata cannot show that, because
+ * pacemaker returns metadata for any unit name.
+ */
 bool metadata_has_unit(const char *name);
 
 /** Free all cached metadata. */

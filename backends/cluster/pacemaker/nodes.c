@@ -444,7 +444,7 @@ void nodes_configure(const struct nodes_change *change)
         nodes_undo_run(change->undo, change->loop, change->manager, change->done, change->arg);
         return;
     }
-    if (!count || !concerns(change->schema, change->changes)) { /* corosync.conf stays as it is */
+    if (!count || !concerns(change->schema, change->changes)) { /* Leave corosync.conf unchanged. */
         change->done(change->arg, DONE, &err);
         return;
     }

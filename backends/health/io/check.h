@@ -211,10 +211,16 @@ bool check_network_is_ours(int error);
  */
 int check_socket(const struct check_target *target, int type, int protocol);
 
-/** Where the packets of a check go: `toward` if that is set, else `address`. Borrowed. */
+/**
+ * Return the address that a check's packets really go to: target->toward if it is set, and
+ * otherwise target->address.
+ */
 const union check_address *check_destination(const struct check_target *target);
 
-/** Find the address that a check would start from now. Sends nothing. @return false: unknown. */
+/**
+ * Find the source address that a check would use at this moment. No packet is sent.
+ * @return false if the address cannot be determined.
+ */
 bool check_find_source(const struct check_target *target, union check_address *source);
 
 /** Return the size of the socket address, which depends on its family. */

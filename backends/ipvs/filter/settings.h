@@ -47,7 +47,7 @@ extern const char *const filter_server_lists[FILTER_SERVER_LISTS];
 /** Read the filter settings of a virtual server. A NULL `node` has none. */
 struct filter_settings filter_settings_of(const struct lyd_node *node);
 
-/** Whether a virtual server has settings. */
+/** Return whether a virtual server's entry has any packet filter settings. */
 bool filter_settings_may_be_in(const struct entry *entry);
 
 /** Whether two virtual servers have the same settings. */

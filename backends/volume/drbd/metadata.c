@@ -176,7 +176,7 @@ uint64_t drbd_disk_identity(const char *device)
     return identity;
 }
 
-/* A device keeps its number while DRBD holds it. */
+/* Compare device numbers: a device keeps its number while DRBD holds it open. */
 enum drbd_backing drbd_disk_backs(const char *device, const char *minor)
 {
     char path[NAME_MAX + 8], *number = read_attribute(device, "", "dev");

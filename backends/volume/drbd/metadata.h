@@ -76,10 +76,12 @@ bool drbd_metadata_declare(const struct drbd_place *place, char fault[VOLUME_FAU
  */
 uint64_t drbd_disk_identity(const char *device);
 
-/** Whether a name leads to a device that DRBD has attached. */
+/** Says whether a device path refers to a device that DRBD has attached. */
 enum drbd_backing { DRBD_BACKING_UNKNOWN, DRBD_BACKING_SAME, DRBD_BACKING_OTHER };
 
-/** Ask the kernel whether a device is a disk or meta-disk of a minor. Reads /sys alone; any thread.
+/**
+ * Check whether a device is the attached disk or meta-disk of a DRBD minor. It only reads /sys. Any
+ * thread.
  */
 enum drbd_backing drbd_disk_backs(const char *device, const char *minor);
 

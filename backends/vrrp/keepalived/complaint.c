@@ -1,7 +1,9 @@
 /*
- * A message names a line of the file, or an instance or group in parentheses, or both. Otherwise
- * its words are compared with the names, keywords and values of the file. The setting follows from
- * a known phrase of the message, or else from the keyword of the line.
+ * Trace keepalived's complaints about a generated file back to Noria's settings.
+ *
+ * A message names a line of the file, or an instance or group in parentheses, or both. If it does
+ * not, its words are compared with the names, keywords and values in the file. The setting is
+ * derived from a known phrase in the message, or else from the keyword of the line.
  */
 #include "backends/vrrp/keepalived/complaint.h"
 
@@ -176,7 +178,10 @@ static void find_line(const char *file, unsigned long number, struct place *plac
     }
 }
 
-/* sscanf() takes as long as its text is, and a file may have megabytes. @return copy. */
+/*
+ * Copy one line, and return the copy. Use it before sscanf(), whose cost grows with the length of
+ * the whole string: the file may have megabytes.
+ */
 static const char *copy_line(const char *line, char copy[LINE_SIZE])
 {
     snprintf(copy, LINE_SIZE, "%.*s", (int)strcspn(line, "\n"), line);
@@ -189,7 +194,7 @@ static bool is_in_word(const char *at)
            (*at && strchr(".-:", *at) && isalnum((unsigned char)at[1]));
 }
 
-/* @return Where a message has a whole word, or NULL. */
+/* Return the first place where a message has 'word' as a whole word, or NULL. */
 static const char *find_word(const char *message, const char *word)
 {
     for (const char *at = message; *word && (at = strstr(at, word)); at++)
@@ -198,7 +203,10 @@ static const char *find_word(const char *message, const char *word)
     return NULL;
 }
 
-/* How surely a message is about a block, as "(web) ..." or "script check ..." are. 0: it is not. */
+/*
+ * Score how likely a message is about the block that 'line' opens, as in "(web) ..." or "script
+ * check ...". 0 means no match.
+ */
 static int rate_head(const char *message, const char *line)
 {
     char block[WORD_SIZE], name[WORD_SIZE], words[LINE_SIZE];
@@ -217,7 +225,10 @@ static int rate_head(const char *message, const char *line)
     return found ? 1 + (found == message) : 0;
 }
 
-/* Likewise for a setting. Short values, and keywords such as "file", are also plain English. */
+/*
+ * Score how likely a message is about the setting in 'line'; 0 means no match. Short values, and
+ * keywords such as "file", count little or nothing, because they are also plain English words.
+ */
 static int rate_setting(const char *message, const char *line, bool in_block)
 {
     char first[WORD_SIZE] = "", second[LINE_SIZE] = "", copy[LINE_SIZE];
@@ -225,7 +236,8 @@ static int rate_setting(const char *message, const char *line, bool in_block)
     if (!indent ||
         sscanf(copy_line(line + indent, copy), "%64[^ /]%*[ \"]%511[^\" ]", first, second) < 1)
         return 0;
-    const char *value = indent > 4 ? first : second; /* so a password is never compared */
+    /* In a nested block, compare only the first word, so that a password is never compared. */
+    const char *value = indent > 4 ? first : second;
     if (strchr(first, '_') && find_word(message, first))
         return 3;
     if (strlen(value) > 3 && find_word(message, value))
@@ -233,7 +245,7 @@ static int rate_setting(const char *message, const char *line, bool in_block)
     return in_block && indent == 4 && strlen(first) > 2 && find_word(message, first);
 }
 
-/* The head of the block that a message is about, or NULL. */
+/* Return the first line of the block that a message is about, or NULL. */
 static const char *find_head(const char *message, const char *file)
 {
     const char *found = NULL;

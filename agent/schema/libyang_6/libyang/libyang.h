@@ -1,6 +1,6 @@
 /*
- * libyang 6 under the names and parameters of versions 2 and 3, which the source is written for.
- * With libyang 6, the build puts this folder first among those of headers.
+ * Compatibility header: it offers libyang 6 with the names and parameters of versions 2 and 3, for
+ * which Noria is written. A build with libyang 6 puts this folder first in the include path.
  */
 #ifndef NORIA_SCHEMA_LIBYANG_6_H
 #define NORIA_SCHEMA_LIBYANG_6_H
@@ -15,7 +15,7 @@
 #define LYD_PRINT_KEEPEMPTYCONT LYD_PRINT_EMPTY_CONT
 #define LYD_PRINT_WITHSIBLINGS LYD_PRINT_SIBLINGS
 
-/** What libyang_add_any() is given. */
+/** The type of the value that is passed to libyang_add_any(). */
 typedef enum { LYD_ANYDATA_DATATREE, LYD_ANYDATA_XML } LYD_ANYDATA_VALUETYPE;
 
 #define lyd_dup_single(node, parent, options, copy)                                                \
@@ -26,7 +26,10 @@ typedef enum { LYD_ANYDATA_DATATREE, LYD_ANYDATA_XML } LYD_ANYDATA_VALUETYPE;
 
 #define lyd_value_validate(ctx, ...) ((void)(ctx), lyd_value_validate(__VA_ARGS__))
 
-/* libyang reads its own modules from files, also for a context that is to search no others. */
+/*
+ * Like ly_ctx_new() of libyang 2 and 3. libyang 6 reads its own modules from files, so
+ * LY_CTX_DISABLE_SEARCHDIRS is set only after the context has been created.
+ */
 static inline LY_ERR libyang_6_new_context(const char *folders, uint32_t options,
                                            struct ly_ctx **ctx)
 {
@@ -47,7 +50,10 @@ static inline const struct lysc_node *libyang_6_find_child(const struct lysc_nod
 }
 #define lys_find_child libyang_6_find_child
 
-/* Only for the type binary, whose value libyang now takes in base64 alone. */
+/*
+ * Like lyd_new_term_bin() of libyang 2 and 3, but only for the YANG type binary. libyang 6 accepts
+ * such a value only in base64, so encode it first.
+ */
 static inline LY_ERR lyd_new_term_bin(struct lyd_node *parent, const struct lys_module *module,
                                       const char *name, const void *value, size_t size,
                                       uint32_t options, struct lyd_node **node)
