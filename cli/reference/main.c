@@ -6,8 +6,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/reference/pages.h"
+
+/* Search for modules in those folders of a colon-separated list that exist. */
+static bool add_folders(struct ly_ctx *ctx, char *list)
+{
+    for (const char *folder; (folder = strsep(&list, ":"));)
+        if (!access(folder, X_OK) && ly_ctx_set_searchdir(ctx, folder))
+            return false;
+    return true;
+}
 
 /*
  * Load the given module files and ietf-netconf-acm, which is the only standard module with
@@ -40,11 +50,11 @@ int main(int argc, char **argv)
 {
     struct ly_ctx *ctx = NULL;
     ly_log_level(LY_LLERR);
-    bool good =
-        argc > 4 &&
-        !ly_ctx_new(argv[3], LY_CTX_EXPLICIT_COMPILE | LY_CTX_DISABLE_SEARCHDIR_CWD, &ctx) &&
-        load_modules(ctx, argv + 4) && write_file(argv[1], ctx, page_write_settings) &&
-        write_file(argv[2], ctx, page_write_alarms);
+    bool good = argc > 4 &&
+                !ly_ctx_new(NULL, LY_CTX_EXPLICIT_COMPILE | LY_CTX_DISABLE_SEARCHDIR_CWD, &ctx) &&
+                add_folders(ctx, argv[3]) && load_modules(ctx, argv + 4) &&
+                write_file(argv[1], ctx, page_write_settings) &&
+                write_file(argv[2], ctx, page_write_alarms);
     ly_ctx_destroy(ctx);
     if (!good)
         fputs("noria-reference: cannot write the pages\n", stderr);
