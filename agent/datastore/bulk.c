@@ -171,7 +171,7 @@ static void take(struct cutter *cutter, struct part *part, struct entry *entry, 
 }
 
 /*
- * Cut the instances that match a pattern out of one top-level container.
+ * Cut the instances that are valid on their own out of one top-level container.
  * @param at The position after the container's start tag.
  * @return The position after its end tag.
  */

@@ -67,6 +67,12 @@ static bool share_from(struct lyd_node *instance)
         if (child->schema->parent != instance->schema || !is_implicit(child->schema) ||
             !is_constant(child->schema))
             continue;
+        struct lyd_node *node;
+        LYD_TREE_DFS_BEGIN(child, node)
+        {
+            (void)lyd_get_value(node); /* Build the text now, before threads share the node. */
+            LYD_TREE_DFS_END(child, node);
+        }
         lyd_unlink_tree(child);
         if (lyd_insert_sibling(*shared, child, shared)) {
             lyd_free_tree(child);
