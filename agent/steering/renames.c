@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agent/steering/internal.h"
+#include "agent/steering/store.h"
 
 /*
  * For each real server of the virtual server 'name' that has an order, call a function with the
@@ -45,7 +46,10 @@ static void update_order(struct steering *steering, const char *from, const char
 
 static void share_order(struct steering *steering, const char *from, const char *to)
 {
-    shared_orders_adopt(steering, to);
+    struct steering_key key;
+    struct steering_names names;
+    if (steering_key_of_target(to, &names, &key) && steering_is_configured(steering->agent, &key))
+        shared_orders_adopt(steering, to);
 }
 
 static void rename_server(struct steering *steering, const struct rename *rename)

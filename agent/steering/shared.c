@@ -12,6 +12,7 @@
 
 #include "agent/core/origin.h"
 #include "agent/group/group.h"
+#include "agent/replica/peers.h"
 #include "agent/steering/internal.h"
 #include "base/clock.h"
 
@@ -216,12 +217,32 @@ static void import(void *arg, const char *target)
     state_file_changed(shared->file);
 }
 
+/*
+ * Record the order that a rename has brought to a target. The page of an earlier virtual server
+ * with this name says nothing about that order. But for a member that catches up, a newer page can
+ * be the order's end.
+ */
+static void adopt(struct shared_orders *shared, const char *target)
+{
+    const struct order_page *page = order_book_find(&shared->book, ORDER_ON_REAL, target);
+    const struct order_slot *winner = page ? order_page_winner(page) : NULL;
+    struct agent *agent = shared->steering->agent;
+    struct order held;
+    if (replica_catches_up(agent)) {
+        import(&(struct importing){shared, ORDER_ON_REAL}, target);
+    } else if (scopes[ORDER_ON_REAL]->held(shared->steering, target, &held) &&
+               !(winner && winner->fate == ORDER_LIVE && winner->order.since >= held.since)) {
+        order_book_give(&shared->book, ORDER_ON_REAL, target, group_self(agent->group), &held);
+        state_file_changed(shared->file);
+    }
+}
+
 void shared_orders_adopt(struct steering *steering, const char *target)
 {
     struct shared_orders *shared = steering->shared;
     if (!shared || !shared->member)
         return;
-    import(&(struct importing){shared, ORDER_ON_REAL}, target);
+    adopt(shared, target);
     struct order_page *page = order_book_find(&shared->book, ORDER_ON_REAL, target);
     if (!page)
         return;

@@ -215,8 +215,12 @@ static void rename_item(struct vrrp *vrrp, const struct entry *from, const struc
     }
     uv_mutex_unlock(&states->lock);
     vrrp_states_tidy(states);
-    if (*gone.name)
-        vrrp_tell_renamed(vrrp, &gone);
+    if (!*gone.name)
+        return;
+    vrrp_tell_renamed(vrrp, &gone);
+    /* The role can have changed since the other engines got a copy of it under this name. */
+    if ((new = vrrp_states_find(states, group, leaf_value(to->node, "name"), false)))
+        vrrp_tell_deposed(vrrp, new, new->deposed);
 }
 
 /*

@@ -154,3 +154,20 @@ def test_group_join_brings_orders_of_both_sides_together(group_factory):
     bravo.do("group", "leave")
     alpha.do("resume", "web", ONE)
     assert orders(bravo) == {ONE: "force-down", TWO: "drain"}
+
+
+def test_group_order_outlives_a_rename_to_a_name_with_a_later_resume(group_factory):
+    """The ended orders of a deleted virtual server do not end those of its successor."""
+    pair = alpha, bravo = group_factory(2, configuration=WEB)
+    alpha.do(*f"set virtual-server new address 192.0.2.101:80 real-server {ONE}:80".split())
+    alpha.do("commit")
+    alpha.do("drain", "new", ONE, "--timeout", "0")
+    give(alpha, ONE, "drain")
+    give(alpha, ONE, "resume")
+    for words in (("delete", "virtual-server", "web"), ("rename", "new", "web"),
+                  ("rename", "web", "new"), ("rename", "new", "web")):
+        alpha.do(*words)
+        alpha.do("commit")
+        agree(pair, {ONE: "drain"})
+    give(bravo, ONE, "resume")
+    agree(pair, {})
