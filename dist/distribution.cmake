@@ -43,6 +43,7 @@ noria_path(NORIA_AUTHORITIES /etc/ssl/certs/ca-certificates.crt
 noria_path(NORIA_HEARTBEAT_DAEMON /usr/libexec/heartbeat/heartbeat
   /usr/lib64/heartbeat/heartbeat /usr/lib/heartbeat/heartbeat /usr/libexec/heartbeat/heartbeat)
 noria_path(NORIA_HEARTBEAT_SCRIPTS /usr/share/heartbeat)
+noria_path(NORIA_SYSTEMD_UNITS /usr/lib/systemd/system)
 noria_path(NORIA_OCF_ROOT /usr/lib/ocf)
 noria_path(NORIA_PACEMAKER_SCHEMAS /usr/share/pacemaker)
 noria_path(NORIA_DRBD_HANDLER ${CMAKE_INSTALL_PREFIX}/lib/ocf/lib/noria/drbd-handler)

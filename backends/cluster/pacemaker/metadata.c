@@ -11,6 +11,7 @@
 #include "backends/cluster/model/area.h"
 #include "base/milliseconds.h"
 #include "base/xml_element.h"
+#include "distribution.h"
 
 #define LIMIT_MS 15000
 #define OUTPUT_MAX ((size_t)1 << 20)
@@ -91,9 +92,11 @@ bool metadata_store(struct metadata *metadata, const char *agent,
 static bool has_file(const char *name, int length, const char *suffix)
 {
     static const char *const folders[] = {
-        "/etc/systemd/system",    "/run/systemd/system",          "/run/systemd/transient",
-        "/run/systemd/generator", "/run/systemd/generator.early", "/run/systemd/generator.late",
-        "/lib/systemd/system",    "/usr/lib/systemd/system",      "/usr/local/lib/systemd/system"};
+        "/etc/systemd/system",          "/run/systemd/system",
+        "/run/systemd/transient",       "/run/systemd/generator",
+        "/run/systemd/generator.early", "/run/systemd/generator.late",
+        "/lib/systemd/system",          NORIA_SYSTEMD_UNITS,
+        "/usr/local/lib/systemd/system"};
     char path[PATH_MAX];
     for (size_t i = 0; i < sizeof(folders) / sizeof(*folders); i++) {
         snprintf(path, sizeof(path), "%s/%.*s%s", folders[i], length, name, suffix);
