@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "base/like.h"
 #include "cli/group/group.h"
 
 static const struct {
@@ -60,6 +61,13 @@ static enum status run(struct session *session, int argc, char **argv)
         argv[1] = argv[0];
         return subcommands[i].run(session, argc - 1, argv + 1);
     }
+    const char *like = NULL;
+    size_t least = like_limit(argv[1]);
+    for (size_t i = 0; i < sizeof(subcommands) / sizeof(*subcommands); i++)
+        if (like_better(argv[1], subcommands[i].name, &least))
+            like = subcommands[i].name;
+    if (like)
+        return command_usage(argv[0], "there is no 'group %s'; did you mean '%s'?", argv[1], like);
     return command_usage(argv[0], "there is no 'group %s'; see 'noria group --help'", argv[1]);
 }
 

@@ -498,8 +498,7 @@ static enum status read_request(int argc, char **argv, struct duty_request *requ
         else if (option != 't')
             return command_option(option, argv);
         else if (!quantity_seconds(optarg, 1, &request->seconds))
-            return command_usage(argv[0],
-                                 "--timeout takes a time, such as 90s or 10m");
+            return command_usage(argv[0], "--timeout takes a time, such as 90s or 10m");
     }
     request->member = argv[optind];
     return argc > optind + 1 ? command_usage(argv[0], "unexpected argument '%s'", argv[optind + 1])

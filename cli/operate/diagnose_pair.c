@@ -103,7 +103,7 @@ static void advise_hold(FILE *out, struct session *session, const char *name)
     advise_members(out, rows, name, "initial-state", "initial-state");
     advise_members(out, rows, name, "preempt/hold-time", "preempt hold-time");
     lyd_free_all(rows);
-    fprintf(out, "noria set vrrp instance %s initial-state backup preempt hold-time %d; ", name,
+    fprintf(out, "noria set vrrp instance %s initial-state backup preempt hold-time %ds; ", name,
             HOLD_TIME);
 }
 
@@ -118,10 +118,11 @@ static void check_return(struct diagnosis *diagnosis, const struct lyd_node *ins
     const bool strict =
         data_is(data_find(instance, "strict") ? instance : diagnosis->vrrp, "strict", "true");
     const unsigned long refresh = strtoul(parameter_of(director, "sync-refresh-period"), NULL, 10);
+    const bool waits = data_is(instance, "track-readiness", "true") ||
+                       data_number(instance, "preempt/hold-time") > refresh;
     if (!data_find(director, "sync-daemon/master") || !data_find(director, "sync-daemon/backup") ||
         data_is(instance, "preempt/enabled", "false") ||
-        (refresh && (strict || data_number(instance, "preempt/hold-time") > refresh) &&
-         !strcmp(parameter_of(director, "sync-threshold"), "0") &&
+        (refresh && (strict || waits) && !strcmp(parameter_of(director, "sync-threshold"), "0") &&
          !strcmp(parameter_of(director, "sync-period"), "0")))
         return;
     char *hold = NULL;
@@ -138,7 +139,7 @@ static void check_return(struct diagnosis *diagnosis, const struct lyd_node *ins
                "connections");
     table_cell(diagnosis->table, PLAIN,
                "%snoria set director main "
-               "parameters sync-refresh-period %d sync-threshold 0 sync-period 0; noria commit",
+               "parameters sync-refresh-period %ds sync-threshold 0 sync-period 0; noria commit",
                hold ? hold : "", REFRESH_PERIOD);
     free(hold);
 }

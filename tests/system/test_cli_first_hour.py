@@ -96,6 +96,10 @@ def test_cli_shows_the_progress_of_long_work(daemon):
     assert set(terminal.progress) == {"Committing"} and not terminal.in_progress
 
 
+def test_cli_suggests_a_command_of_groups(daemon):
+    assert "did you mean 'hand-over'?" in noria(daemon, "group", "handover").err
+
+
 def test_cli_shows_how_to_drain_a_real_server(daemon):
     refused = noria(daemon, "drain", "198.51.100.11")
     assert refused.status == 3 and "drain" not in noria(daemon, "servers", "web").out

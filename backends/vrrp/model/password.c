@@ -32,9 +32,10 @@ enum outcome vrrp_passwords_check(const struct change_set *changes, struct error
         if (!password || !has_parameter(password) || (former && !strcmp(former, password)))
             continue;
         char *path = lyd_path(change->after->node, LYD_PATH_STD, NULL, 0);
-        refuse(err, TAG_INVALID_VALUE, path,
-               "keepalived replaces its parameters, such as $_PWD, in a password, also with braces: "
-               "choose a password without '$_' and '${_'.");
+        refuse(
+            err, TAG_INVALID_VALUE, path,
+            "keepalived replaces its parameters, such as $_PWD, in a password, also with braces: "
+            "choose a password without '$_' and '${_'.");
         free(path);
         return REFUSED;
     }
