@@ -464,8 +464,10 @@ void nodes_configure(const struct nodes_change *change)
     if (!change->back && !others)
         nodes_undo_note(change->undo);
     const enum outcome outcome = write_files(nodes, TRIED, KEY_TRIED, &err);
-    if (outcome == DONE)
+    if (outcome == DONE) {
         run(nodes, STAGE_TRY);
-    else
-        finish(nodes, outcome, &err);
+        return;
+    }
+    remove_tried();
+    finish(nodes, outcome, &err);
 }

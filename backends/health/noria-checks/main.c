@@ -18,8 +18,6 @@
 #include "backends/health/noria-checks/runner.h"
 #include "base/sandbox.h"
 
-#define FOLDERS_MAX 32
-
 /* Load the YANG modules that define checks, from a colon-separated list of folders. */
 static struct ly_ctx *load_models(char *folders)
 {
