@@ -1,6 +1,7 @@
 /*
- * Reports that an engine is up or down. The report goes out as an alarm, as an event, as a fact
- * that other backends can follow (a "standing"), and in the status that systemd shows.
+ * Reports that an engine, such as IPVS, is up or down. The report goes out as an alarm, as an
+ * event, as a flag that other backends can watch (standing_set()), and in the status that systemd
+ * shows.
  */
 #ifndef NORIA_BACKEND_STATUS_H
 #define NORIA_BACKEND_STATUS_H

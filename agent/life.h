@@ -7,9 +7,10 @@
 #include "agent/core/agent.h"
 
 /**
- * Start noria-root, which inherits this process's limits and privileges, and then drop the
- * privileges of this process. Call it before creating any thread or event loop. Otherwise libuv
- * would keep using an io_uring that it created while it had privileges, and would abort.
+ * Start the privileged helper noria-root, which inherits this process's limits and privileges, and
+ * then drop the privileges of this process. Call this function before creating any thread or event
+ * loop. Otherwise libuv would keep using an io_uring that was created with privileges, and would
+ * abort.
  * @param[out] end A descriptor that becomes readable when noria-root has exited; -1 if noria-root
  *     cannot start.
  */

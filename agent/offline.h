@@ -13,8 +13,10 @@
 enum outcome offline_check(const struct agent_options *options, char **what, struct error *err);
 
 /**
- * Print the engines' current contents to standard output, as configuration. Nothing is changed.
- * @param tell Called for each backend that fails to adopt. The other backends are still printed.
+ * Print what the engines (such as IPVS) are running to standard output, in the form of an agent
+ * configuration. Nothing is changed.
+ * @param tell Called for each backend that cannot express its engine's state as configuration. The
+ *     other backends are still printed.
  * @return DONE if no backend has failed.
  */
 enum outcome offline_adopt(const struct agent_options *options,

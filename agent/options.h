@@ -14,7 +14,7 @@ enum options_next {
 };
 
 /**
- * Parse the command line, and set the log level. The strings in options live as long as the
+ * Parse the command line, and set the log level. The strings in `options` live as long as the
  * process.
  */
 enum options_next options_read(int argc, char **argv, struct agent_options *options);

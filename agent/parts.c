@@ -1,6 +1,6 @@
 /*
- * The agent's own parts, one per line. They follow the configuration as the engines do. They start
- * and apply changes in this order, before the engines.
+ * The agent's built-in subsystems, one per line. They implement the same backend interface as the
+ * engines. They start and apply configuration changes in this order, before the engines.
  */
 #include "agent/access/backend.h"
 #include "agent/core/backend.h"

@@ -9,13 +9,16 @@
 
 struct agent;
 
-/** Report the agent's state to systemd: whether it is ready, and which parts are down and why. */
+/**
+ * Report the agent's state to systemd: whether the agent is ready, and which of its components are
+ * down and why.
+ */
 void status_tell(const struct agent *agent);
 
 /** Report to systemd why the agent cannot start. */
 void status_tell_failure(const char *reason);
 
-/** Log the agent's state: that of the configuration, and of each backend. */
+/** Log the state of the agent's configuration and of each backend. */
 void status_log(struct agent *agent);
 
 /**

@@ -22,8 +22,8 @@
 #define ALERT_MS 1000
 
 /*
- * How long the core thread may stall during shutdown. It exceeds the timeout of every part of the
- * agent.
+ * How long the core thread may stall during shutdown before the process exits. It exceeds the
+ * timeouts of all the agent's components.
  */
 #define STOP_STALL_MS 15000
 
@@ -40,21 +40,21 @@ static struct watchdog {
     uv_prepare_t turn; /* Runs on the core thread's event loop. */
     atomic_bool ending;
     uv_mutex_t lock;     /* Held while the watchdog's thread uses `agent`. */
-    struct agent *agent; /* NULL once the agent's parts are stopping. */
-    /* Only the watchdog's thread uses the following members. */
+    struct agent *agent; /* NULL once the agent has begun to shut down. */
+    /* Only the watchdog's thread uses the following fields. */
     uv_loop_t loop;
     uv_timer_t timer;
     uv_async_t wake;
     uv_signal_t signals[2];
     unsigned pause_ms;
     /*
-     * The interval for feeding systemd's watchdog (0 if there is none), and the time since it was
-     * last fed.
+     * The interval for feeding systemd's watchdog (0 if that watchdog is disabled), and the time
+     * since it was last fed.
      */
     unsigned feed_ms, unfed_ms;
     bool stopping;
     unsigned stopping_ms;
-    uint64_t published; /* A hash of the stalls that are published, or 0 if there are none. */
+    uint64_t published; /* A hash of the stalls that were last reported, or 0 if none were. */
 } own;
 
 static void judge(const struct stall *stall, struct judgement *judgement)
@@ -94,8 +94,8 @@ static void publish(struct agent *agent, const struct stall *stalls, size_t coun
 }
 
 /*
- * Exit immediately. Everything that was acknowledged is already stored, so this loses no more than
- * a crash would.
+ * Exit immediately. Every change that a client has had acknowledged is already on disk, so exiting
+ * loses no more than a crash would.
  */
 static _Noreturn void give_up(const char *cause)
 {

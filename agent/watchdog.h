@@ -18,8 +18,8 @@ struct agent;
 enum outcome watchdog_start(struct agent *agent, struct error *err);
 
 /**
- * Call this before the agent's parts are stopped. The watchdog then stops using the agent, and only
- * enforces the shutdown's time limit.
+ * Detach the watchdog from the agent. Call it before the agent's components are stopped. From then
+ * on, the watchdog only enforces the shutdown's time limit.
  */
 void watchdog_leave_agent(void);
 

@@ -23,8 +23,8 @@ static bool is_about(const struct nlmsghdr *message, const struct ifaddrs *entry
 }
 
 /*
- * Find the entry's interface index in the kernel's address dump. The reads need not block, because
- * the kernel has each part ready at once.
+ * Find the interface index of `entry` in the kernel's address dump. Non-blocking reads are enough,
+ * because the kernel has each part of the dump ready at once.
  * @return 0 if the dump does not list the entry.
  */
 static unsigned read_index(int fd, const struct ifaddrs *entry)

@@ -6,9 +6,10 @@
 #include <unistd.h>
 
 /*
- * The time slice of a background thread, in nanoseconds. From Linux 6.12 on, a waking thread
- * immediately preempts a thread with a longer slice than its own. Otherwise it waits for the end of
- * the slice, which at 3 ms is more than a commit takes. Older kernels ignore this setting.
+ * The time slice of a background thread, in nanoseconds. It is long so that other threads preempt
+ * it: from Linux 6.12 on, a waking thread immediately preempts a thread that has a longer slice.
+ * With equal slices, the waking thread would wait up to 3 ms, which is longer than a commit takes.
+ * Older kernels ignore this setting.
  */
 #define PIECE 20000000
 

@@ -5,7 +5,10 @@
 #ifndef NORIA_BACKGROUND_H
 #define NORIA_BACKGROUND_H
 
-/** The nice(2) values of background threads. The shares are relative to a thread that commits. */
+/**
+ * The nice(2) values of background threads. The CPU shares below are relative to a thread of normal
+ * priority, such as one that handles a commit.
+ */
 enum background {
     BACKGROUND_ANSWERS = 5, /**< A third of the CPU share, for work that somebody waits for. */
     BACKGROUND_WORK = 10,   /**< A tenth of the CPU share. */

@@ -31,7 +31,7 @@ bool checked_text_is_damaged(const char *text)
     if (!line)
         return false;
     checked_text_line(text, (size_t)(line - text), right);
-    /* Ignore the newline, which a copy may have lost. */
+    /* Do not compare the final newline, which may have been lost when somebody copied the text. */
     return strncmp(line, right, strlen(right) - 1) != 0;
 }
 

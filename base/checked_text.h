@@ -1,6 +1,7 @@
 /*
- * Text files that end with a checksum line, "crc32 XXXXXXXX". Unlike records (record.h), they stay
- * readable for programs that ignore that line, such as earlier releases and OpenSSH. Any thread.
+ * Text files that end with a checksum line, "crc32 XXXXXXXX". Unlike the format of record.h, such
+ * files stay readable for programs that ignore that line, such as earlier releases and OpenSSH. Any
+ * thread.
  */
 #ifndef NORIA_CHECKED_TEXT_H
 #define NORIA_CHECKED_TEXT_H

@@ -22,8 +22,8 @@ int64_t clock_now(void);
 int64_t clock_in(int64_t span);
 
 /**
- * Correct an earlier result of clock_now() for any setting of the clock since then. Other times,
- * such as those from before the process started, are returned unchanged.
+ * Adjust an earlier result of clock_now() by the amount by which the system clock has been stepped
+ * since then. Other times, such as those from before the process started, are returned unchanged.
  */
 int64_t clock_restated(int64_t time);
 

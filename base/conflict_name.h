@@ -1,6 +1,7 @@
 /*
- * The rule by which the RPC resolve-conflicts matches a name to a conflict. The agent and the
- * command noria share it, because the command shows what the agent will decide.
+ * The rule by which the RPC resolve-conflicts matches a name that the operator gives to a
+ * configuration conflict. The agent and the command `noria` share this code, so that the command
+ * can show in advance what the agent will do.
  *
  * Pure function. Any thread.
  */
@@ -11,9 +12,9 @@
 #include <string.h>
 
 /**
- * Return whether `name` identifies a conflict. It may be the conflict's `path`, the path of the
- * conflict's `entry`, the value of that entry's first key, or the entry's name if it is a
- * container.
+ * Return whether `name` identifies a conflict. `path` is the path of the conflicting node, and
+ * `entry` is the path of the list entry or container that holds it. `name` matches if it equals
+ * `path`, `entry`, the list entry's first key value, or the container's name.
  */
 static inline bool conflict_is_named(const char *name, const char *path, const char *entry)
 {

@@ -11,8 +11,8 @@
 #include <stddef.h>
 
 /**
- * Return advice on an errno from accessing a folder, to be appended to the error's text. The advice
- * is "" if the remedy is obvious.
+ * Return advice for an errno value from accessing a folder. The caller appends it to the error
+ * message. The result is "" if the remedy is obvious.
  */
 const char *file_advice(int error);
 

@@ -31,7 +31,7 @@ struct ipc_message {
 /** Initialise a message without strings and descriptors. */
 void ipc_begin(struct ipc_message *message, uint32_t kind, int64_t number);
 
-/** Add a text. @return false if there is no room for it. */
+/** Append a string to a message. Return false if there is no room for it. */
 bool ipc_add(struct ipc_message *message, const char *text);
 
 /** Send a message. The caller keeps its descriptors. On failure, return false with errno set. */
@@ -50,17 +50,23 @@ int ipc_receive(int socket, struct ipc_message *message);
  */
 const char *ipc_text(const struct ipc_message *message, size_t position);
 
-/** Close the files of a received message. */
+/** Close the file descriptors of a received message. */
 void ipc_close(struct ipc_message *message);
 
-/** The message kind of a probe. The receiver reads a probe from the socket and ignores it. */
+/**
+ * The message kind of a probe, which tests whether the receiver still reads its socket. The
+ * receiver reads a probe and ignores it.
+ */
 #define IPC_PROBE UINT32_MAX
 
-/** Send a probe, if the socket has room. */
+/**
+ * Send a probe, a message that only tests whether the receiver still reads. Nothing is sent if the
+ * socket is full.
+ */
 void ipc_send_probe(int socket);
 
 /**
- * Return whether raw message data from a socket are a probe.
+ * Return whether raw data from a socket are a probe message (IPC_PROBE).
  * @param octets At least the first 16 bytes of the message.
  */
 bool ipc_is_probe(const void *octets);

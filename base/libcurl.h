@@ -1,9 +1,9 @@
 /*
  * libcurl, which is loaded only when a health check or an e-mail needs it (library.h).
  *
- * libcurl pulls in twenty more libraries, which cost each process 2 MiB and slow its start. The
- * compiler does not check the option types in calls through the table, so pass a numeric option as
- * a long.
+ * libcurl pulls in twenty more libraries, which cost each process 2 MiB and slow its start. Its
+ * functions are called through pointers, so the compiler does not check the types of options. Take
+ * care to pass a numeric option as a long.
  */
 #ifndef NORIA_LIBCURL_H
 #define NORIA_LIBCURL_H
@@ -12,7 +12,7 @@
 
 #include "base/library.h"
 
-/* libcurl defines these names as macros, which would clash with the members of the table. */
+/* libcurl defines these names as macros, which would clash with the fields of struct libcurl. */
 #undef curl_easy_getinfo
 #undef curl_easy_setopt
 #undef curl_multi_setopt

@@ -25,11 +25,14 @@ struct library_function {
     void *place;
 };
 
-/** Declare a table member that points to the function. */
+/** Declare a struct field that is a pointer to `function`, and has the same name. */
 #define LIBRARY_MEMBER(table, function)                                                            \
     __typeof__(&function) function; // NOLINT(bugprone-macro-parentheses)
 
-/** Expand to the struct library_function that fills the table's member for a function. */
+/**
+ * Expand to a struct library_function initialiser, which makes library_open() store the address of
+ * `function` in `table.function`.
+ */
 #define LIBRARY_FUNCTION(table, function) {#function, &(table).function},
 
 /** A library that is loaded on demand. */

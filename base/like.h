@@ -7,7 +7,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** Return the edit distance from which other words are too different to be suggested for `word`. */
+/**
+ * Return the limit for suggesting a correction of `word`: a candidate's edit distance must be less
+ * than this.
+ */
 size_t like_limit(const char *word);
 
 /**

@@ -74,7 +74,7 @@ const char *log_area_names(void);
 /** Return whether a line would be logged. Use it to skip work that is only needed for the log. */
 bool log_wanted(enum log_level level, struct log_area *area);
 
-/** Write a line. Secrets must not be in it. */
+/** Write a line to the log. The line must not contain secrets. */
 void log_line(enum log_level level, struct log_area *area, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

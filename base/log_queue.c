@@ -32,7 +32,7 @@ static char ring[QUEUE_SIZE];
 static struct {
     atomic_bool started;
     mode_t type;          /* The file type of standard error. */
-    pthread_mutex_t lock; /* Guards `ring` and the members below. */
+    pthread_mutex_t lock; /* Guards `ring` and the fields below. */
     pthread_cond_t filled, emptied;
     size_t first, size;
     size_t dropped; /* The number of dropped lines. */
@@ -86,8 +86,8 @@ static void write_piece(void)
 }
 
 /*
- * Log how many lines were dropped. The writer thread does not wait for itself here, because
- * queue.behind is set. The caller holds queue.lock.
+ * Log how many lines were dropped. This runs on the writer thread. It does not deadlock by waiting
+ * for its own line to be written, because `queue.behind` is set. The caller holds queue.lock.
  */
 static void report_dropped(void)
 {
@@ -123,8 +123,8 @@ void log_queue_start(void)
 }
 
 /*
- * Append a text to the queue, or drop it if there is no room. The caller holds queue.lock, as it
- * does for await_empty().
+ * Append a text to the queue, or drop it if there is no room. The caller holds queue.lock. The same
+ * rule applies to await_empty() below.
  */
 static void add(const char *text, size_t size)
 {

@@ -1,5 +1,5 @@
 /*
- * Queue log lines for standard error, because its reader or its disk may hang.
+ * Queues log lines for standard error, because a direct write could block on a hung reader or disk.
  *
  * Lines wait in a bounded queue for a thread that writes them. When the queue is full, lines are
  * dropped, and the log later says how many. Any thread.

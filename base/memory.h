@@ -9,12 +9,13 @@
 
 #include <stddef.h>
 
-/** Set malloc's parameters (mallopt(3)). Once, before the first thread is started. */
+/** Set malloc's parameters (mallopt(3)). Call it once, before the first thread is started. */
 void memory_set_up(void);
 
 /**
- * Record that copies of `entries` configuration entries have been freed together, or soon will be.
- * Any thread.
+ * Record that a number of configuration entries (small libyang trees) have been freed together, or
+ * soon will be. If the number is large, the next memory_give_back() returns the memory to the
+ * system. Any thread.
  */
 void memory_freed(size_t entries);
 

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* The number of symbolic links that the kernel follows in one path. */
+/* The maximum number of symbolic links that the kernel follows in one path. */
 #define LINKS_MAX 40
 
 /* Decode the \ooo escapes that the kernel writes for blanks and backslashes. */

@@ -13,8 +13,8 @@
 struct mount_line {
     unsigned major, minor; /**< The device number. */
     char point[PATH_MAX];  /**< The mount point, with octal escapes decoded. */
-    char root[256]; /**< The mounted folder within the file system. It is "/" except for a bind
-                       mount. */
+    /** The mounted folder within the file system. It is "/" except for a bind mount. */
+    char root[256];
     char type[16];  /**< The file system type. */
     bool read_only; /**< The mount was made read-only on purpose. */
     bool stopped; /**< The file system has stopped accepting writes after an error, as ext4 does. */

@@ -15,15 +15,15 @@
 #define LANES_MAX 1024
 
 /*
- * A timeout is counted in polls of this length, so that a pause of the whole process does not
- * count.
+ * The polling interval while waiting for a call. The timeout is measured by counting these polls,
+ * so that time in which the whole process was suspended does not count.
  */
 #define LOOK_MS 250
 
 struct offload {
     TAILQ_ENTRY(offload) link;
-    struct lane *lane; /* NULL once the call has returned. */
-    unsigned refs;     /* The caller and the lane each hold a reference. */
+    struct lane *lane; /* The queue that holds the call, or NULL once the call has returned. */
+    unsigned refs;     /* The caller and the queue (`lane`) each hold a reference. */
     bool queued, abandoned;
     _Atomic pid_t task; /* The helper's thread ID while it runs `function`, else 0. */
     const char *subject;
@@ -35,7 +35,10 @@ struct offload {
     max_align_t data[]; /* The call's data, followed by the subject. */
 };
 
-/* A lane holds the calls whose subjects are in one folder. It exists while one of them runs. */
+/*
+ * A lane is the queue and thread pool for the calls on paths in one folder. It exists while one of
+ * these calls runs.
+ */
 struct lane {
     LIST_ENTRY(lane) link;
     TAILQ_HEAD(, offload) queued, running;
@@ -43,13 +46,13 @@ struct lane {
 };
 
 static struct {
-    pthread_mutex_t lock; /* Guards all lanes and jobs, except the data of a running job. */
+    pthread_mutex_t lock; /* Guards all queues and jobs, except the data of a running job. */
     pthread_cond_t returned;
     LIST_HEAD(, lane) lanes;
     unsigned lane_count;
 } all = {.lock = PTHREAD_MUTEX_INITIALIZER, .returned = PTHREAD_COND_INITIALIZER};
 
-/* Lanes. These functions need all.lock to be held. */
+/* The per-folder queues of calls (lanes). The caller of these functions holds all.lock. */
 
 static size_t folder_length(const char *subject)
 {
@@ -197,8 +200,9 @@ static void abandon(struct offload *job)
 /* Blocking calls. */
 
 /*
- * Return the running job that `job` depends on: `job` itself, or the latest job that keeps it
- * queued.
+ * Return the running job that `job` waits for. That is the running job with the same subject, which
+ * may be `job` itself. If there is none, all threads are busy, and the job that started last is
+ * returned.
  */
 static const struct offload *find_awaited(const struct offload *job)
 {
@@ -232,8 +236,8 @@ static bool await(const struct offload *job, unsigned limit_ms, const atomic_boo
 }
 
 /*
- * Abandon a job but leave it queued. It replaces an earlier abandoned job with the same subject.
- * The caller holds all.lock.
+ * Stop waiting for a job, but leave it queued so that it still runs. An earlier abandoned job with
+ * the same subject is removed from the queue. The caller holds all.lock.
  */
 static void leave_queued(struct offload *job)
 {
@@ -300,7 +304,8 @@ void offload_cancel(struct offload *job)
 static void on_returned(uv_async_t *wake)
 {
     struct offload *job = wake->data;
-    offload_cancel(job); /* The job is freed only at the end of this loop iteration. */
+    /* `job` stays valid below: it is freed at the end of this loop iteration. */
+    offload_cancel(job);
     job->done(job->arg, job->data);
 }
 

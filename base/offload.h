@@ -1,10 +1,10 @@
 /*
- * Run calls that may hang uninterruptibly on a helper thread, which the caller can abandon. These
+ * Runs calls that may hang uninterruptibly on a helper thread, which the caller can abandon. These
  * are calls on a path that the operator has named, and calls to the resolver or the name service.
  *
- * Calls with the same subject run one after another, and paths in the same folder share a few
- * threads. So a hanging file system ties up few threads, and does not delay other file systems. Any
- * thread.
+ * Each call names its subject, the path or service that it accesses. Calls with the same subject
+ * run one after another, and paths in the same folder share a few threads. So a hanging file system
+ * ties up few threads, and does not delay other file systems. Any thread.
  */
 #ifndef NORIA_OFFLOAD_H
 #define NORIA_OFFLOAD_H
@@ -19,9 +19,9 @@
 
 struct offload;
 
-/** The description of a call. The subject and the data are copied for the helper thread. */
+/** A function call to run on a helper thread. `subject` and `data` are copied for that thread. */
 struct offload_call {
-    /** What the call may wait for: a path, or words such as "the resolver". */
+    /** What the call may block on: a path, or words such as "the resolver". */
     const char *subject;
     /**
      * Runs on the helper thread. It may outlive the caller, so `data` must not point to the
@@ -33,9 +33,9 @@ struct offload_call {
 };
 
 /**
- * Run a call on a helper thread, and wait for it. The results are copied back to call->data.
- * @param limit_ms The timeout. Time in which the helper waits for a processor does not count. While
- *     an earlier call with this subject is past its timeout, the caller does not wait at all.
+ * Run a call on a helper thread, and wait for it. The results are copied back to `call->data`.
+ * @param limit_ms The timeout. Time in which the helper waits for a processor does not count. If an
+ *     earlier call with the same `subject` has timed out and still hangs, this call fails at once.
  * @param hurry Ends the wait early once it is true. May be NULL.
  * @return false on failure, with errno set to ETIMEDOUT, ENOMEM or EAGAIN.
  */
@@ -61,8 +61,8 @@ struct offload *offload_start(uv_loop_t *loop, const struct offload_call *call,
 void offload_cancel(struct offload *job);
 
 /**
- * Return whether a call from offload_start() is blocked. It is not if it has returned, or only
- * waits for a processor.
+ * Return whether a call from offload_start() is blocked. A call that has returned, or that only
+ * waits for a processor, is not blocked.
  */
 bool offload_hangs(const struct offload *job);
 

@@ -20,7 +20,7 @@ enum outcome {
     FAILED,   /**< The request is valid, but the agent or an engine could not carry it out. */
 };
 
-/** The error-tags of RFC 6241, appendix A, that the agent itself gives. */
+/** The error-tags of RFC 6241, appendix A, that the agent itself reports. */
 enum error_tag {
     TAG_OPERATION_FAILED = 0,
     TAG_IN_USE,
@@ -52,9 +52,11 @@ struct error {
     char *message; /**< What is wrong and what to do. Owned. */
     char *element; /**< bad-element (or the element of a bad-attribute) or NULL. Owned. */
     char *detail;  /**< The bad-attribute or bad-namespace, depending on the tag, or NULL. Owned. */
-    char *missing_choice; /**< Name of a choice without a case (missing-choice) or NULL. Owned. */
+    /** The name of a mandatory choice that has no case (missing-choice), or NULL. Owned. */
+    char *missing_choice;
     /**
-     * The paths of the leaves for data-not-unique, each followed by ERROR_PATH_END, or NULL. Owned.
+     * For the error data-not-unique: the paths of the offending leaves, each followed by
+     * ERROR_PATH_END. NULL otherwise. Owned.
      */
     char *non_unique;
     /** The session that holds the lock (lock-denied, in-use). 0 if the holder is not a session. */
@@ -66,8 +68,8 @@ struct error {
  * @param err Receives the error. May be NULL.
  * @param tag The error-tag.
  * @param path The error-path, which is copied, or NULL.
- * @param format A printf format that says what is wrong and what to do. Long quoted texts, which
- *     may come from the client, are cut to their beginning.
+ * @param format A printf format that says what is wrong and what to do. Long quoted strings in the
+ *     message, which may come from the client, are truncated.
  * @return Always REFUSED, so that a function can end with "return refuse(...)".
  */
 enum outcome refuse(struct error *err, enum error_tag tag, const char *path, const char *format,
@@ -87,7 +89,7 @@ enum outcome fail(struct error *err, enum error_tag tag, const char *path, const
 /** Record an out-of-memory error with fail(), and return FAILED. */
 enum outcome fail_memory(struct error *err);
 
-/** Set the error-app-tag of an error that has none; err may be NULL. */
+/** Set an error's error-app-tag, unless it already has one. `err` may be NULL. */
 void error_set_app_tag(struct error *err, const char *app_tag);
 
 /** The terminator of each path in error.non_unique. It cannot occur in a path. */

@@ -8,8 +8,8 @@
 #include "base/offload.h"
 
 /*
- * stat(2) alone is not enough: NFS and FUSE may answer it from a cache, but ask their server for
- * open(2).
+ * stat(2) alone is not enough, because NFS and FUSE may answer it from a cache. open(2) makes them
+ * contact their server.
  */
 void path_probe(const char *path, void *unused)
 {

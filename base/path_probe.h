@@ -1,6 +1,6 @@
 /*
- * Check whether the file system of a path responds. A helper thread tries the path before a thread
- * that must not hang uses it or passes it to a library. Any thread.
+ * Checks whether the file system of a path responds. A thread that must not hang has a helper
+ * thread try the path first, and only then uses the path or passes it to a library. Any thread.
  */
 #ifndef NORIA_PATH_PROBE_H
 #define NORIA_PATH_PROBE_H

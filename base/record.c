@@ -15,7 +15,8 @@
 static const char magic[8] = {'N', 'O', 'R', 'I', 'A', '1', '\r', '\n'};
 
 /*
- * The size of the pieces that record_write_file() writes. One piece takes well below a millisecond.
+ * The size of the pieces that record_write_file() writes. Writing one piece takes well below a
+ * millisecond.
  */
 #define PIECE_SIZE 65536
 

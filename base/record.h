@@ -14,10 +14,10 @@
 
 #include "base/outcome.h"
 
-/** Bytes of a record's header. */
+/** The size of a record's header, in bytes. */
 #define RECORD_HEADER_SIZE 16
 
-/** Fill a header for a payload. */
+/** Fill in the record header (magic, length and CRC-32) for a payload. */
 void record_header(unsigned char header[RECORD_HEADER_SIZE], const char *payload, size_t length);
 
 /**

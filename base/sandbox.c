@@ -33,8 +33,8 @@
  */
 
 /*
- * The system calls that are always allowed. They work on what the process already has, and none
- * names a file, another process or an address.
+ * The system calls that are always allowed. They act only on resources that the process already
+ * has, such as open descriptors. None of them names a file, another process or an address.
  */
 static const int allowed[] = {
     SCMP_SYS(read),

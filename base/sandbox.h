@@ -17,13 +17,17 @@
  * descriptors, and allocate memory.
  */
 enum sandbox_need {
-    SANDBOX_COPIES = 1, /**< It may fork, until sandbox_alone(). */
+    SANDBOX_COPIES = 1, /**< The process may fork, until it calls sandbox_alone(). */
     /**
-     * It may open connections. For that, it may also start threads and read world-readable files.
+     * The process may open connections. For that, it may also start threads and read world-readable
+     * files.
      */
     SANDBOX_CONNECTIONS = 2,
-    SANDBOX_DATAGRAMS = 4, /**< It may open UDP sockets. */
-    /** It may accept clients on sockets that it is given, and read open files to send to them. */
+    SANDBOX_DATAGRAMS = 4, /**< The process may open UDP sockets. */
+    /**
+     * The process may accept clients on the sockets that it is given, and read already open files
+     * to send them to clients.
+     */
     SANDBOX_CLIENTS = 8,
 };
 

@@ -12,8 +12,8 @@
 #include "base/task.h"
 
 /*
- * A thread that computes gets this many times longer than a sleeping thread before it counts as
- * stalled, because it may be a large commit rather than an endless loop.
+ * A thread that is using the CPU counts as stalled only after WORK_FACTOR times as long as a
+ * sleeping thread, because it may be handling a large commit rather than looping endlessly.
  */
 #define WORK_FACTOR 24
 
@@ -26,7 +26,7 @@ struct worker {
     pid_t task;
     clockid_t clock;
     atomic_uint progress;
-    /* The members below are as of the last stall_look(). */
+    /* The fields below hold the values from the last stall_look(). */
     unsigned seen;
     int64_t spent; /* The processor time used, in nanoseconds. */
     unsigned still_ms;

@@ -14,7 +14,7 @@
 /** A thread or child program counts as stalled after this time without progress. */
 #define STALL_MS 5000
 
-/** The name of the core thread's job. */
+/** The name under which the core thread's work is reported (see stall_work_begin()). */
 #define STALL_CORE "core"
 
 /** The buffer size for the description of what a thread waits for. */
@@ -56,8 +56,8 @@ void stall_wait_end(void);
 void stall_set_child(const char *name, bool silent);
 
 /**
- * Return whether a thread with this job name was stalled at the last stall_look(), and has made no
- * progress since.
+ * Return whether a thread is still stalled: it was stalled at the last stall_look(), and has made
+ * no progress since. `name` is the name that the thread gave to stall_work_begin().
  */
 bool stall_stands(const char *name);
 
@@ -65,9 +65,10 @@ bool stall_stands(const char *name);
 void stall_observe(void (*changed)(void *arg), void *arg);
 
 /**
- * Check all threads that have a job. Call it on the observer's thread.
- * @param elapsed The milliseconds that the observer intended to wait since its last call. A pause
- *     of the whole process thus does not count.
+ * Check all threads that are between stall_work_begin() and stall_work_end() for progress. Call it
+ * on the watchdog's thread.
+ * @param elapsed The milliseconds that the watchdog intended to wait since its last call. The
+ *     intended time is used, so that a suspension of the whole process does not count as a stall.
  * @param[out] stalls Receives the longest stall for each name, even if it is shorter than STALL_MS.
  * @return The number of stalls.
  */

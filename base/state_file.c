@@ -22,7 +22,7 @@
 /* The minimum delay before a failed write is retried. */
 #define RETRY_MS 3000
 
-/* How often a write in progress is checked for being overdue. */
+/* The interval at which a write in progress is checked for hanging. */
 #define SLOW_MS 500
 
 #define DAMAGED "It is damaged: its checksum is wrong."
@@ -40,11 +40,14 @@ struct state_file {
     bool changed;   /* The state has changed since the last write began. */
     bool failing;   /* The last write has failed, and that was logged. */
     struct waiters waiters;
-    char damaged[NAME_SIZE]; /* see state_file_damaged() */
+    char damaged[NAME_SIZE]; /* The name that state_file_damaged() returns. */
 
-    /* The members below describe the write in progress. */
+    /* The fields below describe the write in progress. */
     bool writing, overdue;
-    /* Not a thread of libuv's pool, because a hanging disk would exhaust the pool. */
+    /*
+     * A dedicated thread is used instead of libuv's pool, because a hanging disk would exhaust the
+     * pool.
+     */
     uv_thread_t writer;
     uv_async_t written;
     struct waiters served;
@@ -255,8 +258,8 @@ static void answer(struct state_file *file, struct waiters *waiters, const struc
 }
 
 /*
- * Clean up after a write, and call its waiters. An overdue write was already reported as failed,
- * and is repeated.
+ * Clean up after a write, and call its waiters. If the write has timed out, its waiters were
+ * already told that it failed, and it will be repeated.
  */
 static void finish(struct state_file *file)
 {

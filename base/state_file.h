@@ -10,8 +10,8 @@
  * own thread. Changes that arrive meanwhile go into the next write.
  *
  * A file that is damaged, or that a newer version wrote, is logged and kept as NAME.kept before it
- * is replaced. A failed write is logged once, and retried. Nobody waits for a write that is overdue
- * (state_folder.h).
+ * is replaced. A failed write is logged once, and retried. If a write hangs for too long
+ * (state_folder.h), its waiters are called with an error.
  *
  * Core thread, unless stated otherwise.
  */
@@ -39,9 +39,9 @@ struct state_file_type {
     size_t limit;      /**< The maximum size in bytes. A larger file is neither written nor read. */
     unsigned delay_ms; /**< How long a change waits to be stored together with others. */
     /**
-     * The first line of a file in text format, or NULL if the file is a record (record.h). The line
-     * must contain STATE_FILE_SUM. Files that the first release had stay text to allow a downgrade,
-     * and that release skips this line.
+     * The first line of a file in text format, or NULL if the file is a binary record (record.h).
+     * The line must contain STATE_FILE_SUM. The files that Noria's first release wrote remain in
+     * text format, so that a downgrade can read them; that release skips this line.
      */
     const char *text;
     /** If true, write() runs on the writer thread, and must lock the data that it reads. */
@@ -49,11 +49,11 @@ struct state_file_type {
     /** Print everything that is to be stored. Return false if out of memory. */
     bool (*write)(FILE *stream, const void *arg);
     /**
-     * Parse the stored content. Its checksum is correct, so anything unknown in it comes from a
-     * newer version.
+     * Parse the stored content. The checksum has been verified, so any content that the callback
+     * does not recognise comes from a newer version.
      * @param data Terminated by a zero byte. The callback may modify it.
-     * @return FAILED if not all of it can be parsed. What was parsed up to that point stays in
-     *     effect.
+     * @return FAILED if not all of the content can be parsed. What was parsed up to that point
+     *     stays in effect.
      */
     enum outcome (*read)(void *arg, char *data, size_t size, struct error *err);
     /** Called when a write succeeds after a failed one. May be NULL. */
@@ -68,8 +68,8 @@ struct state_file;
  */
 struct state_file_waiter {
     /**
-     * Called from the event loop when the write has ended. The callback may move the error out, or
-     * ignore it.
+     * Called from the event loop when the write has ended. The callback may take over `err` with
+     * error_move(), or ignore it.
      */
     void (*stored)(struct state_file_waiter *waiter, enum outcome outcome, struct error *err);
     struct state_file_waiter *next; /**< Private to state_file.c. */
@@ -86,10 +86,10 @@ struct state_file *state_file_open(const struct state_file_type *type, uv_loop_t
                                    const char *folder, void *arg);
 
 /**
- * Check whether a file that could not be read, at this start or an earlier one, is still in the
- * folder.
- * @return Its name, which is NAME.kept, or NAME if it could not be kept. The string is borrowed.
- *     NULL if there is no such file.
+ * Check whether the state folder still contains a version of the file that could not be read, at
+ * this start or an earlier one.
+ * @return That version's name, or NULL if there is none. The name is NAME.kept, or NAME if the file
+ *     could not be saved as NAME.kept. The string is borrowed.
  */
 const char *state_file_damaged(const struct state_file *file);
 

@@ -15,25 +15,31 @@
 #include "base/thread.h"
 #include "base/write_probe.h"
 
-/* A snapshot freezes a file system for a moment. Writes wait this long for the thaw. */
+/*
+ * A storage snapshot, such as LVM's, freezes a file system for a moment. Writes wait this long for
+ * the thaw.
+ */
 #define THAW_MS 1500
 #define THAW_POLL_MS 50
 
 /* A write within this time after a successful probe needs no new probe. */
 #define FRESH_MS 10
 
-/* The longest wait of state_folder_check(). */
+/* The longest time for which state_folder_check() waits. */
 #define CHECK_MS 1000
 
-/* How long a failed write counts as a fault if nobody retries it. */
+/*
+ * How long a failed write is reported as a fault of the state folder, unless a retry succeeds
+ * first.
+ */
 #define FAILURE_MS 30000
 
 /*
- * The state of this module. It is never freed, and the probing thread never joined, because that
+ * The state of this module. It is never freed, and the probing thread is never joined, because that
  * thread may hang. Times come from milliseconds_now().
  */
 static struct {
-    pthread_mutex_t lock; /* Guards all members below. */
+    pthread_mutex_t lock; /* Guards all fields below. */
     uv_cond_t wake, probed;
     bool has_prober;
     char file[PATH_MAX]; /* The file to probe, or "" if no folder is watched. */
@@ -138,7 +144,10 @@ static void rest(void)
     uv_cond_timedwait(&folder.probed, &folder.lock, THAW_POLL_MS * UINT64_C(1000000));
 }
 
-/* Ask for a probe. Wait for its result until a deadline, or until a write is overdue. */
+/*
+ * Ask the probing thread to test the folder. Wait for its result until `deadline`, or until any
+ * write has taken longer than STATE_FOLDER_OVERDUE_MS.
+ */
 static void ask(bool room, int64_t deadline)
 {
     if (!*folder.file)
@@ -150,7 +159,7 @@ static void ask(bool room, int64_t deadline)
         rest();
 }
 
-/* The gate: the check before each write. */
+/* Opening and closing, and the check that precedes each write. */
 
 bool state_folder_open(const char *path)
 {
@@ -271,8 +280,8 @@ static void make_change(const char *subject, void *data)
     struct change *change = data;
     struct state_write write;
     /*
-     * Wait for an overdue write, or state_write_begin() would reject this write, which may correct
-     * the overdue one.
+     * If an earlier write hangs, wait until it has finished. Otherwise state_write_begin() would
+     * reject this write, and the earlier write's outdated content could remain.
      */
     while (has_overdue_write())
         uv_sleep(THAW_POLL_MS);

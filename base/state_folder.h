@@ -1,13 +1,12 @@
 /*
- * Track the health of the state folder. Each write to the folder first passes a check, called the
- * gate.
+ * Tracks the health of the state folder, where the agent stores its persistent data. Each write to
+ * the folder must first pass state_write_begin().
  *
  * A thread that writes to a frozen file system sleeps until the thaw, and no signal wakes it. So a
  * thread of this module probes the folder before each write, and the write fails instead of
- * hanging. The gate also records writes that fail or are overdue.
+ * hanging. The module also records writes that fail or take too long.
  *
- * A process has one state folder. Without state_folder_open(), the gate lets all writes pass. Any
- * thread.
+ * A process has one state folder. Without state_folder_open(), all writes are allowed. Any thread.
  */
 #ifndef NORIA_STATE_FOLDER_H
 #define NORIA_STATE_FOLDER_H
@@ -17,16 +16,22 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** The errno that means that the folder is frozen, or has an overdue write. */
+/**
+ * The errno that means that the state folder's file system is frozen, or that a write has taken
+ * longer than STATE_FOLDER_OVERDUE_MS.
+ */
 #define STATE_FOLDER_HANGS ETIME
 
 /** A write that takes longer than this is overdue. */
 #define STATE_FOLDER_OVERDUE_MS 6000
 
-/** The file that the agent locks and probes. Its content has no meaning. */
+/**
+ * The file in the state folder that the agent locks, and uses to test whether the folder responds.
+ * Its content has no meaning.
+ */
 #define STATE_FOLDER_LOCK "lock"
 
-/** A write in progress. It lives on the writer's stack, and its members are private. */
+/** A write in progress. It lives on the writer's stack, and its fields are private. */
 struct state_write {
     struct state_write *next;
     const char *name;
@@ -36,7 +41,7 @@ struct state_write {
 /** Start watching the state folder. On failure, return false with errno set. */
 bool state_folder_open(const char *path);
 
-/** Stop watching. */
+/** Stop watching the state folder. */
 void state_folder_close(void);
 
 /**
@@ -72,11 +77,11 @@ bool state_folder_replace(const char *path, const char *name, const char *data, 
 bool state_folder_remove(const char *path, const char *name);
 
 /**
- * Replace or remove a file on behalf of the core thread, which waits no longer than until the write
- * is overdue. An overdue write may still take effect later. The write that was requested last is
- * always made last.
+ * Replace or remove a file on a helper thread, for the core thread. The caller waits at most until
+ * the write times out (STATE_FOLDER_OVERDUE_MS). A write that has timed out may still take effect
+ * later, but never after a write that was requested later.
  * @param name A static string.
- * @param change Does the work on a helper thread, and returns false with errno set on failure. It
+ * @param change Does the work on the helper thread, and returns false with errno set on failure. It
  *     gets a copy of the data, or NULL if their size is 0.
  * @return false on failure, with errno set.
  */
@@ -84,12 +89,13 @@ bool state_folder_change(const char *path, const char *name, const char *data, s
                          bool (*change)(int folder, const char *data, size_t size));
 
 /**
- * Check that the folder does not hang, for work whose duration and result need not be tracked. The
- * result is as for state_write_begin().
+ * Check that the state folder does not hang, without registering a write. Use it for work whose
+ * duration and result need not be tracked. Return false, with errno STATE_FOLDER_HANGS, if the
+ * folder hangs.
  */
 bool state_folder_answers(void);
 
-/** Start a probe, and do not wait for it. */
+/** Start a test of whether the state folder responds, and do not wait for the result. */
 void state_folder_probe(void);
 
 /**

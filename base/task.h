@@ -23,13 +23,16 @@ enum task_state {
 /** Return the state of a thread. A process ID stands for the process's main thread. */
 enum task_state task_state(pid_t task);
 
-/** How often a thread has gone to sleep; 0 if that is unknown. */
+/** Return how many times a thread has gone to sleep, or 0 if that is unknown. */
 unsigned long task_sleeps(pid_t task);
 
 /** Return whether any thread of a process is running, apart from the calling thread. */
 bool task_any_runs(pid_t process);
 
-/** The oldest child of a thread; 0 if it has none, or the kernel does not list children. */
+/**
+ * Return the PID of a thread's oldest child, or 0 if it has none or the kernel does not list
+ * children.
+ */
 pid_t task_first_child(pid_t task);
 
 /** Get the name of the kernel function in which a thread sleeps. Return whether it is known. */

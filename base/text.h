@@ -15,7 +15,7 @@ struct text {
     char *data; /**< NUL-terminated unless `length` is 0. Owned. */
     size_t length;
     size_t capacity;
-    bool failed; /**< Memory has run out; the text is of no use. */
+    bool failed; /**< An allocation has failed, so the content is incomplete. */
 };
 
 /** Append bytes. */
@@ -33,7 +33,7 @@ void text_drop(struct text *text, size_t length);
  */
 char *text_take(struct text *text);
 
-/** Free what the text owns, and empty it. */
+/** Free the buffer's memory, and leave the buffer empty. */
 void text_free(struct text *text);
 
 #endif

@@ -25,10 +25,11 @@ static bool keeps_access_times(int fd)
 }
 
 /*
- * Return whether the file system is frozen. Linux has no call to ask that. But on a frozen file
- * system it skips the update of an access time, whereas all other writes wait (touch_atime() in
- * fs/inode.c). Each probe sets the access time to 0, which a read updates even with relatime. So an
- * access time that stays 0 means a freeze.
+ * Return whether the file system is frozen. Linux has no call to ask that, so the access time is
+ * used. On a frozen file system, Linux skips the update of an access time, whereas all other writes
+ * block (touch_atime() in fs/inode.c). Each probe resets the file's access time to 0, and a read
+ * normally updates such a time, even with relatime. So if the time is still 0 after a read, the
+ * file system is frozen.
  */
 static bool is_frozen(int fd)
 {
@@ -42,13 +43,14 @@ static int change(int fd, bool room)
 {
     static const struct timespec never_read[] = {{0}, {.tv_nsec = UTIME_OMIT}};
     const int error = room && (pwrite(fd, "", 1, NEW_BLOCK) != 1 || ftruncate(fd, 1)) ? errno : 0;
-    futimens(fd, never_read); /* only the file's owner may do this */
+    futimens(fd, never_read); /* Reset the access time to 0. Only the file's owner can. */
     return error;
 }
 
 int write_probe(const char *path, bool room)
 {
-    int fd = open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC); /* O_CREAT would wait for a thaw */
+    /* Try without O_CREAT first, which would block on a frozen file system. */
+    int fd = open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC);
     if (fd < 0 && errno == ENOENT)
         fd = open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
     if (fd < 0) /* Running out of descriptors says nothing about the file system. */

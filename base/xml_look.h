@@ -33,7 +33,8 @@ struct xml_look {
     bool too_long;
     bool has_message_id; /**< The outermost element has the attribute message-id. */
     /**
-     * "operation" or "insert" if an inner element has that attribute without a prefix, else NULL.
+     * The name "operation" or "insert" if an inner element has that attribute without a namespace
+     * prefix. NULL otherwise.
      */
     const char *edits;
     size_t outermost; /**< The number of top-level elements. */

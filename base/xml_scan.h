@@ -13,7 +13,10 @@
 struct xml_tag {
     bool has_id;        /**< The tag has the attribute message-id without a prefix. */
     bool has_namespace; /**< The tag has the attribute xmlns. */
-    /** "operation" or "insert" if the tag has that attribute without a prefix. */
+    /**
+     * The name "operation" or "insert" if the tag has that attribute without a namespace prefix.
+     * NULL otherwise.
+     */
     const char *edits;
     bool empty; /**< The tag ends with "/>". */
     bool whole; /**< The closing ">" was found. */

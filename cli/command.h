@@ -24,7 +24,7 @@ enum status {
 
 /** What a command needs before it runs. */
 enum need {
-    NEEDS_AGENT = 0, /**< The command runs only with a session. */
+    NEEDS_AGENT = 0, /**< The command runs only with a NETCONF session to the agent. */
     NEEDS_NOTHING,   /**< The command runs without an agent, and `session` is NULL. */
     WANTS_AGENT,     /**< The command gets a session if possible, and NULL otherwise. */
 };
@@ -50,10 +50,19 @@ struct command {
     unsigned char least, most;
     /** The command edits and commits in one session, and so accepts --private. */
     bool may_be_private;
-    bool gives_orders; /**< The command gives orders, so it warns if orders cannot be stored. */
-    /** Its arguments name an entry, and the entry's address is accepted in place of its name. */
+    /**
+     * The command gives an operator's order, such as a drain, and so warns if the agent cannot
+     * store orders.
+     */
+    bool gives_orders;
+    /**
+     * The arguments name a configured object, such as a server, and the object's address is
+     * accepted in place of its name.
+     */
     bool names_entries;
-    /** The label of its progress indicator (progress.h). NULL selects the default label. */
+    /**
+     * The label of the command's progress indicator (progress.h). NULL selects the default label.
+     */
     const char *work;
     const char *help; /**< Options and examples for "noria COMMAND --help". May be NULL. */
 };
@@ -65,7 +74,10 @@ struct command {
 struct command_group {
     const char *title;
     const struct command *commands;
-    /** Return further commands by index, and NULL after the last. The pointer may be NULL. */
+    /**
+     * A callback that returns the group's further commands by index, and NULL after the last. May
+     * be NULL if there are no further commands.
+     */
     const struct command *(*more)(size_t number);
 };
 
@@ -139,12 +151,12 @@ extern const struct command configure_commands[];
 extern const struct command operate_commands[];
 
 /**
- * Return a command that an engine contributes (look.h), by index. This is a callback for
- * command_group.more.
+ * Return the command at an index among those that the backends contribute (look.h), or NULL after
+ * the last. This is a callback for `command_group.more`.
  */
 const struct command *look_engine_command(size_t number);
 
-/** Commands that can be called and are not in --help. */
+/** The commands that --help does not list. */
 extern const struct command hidden_commands[];
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * The list of commands, and what they have in common.
+ * The list of the subcommands of `noria`, and the helpers that they share.
  */
 #include <stdarg.h>
 #include <stdio.h>
@@ -149,7 +149,8 @@ bool command_value(struct session *session, const char *path, const char *value,
     const struct ly_ctx *ctx = value ? session_schema(session, &err) : NULL;
     const struct lysc_node *node = ctx ? lys_find_path(ctx, NULL, path, 0) : NULL;
     /*
-     * Accept any value if the agent lacks the operation, since the agent then reports that itself.
+     * If the agent's schema lacks the operation, accept any value. The agent then rejects the
+     * operation itself.
      */
     bool good = !err.message && (!node || value_check(node, value, &typed, &err) == DONE);
     snprintf(text->text, sizeof(text->text), "%s", typed ? typed : value ? value : "");

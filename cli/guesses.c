@@ -4,8 +4,9 @@
 #include <string.h>
 
 /*
- * A list of words, each followed by a space, and the command or advice for them. A row without
- * words ends a table.
+ * One row of a lookup table. `words` lists the words that a user may type, each followed by a
+ * space. `means` is the command or the advice for those words. A row with NULL in `words` ends the
+ * table.
  */
 struct guess {
     const char *words, *means;

@@ -1,8 +1,8 @@
 /*
  * The variant for libnetconf2 version 2. On each connect, that version loads the modules that the
- * server's hello names, and fetches missing ones from the server. This takes several times as long
- * as a command may. So the library is given the hello from an in-memory file, without the
- * capabilities that name modules.
+ * server's hello names, and fetches missing ones from the server. This would make each command
+ * several times too slow. To prevent it, the library is given the hello from an in-memory file,
+ * without the capabilities that name modules.
  */
 #include "cli/libnetconf2.h"
 

@@ -43,8 +43,8 @@ static void print_help(void)
 }
 
 /*
- * Print help on what can follow a command's arguments, if these name nodes of the YANG modules.
- * Return whether help was printed.
+ * Print help on the words that can follow a command's arguments, if those arguments name nodes of
+ * the YANG modules. Return whether help was printed.
  */
 static bool explain_words(const struct options *options, char **words)
 {

@@ -56,8 +56,8 @@ enum outcome module_list_read(const struct lyd_node *library, struct module_list
 }
 
 /*
- * Return whether a module's text has the wanted revision. Only the first revision statement counts,
- * which is the newest.
+ * Return whether a module's source has the wanted revision. Only the first revision statement is
+ * checked, because YANG lists the newest revision first.
  */
 static bool has_revision(const char *text, const char *revision)
 {

@@ -39,14 +39,14 @@ enum outcome module_list_read(const struct lyd_node *library, struct module_list
 /**
  * Find a module's source and store it in module->text. Standard modules are in the installed
  * folders, and all others in the user's cache.
- * @param id The id of the module's module_list, or NULL to skip the cache.
+ * @param id The agent's module-set-id, which selects the cache folder, or NULL to skip the cache.
  * @return Whether the source was found.
  */
 bool module_find(struct module *module, const char *id);
 
 /**
  * Store a module's source in module->text, and also in the cache if the cache is writable.
- * @param id The id of the module's module_list, or NULL to skip the cache.
+ * @param id The agent's module-set-id, which selects the cache folder, or NULL to skip the cache.
  * @param text The source, which is copied.
  */
 void module_keep(struct module *module, const char *id, const char *text);

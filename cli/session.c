@@ -37,10 +37,11 @@
 struct session {
     char *peer;
     char *host, *socket; /* copies of the arguments of session_open(); may be NULL */
-    bool forwarded;      /* The session is forwarded to a member of the group, which peer names. */
+    /* The session is forwarded to a member of the device group, whose name is in `peer`. */
+    bool forwarded;
     /*
-     * The session-id on the member that the session is forwarded to. 0 means that the local
-     * session-id applies.
+     * The session-id on the member that the session is forwarded to. 0 means that the id of the
+     * direct NETCONF session applies.
      */
     uint32_t forwarded_id;
     struct reach reach;
@@ -51,7 +52,10 @@ struct session {
     bool has_private; /* the session uses a private candidate */
 };
 
-/* libnetconf2's last error message. Its functions only log the message, and do not return it. */
+/*
+ * libnetconf2's last error message. The library's functions only log their errors, so the log
+ * callback saves the message here.
+ */
 static char last_error[512];
 
 static void hear(const struct nc_session *session, NC_VERB_LEVEL level, const char *message)
@@ -403,7 +407,7 @@ static enum outcome mend_paths(struct ly_ctx *ctx, struct error *err)
     return outcome;
 }
 
-/* Learn which modules the agent has, and get their texts. */
+/* Read the agent's list of YANG modules, and get the source text of each module. */
 static enum outcome find_modules(struct session *session, struct error *err)
 {
     struct lyd_node *library;

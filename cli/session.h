@@ -79,9 +79,9 @@ void session_close_last(struct session *session);
 struct ly_ctx *session_schema(struct session *session, struct error *err);
 
 /**
- * Like session_schema(), but faster: load only the modules that one command line needs, chosen by
- * the name that the line begins with. A line that is invalid with these modules may be valid with
- * more of them.
+ * Like session_schema(), but faster: load only the modules that one command line needs. They are
+ * chosen by `name`, the node that the line begins with. A line that is invalid with these modules
+ * may become valid when more modules are loaded.
  */
 struct ly_ctx *session_schema_of(struct session *session, enum module_choice choice,
                                  const char *name, struct error *err);

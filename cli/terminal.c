@@ -232,9 +232,9 @@ static int measure(const struct table *table, int *widths)
 }
 
 /*
- * Narrow the columns that have this shrink mode, always the widest first, by up to excess
+ * Narrow the columns whose shrink mode is `way`, always the widest first, by up to `excess`
  * characters in total.
- * @return The excess that remains.
+ * @return How many characters of `excess` could not be removed.
  */
 static int shrink(const struct table *table, int *widths, int way, int excess)
 {
@@ -254,7 +254,7 @@ static int shrink(const struct table *table, int *widths, int way, int excess)
     return excess;
 }
 
-/* Make a table narrower by excess characters, as far as its columns allow. */
+/* Make a table narrower by `excess` characters, as far as its columns allow. */
 static void fit(const struct table *table, int *widths, int excess)
 {
     excess = shrink(table, widths, SHRINK_SPARE, excess);
@@ -269,7 +269,7 @@ static void fit(const struct table *table, int *widths, int excess)
     shrink(table, widths, SHRINK_LATE, excess);
 }
 
-/* Return how many bytes of a text fit into width columns. */
+/* Return how many bytes of a text fit into `width` columns. */
 static size_t fitting(const char *text, int width)
 {
     const char *end = text;
@@ -286,8 +286,8 @@ static size_t fitting(const char *text, int width)
 }
 
 /*
- * Remove from a cell the part of its text that fits on one line, and return it. The caller frees
- * it. A cell that wraps keeps the rest; any other cell is truncated.
+ * Remove from a cell as much text as fits on one line, and return that text, which the caller
+ * frees. If the column wraps, the remaining text stays in the cell. Otherwise it is discarded.
  */
 static char *take_line(struct cell *cell, const struct column *column, int width)
 {
@@ -316,7 +316,10 @@ static char *take_line(struct cell *cell, const struct column *column, int width
 /* Write one line of a row. @return Whether a wrapped cell continues on the next line. */
 static bool show_line(const struct table *table, const int *widths, struct cell *cells, int indent)
 {
-    /* Spaces that are written only before the next text, so that no line has trailing spaces. */
+    /*
+     * Pending spaces. They are written only when more text follows, so that no line has trailing
+     * spaces.
+     */
     int owed = indent;
     bool more = false;
     for (size_t i = 0; i < table->width; i++) {

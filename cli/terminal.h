@@ -19,7 +19,7 @@ enum colour { PLAIN, GOOD, WARNING, BAD, FAINT, STRONG, NOTED };
 /** The properties of standard output, set by terminal_begin(), and the output options. */
 extern struct terminal {
     bool live;     /**< Output is a terminal that can redraw lines: neither a pipe nor TERM=dumb. */
-    bool coloured; /**< Use colours: live is true and NO_COLOR is not set. */
+    bool coloured; /**< Use colours. True if `live` is true and NO_COLOR is not set. */
     int width;     /**< The number of columns. 0 means no limit, as for a pipe. */
     int height;    /**< The number of lines. 0 means no limit. */
     bool json;     /**< --json was given: write the data as RFC 7951 JSON, and nothing else. */
@@ -83,7 +83,7 @@ struct table;
 struct table *table_new(const struct column *columns);
 
 /**
- * Fill the next cell. Cells are filled from left to right, row by row. If table is NULL, do
+ * Fill the next cell. Cells are filled from left to right, row by row. If `table` is NULL, do
  * nothing.
  */
 void table_cell(struct table *table, enum colour colour, const char *format, ...)

@@ -33,7 +33,7 @@ struct cluster_nodes {
      * that the file should give each node an ID.
      */
     uint32_t id_mask;
-    /** The imported program has no node IDs, so any IDs may be assigned without a warning. */
+    /** The source program has no node IDs at all, so the importer assigns IDs without a warning. */
     bool without_ids;
 };
 
@@ -43,7 +43,7 @@ struct lyd_node *cluster_top(struct import *import, struct place place);
 /** Append an empty node to the list. The returned pointer is valid until the next call. */
 struct cluster_node *cluster_add_node(struct cluster_nodes *nodes, struct place place);
 
-/** Set a string field of a cluster_node to a copy of value, and free any earlier value. */
+/** Set a string field of a cluster_node to a copy of `value`, and free any earlier value. */
 void cluster_set(char **text, const char *value);
 
 /** The sum of the votes of the nodes. */
@@ -57,7 +57,8 @@ long cluster_count_votes(const struct cluster_nodes *nodes);
 void cluster_make_nodes(struct import *import, struct cluster_nodes *nodes);
 
 /**
- * Set a name and its value in the "option" list of an entry. Return whether the value was accepted.
+ * Add a name-value pair to the "option" list of a YANG list entry, such as a resource. Return
+ * whether the value was accepted.
  */
 bool cluster_option(struct import *import, struct place place, struct lyd_node *entry,
                     const char *name, const char *value);
@@ -70,7 +71,7 @@ void cluster_parameter(struct import *import, struct place place, struct lyd_nod
                        const char *name, const char *value);
 
 /**
- * Join two parts into a name that no resource in the imported tree has yet.
+ * Join `first` and `second` into a name that no resource in the imported tree has yet.
  * @return The name, which the caller frees.
  */
 char *cluster_new_name(struct import *import, const char *first, const char *second);

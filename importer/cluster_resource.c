@@ -19,7 +19,10 @@ static struct lyd_node *find_pair(const struct lyd_node *entry, const char *list
     return NULL;
 }
 
-/* Set a name and its value in one of an entry's lists. A later value replaces an earlier one. */
+/*
+ * Add a name-value pair to the list `list` below `entry`. A later value for the same name replaces
+ * an earlier one.
+ */
 static bool set_pair(struct import *import, struct place place, struct lyd_node *entry,
                      const char *list, const char *name, const char *value)
 {

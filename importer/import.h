@@ -44,19 +44,20 @@ struct import {
     struct lyd_node *tree;
     struct leftover *leftovers;
     size_t leftover_count, leftover_room;
-    char **files; /**< The file names that each struct place points to. Owned by the import. */
+    /** The file names that the source positions (struct place) point to. Owned by the import. */
+    char **files;
     size_t file_count, file_room;
     /**
-     * The source positions of the tree's nodes, which point to them through 'priv'. Owned by the
-     * import.
+     * The source positions of the tree's nodes. Each node points to its position through its field
+     * `priv`. Owned by the import.
      */
     struct place **places;
     size_t place_count, place_room;
 };
 
 /**
- * The 'max-body' of an imported health check that examines response bodies. It is large because the
- * other programs examine whole bodies.
+ * The 'max-body' limit for an imported health check that examines response bodies. It is large,
+ * because the programs that are imported from examine the whole body.
  */
 #define IMPORT_WHOLE_BODY "16777216"
 

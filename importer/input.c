@@ -114,7 +114,10 @@ static const char *take_line_end(struct output *output, const char *at)
     return at + returns;
 }
 
-/* Handle a byte that is not part of any character that a YANG string allows. */
+/*
+ * Handle a byte that does not begin a valid character for a YANG string, such as a control code or
+ * invalid UTF-8.
+ */
 static void take_odd(struct output *output, unsigned char octet)
 {
     if (octet >= 0x80) {

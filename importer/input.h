@@ -17,14 +17,14 @@
 char *input_take(struct import *import, FILE *stream, const char *name);
 
 /**
- * Read and decode a file, like input_take(). An error is reported at place, the position that
- * refers to the file.
+ * Read and decode a file, like input_take(). An error is reported at `place`, the source position
+ * that refers to the file.
  */
 char *input_read(struct import *import, struct place place, const char *name);
 
 /**
- * Decode bytes in UTF-16, or in UTF-8 with or without a byte-order mark. Any other bytes are taken
- * as Windows-1252. That is reported once, unless they occur only in comments.
+ * Decode UTF-16, or UTF-8 with or without a byte-order mark. Bytes that are invalid in UTF-8 are
+ * decoded as Windows-1252. One warning reports this, unless those bytes occur only in comments.
  * @return The text, which the caller frees.
  */
 char *input_decode(struct import *import, const char *name, const char *octets, size_t length);

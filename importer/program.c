@@ -83,7 +83,7 @@ bool program_is_missing(const char *path)
     return *path == '/' && stat(path, &state) && (errno == ENOENT || errno == ENOTDIR);
 }
 
-/* File permissions. */
+/* Checking file permissions. */
 
 struct identity {
     uid_t user;
@@ -109,8 +109,8 @@ static bool has_on_path(const char *file, struct identity who,
 }
 
 /*
- * Return whether a user lacks execute permission on a path. A path with an access control list
- * never counts, because the list may grant what the mode does not.
+ * Return whether a user lacks execute permission on a path. Return false if the path has an access
+ * control list, because the list may grant what the mode bits do not.
  */
 static bool is_closed(const char *path, const struct stat *state, struct identity who)
 {
@@ -155,8 +155,9 @@ static char *quote(const char *path)
 }
 
 /*
- * If other users can write to a folder on the path, advise a copy. Root must not take over another
- * user's folder, such as a home directory.
+ * If other users can write to a folder on the path, advise copying the program rather than running
+ * chown. The folder may be another user's, such as a home directory, and root must not take it
+ * over.
  */
 char *program_advise_protection(const char *path)
 {

@@ -47,12 +47,14 @@ char *program_find_denial(const char *path, uid_t user, gid_t group);
 /**
  * Check that only root can modify a program and its folders, as keepalived's enable_script_security
  * demands.
- * @return Advice for the operator if other users can, which the caller frees. Otherwise NULL.
+ * @return NULL if only root can modify them. Otherwise advice on how to protect the program, which
+ *     the caller frees.
  */
 char *program_advise_protection(const char *path);
 
 /**
- * Return the advice to copy a file to /etc/noria and import again with the copy.
+ * Build a message that advises the operator to copy a file to /etc/noria, and to import again with
+ * the copy.
  * @return A string that the caller frees.
  */
 char *program_advise_copy(const char *path, const char *mode);

@@ -64,8 +64,8 @@ struct lyd_node *service_list(struct import *import, struct place place);
 struct lyd_node *service_main_director(struct import *import, struct place place);
 
 /**
- * Return the name of the scheduler-flags bit that corresponds to another program's flag name, or
- * NULL.
+ * Translate another program's name for a scheduler flag into the name of the bit in Noria's leaf
+ * scheduler-flags. Return NULL if the flag is unknown.
  */
 const char *service_scheduler_flag(const char *flag);
 

@@ -56,8 +56,9 @@ struct place xml_place(const struct xml_file *file, const xmlNode *element)
 }
 
 /*
- * A marked element or attribute has the address of one of these variables in libxml2's _private
- * field. whole_mark means that the element was reported as a whole.
+ * The marks for imported elements and attributes. libxml2's field `_private` is set to the address
+ * of one of these variables. `read_mark` means imported, and `whole_mark` means that the whole
+ * element has been reported as left out.
  */
 static char read_mark, whole_mark;
 

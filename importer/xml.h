@@ -49,7 +49,10 @@ const char *xml_take(const xmlNode *element, const char *name);
 /** Like xml_value_or(), but also mark the attribute and its element as imported. */
 const char *xml_take_or(const xmlNode *element, const char *name, const char *otherwise);
 
-/** Mark an attribute as imported if it has this value, which needs no configuration in Noria. */
+/**
+ * Mark an attribute as imported if it has the given value. The caller passes a value that Noria
+ * uses anyway, so nothing needs importing.
+ */
 void xml_accept(const xmlNode *element, const char *name, const char *value);
 
 /** Mark an element and all of its attributes as imported. The element must not be NULL. */
@@ -63,7 +66,7 @@ void xml_leave(const struct xml_file *file, const xmlNode *element, const char *
 
 /**
  * Report all unmarked attributes and elements in a tree as left out, except empty elements.
- * @param explain Returns the reason for an attribute, or for the element if attribute is NULL. It
+ * @param explain Returns the reason for an attribute, or for the element if `attribute` is NULL. It
  *     may return NULL to use the general reason.
  */
 void xml_list_unread(const struct xml_file *file, const xmlNode *element,

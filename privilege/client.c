@@ -24,7 +24,7 @@
 #include "privilege/root.h"
 
 /*
- * Binding to a lower port needs a privilege. This is the kernel's default;
+ * The lowest port that an unprivileged process may bind to. This is the kernel's default;
  * net.ipv4.ip_unprivileged_port_start can change it.
  */
 #define FIRST_FREE_PORT 1024
@@ -36,13 +36,16 @@
 #define ANSWER_MS 20000
 
 /*
- * A request to kill or to forget a program that an unresponsive server has not answered. It is
- * retried later.
+ * A request to kill a program, or to drop the server's record of it, that failed because the server
+ * was unresponsive. It is retried later.
  */
 struct missed {
     pid_t pid;
     enum operation operation;
-    /* The program has been reaped, so any process that has this PID is a different one. */
+    /*
+     * The program has already been reaped. If a process with this PID exists, the PID has been
+     * reused.
+     */
     bool reaped;
 };
 
@@ -236,8 +239,8 @@ static struct server *server_of(const struct request *request)
 }
 
 /*
- * Wait for the server's answer. FIND_FILE and OPEN_FILE have no timeout: their caller is a helper
- * thread, which may block as long as the operator's file does.
+ * Wait for the server's answer. FIND_FILE and OPEN_FILE have no timeout: they are called from a
+ * helper thread, which may block for as long as access to the configured file hangs.
  */
 static bool await_answer(struct server *server, int connection, const struct request *request)
 {
@@ -285,7 +288,7 @@ static int64_t ask_server(struct server *server, struct request *request, struct
     int error = done ? answer->error : errno;
     if (connection >= 0)
         give_back(server, connection, done || error == EMFILE);
-    /* sendmsg(2) gives these errors if the server has exited */
+    /* sendmsg(2) gives these errors if the server has exited. Report them as ESRCH. */
     if (error == EPIPE || error == ECONNRESET)
         error = done ? error : ESRCH;
     if (done) {
@@ -323,7 +326,10 @@ static int64_t ask(struct request *request, struct answer *answer)
     return answer->result;
 }
 
-/* Retry a request that the server has missed. Return whether it needs no further retry. */
+/*
+ * Retry a request that failed because the server was unresponsive. Return whether it needs no
+ * further retry.
+ */
 static bool repeat(struct server *server, const struct missed *missed)
 {
     struct request request = {.operation = missed->operation,
@@ -523,8 +529,8 @@ int privilege_bind(int fd, const struct sockaddr *address, socklen_t size)
 }
 
 /*
- * Open an operator's file through noria-commands, outside the agent's sandbox. Without
- * noria-commands there is no sandbox, so the agent opens the file itself.
+ * Open a file that the configuration names. noria-commands opens it, outside the agent's sandbox.
+ * If noria-commands is not connected, there is no sandbox, so the agent opens the file itself.
  */
 static int open_on_node(enum operation operation, const char *path)
 {
@@ -572,7 +578,7 @@ int privilege_signal_program(pid_t pid, int number)
 
 /*
  * Programs that noria-root starts are children of the agent, so the agent reaps them itself. Only
- * noria-commands has to be asked.
+ * for a program that noria-commands has started must the exit status be requested from that server.
  */
 int privilege_take_status(pid_t pid, int *status)
 {

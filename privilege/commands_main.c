@@ -1,7 +1,7 @@
 /*
- * noria-commands: runs the operator's commands and opens the operator's files on behalf of noriad,
- * outside the sandbox of noriad's systemd service. It serves one agent, and exits when that agent
- * does.
+ * noria-commands runs the commands and opens the files that the configuration names. It does so on
+ * behalf of noriad, outside the sandbox of noriad's systemd service. It serves one agent, and exits
+ * when that agent exits.
  */
 #include <errno.h>
 #include <fcntl.h>

@@ -13,7 +13,7 @@
 void privilege_find_companion(const char *name, char path[PATH_MAX]);
 
 /**
- * Resume the stopped child programs of agents that have exited, in this network namespace. The
+ * Send SIGCONT to stopped child programs whose agent has exited, in this network namespace. The
  * programs then notice that their agent is gone, and release their ports. Needs root privileges.
  */
 void privilege_continue_orphans(void);

@@ -10,8 +10,8 @@
 #include "base/file.h"
 
 /*
- * A longer request is passed in a memfd. The kernel accepts messages of about three times this
- * size.
+ * The maximum size of a request that is sent inside the message. A longer request is passed in a
+ * memfd. The kernel would accept messages of about three times this size.
  */
 #define INLINE_MAX ((size_t)64 << 10)
 
@@ -47,8 +47,8 @@ static size_t gather(const int *files, size_t count, int *gathered, uint64_t *pl
 }
 
 /*
- * Undo gather(): put received descriptors back at their indexes. If their number does not match
- * places, close them and return false.
+ * Undo gather(): put received descriptors back at their original indexes. If the number of
+ * descriptors differs from the number of bits set in `places`, close them and return false.
  */
 static bool spread(const int *gathered, size_t there, uint64_t places, int *files, size_t count)
 {

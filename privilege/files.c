@@ -1,6 +1,6 @@
 /*
- * Write, rename and remove other programs' configuration files, but only those for which an engine
- * has a grant (grants.h).
+ * Write, rename and remove other programs' configuration files. Only files on an engine's
+ * allow-list (its grants, see grants.h) may be changed.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -24,8 +24,8 @@ static bool is_granted(const struct granted_file *file, const char *path)
 }
 
 /*
- * Return the grant that covers a path. Return NULL with errno set if the agent may not change that
- * file.
+ * Return the allow-list entry (grant) that covers a path. Return NULL with errno set if the agent
+ * may not change that file.
  */
 static const struct granted_file *find(const char *path)
 {
@@ -50,7 +50,7 @@ static int open_folder(const char *path, const char **name)
     return open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-/* Close a folder without changing errno. Return 0 if done is true, and -1 otherwise. */
+/* Close a folder without changing errno. Return 0 if `done` is true, and -1 otherwise. */
 static int close_folder(int folder, bool done)
 {
     int error = errno;

@@ -28,8 +28,8 @@
 #define DUMP_TRIES 5
 
 /*
- * The server's state for one open table. A thread of its own watches for changes, and frees this
- * struct at the end.
+ * The server's state for one handle to Noria's nftables table. A dedicated thread watches the table
+ * for changes, and frees this struct when the agent closes the handle.
  */
 struct filter {
     struct filter *next;
@@ -38,8 +38,8 @@ struct filter {
     /* The server's end of the socket pair. A byte sent on it notifies the agent of a change. */
     int bell;
     /*
-     * The netlink socket for changes. It stays open, because after a change close(2) blocks until
-     * the kernel has cleaned up.
+     * The netlink socket that sends changes. It is kept open between changes, because close(2)
+     * after a change blocks until the kernel has cleaned up.
      */
     int writer;
     int listener; /* a netlink socket subscribed to nftables' notifications */
@@ -75,8 +75,9 @@ static void close_open(int fd)
 /* -- Watching for changes by other programs -- */
 
 /*
- * Subscribe the listener to nftables' notifications. A BPF filter drops those that the writer has
- * caused, because a large change of our own would overflow the listener.
+ * Subscribe the listener socket to nftables' notifications. A BPF filter drops the notifications
+ * that our own writer socket causes, because a large change would otherwise overflow the listener's
+ * buffer.
  */
 static int listen_to_others(const struct filter *filter)
 {
@@ -266,8 +267,8 @@ struct reading {
 };
 
 /*
- * Receive one datagram, and copy its messages about Noria's table to the file. The others are
- * dropped, because a dump of chains covers all tables.
+ * Receive one datagram, and copy its messages about Noria's table to the file. Drop all other
+ * messages, which occur because a dump of chains covers all tables.
  * @return 0 or an errno value.
  */
 static int copy_datagram(struct reading *reading)
@@ -307,7 +308,10 @@ static int ask_kernel(int sock, int file, const char *request, size_t size)
             error = copy_datagram(&reading);
         if (error || !reading.disturbed)
             return error == ENOENT ? 0 : error;
-        /* Fail rather than return an incomplete dump, which would look like drift. */
+        /*
+         * Fail rather than return an incomplete dump, which would look as if the rules differed
+         * from the configuration.
+         */
         if (tries == DUMP_TRIES)
             return EAGAIN;
         if (ftruncate(file, begin) || lseek(file, begin, SEEK_SET) < 0)

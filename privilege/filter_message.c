@@ -22,8 +22,8 @@ size_t privilege_netlink_header(const char *messages, size_t size, struct nlmsgh
 }
 
 /*
- * Return whether a message's attributes name this table. If the attribute is repeated, the kernel
- * uses the last one, so all of them must match.
+ * Return whether a message's attributes name the table `name`. If the name attribute is repeated,
+ * the kernel uses the last one, so every occurrence must match.
  * @param alone Also refuse any other attribute, except the table's flags.
  */
 static bool names_table(const char *attributes, size_t size, const char *name, bool alone)
@@ -76,7 +76,10 @@ static bool is_allowed(const char *message, const struct nlmsghdr *header, bool 
 {
     switch (NFNL_MSG_TYPE(header->nlmsg_type)) {
     case NFT_MSG_NEWTABLE:
-    /* Allow no further attributes, since a handle would override the table's name. */
+    /*
+     * For table requests, allow only the name and the flags, since a handle attribute would
+     * override the table's name.
+     */
     case NFT_MSG_DELTABLE:
         return changes && may_change(message, header, true);
     case NFT_MSG_NEWCHAIN:

@@ -10,10 +10,13 @@
 #include <stddef.h>
 
 /**
- * The names of the two tables that keep the kernel's NAT hooks registered. The agent may change
- * them, but not read them. The name of the owned table ends with a space on purpose: nft(8) prints
- * the space, but drops it when it loads a saved ruleset. Without the space, the kernel would refuse
- * that whole ruleset, because the table has another owner.
+ * The names of two nftables tables whose purpose is to keep the kernel's NAT hooks registered. The
+ * agent may change them, but not read them.
+ *
+ * The "owned" table belongs to a netlink socket, and its name ends with a space on purpose. nft(8)
+ * prints the space, but drops it when it loads a saved ruleset, so that the saved copy gets a
+ * different name. With the same name, the kernel would refuse the whole saved ruleset, because the
+ * table has another owner.
  */
 #define PRIVILEGE_NAT_TABLE "nat_hooks_noria"
 #define PRIVILEGE_OWNED_NAT_TABLE PRIVILEGE_NAT_TABLE " "

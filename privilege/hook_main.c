@@ -77,7 +77,7 @@ static const char *become(char *owner, char **command)
 }
 
 /*
- * Run the hook and wait for it. If it fails, write why into reason.
+ * Run the hook and wait for it. If it fails, write the cause into `reason`.
  * @return The exit status to pass on to keepalived.
  */
 static int run(char *owner, char **command, char reason[REASON_SIZE])

@@ -17,8 +17,9 @@
 #define LATER_LOOKS_MS 1000
 
 /*
- * How long a server may leave a probe unread before it counts as unresponsive: if it is stopped, if
- * it is sleeping, and before its first answer.
+ * How long a server may leave a probe message unread before it counts as unresponsive. The three
+ * limits apply if its process is stopped, if it is sleeping, and if it has not answered any request
+ * yet.
  */
 #define STOPPED_MS 200
 #define SLEEPING_MS 3000
@@ -43,8 +44,8 @@ bool liveness_is_late(const struct liveness *liveness, int control)
 }
 
 /*
- * If the last probe is still unread, add the elapsed time to *late_ms. Otherwise send the next
- * probe.
+ * If the server has not read the last probe message, add the elapsed time to *late_ms. Otherwise
+ * send the next probe.
  */
 static void probe(struct liveness *liveness, int control, unsigned elapsed, unsigned *late_ms)
 {
@@ -58,7 +59,10 @@ static void probe(struct liveness *liveness, int control, unsigned elapsed, unsi
     const unsigned limit = state == TASK_STOPPED  ? STOPPED_MS
                            : state == TASK_SLEEPS ? SLEEPING_MS
                                                   : STARTING_MS;
-    /* When first seen unread, the probe may be one that another thread has only just sent. */
+    /*
+     * Require the probe to be seen unread twice. The first time, it may be a probe that another
+     * thread has only just sent.
+     */
     const bool was_late = *late_ms;
     *late_ms += state == TASK_RUNS ? 0 : elapsed;
     if (was_late && *late_ms >= limit)

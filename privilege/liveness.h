@@ -1,7 +1,8 @@
 /*
- * Detect whether the server process noria-root or noria-commands is still responsive. An operation
- * may take long, but the server's main thread never blocks. A server that leaves a probe message
- * unread is therefore unresponsive ("silent").
+ * Detect whether the server process noria-root or noria-commands is still responsive. The agent
+ * sends probe messages, which the server's main thread reads. That thread never blocks, even while
+ * an operation takes long. A server that leaves a probe unread therefore counts as unresponsive
+ * ("silent").
  */
 #ifndef NORIA_PRIVILEGE_LIVENESS_H
 #define NORIA_PRIVILEGE_LIVENESS_H
@@ -14,7 +15,8 @@ struct liveness {
     const char *name;
     atomic_int process; /**< The server's PID, taken from its answers. 0 before the first answer. */
     atomic_bool silent;
-    unsigned late_ms; /**< How long the last probe has been unread. Only liveness_look() uses it. */
+    /** How long the server has left the last probe message unread. Only liveness_look() uses it. */
+    unsigned late_ms;
 };
 
 /**
@@ -24,8 +26,8 @@ struct liveness {
 bool liveness_is_silent(struct liveness *liveness, int control);
 
 /**
- * Return whether the server has an unread message on its control socket, and is not running at the
- * moment.
+ * Return whether the server is behind: it has an unread message on its control socket, and its
+ * process is not in the running state at the moment.
  */
 bool liveness_is_late(const struct liveness *liveness, int control);
 
@@ -37,7 +39,10 @@ bool liveness_is_late(const struct liveness *liveness, int control);
  */
 bool liveness_await(struct liveness *liveness, int control, int connection, unsigned limit_ms);
 
-/** Do the periodic check of root_look() for one server. Only one thread may call it. */
+/**
+ * Probe one server, and report a stall if it is unresponsive. root_look() calls this periodically.
+ * Only one thread may call it.
+ */
 bool liveness_look(struct liveness *liveness, int control, unsigned elapsed);
 
 #endif

@@ -20,8 +20,8 @@ int main(void)
         return 2;
     }
     /*
-     * Ignore termination signals. noria-root exits only after the agent, which may need it until
-     * the end.
+     * Ignore termination signals. noria-root must outlive the agent, which may need it until the
+     * end of its shutdown.
      */
     signal(SIGHUP, SIG_IGN);
     signal(SIGINT, SIG_IGN);

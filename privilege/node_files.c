@@ -40,8 +40,8 @@ int operation_open_file(const char *path)
 }
 
 /*
- * Check that a descriptor is a FIFO, and make user its owner unless user is NULL. Return 0 or an
- * errno value.
+ * Check that a descriptor is a FIFO, and make `user` its owner unless `user` is NULL. Return 0 or
+ * an errno value.
  */
 static int check(int fd, const struct passwd *user)
 {

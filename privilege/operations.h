@@ -40,17 +40,17 @@ int operation_rename_file(const char *from, const char *to);
 int operation_remove_file(const char *path);
 
 /**
- * Like privilege_start_program(), except that a process that has failed to execute the program is
- * returned too. The caller must reap it.
+ * Like privilege_start_program(), but return the PID even if the new process has failed to execute
+ * the program. The caller must reap that process.
  * @return The PID, or 0 if no process was created. program->fault says whether the program has
  *     started.
  */
 pid_t operation_start_program(struct privilege_program *program);
 
 /**
- * Run a function in a network namespace, and wait for it to finish. It runs on a new thread that
- * enters the namespace, or on the calling thread if path is NULL. Whatever it opens stays in that
- * namespace.
+ * Run a function in the network namespace at `path`, and wait for it to finish. The function runs
+ * on a new thread that enters the namespace, or on the calling thread if `path` is NULL. Whatever
+ * it opens stays in that namespace.
  * @param work Returns 0 or an errno value.
  * @return The result of work(), or why the namespace cannot be entered: ENOENT if it does not
  *     exist, or EPERM.
@@ -58,7 +58,7 @@ pid_t operation_start_program(struct privilege_program *program);
 int privilege_visit(const char *path, int (*work)(void *arg), void *arg);
 
 /**
- * Log that an operation was refused because of its arguments. Set errno to number, and return -1.
+ * Log that an operation was refused because of its arguments. Set errno to `number`, and return -1.
  */
 int privilege_refuse(int number, const char *format, ...) __attribute__((format(printf, 2, 3)));
 

@@ -3,10 +3,10 @@
  *
  * An operation takes plain data, and returns a descriptor or an errno value. It never runs the
  * caller's code, so another process can carry it out. It checks all of its arguments. A request
- * that no part of the agent has a reason to make is refused with EPERM, and a malformed argument
- * with EINVAL. Refusals are logged.
+ * that the agent never needs to make is refused with EPERM, and a malformed argument with EINVAL.
+ * Refusals are logged.
  *
- * A parameter named namespace is the path of a network namespace file (base/namespace.h), or NULL
+ * A parameter named `namespace` is the path of a network namespace file (base/namespace.h), or NULL
  * for the agent's own namespace. The calling thread never enters that namespace.
  *
  * Any thread. Unless stated otherwise, an operation returns -1 and sets errno on failure.
@@ -81,7 +81,7 @@ int privilege_read_filter(const char *namespace, const void *messages, size_t si
 struct privilege_sysctl {
     /** The path below /proc/sys/net/ipv4, such as "vs/conntrack" or "conf/%s/rp_filter". */
     const char *name;
-    const char *interface; /**< The replacement for %s in name: an interface, or "all". */
+    const char *interface; /**< The replacement for %s in `name`: an interface, or "all". */
     const char *value;     /**< The value to write, without a newline. */
 };
 
@@ -158,7 +158,7 @@ int privilege_mark(int fd, uint32_t mark);
 /** Bind a socket to an IP address. The port may be below 1024. */
 int privilege_bind(int fd, const struct sockaddr *address, socklen_t size);
 
-/* -- The operator's files, as seen outside the agent's systemd sandbox: node_files.c -- */
+/* -- Files that the configuration names, as seen outside the agent's sandbox: node_files.c -- */
 
 /**
  * Look up a file or a folder without opening its contents.
@@ -205,9 +205,15 @@ struct privilege_program {
     const char *folder;
     const struct program_user *user; /**< NULL means the agent's own user. */
     int files[3]; /**< The program's descriptors 0, 1 and 2. -1 means /dev/null. */
-    /** The configuration names the program. Any other program needs a grant (grants.h). */
+    /**
+     * The configuration names the program. Any other program must be on an engine's allow-list
+     * (grants.h).
+     */
     bool configured;
-    /** Run the program outside the agent's systemd sandbox. Configured programs always do. */
+    /**
+     * Run the program outside the agent's systemd sandbox. Programs that the configuration names
+     * always run outside it.
+     */
     bool unconfined;
     enum program_fault fault; /**< Output: why the program could not be started. */
     int error;                /**< Output: the errno value of the fault. */
@@ -240,8 +246,8 @@ int privilege_take_status(pid_t pid, int *status);
 void privilege_forget_program(pid_t pid);
 
 /**
- * Signal a process that a grant marks as a daemon (grants.h), such as keepalived, no matter who has
- * started it.
+ * Signal a daemon, such as keepalived, no matter who has started it. An engine's allow-list
+ * (grants.h) must mark the program as a daemon.
  * @param number SIGHUP, SIGTERM, SIGKILL, SIGUSR1 or SIGRTMIN + 2.
  */
 int privilege_signal_daemon(pid_t pid, int number);
@@ -277,18 +283,18 @@ int privilege_end_volume_user(pid_t pid, unsigned minor, bool kills);
 
 /* -- Other programs' configuration files: files.c -- */
 
-/** Write a file for which an engine has a grant (grants.h). The write is atomic and durable. */
+/** Write a file that is on an engine's allow-list (grants.h). The write is atomic and durable. */
 int privilege_write_file(const char *path, const void *data, size_t size);
 
 /**
- * Rename a file within its folder, replacing any file with the new name. Both names need a grant
- * (grants.h).
+ * Rename a file within its folder, replacing any file with the new name. Both names must be on an
+ * engine's allow-list (grants.h).
  */
 int privilege_rename_file(const char *from, const char *to);
 
 /**
- * Remove a file for which an engine has a grant (grants.h). It is not an error if the file does not
- * exist.
+ * Remove a file that is on an engine's allow-list (grants.h). It is not an error if the file does
+ * not exist.
  */
 int privilege_remove_file(const char *path);
 

@@ -45,8 +45,8 @@ static bool is_trusted(const char *path)
 }
 
 /*
- * Find a program in a list of grants, which may be NULL. A path also matches a granted name if it
- * ends in that name and the file is trusted.
+ * Find a program in an allow-list, which may be NULL. A full path also matches a listed name if the
+ * path ends in that name and is_trusted() accepts the file.
  */
 static const struct granted_program *find_in(const struct granted_program *list, const char *name)
 {
@@ -67,9 +67,9 @@ static const struct granted_program *find(const char *name)
 }
 
 /*
- * Check a command line against the grants.
- * @return The grant of its first program, or NULL if that program, or one that it starts in turn,
- *     has no grant.
+ * Check a command line against the allow-lists of programs.
+ * @return The list entry of its first program. NULL if that program is not allowed, or if it is a
+ *     wrapper that would start a program that is not allowed.
  */
 static const struct granted_program *check(char *const *arguments)
 {
@@ -107,8 +107,8 @@ static bool is_stopped_orphan(pid_t pid)
 }
 
 /*
- * PR_SET_PDEATHSIG cannot replace this function, because the agent has no right to signal another
- * user's process.
+ * PR_SET_PDEATHSIG would not wake these stopped children when their agent exits: they run as
+ * another user, and the agent has no right to signal them.
  */
 void privilege_continue_orphans(void)
 {
@@ -143,8 +143,8 @@ static size_t place_of(pid_t pid)
 }
 
 /*
- * Reserve a slot, holding the PID 0, for a program that is about to start. Return false if out of
- * memory.
+ * Reserve a slot in `started.list` for a program that is about to start. The slot holds the PID 0
+ * meanwhile. Return false if out of memory.
  */
 static bool reserve(void)
 {
@@ -219,7 +219,10 @@ static bool is_daemon(pid_t pid)
     char *name = file_read_at(AT_FDCWD, path, 64, NULL);
     if (name)
         name[strcspn(name, "\n")] = '\0';
-    /* A process can choose its own name, so do not let the name be treated as a path. */
+    /*
+     * Reject a name that contains '/'. A process can choose its own name, and find() would treat
+     * such a name as a path.
+     */
     const struct granted_program *own = name && !strchr(name, '/') ? find(name) : NULL;
     free(name);
     return own && own->daemon;

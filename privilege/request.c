@@ -96,8 +96,8 @@ static void pass_text(struct row *row, const char **text)
 }
 
 /*
- * When parsing, allocate an array for count items, or return NULL if out of memory. When
- * serialising, return the existing array.
+ * When parsing, allocate an array for `count` items, or return NULL if out of memory. When
+ * serialising, return the existing array `there`.
  */
 static void *room_for(struct row *row, const void *there, size_t count, size_t size)
 {

@@ -59,7 +59,7 @@ struct request {
     int64_t number;
     int64_t detail; /**< Netlink groups, a signal, or a minor number, depending on the operation. */
     const void *data; /**< A socket address, netlink messages, or the contents of a file. */
-    size_t size;      /**< The size of data, in bytes. */
+    size_t size;      /**< The size of `data`, in bytes. */
     struct privilege_socket socket;
     const struct privilege_sysctl *sysctls;
     size_t count; /**< The number of sysctls. */
@@ -73,8 +73,8 @@ struct answer {
     int64_t result; /**< The operation's return value, unless that is a descriptor. */
     int error;      /**< The errno value, if the operation has failed. */
     /**
-     * A program's fault or exit status, or the index of the sysctl or the number of the message
-     * that has failed.
+     * An extra result that depends on the operation: why a program did not start, its exit status,
+     * the index of the failed sysctl, or the sequence number of the failed netlink message.
      */
     int detail;
     pid_t process; /**< The PID of the server that has answered. exchange_learn() sets it. */
@@ -93,8 +93,8 @@ bool request_write(const struct request *request, char **octets, size_t *size);
 
 /**
  * Parse a serialised request.
- * @param[out] request The request, without descriptors. Its strings point into octets. On success,
- *     free it with request_clear().
+ * @param[out] request The request, without descriptors. Its strings point into `octets`. On
+ *     success, free it with request_clear().
  * @return False if the request is malformed, or if out of memory.
  */
 bool request_read(char *octets, size_t size, struct request *request);

@@ -80,10 +80,10 @@ static bool watch_end(int fd)
 }
 
 /*
- * Make the state folder's mount follow a later remount of its file system. systemd gives the unit
- * its own bind mount of that folder. If the file system is read-only at that time, so is the bind
- * mount, and it would stay read-only after the operator remounts the file system. So clear the bind
- * mount's own read-only flag.
+ * Make the state folder become writable again when the operator remounts its file system
+ * read-write. systemd gives the unit its own bind mount of that folder. If the file system is
+ * read-only when the unit starts, the bind mount gets its own read-only flag, which would outlast a
+ * remount. This function clears that flag.
  */
 static void follow_remounts(const char *folder)
 {
@@ -94,8 +94,8 @@ static void follow_remounts(const char *folder)
     const unsigned long flags =
         MS_REMOUNT | MS_BIND | (status.f_flag & (ST_NOSUID | ST_NODEV | ST_NOEXEC));
     /*
-     * If the file system itself is writable, the operator has chosen the read-only flag, so restore
-     * it.
+     * If the folder is writable after the flag has been cleared, the file system itself was not
+     * read-only. The operator must then have chosen the flag, so restore it.
      */
     if (!mount(NULL, folder, NULL, flags, NULL) && !statvfs(folder, &status) &&
         !(status.f_flag & ST_RDONLY))

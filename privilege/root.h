@@ -7,8 +7,8 @@
  * noria-root starts become children of the agent.
  *
  * Under the systemd unit, noria-root is inside the agent's sandbox. A second server,
- * noria-commands, then handles the operator's programs and files. systemd starts it outside the
- * sandbox.
+ * noria-commands, then handles the programs and files that the configuration names. systemd starts
+ * noria-commands outside the sandbox.
  */
 #ifndef NORIA_PRIVILEGE_ROOT_H
 #define NORIA_PRIVILEGE_ROOT_H
@@ -18,8 +18,8 @@
 
 /**
  * Start noria-root, and connect to noria-commands if the environment names its socket. These
- * servers carry out all later operations. Before this call, and in programs that never make it, the
- * calling process carries them out itself.
+ * servers carry out all later privileged operations. Until this function is called, the calling
+ * process carries the operations out itself.
  * @return A descriptor that becomes readable when either server exits, or -1 with errno set.
  */
 int root_start(void);
@@ -46,17 +46,18 @@ void root_disconnect(void);
 void root_serve(int control, bool is_unconfined);
 
 /**
- * Have the kernel kill this server if root_serve() makes no progress for 30 seconds. The agent
- * cannot replace a server, and exits with it, so use this only if systemd will restart the agent.
+ * Make the kernel kill this server process if root_serve() makes no progress for 30 seconds. The
+ * agent cannot restart a server, and exits when a server dies. Use this function only if systemd
+ * will then restart the agent.
  */
 void root_end_when_stalled(void);
 
 /**
  * Probe both servers, and report an unresponsive one as a stall (base/stall.h). When a server
- * responds again, retry the requests to kill and reap programs that it has missed. Only the
- * watchdog's thread calls it.
+ * responds again, retry the requests to kill and reap programs that failed meanwhile. Only the
+ * watchdog's thread calls this function.
  * @param elapsed The milliseconds since the previous call.
- * @return Whether either server has left its last probe unread.
+ * @return Whether either server has left its last probe message unread.
  */
 bool root_look(unsigned elapsed);
 
@@ -64,8 +65,8 @@ bool root_look(unsigned elapsed);
 bool root_was_silent(int error);
 
 /**
- * Return whether noria-commands is behind with its messages, so that it, and not the file, may be
- * why a file operation hangs. Any thread.
+ * Return whether noria-commands is behind with reading its messages. If so, a hanging file
+ * operation may be caused by that server rather than by the file. Any thread.
  */
 bool root_commands_is_late(void);
 

@@ -70,7 +70,9 @@ static bool answer_request(int connection, struct request *request)
     struct answer answer;
     if (poll(&(struct pollfd){.fd = connection}, 1, 0) > 0)
         return false;
-    /* Reap the program, in case the agent's TAKE_STATUS request was missed. */
+    /*
+     * Reap the program here too, in case the agent's TAKE_STATUS request never reached this server.
+     */
     if (unconfined && request->operation == FORGET_PROGRAM)
         operation_take_status((pid_t)request->number, &(int){0});
     request_carry_out(request, &answer);

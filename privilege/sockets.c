@@ -24,8 +24,8 @@
 #define PING_BUFFER (128 << 20)
 
 /*
- * The socket buffers must hold the announcements of a thousand addresses at once, or the replies to
- * as many probes.
+ * The buffer size of the ARP and neighbour discovery sockets. It must hold the announcements of a
+ * thousand addresses at once, or the replies to a thousand probes.
  */
 #define NEIGHBOURS_BUFFER (2 << 20)
 
@@ -108,7 +108,10 @@ int operation_open_ping(bool is_v6)
 
 int operation_open_probes(bool is_v6)
 {
-    /* The filter sees the IP header only with IPv4, so it skips a header only there. */
+    /*
+     * With IPv4, the packet that the BPF filter sees starts with the IP header, which the filter
+     * must skip. With IPv6, it starts with the UDP header.
+     */
     struct sock_filter steps[] = {
         BPF_STMT(is_v6 ? BPF_LDX | BPF_IMM : BPF_LDX | BPF_B | BPF_MSH, 0),
         BPF_STMT(BPF_LD | BPF_IND, sizeof(struct udphdr)),

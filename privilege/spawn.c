@@ -18,8 +18,8 @@
 #define STACK_SIZE 65536
 
 /*
- * The highest signal that may have a handler or be ignored, since the agent uses no real-time
- * signals.
+ * The highest signal number that the child must reset. The agent neither handles nor ignores any
+ * real-time signal.
  */
 #define LAST_SIGNAL 31
 
@@ -160,7 +160,7 @@ static pid_t clone_process(struct spawn *spawn)
  * Like clone_process(), for a program that runs as another user. When the child changes its user,
  * the kernel clears the dumpable flag of its memory, so that the new user's other processes cannot
  * inspect it. That memory is shared with the agent, so restore the flag once the program has its
- * own memory. The lock prevents this from happening while another child is still starting.
+ * own memory. The lock keeps the flag from being restored while another child is still starting.
  */
 static pid_t clone_as_user(struct spawn *spawn)
 {

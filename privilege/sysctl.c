@@ -18,16 +18,19 @@
 /* A kernel parameter that the agent may read, and the values that it may write to it. */
 struct parameter {
     const char *name;
-    /* The range of each number. If both are 0, the parameter is read-only, unless list is set. */
+    /*
+     * The allowed range of each number. If both limits are 0, the parameter is read-only, unless
+     * `list` is set.
+     */
     int64_t least, most;
     unsigned numbers; /* how many numbers the value has; 0 means one */
     bool list;        /* The value is a CPU list: comma-separated numbers and ranges, or a word. */
 };
 
 /*
- * The parameters that the agent may use. The ranges are the kernel's
- * (net/netfilter/ipvs/ip_vs_ctl.c), not the YANG module's, because rolling back a commit restores
- * values that other programs have set.
+ * The kernel parameters that the agent may use. The ranges are the kernel's
+ * (net/netfilter/ipvs/ip_vs_ctl.c) rather than the YANG module's. Rolling back a commit must be
+ * able to restore any value that another program had set.
  */
 static const struct parameter parameters[] = {
     {.name = "conf/%s/accept_local"},

@@ -15,7 +15,10 @@
  */
 struct lyd_node *data_find(const struct lyd_node *node, const char *path);
 
-/** Return the first sibling with this name, starting at first, or NULL if there is none. */
+/**
+ * Search the sibling list that starts at `first`, and return the first node with this name, or
+ * NULL.
+ */
 struct lyd_node *data_sibling(const struct lyd_node *first, const char *name);
 
 /**
@@ -37,8 +40,8 @@ bool data_is(const struct lyd_node *node, const char *path, const char *value);
 size_t data_count(const struct lyd_node *node, const char *name);
 
 /**
- * Return the next sibling with the same name as node, or NULL. Use it to loop over the entries of a
- * list.
+ * Return the next sibling with the same name as `node`, or NULL. Use it to loop over the entries of
+ * a list.
  */
 struct lyd_node *data_next(const struct lyd_node *node);
 

@@ -60,7 +60,7 @@ struct format format_rest(const char *text)
     return result;
 }
 
-/* Divide a number by step until it is below step, and format it with the matching unit. */
+/* Divide a number by `step` until it is below `step`, and format it with the matching unit. */
 static struct format scale(uint64_t number, uint64_t step, const char *const *units)
 {
     struct format result;

@@ -38,7 +38,8 @@ static const struct view_column columns[] = {
 };
 
 /*
- * Write the names of a service's members whose leaf has this value, and return how many there are.
+ * Write the names of those group members in a service's row whose leaf `leaf` has this value.
+ * Return how many were written.
  */
 static size_t write_members(FILE *out, const struct view_row *row, const char *leaf,
                             const char *value)

@@ -200,8 +200,8 @@ const char *view_headline(const struct view_status *node_status, enum tone tone)
 }
 
 /*
- * Binary search: return the index in by_path of the first condition at or below the path that
- * consists of the first length bytes of path.
+ * Binary search: take the first `length` bytes of `path` as a prefix, and return the index in
+ * `by_path` of the first condition whose path is not less than that prefix.
  */
 static size_t find_first(const struct view_status *node_status, const char *path, size_t length)
 {
@@ -217,8 +217,8 @@ static size_t find_first(const struct view_status *node_status, const char *path
 }
 
 /*
- * Return the more severe of two conditions, which is the earlier one in the array. other may be
- * NULL.
+ * Return the more severe of two conditions. Their array is sorted by severity, so that is the one
+ * at the lower address. `other` may be NULL.
  */
 static const struct view_condition *heavier(const struct view_condition *one,
                                             const struct view_condition *other)
@@ -226,7 +226,10 @@ static const struct view_condition *heavier(const struct view_condition *one,
     return other && other < one ? other : one;
 }
 
-/* Return the most severe condition of this nature on any ancestor of a path, or NULL. */
+/*
+ * Among the conditions on the ancestors of `path`, return the most severe one whose field `nature`
+ * matches, such as "unknown" or "pending". Return NULL if there is none.
+ */
 static const struct view_condition *find_above(const struct view_status *node_status,
                                                const char *path, const char *nature)
 {

@@ -1,10 +1,10 @@
 /*
- * Parse the agent's status for the noria command and the status page, and look up the status of
- * single objects in it.
+ * Parse the node's status, as the agent reports it, for the noria command and the status page. Also
+ * look up the status of single objects in it.
  *
- * This code makes no judgement of its own: everything comes from the agent's conditions. The
- * structs are plain values for use by one thread, and point into the data trees that they were made
- * from.
+ * This code does not decide what is a fault: everything comes from the agent's conditions, which
+ * are its faults and notices. The structs are plain values for use by one thread, and point into
+ * the data trees that they were made from.
  */
 #ifndef NORIA_VIEW_NODE_STATUS_H
 #define NORIA_VIEW_NODE_STATUS_H
@@ -22,54 +22,68 @@
 enum tone {
     TONE_NONE, /**< The status is unknown. */
     TONE_WELL,
-    TONE_NOTED, /**< An operator's order or a pending change, which is not a fault. */
+    TONE_NOTED, /**< Not a fault: an operator's order, such as a drain, or a change in progress. */
     TONE_WARNING,
     TONE_CRITICAL,
 };
 
 /**
- * One condition in the agent's status: a fault (a "reason") or a note. The const strings point into
- * the data tree or are static, and are never NULL.
+ * One condition in the node's status: either a fault, which the YANG model calls a "reason", or a
+ * notice that is not a fault. The const strings point into the data tree or are static, and are
+ * never NULL.
  */
 struct view_condition {
     enum tone tone;
     bool alarm;
     const char *resource, *area, *kind, *nature, *text;
-    /** The state to display. If the agent gives none, this is the kind, with spaces for hyphens. */
+    /**
+     * The state to display. If the agent gives no state, this is `kind` with its hyphens replaced
+     * by spaces.
+     */
     char state[48];
-    bool worded; /**< The agent has supplied state itself. */
-    char *path;  /**< The resource, converted by view_path(). Owned by this struct. */
+    bool worded; /**< `state` came from the agent, and was not derived from `kind`. */
+    char *path;  /**< The field `resource`, converted by view_path(). Owned by this struct. */
 };
 
-/** The node's status and its conditions. Free it with view_status_free(). */
+/** The node's status and its conditions (faults and notices). Free it with view_status_free(). */
 struct view_status {
-    const struct lyd_node *node; /**< /noria-alarms:verdict, or NULL. */
-    bool whole; /**< The list is complete: no condition has been cut off or hidden. */
+    /** The container /noria-alarms:verdict, which holds the node's status, or NULL. */
+    const struct lyd_node *node;
+    /**
+     * `conditions` is complete: the agent has not truncated it, and access control has hidden
+     * nothing.
+     */
+    bool whole;
     struct view_condition *conditions; /**< Ordered with the most severe first. */
     struct view_condition **by_path;
     size_t count, room;
 };
 
-/** The status of one object, as derived from the node's conditions. */
+/**
+ * The status of one object, such as a virtual server, as derived from the node's faults and
+ * notices.
+ */
 struct view_standing {
     /**
-     * The object's severity. It includes faults below the object, and unknown or pending conditions
-     * above it.
+     * The object's severity. It includes the faults of the object's descendants, and any ancestor
+     * whose state is unknown or is changing.
      */
     enum tone tone;
-    bool known; /**< The available conditions are sure to include every fault of the object. */
+    /** True if the conditions that were read are certain to include every fault of the object. */
+    bool known;
     /**
-     * An "unknown" condition above the object, or else the object's most severe condition, or NULL.
+     * The condition that gives the object's displayed state, or NULL. It is an ancestor's "unknown"
+     * condition if there is one, and otherwise the object's most severe condition.
      */
     const struct view_condition *own;
-    const struct view_condition *cause; /**< The condition that determines tone, or NULL. */
+    const struct view_condition *cause; /**< The condition that determines `tone`, or NULL. */
 };
 
 /**
  * Fill in a view_status from the agent's data. Each of the three containers may be NULL.
- * @param conditions /noria-alarms:conditions. If given, it replaces the lists in node, which may be
- *     truncated.
- * @param alarms /ietf-alarms:alarms. Its active alarms serve as the conditions if there is no
+ * @param conditions /noria-alarms:conditions. If given, it replaces the lists in `node`, which may
+ *     be truncated.
+ * @param alarms /ietf-alarms:alarms. Its active alarms serve as the conditions if `node` has no
  *     status.
  * @return False if out of memory.
  */
@@ -80,21 +94,22 @@ bool view_status_read(struct view_status *node_status, const struct lyd_node *no
 void view_status_free(struct view_status *node_status);
 
 /**
- * Return whether the lists in /noria-alarms:verdict are truncated, and the rest can be read from
- * /noria-alarms:conditions.
+ * Return whether the lists of faults and notices in /noria-alarms:verdict are truncated, and the
+ * full lists can be read from /noria-alarms:conditions.
  */
 bool view_status_is_cut(const struct lyd_node *node);
 
 /**
- * Return the tone for the status "well", "warning" or "critical", and TONE_NONE for any other text.
+ * Convert the status "well", "warning" or "critical" to its severity. Return TONE_NONE for any
+ * other text.
  */
 enum tone view_tone(const char *status);
 
 /**
- * Return the severity of one area of the node. If the agent gives no status, the result is that of
- * the area's worst alarm, or else TONE_NONE.
- * @param area The name of a top-level container, or a path from view_path() below one. NULL means
- *     the whole node.
+ * Return the severity of one area of the node, such as "vrrp". If the agent gives no status, return
+ * the severity of the area's worst alarm, or else TONE_NONE.
+ * @param area The name of a top-level container, or a path from view_path() below such a container.
+ *     NULL means the whole node.
  */
 enum tone view_area_tone(const struct view_status *node_status, const char *area);
 
@@ -118,7 +133,9 @@ const char *view_headline(const struct view_status *node_status, enum tone tone)
  */
 char *view_path(const char *resource);
 
-/** Return whether path equals above or lies below it. Both are paths from view_path(). */
+/**
+ * Return whether `path` equals `above` or is a descendant of it. Both are paths from view_path().
+ */
 bool view_path_is_within(const char *path, const char *above);
 
 /** Return the status of the object with this path, which must be in the form of view_path(). */

@@ -78,8 +78,8 @@ size_t view_faulty_servers(const struct view_status *node_status, char **names, 
 }
 
 /*
- * Write the WHY cell of a real server: the reason of an operator's order, or else the error of a
- * failed health check.
+ * Write the WHY cell of a real server. It shows the reason that an operator gave for an order such
+ * as a drain, or else the error of a failed health check.
  */
 static void write_why(FILE *out, const struct view_row *row)
 {

@@ -57,8 +57,9 @@ static bool write_state(FILE *out, const struct view_row *row)
     if (!condition && (table->wording == WORD_OF_PARTS || !*state))
         condition = row->standing.cause;
     /*
-     * An older agent gives a condition no state, so its kind is used. Prefer the engine's state
-     * then: "down" reads better than "real server down" or "volume order".
+     * An older agent sends no state text with a fault or notice, so the text is derived from its
+     * kind. In that case prefer the engine's state: "down" reads better than "real server down" or
+     * "volume order".
      */
     if (condition && !condition->worded && *state &&
         (strstr(condition->state, state) ||
@@ -193,8 +194,8 @@ static void add_object(const struct walk *walk, const struct lyd_node *object, c
 }
 
 /*
- * Match a node against the remaining steps of the table's path, and add rows for the objects at its
- * end.
+ * Match a node against `steps`, the rest of the table's path, and add rows for the objects that the
+ * whole path selects.
  * @param above The path of the node's parent, in the form of view_path().
  */
 static void walk_node(const struct walk *walk, const struct lyd_node *node, const char *steps,

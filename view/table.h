@@ -10,8 +10,8 @@
  *   {a/b?}      writes nothing; missing if the leaf is absent
  *   {a/b=VALUE} writes nothing; missing unless the leaf has the value; != is the opposite
  *   {#HEADING}  the text of the column with this heading
- *   {*}         the row's state: that of its condition, or else the table's `state`
- *   {!}         writes nothing; missing unless the status is sure to list any fault of the row
+ *   {*}         the row's state: that of its fault or notice, or else the table's `state`
+ *   {!}         writes nothing; missing if the row may have a fault that has not been read
  *
  * The functions are pure, except that they read the clock. Any thread.
  */
@@ -29,8 +29,9 @@ enum shrink {
     SHRINK_WRAP, /**< The text wraps to the next line. */
     /** Only for the last column: the text goes below the row, unbroken so that it can be copied. */
     SHRINK_BELOW,
-    SHRINK_SPARE, /**< The column is truncated before all others, and then left out. */
-    /** The text is truncated only after all other columns have reached their minimum. */
+    /** This column is narrowed first. If the table is still too wide, the column is left out. */
+    SHRINK_SPARE,
+    /** The text is truncated only after all other columns have reached their minimum width. */
     SHRINK_LATE,
 };
 
@@ -43,17 +44,20 @@ enum ink {
     INK_STATUS,
 };
 
-/** How a row's state is built from the state of its condition and from the engine's own state. */
+/**
+ * How a row's STATE text combines two states: the one that the engine reports, and the one from the
+ * object's condition (a fault or notice).
+ */
 enum wording {
-    WORD_REPLACES, /**< The condition's state replaces the engine's, as in "quorum lost". */
+    WORD_REPLACES, /**< Show only the state from the fault or notice, as in "quorum lost". */
     /**
-     * The condition's state follows the engine's, as in "backup, handed over". The engine's state
-     * is a role, which still matters.
+     * Show the engine's state, and then the state from the fault or notice, as in "backup, handed
+     * over". Used where the engine's state is a role, which still matters.
      */
     WORD_FOLLOWS,
     /**
-     * Like WORD_REPLACES, but a fault of a part of the object counts too, since the parts have no
-     * rows.
+     * Like WORD_REPLACES, but a fault of one of the object's descendants is shown too, since the
+     * descendants have no rows of their own.
      */
     WORD_OF_PARTS,
 };
@@ -64,12 +68,16 @@ struct view_row;
 struct view_column {
     const char *heading;
     const char *text; /**< The cell's template. */
-    /** Alternatively, a function that writes the cell. */
+    /** A function that writes the cell, as an alternative to `text`. */
     void (*cell)(FILE *out, const struct view_row *row);
     enum ink ink;
     enum shrink shrinks;
     bool right;
-    bool once; /**< Fill the cell only in the first row of each entry of the table's parts[0]. */
+    /**
+     * Fill the cell only in the first of several rows that show the same entry of the list
+     * `parts[0]`.
+     */
+    bool once;
 };
 
 /** The description of a table. Each of its templates may be NULL. */
@@ -84,32 +92,42 @@ struct view_table {
      * has one row for each entry of the first list.
      */
     const char *parts[2];
-    /** An object gets rows only if no placeholder of this template is missing. */
+    /**
+     * A template used as a condition: an object gets rows only if none of its placeholders is
+     * missing.
+     */
     const char *when;
-    const char *state; /**< The template for the engine's own state of an object. */
-    /** A row is shown as well only if no placeholder of this template is missing. */
+    const char *state; /**< The template for an object's state as the engine reports it. */
+    /**
+     * A template used as a condition: a row without faults is displayed as healthy only if none of
+     * its placeholders is missing.
+     */
     const char *well;
     enum wording wording;
-    /** If set, a long table may be truncated. This text then follows "and 3 more". */
+    /**
+     * If set, a long table may be truncated. This text is then appended to the last line, "and 3
+     * more".
+     */
     const char *more;
     bool detail; /**< 'noria status' leaves this table out. */
 
     /** The columns in the terminal, ending with one that has no heading. */
     const struct view_column *columns;
-    const char *line; /**< Alternatively, the template of one line for each row. */
-    /** The templates for the status page, which leaves the table out if name is NULL. */
+    /** The template of one text line for each row, as an alternative to `columns`. */
+    const char *line;
+    /** The templates for the status page. If `name` is NULL, the page leaves the table out. */
     const char *name, *about, *why;
 };
 
 /**
- * The sentence that 'noria log' prints for an event. In a table of these, the first matching row is
- * used.
+ * A template for the sentence that 'noria log' prints for an event. In an array of these, the first
+ * matching element is used.
  */
 struct event_sentence {
     const char *event; /**< The notification's name; NULL ends a table. */
     /**
-     * The row matches only if this leaf has this value; "*" matches any value. A NULL leaf always
-     * matches.
+     * The template applies only if the event's leaf `leaf` has the value `value`, where "*" matches
+     * any value. If `leaf` is NULL, the template always applies.
      */
     const char *leaf, *value;
     const char *text; /**< A template, in which {@} stands for the address and port. */
@@ -122,21 +140,25 @@ struct event_sentence {
 struct view_section {
     const char *container; /**< The path of the engine's top-level container. */
     /**
-     * The areas of the node's status that determine this section's status. The second may be NULL.
+     * The areas of the node's status, named after top-level containers, that determine this
+     * section's status. The second may be NULL.
      */
     const char *areas[2];
-    const char *filter;              /**< A subtree filter that selects the data for the tables. */
-    const struct view_table *tables; /**< An array that ends with a table whose objects is NULL. */
-    const char *id, *title;          /**< The section's ID and title on the status page. */
+    const char *filter; /**< A subtree filter that selects the data for the tables. */
+    /** An array that ends with a table whose field `objects` is NULL. */
+    const struct view_table *tables;
+    const char *id, *title; /**< The section's ID and title on the status page. */
     /** The section's noria command and its line in --help. May be NULL. */
     const char *command, *summary;
     const char *nothing; /**< The message that the command prints if there are no rows. */
     /**
-     * A leaf that must be in the data before the text `nothing` is printed. If the leaf is absent,
-     * the rows may only be hidden or not watched. May be NULL.
+     * A leaf whose presence proves that the data were readable. The message `nothing` is printed
+     * only if this leaf is present. Without it, the rows may merely be hidden by access control, or
+     * not monitored. May be NULL.
      */
     const char *witness;
-    const struct event_sentence *sentences; /**< May be NULL. */
+    /** The templates for the engine's events in 'noria log'. May be NULL. */
+    const struct event_sentence *sentences;
 };
 
 /**
@@ -157,8 +179,9 @@ extern const struct view_table view_real_servers;
 /**
  * Find the virtual servers that have faults, for use when there are too many virtual servers to
  * read them all.
- * @param[out] names The names of those with the most severe faults. The caller frees each name.
- * @return The number of names, no more than most.
+ * @param[out] names The names of the virtual servers with the most severe faults. The caller frees
+ *     each name.
+ * @return The number of names, which is at most `most`.
  */
 size_t view_faulty_servers(const struct view_status *node_status, char **names, size_t most);
 
@@ -178,12 +201,12 @@ size_t view_faulty_servers(const struct view_status *node_status, char **names, 
 struct view_row {
     const struct view_table *table;
     const struct lyd_node *object, *parts[2];
-    bool further; /**< An earlier row has the same parts[0]. */
+    bool further; /**< This is not the first row for its list entry `parts[0]`. */
     struct view_standing standing;
     size_t place;
 };
 
-/** A list of rows. Initialise it with {0}, and free its member list with free(). */
+/** A list of rows. Initialise it with {0}, and free its field `list` with free(). */
 struct view_rows {
     struct view_row *list;
     size_t count, room;
@@ -191,7 +214,7 @@ struct view_rows {
 };
 
 /**
- * Append the rows that a table has for a data tree.
+ * Append the rows that a table description produces from a data tree.
  * @param top A top-level node of the tree. May be NULL.
  */
 void view_rows_add(struct view_rows *rows, const struct view_table *table,

@@ -3,7 +3,8 @@
 #include <string.h>
 
 /*
- * Return the next of the characters in marks that is outside brackets, or else the end of the text.
+ * Return the next character that is listed in `marks` and is outside brackets, or else the end of
+ * the text.
  */
 static const char *find_mark(const char *at, const char *marks)
 {

@@ -37,13 +37,19 @@ struct access {
     const struct rule **own;
     size_t own_count;
     struct access_control *control; /**< Counts the denials. May be NULL. */
-    /** For each configuration unit, the rights whose bit in 'covered' has been computed. Owned. */
+    /**
+     * A cache for access_covers(). For each kind of configuration entry (struct unit), it has a bit
+     * mask of the rights that have already been evaluated. The struct owns the array.
+     */
     unsigned char *known;
-    /** For each configuration unit, the rights that the user has on all of its nodes. Owned. */
+    /**
+     * For each kind of configuration entry (struct unit), a bit mask of the rights that the user
+     * has on all nodes of that kind. The struct owns the array.
+     */
     unsigned char *covered;
 };
 
-/* backend.c */
+/* The following functions are defined in backend.c. */
 
 /**
  * Set up the access checks for one request, using the rules in force. Any thread.
@@ -55,8 +61,8 @@ enum outcome access_begin(struct agent *agent, const char *user, bool recovery,
                           struct access *access, struct error *err);
 
 /**
- * Like access_begin(), but take the user from the request's origin, and include the external groups
- * of the origin's session. Any thread.
+ * Like access_begin(), but take the user from `origin`, which says who sent the request. Also use
+ * the groups that the transport has reported for that user's session. Any thread.
  */
 enum outcome access_begin_for(struct agent *agent, const struct origin *origin,
                               struct access *access, struct error *err);
@@ -86,10 +92,11 @@ void access_remove_groups(struct agent *agent, struct external_groups *groups);
  */
 void access_denied(const struct access *access, enum access_counter counter, const char *what);
 
-/* access.c */
+/* The following functions are defined in access.c. */
 
 /**
- * Like access_begin(), but use the given rules. unit_count is the number of units in the schema.
+ * Like access_begin(), but use the given rules instead of those in force.
+ * @param unit_count The number of kinds of configuration entry (struct unit) in the schema.
  */
 enum outcome access_begin_with(struct access_rules *rules, size_t unit_count, const char *user,
                                bool recovery, struct access *access, struct error *err);
@@ -97,15 +104,16 @@ enum outcome access_begin_with(struct access_rules *rules, size_t unit_count, co
 /** Select the user's rules again, this time including the rules for the given external groups. */
 enum outcome access_take_groups(struct access *access, char *const *external, struct error *err);
 
-/** Free what an access owns, and empty it. */
+/** Free the memory that a struct access owns, and reset the struct. */
 void access_end(struct access *access);
 
 /**
  * Whether the user may execute an rpc or an action. An action is passed within its data tree. A
  * denial is not counted.
  *
- * This is stricter than RFC 8341: exec-default alone does not permit operations that have an
- * effect. As an exception, it permits locks, commits and copies to a user who may write something.
+ * This is stricter than RFC 8341: exec-default alone does not permit operations that change
+ * something. As an exception, exec-default permits locks, commits and copies to a user who has any
+ * write access.
  */
 bool access_executes(const struct access *access, const struct lyd_node *operation);
 
@@ -133,8 +141,9 @@ bool access_allows(const struct access *access, const struct lyd_node *node,
 bool access_reads(const struct access *access, const struct lyd_node *node);
 
 /**
- * Whether the user has a right on every node that a configuration unit holds or could hold. If not,
- * the caller must check the nodes one by one. The result is cached for each unit.
+ * Whether the user has a right on every existing or possible node of one kind of configuration
+ * entry (`unit`). If not, the caller must check the nodes one by one. The result is cached for each
+ * unit.
  */
 bool access_covers(struct access *access, const struct unit *unit, enum access_right right);
 
@@ -145,7 +154,7 @@ bool access_covers(struct access *access, const struct unit *unit, enum access_r
  */
 bool access_prune(const struct access *access, struct lyd_node *top);
 
-/* changes.c */
+/* The following functions are defined in changes.c. */
 
 /**
  * Check that the user may change the configuration from 'before' to 'after'. Only the nodes that
@@ -159,27 +168,27 @@ enum outcome access_check_changes(struct access *access, const struct snapshot *
                                   const struct snapshot *after, struct error *err);
 
 /**
- * Check that the user may change the member rows (per-member settings, member_rows.h) that differ
- * between two snapshots. Changing a row needs the right to write the whole unit that the row refers
- * to. Otherwise a user who may write rows could set any hook through them.
+ * Check that the user may change the per-member overrides (member_rows.h) that differ between two
+ * snapshots. To change an override, the user needs write access to all configuration entries of the
+ * kind that it overrides. Otherwise a user could set any hook program by writing an override.
  * @return REFUSED (access-denied), and the denial is counted.
  */
 enum outcome access_check_rows(struct access *access, const struct schema *schema,
                                const struct snapshot *before, const struct snapshot *after,
                                struct error *err);
 
-/* way_in.c */
+/* The following function is defined in way_in.c. */
 
 /**
  * Check that a change does not lock out the administrators: somebody must still be able to log in
- * over SSH and change the access rules. The check is for users other than the node's root, who can
- * always get in.
+ * over SSH and change the access rules. The check is meant for changes made by users other than the
+ * node's root, since root can always log in locally.
  * @return REFUSED if such a login was possible before the change, and would be impossible after it.
  */
 enum outcome access_check_way_in(const struct schema *schema, const struct snapshot *before,
                                  const struct snapshot *after, struct error *err);
 
-/* changes.c */
+/* The following functions are defined in changes.c. */
 
 /**
  * Make a snapshot of the part of a configuration that the user may read, as the source of a
@@ -200,8 +209,9 @@ enum outcome access_check_secrets(const struct access *access, const struct lyd_
                                   struct error *err);
 
 /**
- * Replace a data-exists or data-missing error with access-denied if the user may neither read the
- * node nor create or delete it as the edit asks. This hides whether the node exists.
+ * Hide from an unauthorised user whether a node exists. If the user has neither the right to read
+ * the node nor the right to create or delete it as the edit asks, replace the data-exists or
+ * data-missing error in `err` with access-denied.
  * @param edit The first top-level node of the refused edit.
  */
 void access_hide_presence(const struct access *access, const struct lyd_node *edit,

@@ -8,7 +8,10 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 
-/* A dummy hash that matches no password. It is computed for users who have no password. */
+/*
+ * A dummy hash that matches no password. A login attempt is checked against it if no real hash is
+ * available.
+ */
 #define NO_PASSWORD "$6$rounds=5000$zIvUpT4s0iYqf1Tt$"
 
 const struct entry *login_find_user(const struct schema *schema, const struct snapshot *running,

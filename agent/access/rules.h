@@ -28,7 +28,10 @@ struct rule_predicate {
 /** One rule. */
 struct rule {
     bool any_module;
-    /** NULL if the agent lacks the rule's module; the rule then matches nothing. */
+    /**
+     * The module that the rule names. It is NULL if the agent has not loaded that module, and the
+     * rule then matches nothing.
+     */
     const struct lys_module *module;
     enum rule_type { RULE_ANY, RULE_OPERATION, RULE_NOTIFICATION, RULE_DATA } type;
     char *name; /**< The name of the operation or notification; NULL matches any. Owned. */
@@ -58,8 +61,8 @@ struct rule_group {
 };
 
 /**
- * All rules, and the defaults that apply where no rule matches. Users of the struct may read its
- * members, but must not change them.
+ * All rules, and the defaults that apply where no rule matches. Other code may read the fields, but
+ * must not change them.
  */
 struct access_rules {
     atomic_uint refs;
@@ -91,11 +94,11 @@ void access_rules_unref(struct access_rules *rules);
 
 /**
  * Compile the path of a rule (rule_path.c).
- * @param rule Its members 'where' and 'predicates' are set. The rule owns them, even after a
- *     failure.
+ * @param rule The function sets its fields `where` and `predicates`. The rule owns the predicates,
+ *     even after a failure.
  * @param path A node-instance-identifier in libyang's canonical form, with module names as
  *     prefixes.
- * @param at The leaf that holds the path; an error points to it.
+ * @param at The leaf that holds the path. An error is reported at this leaf.
  */
 enum outcome rule_compile_path(struct rule *rule, const char *path, const struct lyd_node *at,
                                struct error *err);

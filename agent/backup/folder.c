@@ -23,12 +23,15 @@
 
 #define DECIDED "restore"
 
-/* This marker inside DECIDED exists once all the previous files have been moved away. */
+/*
+ * A marker inside the folder DECIDED. It is created once the restore has moved all the old files
+ * out of the state folder.
+ */
 #define HALF_DONE "restore/half-done"
 
 /*
- * The files that the previous restore had saved move here, so that they are removed with the folder
- * of the current restore.
+ * The old files that an earlier restore saved in BACKUP_FORMER are moved to this path. They are
+ * then deleted together with the current restore's staging folder.
  */
 #define OUTDATED BACKUP_STAGED "/outdated"
 
@@ -109,7 +112,8 @@ static enum outcome fail_in(const char *what, const char *state_dir, struct erro
 struct pass {
     struct backup *backup; /* receives the files; if NULL, they are not read */
     uint64_t sum;          /* checksum of the files' names and inodes */
-    bool unconfirmed;      /* a commit was unconfirmed right after a file was read */
+    /* true if a confirmed commit was still awaiting its confirmation during the scan */
+    bool unconfirmed;
 };
 
 static bool look_at(int state, const char *path, void *arg)
@@ -254,7 +258,10 @@ static bool rename_staged(int state)
         return true;
     const int reason = errno;
     if (renameat(state, DECIDED, state, BACKUP_STAGED))
-        return true; /* the rename cannot be undone, so the next start will restore: carry on */
+        /*
+         * The rename cannot be undone, so the next start will restore the backup. Report success.
+         */
+        return true;
     fsync(state);
     errno = reason;
     return false;
@@ -330,7 +337,10 @@ enum outcome backup_exchange(const char *state_dir, bool *done, struct error *er
     const bool decided = state >= 0 && !faccessat(state, DECIDED, F_OK, 0);
     const int lock =
         decided ? openat(state, STATE_FOLDER_LOCK, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
-    /* If another agent has locked the folder, do nothing: the start will report that error. */
+    /*
+     * If another agent has locked the state folder, do nothing here. The normal start-up code will
+     * report the conflict.
+     */
     exchanged = *done = lock >= 0 && !flock(lock, LOCK_EX | LOCK_NB);
     const bool good = closing(state, closing(lock, !*done || exchange(state)));
     return good ? DONE : fail_in("put the files of a restore in place", state_dir, err);

@@ -34,9 +34,9 @@ enum outcome backup_stage(const char *state_dir, const struct backup *backup, st
 void backup_unstage(const char *state_dir);
 
 /**
- * Copy the backup's 'host-keys' files that the state folder lacks into that folder. A commit of the
- * backup's configuration needs them.
- * @param[in,out] lent Gets the names of the copied files.
+ * Copy into the state folder those files of the backup's 'host-keys' folder that are missing there.
+ * The commit of the backup's configuration needs these keys.
+ * @param[in,out] lent Receives the names of the copied files.
  */
 enum outcome backup_lend_keys(const char *state_dir, const struct backup *backup,
                               struct backup *lent, struct error *err);
@@ -50,9 +50,9 @@ void backup_take_keys_back(const char *state_dir, const struct backup *lent);
 enum outcome backup_decide(const char *state_dir, struct error *err);
 
 /**
- * Swap in the files of a backup, if backup_decide() has made a restore final and no agent uses the
- * folder. Call it before the agent starts.
- * @param[out] done Whether there were files to swap in.
+ * If a restore is pending (see backup_decide()) and no agent is using the state folder, replace the
+ * folder's files with those of the backup. Call it before the agent starts.
+ * @param[out] done Whether there was a pending restore to carry out.
  */
 enum outcome backup_exchange(const char *state_dir, bool *done, struct error *err);
 

@@ -38,13 +38,14 @@ struct backup {
 };
 
 /**
- * Whether a file of the state folder belongs in a backup. A backup holds the configuration and its
- * history, the host keys, the SNMP engine's state and the device group. It omits files that
- * describe this machine or the current moment: disks, orders, alarms and metrics.
+ * Whether a file of the state folder belongs in a backup. A backup contains the configuration and
+ * its history, the host keys, the SNMP engine's state and the device group's files. It omits files
+ * that describe this machine or the current moment: disks, operators' temporary overrides, alarms
+ * and metrics.
  */
 bool backup_holds(const char *name);
 
-/** Whether a name in the state folder is one of the folders whose files a backup holds. */
+/** Whether `name` is a subfolder of the state folder whose files go into a backup. */
 bool backup_holds_folder(const char *name);
 
 /**

@@ -168,8 +168,8 @@ static enum outcome commit(struct restore *restore, const struct origin *origin,
     struct origin marked = *origin;
     struct lyd_node *host_mibs = NULL;
     /*
-     * Leave host-mibs out. The host MIBs can be started only once in a process, and this process
-     * may keep running after the restore.
+     * Leave host-mibs out of this commit. The host MIBs can be started only once in a process, and
+     * the restart that follows may reuse this process.
      */
     if (config && !lyd_find_path(config, "/noria-agent:snmp-agent/host-mibs", 0, &host_mibs))
         lyd_free_tree(host_mibs);
@@ -272,7 +272,10 @@ enum outcome restore_finish(struct restore *restore, const struct origin *origin
     log_notice(AREA_AGENT, "%s restores a backup of %s: the agent starts anew", origin->user,
                restore->backup.host);
     decided = true;
-    /* if the agent is already stopping, its next start does the restore */
+    /*
+     * If the call cannot be queued, the agent is already stopping, and its next start completes the
+     * restore.
+     */
     agent_post(agent, end_agent, NULL);
     return DONE;
 }

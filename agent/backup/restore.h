@@ -3,8 +3,8 @@
  *
  * The backup's configuration is committed first, so that the backends apply it with their usual
  * safety checks, and a refusal changes nothing. Then the agent restarts with the backup's files
- * (folder.h), because it reads the engine ID, host keys, row numbers and history only at start-up.
- * Services keep running.
+ * (folder.h), because it reads the SNMP engine ID, the host keys, the row numbers of SNMP tables
+ * and the commit history only at start-up. Services keep running.
  *
  * Any thread except the core thread.
  */
@@ -22,8 +22,8 @@ struct restore {
     struct snapshot *snapshot; /**< The backup's running configuration; holds one reference. */
     /**
      * True if the node or the backup belongs to a device group. The restore then makes no commit,
-     * because a commit would also change the other members. The group updates the shared
-     * configuration afterwards.
+     * because a commit would also change the other members. After the restore, the node gets the
+     * current shared configuration from the group.
      */
     bool in_group;
 };
@@ -37,11 +37,11 @@ enum outcome restore_begin(struct restore *restore, struct agent *agent, const c
 
 /**
  * Commit the backup's configuration, and make the agent restart with the backup's files. The
- * running datastore stays locked by the requesting session, so that no later commit can be made and
- * then lost.
+ * requesting session keeps the running datastore locked, because a later commit would be lost in
+ * the restart.
  * @param config The backup's configuration, as for datastore_replace().
- * @param commits If false, only validate the configuration. The backends then apply it as at any
- *     start.
+ * @param commits If false, validate the configuration but do not commit it. The backends then apply
+ *     it after the restart, as at any start.
  */
 enum outcome restore_finish(struct restore *restore, const struct origin *origin,
                             struct lyd_node *config, bool commits, struct error *err);

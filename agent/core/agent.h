@@ -35,11 +35,11 @@ struct services;
 /** The command-line options. The strings belong to the caller and outlive the agent. */
 struct agent_options {
     const char *config;    /**< The initial configuration file, used if nothing is stored yet. */
-    const char *state_dir; /**< Holds the journal and the host keys. */
-    const char *run_dir;   /**< Holds the local socket. */
+    const char *state_dir; /**< The folder for the journal and the host keys. */
+    const char *run_dir;   /**< The folder for the local socket. */
     const char *yang_dirs; /**< Colon-separated folders with YANG modules. */
     bool null_backend;     /**< Also offer the null backend, for tests. */
-    bool from_startup;     /**< Begin with the startup datastore as running. */
+    bool from_startup;     /**< At the start, copy the startup datastore to running. */
     /** For tests: replace the backends that need a kernel with null backends. */
     bool null_stand_ins;
     bool check; /**< Validate the configuration and exit. */
@@ -62,11 +62,13 @@ struct agent {
      */
     void (*backend_changed)(struct backend *backend, bool up, const char *reason);
     /**
-     * The backend that claims each unit, indexed by the unit's rank. NULL means the agent itself.
+     * The backend that owns each kind of configuration entry (struct unit), indexed by the unit's
+     * `rank`. NULL means that the agent itself owns it.
      */
     struct backend **owners;
-    bool *concerned; /**< The table behind agent_concerns(), indexed by unit and then by backend. */
-    int run_lock;    /**< The descriptor that locks the run folder, or -1. */
+    /** The precomputed results of agent_concerns(), indexed by unit and then by backend. */
+    bool *concerned;
+    int run_lock; /**< The descriptor that locks the run folder, or -1. */
     struct journal *journal;
     struct transactions *transactions;
     struct candidate *candidate;
@@ -76,16 +78,23 @@ struct agent {
     struct snmp_agent *snmp;
     struct events *events; /**< Delivers events to their subscribers. */
     struct alarms *alarms; /**< The active alarms. */
-    /** The conditions that the judges have found. The alarms are derived from them. */
+    /**
+     * The faults and other abnormal states that have been found on monitored objects. The alarms
+     * are derived from them.
+     */
     struct conditions *conditions;
-    struct metrics *metrics;   /**< Serves metrics by HTTP. */
-    struct sampler *sampler;   /**< The last values of all metrics. */
-    struct steering *steering; /**< Check results and orders on real servers. */
+    struct metrics *metrics; /**< Serves metrics by HTTP. */
+    struct sampler *sampler; /**< The last values of all metrics. */
+    /** The health check results and operators' overrides, such as drains, for real servers. */
+    struct steering *steering;
     struct group *group; /**< The device group's members, and the messaging ring between them. */
     struct replica *replica; /**< Keeps the configuration in sync across the device group. */
-    /** Which member runs each service, and which members are ready to (agent/readiness). */
+    /**
+     * Tracks which member runs each service, and which members are ready to run it
+     * (agent/readiness).
+     */
     struct services *services;
-    struct precedence precedence; /**< Lets NETCONF requests go before SNMP requests. */
+    struct precedence precedence; /**< Gives NETCONF requests priority over SNMP requests. */
     int64_t started;              /**< The start time, in nanoseconds since 1970 UTC. */
     uv_mutex_t running_lock;      /**< Protects 'running' and 'configured'. */
     struct snapshot *running;     /**< See agent_running(). */
@@ -101,16 +110,16 @@ struct agent {
 };
 
 /**
- * Whether a backend takes part in changes of a configuration unit, because its backend_ops lists
- * the unit's container in 'claims' or 'follows'. Any thread.
+ * Whether a backend takes part in changes to one kind of configuration entry (`unit`). It does if
+ * its backend_ops lists the unit's top-level container in `claims` or `follows`. Any thread.
  */
 bool agent_concerns(const struct agent *agent, const struct backend *backend,
                     const struct unit *unit);
 
 /**
  * Return the configuration that is in effect on this node. It is the running datastore with this
- * member's own values applied, and without the entries meant for other members
- * (agent/transaction/effective.h). Any thread.
+ * node's per-member overrides applied, and without the entries meant for other members of the
+ * device group (agent/transaction/effective.h). Any thread.
  * @return A new reference, which the caller must release.
  */
 struct snapshot *agent_running(struct agent *agent);

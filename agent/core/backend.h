@@ -42,42 +42,46 @@ struct yang_module;
 struct origin;
 
 /**
- * The error-app-tag for a change from the group that this member applies late and that could
- * destroy data. An operator must accept the change first.
+ * The error-app-tag with which this node refuses to catch up on a commit of its device group,
+ * because the change could destroy data. An operator must accept the change first.
  */
 #define STEP_NEEDS_CONSENT "needs-consent"
 
 /** One step (prepare, apply or revert) of one backend in one transaction. */
 struct backend_step {
     struct backend *backend;
-    /** Only the changes in the units that the backend claims or follows. */
+    /**
+     * The transaction's changes, limited to the containers that the backend lists in `claims` or
+     * `follows`.
+     */
     const struct change_set *changes;
     void *plan;         /**< Private to the backend; kept from prepare to release. */
     struct error error; /**< Fill this in before step_done(REFUSED or FAILED). */
     /**
      * True if the transaction returns to an earlier configuration: an unconfirmed commit is rolled
      * back, or an operator has asked for an old revision. The backend then destroys no data, and
-     * skips the checks that protect against operators' mistakes. If the engine cannot follow, the
-     * configuration is rolled back anyway: apply fills in the error and ends with DONE, which is
-     * reported as rollback-failed.
+     * skips the checks that protect against operators' mistakes. If the engine cannot be put back,
+     * the configuration is rolled back anyway: apply() fills in `error` but ends with DONE, and the
+     * core reports rollback-failed.
      */
     bool rollback;
     bool ends_unconfirmed; /**< The transaction rolls back an unconfirmed commit. */
     /**
-     * The backend must destroy no data. Set for every rollback, including one that was edited
-     * before its commit.
+     * True if the backend must destroy no data. It is set for every rollback, even if the old
+     * revision was edited before it was committed again.
      */
     bool keeps_data;
     bool unconfirmed; /**< This is a confirmed commit, so it may be rolled back later. */
     /**
-     * If the members of a group share the engine's state (sharing.h), they apply a change one after
-     * the other. peer_before says that another member has already applied it, and peer_after that
-     * another will. Both are valid from apply onwards.
+     * If the members of a device group share the engine's state (sharing.h), they apply a change
+     * one after the other. `peer_before` is true if another member has already applied the change.
+     * `peer_after` is true if another member will apply it later. Both are valid from apply()
+     * onwards.
      */
     bool peer_before, peer_after;
     /**
-     * In a rollback, apply may store lines of text here that say what it has left unchanged. The
-     * core frees the string.
+     * In a rollback, apply() may store lines of text here that describe what was not rolled back.
+     * The core frees the string.
      */
     char *notes;
     /** Private to the transaction. */
@@ -99,14 +103,20 @@ static inline void step_done(struct backend_step *step, enum outcome outcome)
 struct state_request {
     const struct snapshot *running;
     size_t count;
-    const struct entry *const *entries; /**< Entries of units that the backend claims, in order. */
+    /**
+     * The requested entries, in order. All of them are in this backend's part of the configuration.
+     */
+    const struct entry *const *entries;
     /**
      * For each entry, a private copy of its node (the list instance or the container). The backend
      * adds the state to this copy, beside the configuration. The reader keeps ownership of the
      * nodes.
      */
     struct lyd_node **nodes;
-    /** Which entries the reader wants from each unit, indexed by the unit's rank. */
+    /**
+     * Which configuration entries the reader wants. The array has one element for each kind of
+     * entry (struct unit), indexed by the unit's `rank`.
+     */
     const struct entry_choice *choices;
 };
 
@@ -129,8 +139,8 @@ struct backend_call {
     /** The rpc or action node with its input, linked to its ancestors. */
     const struct lyd_node *request;
     /**
-     * A second node of the operation, to which the backend adds the output (lyd_new_*() for
-     * output).
+     * The rpc or action node of the reply. The backend adds the output to it, using lyd_new_*()
+     * with the output flag.
      */
     struct lyd_node *reply;
     struct error error; /**< Fill this in before call_done(REFUSED or FAILED). */
@@ -151,18 +161,18 @@ static inline void call_done(struct backend_call *call, enum outcome outcome)
  */
 struct backend_operation {
     /**
-     * The schema path, "/module:rpc" or "/module:container/list/action". A step has a prefix only
-     * where the module changes.
+     * The schema path, "/module:rpc" or "/module:container/list/action". A path component has a
+     * prefix only where the module changes.
      */
     const char *path;
     /**
-     * Run the operation, and end it with call_done(). On the core thread, call_done() may also come
-     * later from the event loop.
+     * Run the operation, and end it with call_done(). An operation that runs on the core thread may
+     * also return first, and call call_done() later from the event loop.
      */
     void (*run)(struct backend *backend, struct backend_call *call);
     /**
-     * True if the operation only reads, and reads much. It then runs on the client's thread, as
-     * operational() does, and must end before run() returns.
+     * True if the operation changes nothing and reads a lot of data. It then runs on the client's
+     * thread, as operational() does, and must call call_done() before run() returns.
      */
     bool reads;
 };
@@ -175,20 +185,20 @@ struct backend_ops {
     const char *summary; /**< Says which engine the backend manages, for --help and the log. */
     /**
      * Paths of the top-level containers that the backend owns, ended by NULL. The list is empty if
-     * the backend only follows the containers of others.
+     * the backend only watches other backends' containers (see `follows`).
      */
     const char *const *claims;
     /**
-     * Paths of containers that others claim, but whose changes and state also concern this backend.
-     * It takes part in their transactions and state reads as if it had claimed them. Ended by NULL;
-     * may be NULL.
+     * Paths of containers that other backends own, but whose changes and state also concern this
+     * backend. This backend takes part in transactions and state reads on them as if it owned them.
+     * The list is ended by NULL. The pointer may be NULL.
      */
     const char *const *follows;
     /** The backend's rpcs and actions, ended by an element without a path. May be NULL. */
     const struct backend_operation *operations;
 
     /*
-     * The following members are static data for other parts of the agent, which find them through
+     * The following fields are static data for other parts of the agent, which find them through
      * backend_known(). Each may be NULL.
      */
     /** The backend's YANG modules, ended by an element without a name. */
@@ -207,22 +217,22 @@ struct backend_ops {
     /** The backend's metric sources (metric.h), ended by NULL. */
     const struct metric_source *const *metrics;
     /**
-     * Rules that say which of the backend's units a device group shares (sharing.h), ended by an
-     * element without a path.
+     * Rules that say which of the backend's configuration is replicated across a device group
+     * (sharing.h). The array is ended by an element without a path.
      */
     const struct sharing_rule *sharing;
-    /** The kinds of conditions that the backend's judge can report (judgement.h). */
+    /** The kinds of faults and other abnormal states that the backend can report (judgement.h). */
     const struct condition_table *conditions;
     /**
-     * Schema paths of the lists and presence containers whose instances the backend's judge
-     * assesses, outer ones first, ended by NULL. An instance has the status unknown until a
-     * judgement includes it.
+     * Schema paths of the lists and presence containers whose instances the backend monitors. Outer
+     * paths come first, and NULL ends the list. An instance has the status "unknown" until the
+     * backend has reported on it (judgement.h).
      */
     const char *const *objects;
     bool for_tests; /**< The backend is available only with --with-null-backend. */
     /**
      * True if the backend clears its rollback-failed alarm itself, with backend_report_restored().
-     * Otherwise its next commit or the agent's next start clears the alarm.
+     * Otherwise the alarm is cleared by the backend's next commit, or by the agent's next start.
      */
     bool reports_restored;
 
@@ -258,12 +268,13 @@ struct backend_ops {
                                 struct error *err);
 
     /**
-     * Observe the engine and judge it on demand, each time the node's status is read. Use this
-     * where continuous observation costs too much. The resulting conditions have no delay and no
-     * alarm, and the backend must not also publish them (conditions.h). Any thread, as for
-     * operational(). May be NULL.
-     * @param judgement Already has the backend's table of conditions. The objects added to it are
-     *     nodes of running, and each of them covers all objects inside it.
+     * Query the engine and assess its health on demand, each time the node's status is read. Use
+     * this where continuous monitoring costs too much. The conditions (such as faults) that it
+     * finds take effect without delay and raise no alarm. The backend must not also publish them
+     * through conditions.h. Any thread, as for operational(). May be NULL.
+     * @param judgement Receives the results. Its table of condition kinds is already set. The
+     *     objects that the callback adds are nodes of `running`, and each of them also stands for
+     *     all objects inside it.
      */
     void (*judge)(struct backend *backend, const struct snapshot *running,
                   struct judgement *judgement);
@@ -291,8 +302,9 @@ struct backend {
     uv_loop_t *loop; /**< The core thread's event loop. */
     const struct schema *schema;
     /**
-     * A backend may use this only for steering, alarms and events. The agent's own parts may use
-     * all of it.
+     * A backend may use this pointer only for alarms, events and the exchange of check results and
+     * overrides (agent/steering). The agent's built-in backends, such as access control, may use
+     * the whole struct.
      */
     struct agent *agent;
     bool started; /**< start() succeeded. */
@@ -301,13 +313,15 @@ struct backend {
      * INT64_MAX during a commit.
      */
     _Atomic int64_t changed;
-    uv_mutex_t lock; /**< Protects the members below. */
+    uv_mutex_t lock; /**< Protects the fields below. */
     bool up;
     char *reason;        /**< Why the engine is down, or NULL. Owned. */
     int64_t last_change; /**< When 'up' last changed, in nanoseconds since 1970 UTC. */
 };
 
-/** Report that the engine works. This is logged only if it is a change. Core thread. */
+/**
+ * Report that the engine works. The report is logged only if the state has changed. Core thread.
+ */
 void backend_report_up(struct backend *backend);
 
 /**
@@ -332,13 +346,15 @@ enum outcome backend_start_at_once(struct backend *backend, const struct snapsho
 void backend_step_nothing(struct backend *backend, struct backend_step *step);
 
 /**
- * Report that the engine is missing or does not obey. This is logged only if it is a change. Core
- * thread.
+ * Report that the engine is missing or does not carry out commands. The report is logged only if
+ * the state has changed. Core thread.
  */
 void backend_report_down(struct backend *backend, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/** Parts of the agent that take part in transactions as engines do, ended by NULL (agent/parts.c).
+/**
+ * The agent's built-in backends, such as access control, which take part in transactions but manage
+ * no engine. The list is ended by NULL (agent/parts.c).
  */
 extern const struct backend_ops *const agent_parts[];
 
@@ -346,8 +362,8 @@ extern const struct backend_ops *const agent_parts[];
 extern const struct backend_ops *const backend_registry[];
 
 /**
- * Return the backend with the given index, counting the agent's own parts first and then the
- * engines of this build. Return NULL past the last one. Any thread.
+ * Return the backend with the given index, counting first the built-in backends (`agent_parts`) and
+ * then those of the engines (`backend_registry`). Return NULL past the last one. Any thread.
  */
 const struct backend_ops *backend_known(size_t number);
 

@@ -20,8 +20,8 @@ enum outcome backends_load_schema(const char *const *folders, bool with_tests,
 void backends_add_log_areas(void);
 
 /**
- * Create a struct backend for each backend whose YANG module is loaded, and record what it claims.
- * This starts no backend.
+ * Create a struct backend for each backend whose YANG module is loaded, and record which part of
+ * the configuration each backend owns. This starts no backend.
  */
 enum outcome backends_make(struct agent *agent, struct error *err);
 

@@ -25,8 +25,8 @@ struct snapshot;
 enum metric_kind {
     METRIC_COUNTER, /**< Only grows, until the counting program restarts from zero. */
     METRIC_GAUGE,
-    /* The remaining kinds are the parts of a histogram; see METRIC_HISTOGRAM(). */
-    METRIC_QUANTILE, /**< A gauge that all outputs except OpenMetrics show. */
+    /* The remaining kinds are the components of a histogram; see METRIC_HISTOGRAM(). */
+    METRIC_QUANTILE, /**< A quantile. It is shown as a gauge in all outputs except OpenMetrics. */
     /** The cumulative count of values up to a bound. Only OpenMetrics shows buckets and the sum. */
     METRIC_BUCKET,
     METRIC_SUM, /**< The sum of all recorded values. */
@@ -39,8 +39,8 @@ struct metric {
     enum metric_kind kind;
     const char *description; /**< One sentence that describes the metric. */
     /**
-     * True if this is the rate of another metric. It is left out of protocols whose clients compute
-     * rates themselves.
+     * True if this metric is the rate of change of another metric. It is left out of protocols
+     * whose clients compute rates themselves.
      */
     bool rate;
 };
@@ -85,8 +85,8 @@ struct histogram {
 /** The metric values of one source, with one row for each resource. */
 struct metric_table {
     /**
-     * The values must have been read at or after this time (uv_hrtime()). 0 accepts the cached
-     * values that readers of the operational state share.
+     * The oldest acceptable time of measurement (uv_hrtime()). With 0, the source may return the
+     * values that it has cached for readers of the operational state.
      */
     uint64_t since;
     const struct metric_source *source;
@@ -98,8 +98,8 @@ struct metric_table {
     size_t labels_length, labels_room;
     bool failed; /**< Memory has run out. */
     /**
-     * True if some resources may exist but have no row. A source sets this for resources that have
-     * no first value yet. It is also set if the source could not be read.
+     * True if the table may lack rows for resources that exist. A source sets this flag if a
+     * resource has not been measured yet. The flag is also set if the source could not be read.
      */
     bool partial;
 };
@@ -114,14 +114,14 @@ struct metric_source {
     const char *const *labels;
     const struct metric *metrics; /**< Ended by an element without a name. */
     /**
-     * True if reading walks all virtual servers, so the source is read only for clients that ask
-     * for metrics.
+     * True if reading the source is expensive, because it walks all virtual servers. Such a source
+     * is read only when a client asks for metrics.
      */
     bool costly;
     /**
-     * True if the metrics have another program's names, which OpenMetrics shows without the prefix
-     * "noria_". NETCONF, SNMP and the history leave the source out, since other sources have the
-     * same values.
+     * True if the metrics imitate the names that another program exports. OpenMetrics shows these
+     * names without the prefix "noria_". NETCONF, SNMP and the history omit the source, because
+     * other sources provide the same values.
      */
     bool foreign;
     /**
@@ -150,8 +150,8 @@ static inline bool metric_is_whole(double value)
 }
 
 /**
- * Whether a metric also appears outside OpenMetrics. Histogram buckets and sums do not, nor do the
- * metrics of a foreign source.
+ * Whether a metric also appears outside OpenMetrics. Histogram buckets and sums do not. Nor do
+ * metrics that imitate another program's names (source->foreign).
  */
 static inline bool metric_is_common(const struct metric_source *source, const struct metric *metric)
 {
@@ -181,7 +181,7 @@ double *metric_table_add(struct metric_table *table, const char *const *labels);
 /**
  * Read a source into a table. Values that cannot be read are left out with a warning in the log, so
  * that the other values are still shown.
- * @param[in,out] table Must be empty except for its member 'since'. Free it with
+ * @param[in,out] table Must be empty except for its field `since`. Free it with
  *     metric_table_free(), even after a failure.
  * @return FAILED if out of memory.
  */

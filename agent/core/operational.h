@@ -21,16 +21,17 @@ struct operational {
 };
 
 /**
- * Read the operational state of the chosen entries, all from one snapshot.
- * @param choices Which entries to read from each unit, indexed by the unit's rank.
+ * Read the operational state of the chosen configuration entries, all from one snapshot.
+ * @param choices Which entries to read. The array has one element for each kind of entry (struct
+ *     unit), indexed by the unit's `rank`.
  * @param[out] state Free it with operational_free().
  */
 enum outcome operational_read(struct agent *agent, const struct entry_choice *choices,
                               struct operational *state, struct error *err);
 
 /**
- * Like operational_read(), but cheaper: the trees get no nodes for the default values that entries
- * share (schema/defaults.h).
+ * Like operational_read(), but cheaper. Default values that are stored once for all entries
+ * (schema/defaults.h) are not added to the resulting trees.
  */
 enum outcome operational_read_bare(struct agent *agent, const struct entry_choice *choices,
                                    struct operational *state, struct error *err);
@@ -38,7 +39,7 @@ enum outcome operational_read_bare(struct agent *agent, const struct entry_choic
 /** Free the tree of one entry early, before operational_free() frees the rest. */
 void operational_drop(struct operational *state, size_t index);
 
-/** Free what a state owns, and empty it. */
+/** Free the contents of a struct operational, and reset the struct. */
 void operational_free(struct operational *state);
 
 #endif

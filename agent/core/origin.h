@@ -10,7 +10,10 @@
 /** Whether, and how, a change of running returns to an earlier configuration. */
 enum rollback_kind {
     ROLLBACK_NONE,
-    /** An old revision with further edits: the safety checks apply, and no data are destroyed. */
+    /**
+     * An old revision with further edits. The backends make their usual safety checks, but destroy
+     * no data.
+     */
     ROLLBACK_EDITED,
     ROLLBACK_REVISION, /**< An old revision, unchanged. */
     ROLLBACK_TRIAL,    /**< The rollback of an unconfirmed commit. */

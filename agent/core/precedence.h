@@ -2,8 +2,8 @@
  * Gives NETCONF requests priority over SNMP reads. A NETCONF request may be a commit that somebody
  * is waiting for, while an SNMP walk is many thousands of replies of which none is urgent.
  *
- * Nobody is delayed for long. The thread that yields waits a few milliseconds at most, and then
- * runs for the same time before it waits again.
+ * SNMP is never delayed for long. The thread that yields waits a few milliseconds at most, and then
+ * runs for an equally long time before it waits again.
  */
 #ifndef NORIA_PRECEDENCE_H
 #define NORIA_PRECEDENCE_H

@@ -1,56 +1,62 @@
 /*
  * Rules that say which configuration entries the members of a device group share.
  *
- * By default a unit is shared, and the engines of all members apply it. A backend lists the
- * exceptions in its struct backend_ops. A struct sharing is constant once it is initialised, so any
- * thread may read it.
+ * By default every kind of entry (struct unit) is replicated, and all members apply it to their
+ * engines. A backend lists the exceptions in its struct backend_ops. A struct sharing is constant
+ * once it is initialised, so any thread may read it.
  */
 #ifndef NORIA_CORE_SHARING_H
 #define NORIA_CORE_SHARING_H
 
 #include "agent/datastore/snapshot.h"
 
-/** How the entries of a unit are shared. */
+/** How one kind of configuration entry (struct unit) is shared in a device group. */
 struct sharing_rule {
     /**
-     * The path of the unit. The rule of a container also covers those of its lists that have no
-     * rule of their own.
+     * The schema path of the container or list that the rule is for. A container's rule also covers
+     * the lists in it that have no rule of their own.
      */
     const char *path;
     bool local; /**< Each member has its own entries, which are never replicated. */
     /** Whether one entry is shared, where that depends on its content. May be NULL. */
     bool (*is_shared)(const struct entry *entry);
     /**
-     * Names a YANG list whose keys are node names: only those nodes apply an entry to their
-     * engines. Give either the list's name within the rule's unit, or the path of a unit in the
-     * same container. If this is NULL or the list is empty, all members apply the entry.
+     * Restricts an entry to certain hosts. It names a YANG list whose keys are host names, and only
+     * these hosts apply the entry to their engines. Give either the name of a list directly below
+     * `path`, or the absolute path of a list in the same top-level container. If this field is NULL
+     * or the list is empty, all members apply the entry.
      */
     const char *among;
     /**
      * Non-zero if the nodes share the engine's state, so that members must apply a change one after
-     * the other (see peer_before and peer_after in struct backend_step). The value is a bit that no
-     * other engine uses (tests/unit/sharing.c). Members send it to each other, so it must never
-     * change.
+     * the other (see `peer_before` and `peer_after` in struct backend_step). The value is a single
+     * bit that identifies the engine, and must be unique (tests/unit/sharing.c). It must never
+     * change, because it is part of the messages between members.
      */
     uint32_t common;
-    /** Whether a change destroys data. No member may be absent for such a change. May be NULL. */
+    /**
+     * Return whether a change destroys data. Such a change is allowed only while all members of the
+     * group are present. The callback may be NULL.
+     */
     bool (*destroys)(const struct change *change);
     /**
-     * If one member's version of an entry must not be identical on any other member, return the
+     * Check whether an entry must be different on every member of the group. If so, return the
      * reason as a static string. Otherwise return NULL. The callback may be NULL.
      */
     const char *(*exclusive)(const struct entry *entry);
 };
 
-/** The rules of all units. */
+/** The sharing rule of every kind of configuration entry (struct unit). */
 struct sharing {
-    /** Indexed by the unit's rank; no element is NULL. Owned. */
+    /**
+     * Indexed by the `rank` field of struct unit. No element is NULL. The struct owns the array.
+     */
     const struct sharing_rule **rules;
 };
 
 /**
- * Collect the sharing rules of all backends. Free them with sharing_clear(). @return FAILED if a
- * rule's path is not a unit.
+ * Collect the sharing rules of all backends. Free them with sharing_clear().
+ * @return FAILED if a rule's path names no kind of configuration entry (struct unit).
  */
 enum outcome sharing_init(struct sharing *sharing, const struct schema *schema, struct error *err);
 
@@ -67,8 +73,8 @@ const struct entry *sharing_shared(const struct sharing *sharing, const struct e
 bool sharing_same_node(const char *one, const char *other);
 
 /**
- * Whether a node must apply an entry to its engines, according to the list of nodes that the
- * entry's rule names in 'among'.
+ * Whether the host `node` must apply a configuration entry to its engines. The entry's sharing rule
+ * can restrict the entry to a list of hosts (see `among` in struct sharing_rule).
  */
 bool sharing_concerns(const struct sharing *sharing, const struct schema *schema,
                       const struct snapshot *snapshot, const struct entry *entry, const char *node);

@@ -1,6 +1,7 @@
 /*
- * An attachment is a text that the journal stores with a commit but does not interpret. It is
- * stored or lost together with its commit. A device group keeps its log in attachments.
+ * An attachment is a string that the journal stores with a commit but does not interpret. It is
+ * stored or lost together with its commit. A device group stores its replication log in
+ * attachments.
  *
  * A struct attachments is a plain value that one thread uses; {0} is empty.
  */

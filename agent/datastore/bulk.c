@@ -19,14 +19,15 @@
 
 /*
  * Stop parsing a container's list instances one by one when the failures outnumber the successes by
- * this number. That happens in an edit that names only a few leaves of each instance.
+ * this number. Many failures are typical of an edit that gives only a few leaves of each instance,
+ * since such partial instances are not valid on their own.
  */
 #define MISSES_MAX 64
 
-/* The entries of one top-level container. */
+/* The configuration entries that were cut out of one top-level container. */
 struct part {
     const struct lysc_node *top;
-    struct entry **entries; /* owned, with a reference each */
+    struct entry **entries; /* owned; holds a reference to each entry */
     size_t count, room;
 };
 
@@ -94,8 +95,9 @@ static bool declares(const char *at, const char *behind, const char *namespace)
 }
 
 /*
- * Return the unit of the list that a start tag inside the container 'top' names. Return NULL if
- * there is no such list, or if its entries cannot be validated on their own.
+ * Find the YANG list that a start tag inside the container `top` names, and return its struct unit.
+ * Return NULL if there is no such list, or if the list's instances cannot be validated on their
+ * own.
  */
 static const struct unit *list_of(const struct schema *schema, const struct lysc_node *top,
                                   const char *tag)
@@ -110,9 +112,10 @@ static const struct unit *list_of(const struct schema *schema, const struct lysc
 }
 
 /*
- * Return whether the node has a leaf that must stay in the tree of the whole edit. A secret must,
- * because access control looks for secrets in that tree. So must a value whose meaning may depend
- * on the request's XML prefixes. An identity need not: if it lacks its prefix, parsing has already
+ * Return whether the node contains a leaf that must be parsed as part of the whole edit, and not on
+ * its own. There are two kinds. The first is a secret, because access control looks for secrets in
+ * the edit's tree. The second is a value whose meaning may depend on the request's XML prefixes. An
+ * identityref is exempt: if its prefix were undeclared, parsing it on its own would already have
  * failed.
  */
 static bool needs_edit(const struct lyd_node *node)
@@ -192,8 +195,8 @@ static const char *cut_container(struct cutter *cutter, struct part *part, const
 }
 
 /*
- * Add a part for the top-level container that a start tag opens. Return NULL if the tag opens no
- * such container.
+ * Add a struct part, which collects the cut-out entries, for the top-level container that a start
+ * tag opens. Return NULL if the tag opens no such container.
  */
 static struct part *add_part(struct cutter *cutter, const char *tag, const char *behind)
 {

@@ -1,14 +1,15 @@
 /*
- * Fast parsing of a large XML configuration. Its "bulk" is the list instances that are valid on
- * their own.
+ * Fast parsing of a large XML configuration. The "bulk" of such a configuration consists of the
+ * list instances that can be validated on their own.
  *
  * libyang reads each value of a request twice, and an edit copies each node. To avoid that cost,
- * bulk_cut() has libyang parse these instances one by one, directly into their entries. An instance
- * with a mistake, or with anything unusual, stays in the remaining text, which is parsed as usual.
- * bulk_attach() then attaches the entries to their containers in the tree of the remaining text.
- * edit_snapshot() treats them as children without attributes.
+ * bulk_cut() has libyang parse these instances one by one, each directly into a configuration entry
+ * (struct entry). An instance with a mistake, or with anything unusual, stays in the remaining
+ * text, which is parsed as usual. bulk_attach() then attaches the entries to their containers in
+ * the tree of the remaining text. edit_snapshot() treats the entries as children without XML
+ * attributes.
  *
- * Only one thread may use a bulk.
+ * Only one thread may use a struct bulk.
  */
 #ifndef NORIA_DATASTORE_BULK_H
 #define NORIA_DATASTORE_BULK_H

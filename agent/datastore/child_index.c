@@ -7,9 +7,9 @@
 #include "base/hash_table.h"
 
 /*
- * Position of the child whose 'priv' pointer holds its parent's index. Trees that are not entries
- * use 'priv' for other things. They can be told apart: in them, a parent with this many children
- * has a libyang hash table.
+ * A node's index is stored in the `priv` pointer of its child at this position. Trees other than
+ * those of configuration entries use `priv` for other purposes. Such a tree is recognised by
+ * libyang's hash table (children_ht), which a parent with this many children always has there.
  */
 #define BEARER 4
 

@@ -1,5 +1,5 @@
 /*
- * Lookup indexes for those nodes of an entry that have many children.
+ * Lookup indexes for nodes with many children in the tree of a configuration entry.
  *
  * An entry's tree has none of libyang's hash tables (plain.h), so libyang searches it child by
  * child. An index replaces those tables. It is built with the entry and is constant from then on,
@@ -32,13 +32,14 @@ bool child_indexes_exist(const struct lyd_node *tree);
 void child_indexes_free(struct lyd_node *tree);
 
 /**
- * Return a node's index, borrowed, or NULL if it has none. The node may be of any tree, or NULL.
+ * Return a borrowed pointer to a node's child index, or NULL if the node has no index. The node may
+ * belong to any tree, and may be NULL.
  */
 const struct child_index *child_index_of(const struct lyd_node *parent);
 
 /**
- * Return the first child with the given name, or NULL. @param name Has 'length' bytes, and need not
- * be NUL-terminated.
+ * Return the first child with the given name, or NULL.
+ * @param name A string of `length` bytes. It need not be NUL-terminated.
  */
 const struct lyd_node *child_index_first(const struct child_index *index, const char *name,
                                          size_t length);

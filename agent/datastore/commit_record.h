@@ -2,7 +2,8 @@
  * Writes commits into journal records (base/record.h), and reads them back.
  *
  * The payload of a record consists of lines. It holds one commit, or several that became durable
- * together, so that they are stored all or not at all. The lines are:
+ * together, so that they are stored all or not at all. A "unit" is a kind of configuration entry,
+ * and a "row" is a list instance inside an entry. The lines are:
  *
  *     commit REVISION NANOSECONDS
  *     schema FINGERPRINT                        the modules under which the commit was valid
@@ -27,8 +28,8 @@
 #include "base/record.h"
 
 /**
- * The highest entry number ever assigned in a unit. Arrays of this type are indexed by the unit's
- * rank.
+ * The highest number ever assigned to a configuration entry of one kind (struct unit). Arrays of
+ * this type are indexed by the unit's `rank`.
  */
 typedef uint32_t record_numbers;
 
@@ -43,7 +44,10 @@ bool commit_record_write(FILE *stream, const struct schema *schema,
 bool commit_record_write_all(FILE *stream, const struct schema *schema,
                              const struct snapshot *snapshot, const record_numbers *numbers);
 
-/** Add an attachment, which may be NULL, to the commit that was written last. */
+/**
+ * Add an attachment (an opaque string, see attachments.h) to the commit that was written last.
+ * `attachment` may be NULL.
+ */
 void commit_record_attach(FILE *stream, const struct schema *schema, const char *attachment);
 
 /** The metadata of one commit, as read from a payload. */
@@ -51,8 +55,8 @@ struct commit_summary {
     uint64_t revision;
     int64_t committed; /**< The commit time, in nanoseconds since 1970 UTC. */
     /**
-     * USER, PROTOCOL, HOST and COMMENT, separated by tabs; NULL if the commit has no note. The
-     * callback must free it.
+     * Who made the commit, and why: USER, PROTOCOL, HOST and COMMENT, separated by tabs. NULL if
+     * this was not recorded. The callback must free the string.
      */
     char *note;
     char *attachment; /**< May be NULL. Valid only during the callback. */
@@ -73,14 +77,17 @@ bool commit_record_list(const char *payload, size_t length,
 const char *commit_record_advice(const struct schema *schema, const char *payload, size_t length);
 
 /**
- * Apply the commits of a record to a base snapshot, giving a new snapshot. Commits that the base
- * already includes are skipped. Entries that were valid under the same modules are not validated
- * again. Other entries are validated, except those with constraints that refer to other entries,
- * which are still unvalidated in the result.
- * @param[in,out] numbers Each is raised to the number in the record.
+ * Apply the commits of a journal record to a base snapshot, giving a new snapshot. Commits that the
+ * base already includes are skipped.
+ *
+ * Configuration entries that were valid under the current YANG modules are not validated again.
+ * Other entries are validated here, unless their constraints refer to other entries; in that case
+ * they remain unvalidated in the result.
+ * @param[in,out] numbers The highest entry number of each kind of entry. Each element is raised to
+ *     the value in the record.
  * @param[in,out] foreign Collects the entries that this version does not understand, which are left
  *     out of the snapshot. After the last record, the caller must check whether any remain.
- * @param[out] next Gets one reference. It is 'base' again if the record has nothing newer.
+ * @param[out] next Gets one reference. It is `base` again if the record has nothing newer.
  */
 enum outcome commit_record_replay(const struct schema *schema, const struct snapshot *base,
                                   const char *payload, size_t length, record_numbers *numbers,

@@ -23,7 +23,11 @@ struct document {
     /** The first top-level node, for edit_snapshot(); NULL if the file is empty. */
     struct lyd_node *config;
     struct lyd_node *owner; /**< The tree that holds 'config'. Owned. */
-    struct bulk *bulk;      /**< The entries attached to 'config' (bulk.h), or NULL. Owned. */
+    /**
+     * The list instances that were parsed separately for speed and attached to `config` (bulk.h),
+     * or NULL. Owned.
+     */
+    struct bulk *bulk;
 };
 
 /**

@@ -1,9 +1,9 @@
 /*
  * Apply the content of an <edit-config> to a snapshot of the configuration.
  *
- * These are pure functions of a snapshot and an edit, so any thread may call them. An edited entry
- * is marked valid if it passes the agent's own quick validation (entry_new_checked()). No other
- * validation happens here.
+ * These are pure functions of a snapshot and an edit, so any thread may call them. An edited
+ * configuration entry is marked valid if it passes the agent's fast checks, which do not use
+ * libyang's validation (entry_new_checked()). No other validation happens here.
  */
 #ifndef NORIA_DATASTORE_EDIT_H
 #define NORIA_DATASTORE_EDIT_H
@@ -37,8 +37,8 @@ enum edit_operation edit_operation_of(const struct lyd_node *node, enum edit_ope
 /**
  * Apply the children of an edit node to the children of a target node (edit_tree.c).
  * @param target The node to change, in a tree that the caller owns.
- * @param edit The node of the edit that has the same schema node.
- * @param skip Returns true for a child of 'edit' that is handled elsewhere. May be NULL.
+ * @param edit The node of the edit that corresponds to `target`. Both have the same schema node.
+ * @param skip Returns true for a child of `edit` that is handled elsewhere. May be NULL.
  */
 enum outcome edit_children(struct lyd_node *target, const struct lyd_node *edit,
                            enum edit_operation operation,
@@ -59,8 +59,8 @@ enum outcome edit_refuse(const struct lyd_node *node, enum error_tag tag, struct
                          const char *format, ...) __attribute__((format(printf, 4, 5)));
 
 /**
- * Whether a node exists in the sense of RFC 6243's explicit mode: a node that is only a default
- * does not.
+ * Whether a node exists in the sense of RFC 6243's explicit mode. A node that is only an implicit
+ * default does not count as existing.
  */
 bool edit_exists(const struct lyd_node *node);
 
@@ -69,7 +69,7 @@ bool edit_exists(const struct lyd_node *node);
  */
 void edit_drop_defaults(struct lyd_node *parent);
 
-/* edit_order.c */
+/* The following functions are defined in edit_order.c. */
 
 /** The value of an attribute of a node of an edit, or NULL. Borrowed. */
 const char *edit_attribute(const struct lyd_node *node, const char *module, const char *name);
@@ -98,7 +98,7 @@ enum outcome edit_check_order(const struct lyd_node *edit, struct error *err);
 enum outcome edit_insert_ordered(struct lyd_node *target, struct lyd_node *node,
                                  const struct lyd_node *edit, struct error *err);
 
-/* edit_tree.c */
+/* The following functions are defined in edit_tree.c. */
 
 /**
  * Return the child of 'parent' that corresponds to a node of another tree. For a list or leaf-list

@@ -7,10 +7,10 @@
 #include <libyang/libyang.h>
 
 /**
- * Advance a side-by-side walk over two versions of a list. Skip the instances that the other
- * version lacks, or that the walk has already passed in the other version.
+ * Find the next instance that two versions of a user-ordered list have in the same relative order.
+ * Starting at `node`, skip each instance that the other version lacks or has before `other`.
  * @param node,other The current position in each version; NULL means the end.
- * @return 'node' or a later instance, or NULL if none is left.
+ * @return `node` or a later instance, or NULL if none is left.
  */
 const struct lyd_node *edit_next_kept(const struct lyd_node *node, const struct lyd_node *other);
 

@@ -1,6 +1,7 @@
 /*
- * An entry is one piece of the configuration: one instance of a unit, such as one virtual server.
- * It holds the validated data and the numbers of its rows.
+ * An entry is one independently stored piece of the configuration, such as one virtual server. Its
+ * kind is described by a struct unit. It holds the validated data, and the numbers assigned to the
+ * list instances ("rows") inside it.
  *
  * Entries are immutable and reference-counted, so snapshots and threads can share them. The last
  * entry_unref() may happen on any thread. The tree of a virtual server omits most defaults
@@ -15,9 +16,9 @@
 #include "agent/schema/schema.h"
 
 /**
- * The number of one list instance (a row) inside an entry, such as a real server. The lists
- * directly below the entry have row numbers, and so do deeper lists that have a state leaf
- * 'number'.
+ * The number assigned to one list instance (a "row") inside a configuration entry, such as a real
+ * server inside a virtual server. The lists directly below the entry are numbered, and so are
+ * deeper lists that have a state leaf named "number".
  */
 struct row_number {
     /** Relative to the entry, such as "/real-server[address='10.0.0.1'][port='80']". */
@@ -26,8 +27,8 @@ struct row_number {
 };
 
 /**
- * One instance of a configuration unit. Users of the struct may read its members, but must not
- * change them.
+ * One independently stored piece of the configuration, such as one virtual server. Other code may
+ * read the fields, but must not change them.
  */
 struct entry {
     atomic_uint refs;
@@ -36,10 +37,16 @@ struct entry {
     struct lyd_node *tree; /**< The top-level container, holding only this entry. Owned. */
     /** The list instance within 'tree', or 'tree' itself for a container. */
     struct lyd_node *node;
-    /** Unique among the unit's entries, and never re-used. It is 0 until the entry is committed. */
+    /**
+     * The entry's number, which is unique among entries of this kind and never re-used. It is 0
+     * until the entry is committed.
+     */
     _Atomic uint32_t number;
-    uint32_t last_row; /**< The highest row number ever assigned in this entry. */
-    /** Sorted by path. Owned; one allocation holds the array and the paths. */
+    uint32_t last_row; /**< The highest number ever assigned to a list instance in this entry. */
+    /**
+     * The numbers of the list instances in this entry, sorted by path. Owned; one allocation holds
+     * the array and the paths.
+     */
     struct row_number *rows;
     size_t row_count;
     _Atomic(char *) text;            /**< The node as XML, generated on first use. Owned. */
@@ -49,33 +56,35 @@ struct entry {
 };
 
 /**
- * Return the unit's instance in an entry's tree or in a copy of that tree, or NULL if there is
- * none.
+ * Return the entry's own node (its list instance or container), given the entry's tree or a copy of
+ * that tree. Return NULL if the tree has no such node.
  */
 struct lyd_node *entry_instance_in(const struct unit *unit, struct lyd_node *tree);
 
 /**
- * Make an entry from a tree.
- * @param unit The entry's unit.
+ * Make a configuration entry from a tree.
+ * @param unit The kind of entry.
  * @param tree The top-level container, holding only this instance. The function takes ownership,
  *     even on failure.
- * @param previous The entry that the new entry replaces and takes its numbers from, or NULL.
+ * @param previous The entry that is being replaced, or NULL. The new entry inherits its entry
+ *     number and the numbers of its list instances.
  * @param[out] entry Gets the new entry, with one reference.
  */
 enum outcome entry_new(const struct unit *unit, struct lyd_node *tree, const struct entry *previous,
                        struct entry **entry, struct error *err);
 
 /**
- * Like entry_new(), for a tree that is known to be valid and has its defaults. It also assigns row
- * numbers.
+ * Like entry_new(), for a tree that is known to be valid and has its defaults. The function also
+ * numbers the list instances in the tree.
  */
 enum outcome entry_new_valid(const struct unit *unit, struct lyd_node *tree,
                              const struct entry *previous, struct entry **entry, struct error *err);
 
 /**
- * Like entry_new(), but mark the entry valid at once if it passes the quick validation
- * (structure.h, musts.h). An entry that lacks a row of 'previous' stays unvalidated, so that the
- * row keeps its number if a later edit of the candidate brings it back.
+ * Like entry_new(), but mark the entry valid at once if it passes the agent's fast checks
+ * (structure.h, musts.h). Validation would discard the numbers of deleted list instances. So an
+ * entry that lacks a list instance of `previous` stays unvalidated, and the instance keeps its
+ * number if a later edit of the candidate brings it back.
  */
 enum outcome entry_new_checked(const struct schema *schema, const struct unit *unit,
                                struct lyd_node *tree, const struct entry *previous,
@@ -90,7 +99,7 @@ enum outcome entry_restore(const struct unit *unit, struct lyd_node *tree,
 
 /**
  * Make a validated copy of an entry: add the defaults, check every constraint within the entry, and
- * number the rows that have no number yet.
+ * number the list instances that have no number yet.
  * @param[out] valid Gets one reference. It is the input entry itself if that is already valid.
  */
 enum outcome entry_validate(const struct schema *schema, struct entry *entry, struct entry **valid,
@@ -114,27 +123,28 @@ enum outcome entry_validate_with(const struct schema *schema, struct entry *entr
                                  struct lyd_node *company, struct entry **valid, struct error *err);
 
 /**
- * Make a valid entry continue the numbering of the entry that it replaces, swapping it for a copy
- * if necessary. There are two such cases:
- * - The entry comes from an older state (a rollback, the startup datastore), so it does not know
- *   the row numbers assigned since.
- * - The entry was made without knowledge of the previous entry. The copy then takes over the
- *   previous entry's numbers.
+ * Make a valid entry consistent with the numbers (of the entry and of its list instances) that were
+ * assigned in the entry it replaces. If necessary, `*entry` is replaced by an adjusted copy. That
+ * happens in two cases:
+ * - The entry comes from an older state (a rollback, the startup datastore), so it lacks the
+ *   numbers assigned since.
+ * - The entry was made without knowledge of `previous`. The copy then takes over the numbers of
+ *   `previous`.
  * @param[in,out] entry Holds one reference.
  * @param previous The entry that is replaced. May be NULL.
  */
 enum outcome entry_continue(struct entry **entry, const struct entry *previous, struct error *err);
 
 /**
- * Copy the entry's tree, so that libyang may change and search it. The copy has real nodes for the
- * shared defaults (schema/defaults.h).
+ * Copy the entry's tree, so that libyang may change and search it. Default values that the entry's
+ * own tree omits (schema/defaults.h) are added to the copy as real nodes.
  * @param[out] tree The copy, which the caller frees; NULL on failure.
  * @param[out] node Gets the entry's node within the copy. May be NULL.
  * @return false if out of memory.
  */
 bool entry_copy(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node);
 
-/** Like entry_copy(), but do not add the shared defaults. */
+/** Like entry_copy(), but do not add the default values that the entry's tree omits. */
 bool entry_copy_as_stored(const struct entry *entry, struct lyd_node **tree,
                           struct lyd_node **node);
 
@@ -144,7 +154,10 @@ struct entry *entry_ref(const struct entry *entry);
 /** Release a reference. The argument may be NULL. */
 void entry_unref(struct entry *entry);
 
-/** Whether two entries hold the same configuration. Entry and row numbers are ignored. */
+/**
+ * Whether two entries hold the same configuration. The numbers assigned to the entries and to their
+ * list instances are ignored.
+ */
 bool entry_same(const struct entry *a, const struct entry *b);
 
 /**
@@ -161,8 +174,8 @@ uint32_t entry_row_number(const struct entry *entry, const struct lyd_node *node
 const char *entry_text(const struct entry *entry);
 
 /**
- * Return a node's first child with the given schema name, or else the shared default with that
- * name.
+ * Return a node's first child with the given schema name. If the tree omits that child because it
+ * has its default value, return the default node that all entries share (schema/defaults.h).
  * @return NULL if there is neither, or if the node is NULL.
  */
 const struct lyd_node *child_node(const struct lyd_node *node, const char *name);

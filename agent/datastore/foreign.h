@@ -20,8 +20,8 @@
 
 /** A stored entry that this version does not understand. It owns its strings. */
 struct foreign_entry {
-    char *path;      /**< The path of the entry's unit. */
-    uint32_t number; /**< Unique in the unit. */
+    char *path;      /**< The schema path of the entry's list or container. */
+    uint32_t number; /**< The entry's number, unique among entries with this path. */
     char *xml;       /**< The entry's top-level container. */
     char *reason;    /**< A message that says why the entry is not understood. */
     bool placed; /**< Set by the journal's reader once it has added the file's name to 'reason'. */
@@ -50,7 +50,10 @@ void foreign_replaced(struct foreign *foreign, const char *path, uint32_t number
 void foreign_deleted(struct foreign *foreign, const struct ly_ctx *ctx, const char *path,
                      const char *key);
 
-/** Whether the XML of a top-level container is empty, so that dropping it loses nothing. */
+/**
+ * Whether the XML of a top-level container has no content. An empty container can be dropped
+ * without loss.
+ */
 bool foreign_is_empty(const char *xml);
 
 /** Free all entries. */

@@ -26,8 +26,8 @@
 #define ATTEMPTS 10
 
 /*
- * From this size on, the revisions listed in a file are cached. Reading and checking a file of this
- * size takes a millisecond.
+ * For a file of at least this many bytes, the list of its revisions is cached. Reading and checking
+ * a file of this size takes a millisecond.
  */
 #define LARGE_FILE (1 << 20)
 
@@ -140,9 +140,9 @@ static enum outcome parts_find(const char *folder, struct parts *parts, struct e
 }
 
 /*
- * Return the index of the last full snapshot at or before a revision. A journal that begins with
- * the agent's very first start also counts, since nothing precedes it. Return parts->count if there
- * is no such file.
+ * Return the index of the file from which a revision can be rebuilt: the last full snapshot at or
+ * before that revision. The journal from the agent's very first start also qualifies, because it
+ * starts from an empty configuration. Return parts->count if there is no such file.
  */
 static size_t find_base(const struct parts *parts, uint64_t revision)
 {
@@ -234,7 +234,9 @@ void history_free(struct revision_list *list)
     free(list);
 }
 
-/* Split a revision's note into its tab-separated fields. */
+/*
+ * Split a revision's `note` string into its tab-separated fields: user, protocol, host and comment.
+ */
 static void read_note(struct revision *revision)
 {
     const char **words[] = {&revision->user, &revision->protocol, &revision->host,
@@ -293,8 +295,8 @@ static void put_before(struct listing *listing)
 }
 
 /*
- * The cached list of revisions of one large file. Every 'noria commit' asks for the list, and a
- * journal only grows, so only new records need to be read.
+ * The cached list of revisions of one large journal file. The cache pays off because every 'noria
+ * commit' requests the list. A journal only grows, so an update reads only the new records.
  */
 struct memo {
     struct part part;
@@ -324,8 +326,8 @@ static struct memo *memo_for(const struct part *part)
 }
 
 /*
- * Return whether the file still contains the cached records. It may not, because the record of a
- * failed commit is overwritten.
+ * Return whether the file still contains the cached records. A cached record can disappear, because
+ * the record of a failed commit is overwritten.
  */
 static bool memo_holds(const struct memo *memo, const struct part *part, int fd)
 {
@@ -427,7 +429,8 @@ static enum outcome list_parts(const struct parts *parts, void *arg, struct erro
         const struct part *part = &parts->parts[i];
         if (listing->list->count == HISTORY_REVISIONS)
             break;
-        if (part->whole && i != base) /* a journal also has this snapshot's revision */
+        /* Skip this snapshot, since a journal lists its revision too. */
+        if (part->whole && i != base)
             continue;
         if (part->whole) {
             struct commit_summary summary = look_at_whole(parts->folder, part->name);
@@ -507,8 +510,8 @@ static enum outcome replay_parts(const struct parts *parts, void *arg, struct er
         if (replay->reached->revision && replay->reached->revision >= replay->number)
             break;
         /*
-         * Stop at a gap: somebody has removed the file before this one. The first journal may begin
-         * at revision 1, which is no gap (journal.c).
+         * Stop at a gap in the revisions, which means that somebody has removed the preceding file.
+         * A first journal that begins at revision 1 is normal, and is not a gap (journal.c).
          */
         if (i != base && part->revision > 1 && part->revision > replay->reached->revision)
             break;

@@ -1,15 +1,15 @@
 /*
- * Reads earlier revisions of the running configuration from the files that the journal leaves
- * behind.
+ * Reads earlier revisions of the running configuration from the journal's current and archived
+ * files.
  *
- * A commit writes nothing extra for the history. When the journal is compacted (folded), the old
- * file 'running' and the journals that the new file covers are archived as 'history-running.N' and
- * 'history.N' instead of being removed. A revision is read just as running is at a start: a full
- * snapshot, then the commits after it.
+ * A commit writes nothing extra for the history. When the journal is compacted, the old snapshot
+ * file 'running' and the journals that the new snapshot covers are archived as 'history-running.N'
+ * and 'history.N' instead of being removed. A revision is read in the same way as the configuration
+ * at start-up: first a full snapshot, then the commits after it.
  *
  * The history therefore has all revisions that these journals hold, and at least HISTORY_REVISIONS.
- * The exception is an archive larger than HISTORY_SIZE: then it has the revisions since the last
- * compaction but one.
+ * The exception is an archive larger than HISTORY_SIZE: the history then reaches back only to the
+ * compaction before the latest one.
  *
  * Stateless; any thread, even while commits are being stored and the journal is being compacted.
  */
@@ -74,14 +74,14 @@ enum outcome history_read(const struct schema *schema, const char *folder, uint6
 void history_keep_running(int folder);
 
 /**
- * Move a journal that the file 'running' now covers into the archive. @return false on failure,
- * with errno set.
+ * Archive a journal file whose commits are all included in the snapshot file 'running'.
+ * @return false on failure, with errno set.
  */
 bool history_keep_journal(int folder, const char *name);
 
 /**
- * Remove the archived files that are not needed any more. @param newest The revision of the latest
- * compaction.
+ * Remove the archived files that are not needed any more.
+ * @param newest The revision of the latest compaction.
  */
 void history_trim(const char *folder, uint64_t newest);
 

@@ -44,16 +44,19 @@ enum outcome journal_open(const struct schema *schema, const char *folder, struc
 enum outcome journal_load(struct journal *journal, struct snapshot **running, struct error *err);
 
 /**
- * Return the name of the file 'lost.N' that shows a loss of acknowledged commits, or NULL if there
- * is none. This start or an earlier one may have made the file; it counts until somebody removes
- * it. The journal owns the string.
+ * Return the name of the file 'lost.N', which records that acknowledged commits were lost, or NULL
+ * if there is no such file. The file may date from this start or an earlier one. It is reported
+ * until somebody removes it. The journal owns the string.
  */
 const char *journal_loss(const struct journal *journal);
 
-/** The attachments of the commits that journal_load() has read. They belong to the journal. */
+/**
+ * Return the attachments (opaque strings stored with commits) that journal_load() has read. The
+ * journal owns them.
+ */
 struct attachments *journal_attachments(struct journal *journal);
 
-/** Assign numbers to the changed entries that have none yet. */
+/** Assign a permanent number to each changed configuration entry that does not have one yet. */
 void journal_number(struct journal *journal, const struct change_set *changes);
 
 /**
@@ -65,22 +68,25 @@ enum outcome journal_append(struct journal *journal, const struct change_set *co
                             size_t count, struct error *err);
 
 /**
- * Allocate the disk space of the next commit, so that a full disk cannot fail its append.
- * @param attachment The size of the attachment that the commit will get.
+ * Preallocate disk space for the next commit, so that appending the commit cannot fail because the
+ * disk is full.
+ * @param attachment The size of the opaque string that will be stored with the commit
+ *     (attachments.h).
  */
 enum outcome journal_reserve(struct journal *journal, const struct change_set *commit,
                              size_t attachment, struct error *err);
 
 /**
- * Queue a commit in memory, for journal_flush() to write later. Use this only for a commit that the
- * next start would repeat if it were lost. @return FAILED if out of memory.
+ * Queue a commit in memory, for journal_flush() to write later. Use this only for a commit that is
+ * safe to lose, because the next start would make the same commit again.
+ * @return FAILED if out of memory.
  */
 enum outcome journal_defer(struct journal *journal, const struct change_set *commit,
                            struct error *err);
 
 /**
- * Queue the removal of the file that an unconfirmed commit rolls back to (stored.h). It is removed
- * after the deferred commits have been written.
+ * Queue the removal of the file that holds the rollback target of an unconfirmed commit (stored.h).
+ * The file is removed after the deferred commits have been written.
  */
 void journal_end_trial(struct journal *journal);
 
@@ -110,9 +116,16 @@ struct journal_fold_job {
     struct journal *journal;
     /** The revision at which the journal was rotated; holds one reference. */
     struct snapshot *snapshot;
-    /** The highest entry numbers assigned, indexed by the unit's rank. Owned. */
+    /**
+     * The highest number assigned so far for each kind of configuration entry, indexed by the
+     * `rank` of struct unit. Owned.
+     */
     uint32_t *numbers;
-    char *attachment; /**< One attachment that replaces all earlier ones, or NULL. Owned. */
+    /**
+     * An opaque string to store with the snapshot, in place of the attachments of all compacted
+     * commits (attachments.h). May be NULL. Owned.
+     */
+    char *attachment;
 };
 
 /** Prepare a compaction of the journal. @param[out] job Free it with journal_fold_end(). */

@@ -20,7 +20,10 @@ struct journal_deferred {
     struct text remains; /**< The contents of the file 'lost.N'. */
     struct text commits; /**< The deferred commits as one record, whose header is filled in last. */
     uint64_t before, after; /**< The revisions before and after the deferred commits. */
-    /** The file that an unconfirmed commit rolls back to must be removed. */
+    /**
+     * True if the file that holds the rollback target of an unconfirmed commit must still be
+     * removed.
+     */
     bool ends_unconfirmed;
 };
 
@@ -30,7 +33,10 @@ struct journal {
     char *folder;
     int folder_fd;
     int lock_fd;
-    /** The file 'acknowledged'; -1 until it has been updated to match what the start has read. */
+    /**
+     * The descriptor of the file 'acknowledged'. It is -1 until that file has been rewritten with
+     * the revision loaded at start-up.
+     */
     int acknowledged_fd;
     uint64_t acknowledged;   /**< The last acknowledged revision at the start. */
     char name[NAME_MAX + 1]; /**< The file that is appended to; "" before the first commit. */
@@ -41,7 +47,8 @@ struct journal {
     atomic_llong running_size; /**< The size of the full snapshot that the journal file follows. */
     struct journal_deferred deferred;
     record_numbers *numbers;
-    struct foreign foreign; /**< The entries that are not understood; used only during loading. */
+    /** Stored entries that this version of the agent cannot parse. Used only during loading. */
+    struct foreign foreign;
     struct attachments attachments;
 };
 

@@ -20,7 +20,10 @@
 /* The name by which the alarm about failed writes refers to the journal. */
 #define WRITE_NAME "journal"
 
-/* Extra space to reserve for a record's framing, and for the numbers that its entries get later. */
+/*
+ * Extra space to reserve for a record's framing, and for the numbers that are assigned to its
+ * configuration entries after the reservation.
+ */
 #define RESERVE_PER_CHANGE 16
 #define RESERVE_SLACK 4096
 
@@ -96,7 +99,8 @@ static bool append_record(struct journal *journal, const char *data, size_t size
         return false;
     }
     journal->size += (off_t)size;
-    if (!acknowledged_write(journal->acknowledged_fd, after)) /* the commits are safe anyway */
+    /* A failure here is only a warning, because the commits are already on stable storage. */
+    if (!acknowledged_write(journal->acknowledged_fd, after))
         log_warning(AREA_DATASTORE, "cannot write %s/" ACKNOWLEDGED_FILE ": %s", journal->folder,
                     strerror(errno));
     return true;
@@ -105,8 +109,8 @@ static bool append_record(struct journal *journal, const char *data, size_t size
 /* Deferred writes. */
 
 /*
- * Save the remains of lost commits, unless their file exists. An interrupted start may already have
- * saved them and truncated the journal.
+ * Save the unreadable bytes of lost commits in the file 'lost.N', unless that file exists. An
+ * interrupted start may already have saved the bytes and truncated the journal.
  */
 static bool keep_remains(struct journal *journal)
 {

@@ -52,8 +52,9 @@ static bool is_independent(const struct lysc_node *schema)
 }
 
 /*
- * Collect the instances of independent lists that have 'must' constraints. If any instance is a
- * duplicate, collect none, because libyang must see both copies to report it.
+ * Collect the list instances that are worth validating in batches: those that have 'must'
+ * constraints, but do not depend on each other (is_independent()). If any instance is a duplicate,
+ * collect none, because libyang must see both copies to report it.
  * @param[out] others The number of the node's other children.
  */
 static LY_ERR find_instances(const struct lyd_node *node, struct ly_set *instances,
@@ -100,8 +101,8 @@ LY_ERR long_lists_validate(struct lyd_node **tree, struct lyd_node *node)
     uint32_t others = 0;
     LY_ERR error = find_instances(node, &instances, &others);
     /*
-     * The other children are validated again with each batch, so make the batch larger than their
-     * number.
+     * The node's other children are validated again with every batch. To limit that overhead, make
+     * each batch larger than the number of these children.
      */
     const uint32_t batch = CHILD_INDEX_FROM + others;
     take_out(&instances, 0, instances.count);

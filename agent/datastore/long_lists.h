@@ -11,10 +11,11 @@
 #include "agent/datastore/entry.h"
 
 /**
- * Like lyd_validate_module(), but validate the instances of independent lists in batches. This is
- * faster, because a constraint of one instance can make libyang scan all its siblings.
+ * Like lyd_validate_module(), but validate a long list in batches if no YANG constraint relates its
+ * instances to each other. This is faster, because a constraint of one instance can make libyang
+ * scan all its siblings.
  * @param[in,out] tree After a failure it still has the invalid node, but may lack other instances.
- * @param node An entry's node in the tree.
+ * @param node The node of the configuration entry, within `tree`.
  */
 LY_ERR long_lists_validate(struct lyd_node **tree, struct lyd_node *node);
 

@@ -17,8 +17,8 @@ struct entry_list {
 };
 
 /**
- * Return all entries of a list. @param list The list's path, such as
- * "/noria-volume:volumes/resource".
+ * Return all entries of a list.
+ * @param list The list's path, such as "/noria-volume:volumes/resource".
  */
 struct entry_list lookup_list(const struct schema *schema, const struct snapshot *snapshot,
                               const char *list);
@@ -30,8 +30,9 @@ struct entry_list lookup_list(const struct schema *schema, const struct snapshot
         for (const struct entry *ENTRY; ENTRY##_rest.count-- && (ENTRY = *ENTRY##_rest.entries++);)
 
 /**
- * Return the entry with the given name, in a list whose key is the leaf 'name'. Return NULL if
- * there is none. @param name May be NULL.
+ * Return the entry with the given name, in a list whose key is the leaf "name". Return NULL if
+ * there is no such entry.
+ * @param name May be NULL.
  */
 const struct entry *lookup_entry(const struct schema *schema, const struct snapshot *snapshot,
                                  const char *list, const char *name);
@@ -41,8 +42,9 @@ const struct lyd_node *lookup_node(const struct schema *schema, const struct sna
                                    const char *list, const char *name);
 
 /**
- * Return a top-level container without its lists, or NULL. @param path For example
- * "/noria-volume:volumes".
+ * Return a top-level container, or NULL if it is absent. The lists in the container are stored
+ * separately, and are not part of the result.
+ * @param path For example "/noria-volume:volumes".
  */
 const struct lyd_node *lookup_container(const struct schema *schema,
                                         const struct snapshot *snapshot, const char *path);

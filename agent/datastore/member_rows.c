@@ -75,7 +75,7 @@ static bool has_list_entry(const struct lyd_node *tree, const char *path)
     return has;
 }
 
-/* Finding rows. */
+/* Finding per-member overrides. */
 
 bool member_row_unit(const struct unit *unit)
 {
@@ -129,8 +129,8 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
 {
     enum outcome outcome = DONE;
     /*
-     * Four passes: each of the two lists of rows, with each of the two quote characters that a key
-     * may use.
+     * Search in four passes: the lists MEMBER_VALUES and PLACEMENTS, each with both quote
+     * characters that a key may use.
      */
     for (size_t turn = 0; turn < 4 && outcome == DONE; turn++) {
         size_t count,
@@ -158,7 +158,8 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
 }
 
 /*
- * Find a member's value row for a path. If 'member' is NULL, find the path's placement row instead.
+ * Find the override (in MEMBER_VALUES) that gives a member its own value of the leaf at a path. If
+ * `member` is NULL, find instead the PLACEMENTS entry that restricts the path to certain members.
  */
 static const struct entry *find_row(const struct schema *schema, const struct snapshot *snapshot,
                                     const char *path, const char *member)
@@ -180,7 +181,7 @@ bool member_has_value(const struct schema *schema, const struct snapshot *snapsh
     return find_row(schema, snapshot, path, member);
 }
 
-/* Applying rows. */
+/* Applying per-member overrides. */
 
 static bool is_placement(const struct entry *row)
 {
@@ -207,7 +208,7 @@ struct overlay {
     const struct schema *schema;
     const struct entry *entry;
     const char *member;
-    struct lyd_node *tree; /* a copy of the entry's tree, made when a row first changes it */
+    struct lyd_node *tree; /* a copy of the entry's tree, made when the first override changes it */
     bool elsewhere;
     struct error *err;
 };
@@ -221,8 +222,9 @@ static enum outcome apply_row(const struct entry *row, void *arg)
     if (!overlay->tree && !entry_copy_as_stored(overlay->entry, &overlay->tree, NULL))
         return fail_memory(overlay->err);
     /*
-     * Skip a row whose target is gone. A merge by an earlier version can leave such a row, if the
-     * other side deleted the target.
+     * Skip an override whose target node no longer exists. An earlier version of the agent could
+     * leave such an override behind, when it merged two configurations of which one had deleted the
+     * node.
      */
     if (!has_list_entry(overlay->tree, path))
         return DONE;
@@ -250,11 +252,11 @@ enum outcome member_rows_apply(const struct schema *schema, const struct snapsho
     return outcome == FAILED ? fail_memory(err) : outcome;
 }
 
-/* Checking rows. */
+/* Checking per-member overrides. */
 
 /*
- * Whether a row's target exists. For a member value, only the list entry around the leaf must
- * exist.
+ * Whether the node that a per-member override refers to exists. If the override sets the value of a
+ * leaf, only the list entry around the leaf must exist.
  */
 static bool has_target(const struct entry *row, const struct entry *entry)
 {

@@ -15,16 +15,16 @@
 #define MEMBER_VALUES "/noria-group-sync:group-sync/member-value"
 #define PLACEMENTS "/noria-group-sync:group-sync/placement"
 
-/** The unit and key that identify an entry, whether or not it exists. */
+/** Identifies a configuration entry, which need not exist, by its kind (`unit`) and its key. */
 struct entry_place {
     const struct unit *unit;
     char *key; /**< Owned. */
 };
 
 /**
- * Find the unit and key of the entry that contains the node at a path. The path has the form that
- * lyd_path() writes.
- * @return false if the path is in no unit, or if out of memory.
+ * Find the kind and the key of the configuration entry that contains the node at a path. The path
+ * has the form that lyd_path() writes.
+ * @return false if no kind of entry covers the path, or if out of memory.
  */
 bool entry_place_of(const struct schema *schema, const char *path, struct entry_place *place);
 
@@ -32,49 +32,54 @@ bool entry_place_of(const struct schema *schema, const char *path, struct entry_
 const struct entry *entry_at_path(const struct schema *schema, const struct snapshot *snapshot,
                                   const char *path);
 
-/** Whether a unit is one of the two lists of member rows, MEMBER_VALUES or PLACEMENTS. */
+/** Whether `unit` is one of the two lists of per-member overrides, MEMBER_VALUES or PLACEMENTS. */
 bool member_row_unit(const struct unit *unit);
 
 /**
- * Extract the target's path from the path of a member row, where it is the first key.
- * @param[out] length The length of the result, which points into 'row' and is not NUL-terminated.
- * @return NULL if the path is not that of a member row.
+ * Given the path of a per-member override, return the path of the node that it overrides. That path
+ * is the override's first key.
+ * @param[out] length The length of the result, which points into `row` and is not NUL-terminated.
+ * @return NULL if `row` is not the path of a per-member override.
  */
 const char *member_row_target(const char *row, size_t *length);
 
-/** Whether a snapshot has any member row. */
+/** Whether a snapshot has any per-member override (MEMBER_VALUES or PLACEMENTS). */
 bool member_rows_exist(const struct schema *schema, const struct snapshot *snapshot);
 
 /**
- * Call a function for each member row whose target is inside the given entry. Stop at the first
- * failure.
+ * Call a function for each per-member override that applies to a node of the given configuration
+ * entry. Stop at the first failure.
  */
 enum outcome member_rows_each(const struct schema *schema, const struct snapshot *snapshot,
                               const struct entry *entry,
                               enum outcome (*function)(const struct entry *row, void *arg),
                               void *arg);
 
-/** Whether a member has a value of its own for the leaf at a path. */
+/** Whether the leaf at a path is overridden for the given member of the device group. */
 bool member_has_value(const struct schema *schema, const struct snapshot *snapshot,
                       const char *path, const char *member);
 
-/** Whether a placement restricts the list entry at a path to members other than the given one. */
+/**
+ * Whether the list entry at a path is restricted to certain members of the device group (a
+ * "placement"), and the given member is not among them.
+ */
 bool member_is_left_out(const struct schema *schema, const struct snapshot *snapshot,
                         const char *path, const char *member);
 
 /**
- * Apply the member rows to an entry, giving one member's version of it.
- * @param[out] own Gets one reference. It is the entry itself if no row concerns the member, and
- *     otherwise a new entry that must still be validated. It is NULL if the entry is placed only on
- *     other members.
+ * Apply the per-member overrides to a configuration entry, giving the version for one member of the
+ * device group.
+ * @param[out] own Gets one reference. It is the entry itself if no override concerns the member,
+ *     and otherwise a new entry that must still be validated. It is NULL if the entry is restricted
+ *     to other members.
  */
 enum outcome member_rows_apply(const struct schema *schema, const struct snapshot *snapshot,
                                const struct entry *entry, const char *member, struct entry **own,
                                struct error *err);
 
 /**
- * Check the member rows after an edit. Refuse new rows whose target is not a suitable node, and
- * drop old rows whose target has been deleted.
+ * Check the per-member overrides after an edit. Refuse new overrides that refer to an unsuitable
+ * node, and drop old overrides whose node has been deleted.
  * @param[in,out] target The edited snapshot; holds one reference.
  */
 enum outcome member_rows_settle(const struct schema *schema, const struct snapshot *base,

@@ -13,7 +13,7 @@ struct sides {
 struct merge {
     const struct entry *entry;
     struct merge_conflict *conflict;
-    /* if set, it decides each difference, and 'conflict' is not used */
+    /* If set, this callback chooses a side for each difference, and `conflict` is not used. */
     const struct merge_judge *judge;
     bool failed; /* out of memory */
 };
@@ -117,7 +117,7 @@ bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *o
     return differ;
 }
 
-/* The parts in which two sides differ. */
+/* Enumerating the differences between the two sides of a merge. */
 
 static const struct lyd_node *first_instance(const struct lysc_node *list,
                                              const struct lyd_node *parent)
@@ -188,8 +188,8 @@ static bool contradict(const struct lyd_node *one, const struct lyd_node *other)
 }
 
 /*
- * If the node is in a choice of which the two sides have different cases, return the first node of
- * our case. Otherwise return NULL.
+ * If the node is in a YANG choice for which the two sides of the merge have selected different
+ * cases, return the first node of our case. Otherwise return NULL.
  */
 static const struct lyd_node *head_of_case(struct sides node, struct sides parents)
 {
@@ -208,7 +208,7 @@ static void note_conflict(struct merge *merge, const struct lyd_node *node)
     merge->failed = merge->failed || !merge->conflict->path;
 }
 
-/* Copy a node below a parent, or to the top if that is NULL. */
+/* Copy a node below `parent`. If `parent` is NULL, the copy becomes the root of a new tree. */
 static struct lyd_node *add_copy(struct merge *merge, const struct lyd_node *node,
                                  struct lyd_node *parent, uint32_t options)
 {
@@ -245,8 +245,9 @@ static bool takes_our_order(struct merge *merge, struct sides parents, const str
 }
 
 /*
- * Merge the order of a user-ordered list. The side that has moved instances determines the order.
- * An instance that only the other side has stays in front of its successor on that side.
+ * Merge the order of a user-ordered list. The side that has reordered the list determines the
+ * order. An instance that exists only on the other side is placed before the instance that follows
+ * it there.
  */
 static void merge_order(struct merge *merge, struct sides parents, const struct lyd_node *first)
 {
@@ -261,7 +262,10 @@ static void merge_order(struct merge *merge, struct sides parents, const struct 
         if (node->schema == list && (twin = edit_twin(node, result)))
             move_before(merge, twin, NULL);
     }
-    /* The first sibling's prev is the last one, which has no next. */
+    /*
+     * Walk the children backwards. In libyang, the first sibling's `prev` is the last sibling,
+     * whose `next` is NULL.
+     */
     node = lyd_child(follower) ? lyd_child(follower)->prev : NULL;
     for (; node && !merge->failed; node = node->prev->next ? node->prev : NULL) {
         if (node->schema != list || !(twin = edit_twin(node, result)))

@@ -24,21 +24,25 @@ struct merge_conflict {
 };
 
 /**
- * Apply our changes on top of theirs. Where the two conflict, ours win.
- * @param[out] merged Gets one reference, and must still be validated. It has the revision and row
- *     numbers of 'theirs', and shares the entries that only one side has changed.
+ * Do a three-way merge: apply our changes on top of theirs. Where the two conflict, ours win.
+ * @param[out] merged Gets one reference, and must still be validated. It keeps the revision of
+ *     `theirs`, and the numbers assigned to list instances there. It shares the entries that only
+ *     one side has changed.
  * @return DONE, even if there is a conflict; FAILED if out of memory.
  */
 enum outcome merge_snapshots(const struct snapshot *base, const struct snapshot *ours,
                              const struct snapshot *theirs, struct snapshot **merged,
                              struct merge_conflict *conflict, struct error *err);
 
-/** A part of an entry in which two sides differ. The nodes are borrowed, and have no defaults. */
+/**
+ * One difference between the two sides of a merge: a subtree, or the order of a list. The nodes are
+ * borrowed, and contain no default values.
+ */
 struct merge_part {
     const struct lyd_node *ours, *theirs; /**< NULL if that side lacks the node. */
     /**
-     * Identifies the parts that belong together. All parts in conflicting cases of one choice have
-     * the same head. Any other part has its own node as head.
+     * Groups the differences that belong together. All differences that come from conflicting cases
+     * of one YANG choice have the same `head`. For any other difference, `head` is its own node.
      */
     const struct lyd_node *head;
     /**
@@ -48,17 +52,19 @@ struct merge_part {
     bool ours_changed, theirs_changed;
 };
 
-/** A callback that chooses our version or theirs for each part that differs in a merge. */
+/**
+ * A callback that decides, for each difference in a merge, whether our version or theirs is taken.
+ */
 struct merge_judge {
     bool (*takes_ours)(void *arg, const struct merge_part *part);
     void *arg;
 };
 
 /**
- * Merge three versions of one entry, each of which may be NULL. The callback in 'judge' chooses a
- * side for every part that differs. The order of these calls does not depend on its answers. If
- * both sides have created the same list entry with contradicting content, the whole list entry is
- * one part.
+ * Do a three-way merge of one configuration entry. Each of the three versions may be NULL. The
+ * callback in `judge` chooses a side for every difference. The order of these calls does not depend
+ * on the callback's answers. If both sides have created the same list entry with contradicting
+ * content, the whole list entry counts as one difference.
  * @param[out] merged Gets one reference, or NULL if the merge deletes the entry.
  */
 enum outcome merge_versions(const struct entry *base, const struct entry *ours,
@@ -66,8 +72,8 @@ enum outcome merge_versions(const struct entry *base, const struct entry *ours,
                             struct entry **merged, struct error *err);
 
 /**
- * Call a function for each difference within a part, whether in a node or in the order of a list.
- * Parents come before their children.
+ * Break a differing subtree (`part`) down, and call a function for each node and each list order in
+ * it that differs between the two sides. Parents come before their children.
  */
 void merge_part_each(const struct merge_part *part,
                      void (*function)(void *arg, const struct merge_part *node), void *arg);

@@ -14,8 +14,8 @@
 #define NAME_SIZE 64
 
 /*
- * A node and the chain of its ancestors. The chain is needed because a default node that entries
- * share has no link to its parent in this entry.
+ * A node and the chain of its ancestors. The chain is needed because a default node may be stored
+ * once for all configuration entries, so its parent pointer does not lead into this entry.
  */
 struct place {
     const struct lyd_node *node;
@@ -69,7 +69,7 @@ static const char *behind_literal(const char *at)
 
 /*
  * Skip the operands that cannot change the result (short-circuit evaluation). Stop at the closing
- * parenthesis or, with to_or, at an "or" before it.
+ * parenthesis. If `to_or` is true, also stop at the next "or" on the same level.
  */
 static void skip(struct rule *rule, bool to_or)
 {

@@ -13,7 +13,8 @@
 #include <stdbool.h>
 
 /**
- * Check the "must" rules of an entry's node, of its descendants, and of their shared default nodes.
+ * Check the "must" rules of a configuration entry's node and of its descendants. This includes the
+ * default nodes that are stored once for all entries (schema/defaults.h).
  * @return true if all rules hold. false if a rule fails or is too complex; libyang must then
  *     decide.
  */

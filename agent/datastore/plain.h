@@ -1,10 +1,11 @@
 /*
  * Makes libyang trees "plain", that is, free of hash tables, so that many threads can read them.
  *
- * libyang keeps a hash table of each node's children. Its look-ups write into that table, because
- * they temporarily swap a function in it. Trees that threads share therefore have no such tables,
- * and libyang scans the children one by one instead. This also saves memory: the tables are larger
- * than the nodes of a small entry, and so is libyang 3's data about the order of lists.
+ * libyang keeps a hash table of each node's children. A look-up writes to that table, because it
+ * temporarily swaps a function pointer in the table. Trees that threads share therefore have no
+ * such tables, and libyang scans the children one by one instead. This also saves memory: in a
+ * small tree, the tables are larger than the nodes, and so is libyang 3's data about the order of
+ * lists.
  */
 #ifndef NORIA_DATASTORE_PLAIN_H
 #define NORIA_DATASTORE_PLAIN_H

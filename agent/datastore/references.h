@@ -28,9 +28,9 @@ void references_revert(struct reference_index *index, const struct schema *schem
 void references_free(struct reference_index *index);
 
 /**
- * Call a function for each reference from an entry to another entry.
- * @param function Gets the referring leaf, and the unit and key of the target entry. The key is
- *     valid only during the call. Returning false ends the walk.
+ * Call a function for each reference (leafref) from a configuration entry to another entry.
+ * @param function Gets the referring leaf, and the kind (`target`) and key of the referenced entry.
+ *     The key is valid only during the call. Returning false ends the walk.
  * @return false if the function returned false, or if out of memory.
  */
 bool references_of(const struct schema *schema, const struct entry *entry,

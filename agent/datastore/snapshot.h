@@ -1,20 +1,18 @@
 /*
  * A snapshot is the whole configuration at one moment. It is immutable and reference-counted.
  *
- * It is an array of shared entries in a fixed order: units by rank, then keys. Making the next
- * snapshot therefore copies only pointers, and a list is always read in the same order. The
- * references to the entries are held by chunks of neighbouring entries, which snapshots share. So
- * the next snapshot takes one reference for each chunk, and does not touch the unchanged entries.
+ * A snapshot is an array of pointers to configuration entries, sorted first by kind of entry (the
+ * `rank` of struct unit) and then by key. Making the next snapshot therefore copies only pointers,
+ * and a list is always read in the same order. Neighbouring entries are grouped into chunks, which
+ * hold the references to the entries and are shared between snapshots. The next snapshot thus takes
+ * one reference for each chunk, and does not touch the unchanged entries.
  */
 #ifndef NORIA_DATASTORE_SNAPSHOT_H
 #define NORIA_DATASTORE_SNAPSHOT_H
 
 #include "agent/datastore/entry.h"
 
-/**
- * The configuration at one moment. Users of the struct may read its members, but must not change
- * them.
- */
+/** The configuration at one moment. Other code may read the fields, but must not change them. */
 struct snapshot {
     atomic_uint refs;
     uint64_t revision;              /**< The number of commits that have led to this snapshot. */
@@ -49,7 +47,7 @@ struct change_set {
     struct commit_note note; /**< Stored in the journal with the commit. */
     const char *attachment;  /**< Text that is stored with the commit (journal.h), or NULL. */
     size_t count;
-    struct change *changes; /**< In the order of the snapshots. Owned. */
+    struct change *changes; /**< Sorted as the entries are in a snapshot. Owned. */
 };
 
 /**
@@ -66,37 +64,45 @@ struct snapshot *snapshot_ref(const struct snapshot *snapshot);
 /** Release a reference; the last one frees the snapshot. The argument may be NULL. */
 void snapshot_unref(struct snapshot *snapshot);
 
-/** Return the unit's entry with the given key ("" for a container), or NULL. Borrowed. */
+/**
+ * Return the configuration entry with the given kind (`unit`) and key, or NULL. The key of a
+ * container is "". The result is borrowed.
+ */
 const struct entry *snapshot_find(const struct snapshot *snapshot, const struct unit *unit,
                                   const char *key);
 
-/** Selects the entries of a unit that a reader wants. */
+/** Selects which configuration entries of one kind (struct unit) a reader wants. */
 struct entry_choice {
     bool wanted; /**< The reader wants at least some of the entries. */
     bool all;    /**< True for all entries; false for only those listed in 'keys'. */
-    /** Keys as in entry->key, in the order of the entries. The creator of the choice owns them. */
+    /**
+     * The keys of the wanted entries, in the form of entry->key and sorted as in a snapshot.
+     * Whoever creates the struct owns them.
+     */
     char **keys;
     size_t key_count, key_room;
     /**
-     * For a container: true if the reader has named it explicitly, instead of asking for
-     * everything.
+     * Only for a container. True if the request names the container explicitly, and false if the
+     * request asks for all data.
      */
     bool named;
     /**
-     * For a list: true if the reader does not need the counters of the lists nested in its
-     * instances.
+     * Only for a list. True if the reader does not need the statistics counters of lists nested
+     * inside the instances.
      */
     bool shallow;
     /**
-     * For a container: the only instance of an inner list that the reader wants, such as
-     * "metric[name='up']". Expensive state then need not be generated for the other instances. NULL
-     * means any instance. The creator of the choice owns the string.
+     * Only for a container. If the reader wants just one instance of a list inside the container,
+     * this names the instance, as in "metric[name='up']". Expensive state then need not be
+     * generated for the other instances. NULL means no restriction. Whoever creates the struct owns
+     * the string.
      */
     char *within;
 };
 
 /**
- * Call a function for each entry of a unit that 'choice' selects, in the order of the snapshot.
+ * Call a function for each configuration entry of the kind `unit` that `choice` selects, in the
+ * order of the snapshot.
  * @param function Any outcome other than DONE ends the walk.
  * @return That outcome, or DONE.
  */
@@ -106,8 +112,8 @@ enum outcome snapshot_each(const struct snapshot *snapshot, const struct unit *u
                            void *arg);
 
 /**
- * Find the entries of a unit. @return The index of the first entry; *count gets the number of
- * entries.
+ * Find the configuration entries of one kind (`unit`). They are adjacent in snapshot->entries.
+ * @return The index of the first entry; *count gets the number of entries.
  */
 size_t snapshot_range(const struct snapshot *snapshot, const struct unit *unit, size_t *count);
 
@@ -125,11 +131,11 @@ int entry_compare_pointed(const void *a, const void *b);
 struct snapshot *snapshot_own(struct snapshot *snapshot);
 
 /**
- * Make a new snapshot from 'base' by replacing, adding and removing entries.
+ * Make a new snapshot from `base` by replacing, adding and removing configuration entries.
  * @param base The snapshot to start from.
- * @param puts Each of these entries replaces the entry with the same unit and key, or else is
+ * @param puts Each of these entries replaces the entry with the same kind and key, or else is
  *     added. Borrowed.
- * @param dels The entries of 'base' to leave out. Borrowed.
+ * @param dels The entries of `base` to leave out. Borrowed.
  * @return The snapshot, with one reference, or NULL if out of memory.
  */
 struct snapshot *snapshot_with(const struct snapshot *base, struct entry *const *puts,

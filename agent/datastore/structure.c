@@ -12,10 +12,11 @@
 
 /* The state of a pass over one node's children. The first pass checks; the second adds defaults. */
 struct pass {
-    struct lyd_node *parent;       /* NULL for a missing container, which the second pass adds. */
-    struct lyd_node *next;         /* The next child to visit. */
-    const struct lyd_node *shared; /* The next shared default node to visit. */
-    size_t given;                  /* Number of visited children that are not defaults. */
+    struct lyd_node *parent; /* NULL for a missing container, which the second pass adds. */
+    struct lyd_node *next;   /* The next child to visit. */
+    /* The next of the default nodes that all entries share (schema/defaults.h). */
+    const struct lyd_node *shared;
+    size_t given; /* Number of visited children that are not defaults. */
     /* True in the second pass, which changes the tree. The first pass has found no mistake. */
     bool completes;
 };
@@ -66,8 +67,9 @@ static bool allows_count(const struct lysc_node *schema, uint32_t count)
 }
 
 /*
- * Return whether a list or leaf-list instance is a duplicate. A search returns the same node for
- * two equal instances, so one of them does not find itself.
+ * Return whether a list or leaf-list instance is a duplicate. The test searches the siblings for
+ * the instance itself. If two instances are equal, both searches return the same node, so one of
+ * the two is found to be a duplicate.
  */
 static bool is_twice(const struct lyd_node *node)
 {
@@ -116,7 +118,8 @@ static bool pass_choice(struct pass *pass, const struct lysc_node_choice *choice
     if (!own || own->parent != &choice->node)
         return usual ? pass_schemas(pass, usual) : !(choice->flags & LYS_MAND_TRUE);
     /*
-     * Leave a non-default case that holds only defaults to libyang, which removes those defaults.
+     * If the selected case is not the choice's default case and contains only default values, give
+     * up. libyang's validation then takes over, and removes those values.
      */
     return pass_schemas(pass, own) && (pass->given > given || own == usual);
 }
@@ -126,8 +129,8 @@ static bool pass_schemas(struct pass *pass, const struct lysc_node *above)
     if (lysc_node_when(above))
         return false;
     /*
-     * Check the parent too: libyang links the children of one case directly to those of the next
-     * case.
+     * The loop must also compare the parent, because libyang links the last child of one YANG case
+     * directly to the first child of the next case.
      */
     for (const struct lysc_node *schema = lysc_node_child(above); schema && schema->parent == above;
          schema = schema->next) {

@@ -11,8 +11,9 @@
 #include <stdbool.h>
 
 /**
- * Check the structure of a tree. If it is correct, add the defaults that entries do not share
- * (schema/defaults.h), and set the nodes' flags as libyang's validation does.
+ * Check the structure of a tree. If it is correct, add the missing default values, except those
+ * that are stored once for all entries (schema/defaults.h). Also set the nodes' flags as libyang's
+ * validation does.
  * @param tree A top-level container with one list instance. The caller must own it.
  * @return false if libyang must decide: the tree has a mistake, involves "when", references,
  *     "unique" or metadata, or memory ran out.

@@ -123,7 +123,8 @@ static unsigned read_signatures(char *lines, struct signature found[SIGNATURES_M
 }
 
 /*
- * Append a word to a text, after 'joint' unless the text is empty. Return false if it does not fit.
+ * Append `word` to `text`. If `text` is not empty, insert the separator `joint` first. Return false
+ * if the result does not fit.
  */
 static bool append(char *text, size_t size, const char *joint, const char *word)
 {
@@ -224,8 +225,8 @@ static bool zero_range(const char *device, const struct range *range, const atom
 }
 
 /*
- * Without --force, wipefs opens the device exclusively. So it also fails if the device has a user
- * that sysfs does not show.
+ * Without --force, wipefs opens the device exclusively. It therefore also fails if the device is in
+ * use in a way that sysfs does not show.
  */
 bool disk_clear(const char *device, const atomic_bool *hurry, char text[512])
 {

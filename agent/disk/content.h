@@ -38,13 +38,17 @@ struct disk_content {
      * reason why the inspection failed.
      */
     char text[256];
-    unsigned signatures;       /**< The number of distinct signatures. */
-    char user[DISK_USER_SIZE]; /**< See disk_find_user(). An empty device can be in use, too. */
+    unsigned signatures; /**< The number of distinct signatures. */
+    /**
+     * What is using the device, as text (see disk_find_user()). Even an empty device can be in use.
+     */
+    char user[DISK_USER_SIZE];
 };
 
 /**
  * Find out what a device holds, bypassing the page cache. This changes nothing on the device.
- * @param hurry Once this flag is true, each program gets only two more seconds. May be NULL.
+ * @param hurry Another thread may set this flag to cut the inspection short. Each external program
+ *     then gets only two more seconds to finish. May be NULL.
  */
 void disk_judge(const char *device, const atomic_bool *hurry, struct disk_content *content);
 

@@ -22,8 +22,8 @@ static bool is_device(const char *path, dev_t device)
 }
 
 /*
- * Whether a line of mountinfo is a mount of the device. Btrfs shows a device number of its own
- * there, so the mount's source path is checked in that case.
+ * Whether a line of mountinfo is a mount of the device. For Btrfs, mountinfo shows an anonymous
+ * device number (major 0), so the mount's source path is compared instead.
  */
 static bool is_mount_of(const char *line, const struct mount_line *mount, dev_t device)
 {

@@ -9,7 +9,7 @@
 
 struct agent;
 
-/** The resource of conditions that concern the whole agent. */
+/** The resource path for faults and other conditions that concern the agent as a whole. */
 #define AGENT_RESOURCE "/noria-agent:agent"
 
 /** The text of AGENT_STATE_STALE. */
@@ -18,8 +18,9 @@ struct agent;
     "programs hang."
 
 /**
- * The topic (condition_kind.topic) of AGENT_STALLED. It is separate because the watchdog publishes
- * all stalls in one judgement.
+ * The value of condition_kind.topic for AGENT_STALLED. A topic groups the conditions that are
+ * published together. Stalls have their own topic, because the watchdog publishes all current
+ * stalls in one call.
  */
 #define AGENT_TOPIC_STALLS 1
 
@@ -43,7 +44,7 @@ enum agent_kind {
 /** The table that describes each kind in enum agent_kind. */
 extern const struct condition_table agent_conditions;
 
-/** Return a kind's row in the table agent_conditions. */
+/** Return the description of a kind of condition, from the table agent_conditions. */
 const struct condition_kind *agent_kind(enum agent_kind kind);
 
 /** Report that a fault has begun, or update its text. @param qualifier May be NULL. */
@@ -52,8 +53,9 @@ void agent_fault_begins(struct agent *agent, enum agent_kind kind, const char *r
     __attribute__((format(printf, 5, 6)));
 
 /**
- * Report that a fault is over. Nothing happens if there was none. @param why The text with which
- * the alarm clears, or NULL for the kind's default text.
+ * Report that a fault is over. Nothing happens if the fault was not active.
+ * @param why The text with which the alarm clears, or NULL for the default text of this kind of
+ *     fault.
  */
 void agent_fault_ends(struct agent *agent, enum agent_kind kind, const char *resource,
                       const char *qualifier, const char *why);

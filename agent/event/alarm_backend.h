@@ -6,7 +6,7 @@
 
 #include "agent/core/backend.h"
 
-/** Claims /ietf-alarms:alarms (RFC 8632). */
+/** The backend that owns /ietf-alarms:alarms (RFC 8632). */
 extern const struct backend_ops alarm_backend;
 
 #endif

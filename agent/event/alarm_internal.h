@@ -33,18 +33,20 @@ struct alarms {
     uv_mutex_t lock; /**< Guards the next five fields. */
     struct alarm_list list;
     /**
-     * Copies of active alarms, prepared by alarms_rename(): an active copy under each new path, and
-     * a cleared copy under each old path. A copy is pending while its flag 'recalled' is set.
+     * Alarms that are waiting to move because their resource is being renamed. For each such alarm,
+     * alarms_rename() prepares an active copy under the new path and a cleared copy under the old
+     * path. A copy is still waiting while its flag `recalled` is set.
      */
     struct alarm_list renamed;
-    int64_t renamed_until; /**< By milliseconds_now(). */
+    /** When the copies in `renamed` expire, on the clock of milliseconds_now(). */
+    int64_t renamed_until;
     struct alarm_control control;
     int64_t last_changed;    /**< When the list last changed, or 0. */
     atomic_bool changed;     /**< The list has changed, and the core thread has yet to store it. */
     struct state_file *file; /**< Core thread. */
 };
 
-/* alarms.c */
+/* The following functions are defined in alarms.c. */
 
 /** Apply a new configuration to the alarm service. Core thread. */
 void alarms_set_control(struct alarms *alarms, const struct alarm_control *control);
@@ -75,7 +77,7 @@ size_t alarms_purge(struct alarms *alarms, bool (*unwanted)(const struct alarm *
 size_t alarms_compress(struct alarms *alarms, bool (*wanted)(const struct alarm *alarm, void *arg),
                        void *arg);
 
-/* alarm_tree.c */
+/* The following names belong to alarm_tree.c. */
 
 /** The buffer size for an alarm type, including its module's name. */
 #define ALARM_TYPE_SIZE 130
@@ -124,7 +126,7 @@ struct lyd_node *alarm_tree_notification(const struct ly_ctx *ctx, const struct 
  */
 struct lyd_node *alarm_tree_action(const struct ly_ctx *ctx, const struct alarm *alarm);
 
-/* alarm_store.c */
+/* The following functions are defined in alarm_store.c. */
 
 /**
  * Load the stored alarms, and prepare for storing changes. Core thread. @return false if out of

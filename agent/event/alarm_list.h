@@ -37,12 +37,18 @@ struct alarm_action {
     char *text; /**< May be NULL. Owned. */
 };
 
-/** One version of an alarm. Users of the struct may read its members, but must not change them. */
+/**
+ * An immutable version of an alarm; each change makes a new version. Other code may read the
+ * fields, but must not change them.
+ */
 struct alarm {
     struct hash_link link; /**< Private to the alarm list. */
     size_t place;          /**< The index in the list's array. Private to the alarm list. */
     atomic_uint refs;
-    /** The alarm's number, equal in all its versions; 0 until the list assigns it. */
+    /**
+     * The alarm's number, which stays the same when the alarm changes. It is 0 until the alarm list
+     * assigns it.
+     */
     uint32_t number;
     char *resource, *type, *qualifier; /**< Owned; the qualifier may be empty. */
     struct alarm_impact impact;        /**< Owned. */
@@ -79,13 +85,18 @@ struct alarm_list {
 struct alarm *alarm_copy(const struct alarm *from, size_t limit);
 struct alarm *alarm_new(const struct alarm_id *id, int64_t now);
 
-/** Append to the history of a version that is still being built. @return false if out of memory. */
+/**
+ * Append a status change or an operator action to an alarm that alarm_copy() or alarm_new() has
+ * just made, and that is not yet in the list.
+ * @return false if out of memory.
+ */
 bool alarm_add_change(struct alarm *alarm, int64_t time, int severity, const char *text);
 bool alarm_add_action(struct alarm *alarm, const struct alarm_action *action);
 
 /**
- * Set the impacted resources of a version that is still being built. @return false if out of
- * memory.
+ * Set the impacted resources of an alarm that alarm_copy() or alarm_new() has just made, and that
+ * is not yet in the list.
+ * @return false if out of memory.
  */
 bool alarm_set_impact(struct alarm *alarm, const struct alarm_impact *impact);
 

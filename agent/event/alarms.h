@@ -41,7 +41,10 @@ struct alarm_id {
 void alarm_raise(struct agent *agent, const struct alarm_id *id, enum alarm_severity severity,
                  const struct alarm_impact *impact, const char *text);
 
-/** Clear an alarm; nothing happens if it is not active. @param text Why it is over, or NULL. */
+/**
+ * Clear an alarm. Nothing happens if the alarm is not active.
+ * @param text Says why the alarm is over. May be NULL.
+ */
 void alarm_clear(struct agent *agent, const struct alarm_id *id, const char *text);
 
 /**
@@ -51,10 +54,10 @@ void alarm_clear(struct agent *agent, const struct alarm_id *id, const char *tex
 void alarm_clear_unconfirmed(struct agent *agent, const struct alarm_id *id, const char *text);
 
 /**
- * Prepare the alarms of a configuration entry for the entry's rename. The code that judges the
- * entry later clears its active alarms and raises them under the new path. The clearing text then
- * mentions the rename, and each new alarm is raised without delay and continues the old alarm's
- * history.
+ * Tell the alarm service that a configuration entry is being renamed. The code that monitors the
+ * entry will later clear its active alarms and raise them under the new path. Because of this call,
+ * the clearing text then mentions the rename, and each new alarm is raised without delay and
+ * continues the old alarm's history.
  * @param from, to The entry's old and new path.
  * @param name The entry's new name.
  */

@@ -21,8 +21,8 @@ struct lyd_node *notice_new_in(const struct ly_ctx *ctx, const char *module, con
 void notice_add(struct lyd_node *notice, const char *leaf, const char *value)
 {
     /*
-     * On failure, clear libyang's error. Otherwise this thread's next refusal would report it as
-     * its cause.
+     * On failure, clear the error that libyang has stored. Otherwise the next failed request on
+     * this thread would report this stale error as its cause.
      */
     if (notice && value && lyd_new_term(notice, NULL, leaf, value, 0, NULL))
         ly_err_clean((struct ly_ctx *)LYD_CTX(notice), NULL);

@@ -15,8 +15,8 @@
 #include "agent/event/event.h"
 
 /**
- * Create an empty notification, to be filled in and passed to event_emit(). @return NULL if the
- * event service is not running, or if out of memory.
+ * Create an empty notification, to be filled in and passed to event_emit().
+ * @return NULL if the event service is not running, or if out of memory.
  */
 struct lyd_node *notice_new(const struct agent *agent, const char *module, const char *name);
 
@@ -39,8 +39,8 @@ void notice_add_number(struct lyd_node *notice, const char *leaf, uint64_t value
 void notice_add_flag(struct lyd_node *notice, const char *leaf, bool value);
 
 /**
- * Add a date-and-time leaf. @param nanoseconds The time since 1970 UTC. If it is 0, the leaf is
- * left out.
+ * Add a date-and-time leaf.
+ * @param nanoseconds The time since 1970 UTC. If it is 0, the leaf is left out.
  */
 void notice_add_time(struct lyd_node *notice, const char *leaf, int64_t nanoseconds);
 

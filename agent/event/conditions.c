@@ -15,21 +15,21 @@
 /* An alarm that was active when the agent started. */
 struct left_alarm {
     struct alarm *alarm; /* holds one reference */
-    bool judged;         /* a judge has confirmed or cleared the alarm since the start */
+    bool judged;         /* monitoring has confirmed or cleared the alarm since the start */
 };
 
 struct conditions {
     struct agent *agent;
     uv_timer_t timer;
     uv_async_t wake; /* asks the core thread to set the timer */
-    uv_mutex_t lock; /* protects the members below, and keeps the changes of alarms in order */
+    uv_mutex_t lock; /* protects the fields below, and serialises the changes of alarms */
     struct hash_table published;
     int64_t next;            /* when the timer is to run, or NEVER */
     struct left_alarm *left; /* the alarms that were active at the start, sorted by resource */
     size_t left_count;
 };
 
-/* Scopes. */
+/* Hashing and comparing the keys (struct scope) under which conditions are published. */
 
 static uint64_t hash_scope(const struct scope *scope)
 {
@@ -72,8 +72,8 @@ static int64_t raise_stale(struct agent *agent, const struct published *publishe
 }
 
 /*
- * Raise the alarms of a published judgement whose delay is over, and return when the next alarm is
- * due.
+ * Raise the alarm of each published condition whose delay has expired. Return the time at which the
+ * next alarm is due.
  * @param since Skip the alarms that became due before this time. INT64_MIN raises them all, which
  *     also updates their texts.
  */
@@ -160,10 +160,11 @@ static const struct condition_kind *find_kind(const struct condition_table *tabl
 }
 
 /*
- * Clear a table's alarms from an earlier run, at or below a path, that no judge has confirmed.
- * @param now The newly published judgement, or NULL to clear all these alarms. With a judgement,
- *     only alarms of its topic are cleared, and not those whose condition it has or keeps
- *     (judgement_hold()).
+ * Clear the alarms that are left over from an earlier run of the agent, and that this run has not
+ * confirmed. Only alarms of the kinds in `table`, at or below `path`, are considered.
+ * @param now The newly published list of conditions, or NULL to clear all these alarms. If it is
+ *     given, only alarms with the same `topic` are cleared. An alarm also stays if `now` contains
+ *     its condition, or has marked its kind as not observed (judgement_hold()).
  */
 static void clear_left(struct conditions *conditions, const struct condition_table *table,
                        const char *path, const struct published *now, const char *over)
@@ -269,7 +270,7 @@ static void publish(struct agent *agent, const struct scope *scope, struct judge
     struct published *after = published_new(scope, judgement, before, now);
     if (after)
         update_alarms(conditions, before, after, over, now);
-    else /* the scope has no judgement now, so its objects count as unknown */
+    else /* Nothing is published for this path now, so its objects get the status "unknown". */
         log_error(AREA_EVENT, "the conditions of %s are lost: out of memory", scope->path);
     if (before)
         drop(conditions, before);

@@ -1,7 +1,8 @@
 /*
- * The conditions that currently hold. Judges publish their judgements (judgement.h) here, and the
- * core does the rest: it waits for delays, raises and clears alarms, detects stale observations,
- * and computes the node's status.
+ * The store of current conditions. A condition is an abnormal state of an object, such as a fault.
+ * Each engine's monitoring code publishes its assessment here as a "judgement" (judgement.h), and
+ * the core does the rest: it waits for delays, raises and clears alarms, detects stale
+ * observations, and computes the node's status.
  *
  * A judgement has a scope, which is an instance path. It replaces the previous judgement with the
  * same table, topic and scope. The scopes of one table and topic do not overlap. A scope covers
@@ -19,32 +20,36 @@
 struct agent;
 
 /**
- * Publish a judgement. Before this function returns, it raises the alarms that are due and clears
- * those whose condition is over, even if an earlier run of the agent raised them.
+ * Publish a judgement, which is the list of conditions (such as faults) that one observation has
+ * found. Before this function returns, it raises the alarms that are due. It also clears the alarms
+ * whose condition is over, even if an earlier run of the agent raised them.
  * @param scope An instance path. All resources and objects of the judgement are at or below it.
  * @param judgement The function frees it, as judgement_free() does.
  */
 void conditions_publish(struct agent *agent, const char *scope, struct judgement *judgement);
 
 /**
- * Report that an object was deleted. This drops all of a table's judgements at or below the object,
- * and clears their alarms. It walks all judgements, so if there are very many scopes, publish an
- * empty judgement instead.
+ * Report that the object `resource` was deleted. This drops all conditions from `table` that were
+ * published at or below the object, and clears their alarms. The function scans everything that is
+ * published. A caller that publishes for very many paths should therefore publish an empty
+ * judgement for the object instead.
  */
 void conditions_forget(struct agent *agent, const struct condition_table *table,
                        const char *resource);
 
 /**
- * Report that a judge has published all its scopes since the agent started. This clears the
- * remaining alarms of the table's kinds that an earlier run of the agent has left at or below a
- * resource. A judge whose scopes are all configured objects need not call this.
+ * Clear alarms that are left over from an earlier run of the agent, and that have not been raised
+ * again. Only alarms of the kinds in `table`, at or below `resource`, are cleared. Call this once
+ * the monitoring code has published its first results for all its objects. Code that publishes only
+ * for the paths of configured objects need not call it.
  */
 void conditions_settle(struct agent *agent, const struct condition_table *table,
                        const char *resource);
 
 /**
- * Whether the alarm of a condition is active, perhaps from before the agent's last start. A judge
- * can use this to remember what an engine reports only once, such as a split brain.
+ * Whether the alarm of a condition is active, perhaps from before the agent's last start.
+ * Monitoring code can use this to remember a fault that an engine reports only once, such as a
+ * split brain.
  * @param qualifier May be NULL.
  * @param impacted If not NULL, this must also be one of the alarm's impacted resources.
  */
@@ -52,10 +57,10 @@ bool condition_has_alarm(struct agent *agent, const struct condition_kind *kind,
                          const char *resource, const char *qualifier, const char *impacted);
 
 /**
- * Publish a judgement with one condition or none. This is for a part of the agent that learns of
- * one fault at a time. The kind, resource and qualifier together form the scope.
+ * Publish the presence or absence of a single fault. This is for code that learns of one fault at a
+ * time. The call replaces what was last published with the same kind, resource and qualifier.
  * @param qualifier May be NULL.
- * @param judgement Has no condition if the fault is over. The function frees it.
+ * @param judgement Contains one condition, or none if the fault is over. The function frees it.
  * @param over The text with which the alarm clears, or NULL for the kind's default text.
  */
 void conditions_publish_one(struct agent *agent, const struct condition_kind *kind,
@@ -69,8 +74,8 @@ void conditions_publish_one(struct agent *agent, const struct condition_kind *ki
 enum outcome conditions_start(struct agent *agent, struct error *err);
 
 /**
- * Stop the condition service, leaving the alarms as they are. Call it after all judges have
- * stopped, and before alarms_stop(). Core thread.
+ * Stop the condition service, leaving the alarms as they are. Call it after all code that publishes
+ * conditions has stopped, and before alarms_stop(). Core thread.
  */
 void conditions_stop(struct agent *agent);
 

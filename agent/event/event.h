@@ -31,7 +31,7 @@ struct event_replay;
 #define EVENT_QUEUE_MAX 4096
 #define EVENT_QUEUE_BYTES ((size_t)2 << 20)
 
-/** An event. Users of the struct may read its members, but must not change them. */
+/** An event. Other code may read the fields, but must not change them. */
 struct event {
     atomic_uint refs;
     uint64_t number; /**< Increases with each event, even across restarts. */

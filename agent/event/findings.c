@@ -13,9 +13,9 @@
 #include "base/milliseconds.h"
 
 /*
- * The sort weights of findings. An alarm weighs WEIGHT_ALARM plus its severity. The order puts the
- * likely cause first: an alarm before a warning without an alarm, and a fault before an unknown
- * state.
+ * The sort weights of the items in the status report; a higher weight comes first. An alarm weighs
+ * WEIGHT_ALARM plus its severity. The order puts the likely root cause first: an alarm before a
+ * warning without an alarm, and a fault before an unknown state.
  */
 enum { WEIGHT_ORDERED, WEIGHT_PENDING, WEIGHT_UNKNOWN, WEIGHT_FAULT, WEIGHT_ALARM };
 
@@ -37,11 +37,12 @@ enum node_status findings_status(const struct findings *findings)
     return findings->count ? findings->list->status : NODE_WELL;
 }
 
-/* Areas. */
+/* Areas: the top-level containers by which the status is grouped. */
 
 /*
- * Return the path that determines a finding's area. A condition about a backend belongs to the area
- * of its engine, although its resource is below the agent's container.
+ * Return the path whose top-level container a status item is listed under. This is normally the
+ * item's resource. A condition about a backend is listed under the backend's own container instead,
+ * although its resource is below the agent's container.
  */
 static const char *path_of_area(const struct agent *agent, const struct finding *finding,
                                 const char *qualifier)
@@ -57,7 +58,10 @@ static const char *path_of_area(const struct agent *agent, const struct finding 
     return finding->resource;
 }
 
-/* Return the index of the area for a path's top-level container, adding the area if it is new. */
+/*
+ * Return the index in findings->areas for the top-level container of a path. Add the container to
+ * the array if it is new.
+ */
 static size_t find_area(struct findings *findings, const char *path)
 {
     const char *colon = *path == '/' ? strchr(path, ':') : NULL;
@@ -95,7 +99,10 @@ static bool is_alarm_of(const void *thing, const void *key)
            !strcmp(alarm->qualifier, condition->qualifier ? condition->qualifier : "");
 }
 
-/* Add a finding for each active alarm. @param index An array with one element for each alarm. */
+/*
+ * Add an item to the status report for each active alarm.
+ * @param index An array with one element for each alarm.
+ */
 static void add_alarms(struct collector *collector, struct alarm_finding *index)
 {
     struct findings *findings = collector->findings;
@@ -122,7 +129,8 @@ static void add_alarms(struct collector *collector, struct alarm_finding *index)
 /* Conditions. */
 
 /*
- * If a condition has an active alarm, merge the condition into the alarm's finding and return true.
+ * If a condition has an active alarm, merge the condition into the status item that already exists
+ * for the alarm, and return true.
  */
 static bool join_alarm(struct collector *collector, const struct condition *condition)
 {
@@ -144,7 +152,10 @@ static bool join_alarm(struct collector *collector, const struct condition *cond
     return true;
 }
 
-/* Add the finding for a condition. @param waits True if the condition's delay is not over yet. */
+/*
+ * Add an item for a condition to the status report.
+ * @param waits True if the condition's delay has not expired yet.
+ */
 static void add_condition(struct collector *collector, const struct condition *condition,
                           bool waits)
 {
@@ -221,8 +232,8 @@ static void sum_up(struct findings *findings)
 }
 
 /*
- * Fetch the inputs. The judges run first, so that the alarms are at least as recent as the
- * judgements.
+ * Fetch the inputs of the status report. The backends' on-demand checks run first, so that the
+ * alarms that are read afterwards are at least as recent as the results of these checks.
  */
 static bool gather(struct findings *findings, const struct snapshot *running)
 {

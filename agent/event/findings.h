@@ -14,19 +14,29 @@
 #define BACKEND_PATH "/noria-agent:agent/backend[name='%s']"
 #define BACKEND_PATH_SIZE 128
 
-/** The maximum number of areas, which are the top-level containers that have a status. */
+/**
+ * The maximum number of areas. An area is a top-level container of the configuration for which a
+ * status is computed.
+ */
 #define FINDINGS_AREAS 32
 
 /** The overall status of the node. The values are those of noria-alarms:verdict-status. */
 enum node_status { NODE_WELL, NODE_WARNING, NODE_CRITICAL };
 
 /**
- * A condition, or an active alarm that has no condition. Its strings belong to the struct findings.
+ * One item in the node's status report: a condition (such as a fault), or an active alarm that has
+ * no condition. The strings belong to the struct findings.
  */
 struct finding {
-    /** NODE_WELL if the nature is CONDITION_ORDERED or CONDITION_PENDING. */
+    /**
+     * The effect on the node's status. It is NODE_WELL if `nature` is CONDITION_ORDERED or
+     * CONDITION_PENDING.
+     */
     enum node_status status;
-    /** The effective nature, which can differ from the kind's during its delay. */
+    /**
+     * How the condition counts at present. Until the condition's delay has expired, this can differ
+     * from the `nature` in its struct condition_kind.
+     */
     enum condition_nature nature;
     unsigned weight; /**< The sort key; a higher weight comes first. */
     size_t place;    /**< Breaks ties between findings of equal weight. */
@@ -38,17 +48,19 @@ struct finding {
 };
 
 /**
- * An area is all that is configured below one top-level container. Its status is the worst status
- * among its findings.
+ * The status of one area, that is, of everything configured below one top-level container. It is
+ * the worst status among the area's conditions and alarms.
  */
 struct finding_area {
     char name[48];
     enum node_status status;
 };
 
-/** All findings. */
+/** All current conditions and active alarms of the node, collected for one reader. */
 struct findings {
-    /** The reasons for a bad status come first, then the findings that are not faults. */
+    /**
+     * The items that make the node's status bad come first. The purely informational items follow.
+     */
     struct finding *list;
     size_t count, room;
     size_t reason_count; /**< The number of findings whose status is not NODE_WELL. */
@@ -57,15 +69,21 @@ struct findings {
     struct finding_area areas[FINDINGS_AREAS];
     size_t area_count;
 
-    /* The inputs from which the findings are made. */
+    /* The following fields are the inputs from which `list` is built. */
     struct agent *agent;
     int64_t now; /**< The time of the collection, from milliseconds_now(). */
     struct alarm **alarms;
     size_t alarm_count;
     struct published **published;
     size_t published_count;
-    struct judgement *asked; /**< The result of backend_ops.judge for each backend. */
-    /** The core's conditions for objects that no judge covers (unobserved.h). */
+    /**
+     * For each backend, the conditions that its on-demand check (backend_ops.judge) has returned.
+     */
+    struct judgement *asked;
+    /**
+     * The conditions that the core adds for objects on which no backend has reported
+     * (unobserved.h).
+     */
     struct judgement own;
     bool failed; /**< Memory has run out. */
 };

@@ -8,8 +8,9 @@
 #include "agent/event/alarms.h"
 
 /*
- * Hooks raise this alarm directly, without a condition. A finished hook cannot be observed again,
- * so only the alarm records the failure, until it is purged.
+ * Hooks raise this alarm directly, instead of publishing a condition (conditions.h). A hook that
+ * has exited cannot be observed again, so the alarm is the only record of the failure, until it is
+ * purged.
  */
 #define KIND agent_kind(AGENT_HOOK_FAILED)
 

@@ -128,7 +128,7 @@ struct condition *judgement_add_copy(struct judgement *judgement, const struct c
     return added;
 }
 
-/* Keeping conditions of the previous judgement. */
+/* Carrying over previously published conditions that the new observation says nothing about. */
 
 void judgement_hold(struct judgement *judgement, int kind, const char *resource)
 {

@@ -33,21 +33,35 @@ struct alarm_impact {
     size_t length;     /**< The total size in bytes, including the NULs. */
 };
 
-/** What a condition means for the node's status. The values are those of condition-nature. */
+/**
+ * What a condition means for the node's status. The values are those of the YANG type
+ * condition-nature.
+ */
 enum condition_nature {
     CONDITION_FAULT, /**< Makes the node's status warning or critical. */
-    /** Counts like a fault, and also applies to all objects below its resource. */
+    /**
+     * The state cannot be determined. This counts like a fault, and also applies to all objects
+     * below the condition's resource.
+     */
     CONDITION_UNKNOWN,
-    CONDITION_ORDERED, /**< An operator has ordered this state. It is shown, but is not a fault. */
+    /**
+     * An operator has requested this state, for example by a drain. It is shown, but is not a
+     * fault.
+     */
+    CONDITION_ORDERED,
     CONDITION_PENDING, /**< A start or a change is under way. It is shown, but is not a fault. */
 };
 
-/** How a condition affects the node's status until its delay is over. */
+/** How a condition affects the node's status while the delay before its alarm is still running. */
 enum condition_wait {
-    WAIT_AS_IT_IS, /**< The condition counts by its nature at once; only its alarm is delayed. */
-    /** The condition counts as pending, because it also occurs during a normal start or move. */
+    WAIT_AS_IT_IS, /**< The condition affects the status at once; only its alarm is delayed. */
+    /**
+     * The condition counts as CONDITION_PENDING during the delay, because it also occurs briefly
+     * when a service starts or moves.
+     */
     WAIT_PENDING,
-    WAIT_HIDDEN, /**< The condition is hidden, because it matters only if it lasts. */
+    /** The condition is hidden during the delay, because it matters only if it lasts. */
+    WAIT_HIDDEN,
 };
 
 /**
@@ -58,7 +72,8 @@ enum readiness {
     READINESS_READY,
     READINESS_NOT_YET, /**< The node will become ready without intervention. */
     READINESS_NOT,
-    READINESS_UNKNOWN, /**< Nothing has judged the service. No condition has this value. */
+    /** The service has not been assessed. A struct condition never has this value. */
+    READINESS_UNKNOWN,
 };
 
 /**
@@ -66,17 +81,22 @@ enum readiness {
  * server or replicated resource.
  */
 enum service_kind {
-    SERVICE_INSTANCE, /**< A VRRP instance, with the virtual servers and volumes that follow it. */
-    SERVICE_ROUTE,    /**< A virtual server with "announce". */
-    SERVICE_ADDRESS,  /**< A virtual server with "bind-address", and without "announce". */
-    SERVICE_VOLUME,   /**< A replicated resource. */
+    /** A VRRP instance, with the virtual servers and volumes that depend on its role. */
+    SERVICE_INSTANCE,
+    SERVICE_ROUTE, /**< A virtual server that has "announce" configured. */
+    /** A virtual server that has "bind-address" configured, but not "announce". */
+    SERVICE_ADDRESS,
+    SERVICE_VOLUME, /**< A replicated resource. */
     SERVICE_KINDS,
 };
 
 /** The bit for a kind of service in the mask condition_kind.services. */
 #define SERVICE_BIT(KIND) (1U << (KIND))
 
-/** A kind of condition: a row of a judge's table. */
+/**
+ * Describes one kind of condition, such as a particular fault. Each engine's monitoring code has a
+ * table of these.
+ */
 struct condition_kind {
     /**
      * The kind's name. Write it out in full in the source, so that a search finds it. For a kind
@@ -89,20 +109,23 @@ struct condition_kind {
     enum condition_nature nature;
     enum alarm_severity severity; /**< Used only for CONDITION_FAULT and CONDITION_UNKNOWN. */
     bool alarm;                   /**< The core raises an alarm when the delay is over. */
-    /** In seconds. It does not apply to an alarm that was active before a restart. */
+    /**
+     * How long the condition must last before its alarm is raised, in seconds. The delay does not
+     * apply to an alarm that was active before a restart.
+     */
     unsigned delay;
     enum condition_wait wait;
     /** What the operator should do; it is appended to the condition's text. May be NULL. */
     const char *advice;
     const char *over; /**< The text with which the alarm clears. May be NULL. */
     /**
-     * Separates kinds that come from different observations of one resource, so that they can be
-     * published separately. Usually 0.
+     * Groups the kinds that come from the same observation. Kinds with different topics are
+     * published independently of each other, even for the same resource. Usually 0.
      */
     unsigned topic;
     /**
-     * The condition's effect on the services that need its resource. During the delay,
-     * READINESS_NOT counts as READINESS_NOT_YET.
+     * The condition's effect on the node's readiness to run the services that need this resource.
+     * Until `delay` has expired, READINESS_NOT counts as READINESS_NOT_YET.
      */
     enum readiness readiness;
     /**
@@ -111,7 +134,10 @@ struct condition_kind {
     unsigned services;
 };
 
-/** All kinds of conditions that one judge can report, indexed by that judge's own enum. */
+/**
+ * All kinds of conditions that one engine's monitoring code can report. The array is indexed by an
+ * enum that this code defines.
+ */
 struct condition_table {
     const struct condition_kind *kinds;
     size_t count;
@@ -121,43 +147,53 @@ struct condition_table {
 #define CONDITION_TABLE(KINDS) {KINDS, sizeof(KINDS) / sizeof(*(KINDS))}
 
 /**
- * One abnormal fact about an object. The judge may change the members severity, delay, readiness
- * and outage.
+ * One abnormal fact about an object, such as a fault. After adding a condition, the caller may
+ * change the fields `severity`, `delay`, `readiness` and `outage`.
  */
 struct condition {
     const struct condition_kind *kind;
     enum alarm_severity severity;
     unsigned delay;
     enum readiness readiness;
-    /** The object is out of service. This is critical, whatever the alarm's severity. */
+    /**
+     * True if the object is out of service. The node's status is then critical, whatever the
+     * alarm's severity.
+     */
     bool outage;
-    /** An instance path with module names as prefixes. Owned, as are the next three members. */
+    /**
+     * An instance path with module names as prefixes. The struct owns this string, and also the
+     * next three fields.
+     */
     char *resource;
     char *qualifier;
     char *text; /**< The message, including the kind's advice. */
     struct alarm_impact impact;
-    /* The members below are set when the judgement is published. */
+    /* The fields below are set when the condition is published (conditions.h). */
     int64_t since; /**< When the condition began, from milliseconds_now(). */
     bool held;     /**< Carried over from an earlier judgement by judgement_hold(). */
 };
 
-/** Selects conditions of the previous judgement that a new judgement keeps unchanged. */
+/**
+ * Selects previously published conditions that stay in force unchanged, because the new observation
+ * says nothing about them (judgement_hold()).
+ */
 struct judgement_hold {
     const struct condition_kind *kind; /**< NULL selects every kind. */
     char *resource;                    /**< Selects the conditions at or below this path. Owned. */
 };
 
 /**
- * A judgement. Initialise it with {.table = &TABLE}, and end it with judgement_free() or
- * conditions_publish().
+ * The result of assessing one observation: the objects that were observed, and the conditions (such
+ * as faults) found on them. Initialise it with {.table = &TABLE}, and end it with judgement_free()
+ * or conditions_publish().
  */
 struct judgement {
     const struct condition_table *table;
-    unsigned topic; /**< The condition_kind.topic that all its conditions have. */
+    unsigned topic; /**< The condition_kind.topic that all conditions in this struct must have. */
     /**
-     * The time at which the observation becomes stale, from milliseconds_now(). The judgement's
-     * whole scope is unknown from then on. 0 means never, which suits the agent's observations of
-     * itself.
+     * The time at which the observation becomes stale, from milliseconds_now(). From then on, all
+     * objects under the published path have the status "unknown". 0 means never, which suits the
+     * agent's observations of itself.
      */
     int64_t fresh_until;
     /** A static text with which alarms clear, or NULL for each kind's default text. */
@@ -176,7 +212,7 @@ struct judgement {
     struct condition spare; /**< The dummy that judgement_add() returns if out of memory. */
 };
 
-/** The kind for judgement_hold() that stands for all kinds. */
+/** Pass this as `kind` to judgement_hold() to select all kinds of conditions. */
 #define EVERY_KIND (-1)
 
 /**
@@ -211,8 +247,9 @@ void judgement_set_impact(struct judgement *judgement, const struct alarm_impact
 
 /**
  * Record that the observation gives no information about a kind of condition, at or below a
- * resource. The previous judgement's conditions of that kind are kept there, with their alarms.
- * @param kind The kind's index in the judgement's table, or EVERY_KIND.
+ * resource. Conditions of that kind that were published there earlier stay in force, with their
+ * alarms.
+ * @param kind The kind's index in judgement->table, or EVERY_KIND.
  */
 void judgement_hold(struct judgement *judgement, int kind, const char *resource);
 

@@ -40,8 +40,8 @@ static int try_address(const char *text)
 }
 
 /*
- * Whether a server has reported itself down. A server that is still starting does not count,
- * because the core reports that case.
+ * Whether a server has reported itself down. A server that is still starting does not count as
+ * down; unobserved.c reports that case.
  */
 static bool is_down(struct backend *part)
 {

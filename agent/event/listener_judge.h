@@ -1,9 +1,9 @@
 /*
- * The judge of the agent's listeners: NETCONF, SNMP and HTTP.
+ * Assesses the health of the agent's listening sockets: NETCONF, SNMP and HTTP.
  *
  * Each of these servers is up only while all its sockets are open and its child program accepts
- * messages. While a server is down, the judge lists none of its listeners. They then have the
- * status unknown, with the reason why the server is down.
+ * messages. While a server is down, none of its listeners is reported as observed. The listeners
+ * then have the status "unknown", with the reason why the server is down.
  *
  * Called from backend_ops.judge, on any thread.
  */
@@ -20,10 +20,13 @@ enum listener_use {
     LISTENER_FREE_BIND, /**< Another node may hold the address (IP_FREEBIND). */
 };
 
-/** The kinds of conditions, for backend_ops.conditions. */
+/** The kinds of faults that a listener can have, for backend_ops.conditions. */
 extern const struct condition_table listener_conditions;
 
-/** Observe and judge one listener. @param listener Its configuration, with a leaf 'address'. */
+/**
+ * Check one listener, and add the result to `judgement`.
+ * @param listener The listener's configuration, with a leaf "address".
+ */
 void listener_judge(struct backend *part, const struct lyd_node *listener, enum listener_use use,
                     struct judgement *judgement);
 

@@ -23,8 +23,8 @@ enum mail_kind {
 };
 
 /**
- * A topic assigns an event or an alarm type to a category. Reminders of such an alarm go to the
- * recipients who ask for that category.
+ * Assigns an event or an alarm type to an e-mail category. Reminders about such an alarm go to the
+ * recipients who have subscribed to that category.
  */
 struct mail_topic {
     enum mail_kind kind; /**< 0 ends a list. */
@@ -32,13 +32,14 @@ struct mail_topic {
     const char *event;   /**< The name of the YANG notification; NULL matches all in the module. */
     const char *alarm;   /**< The alarm's type. */
     /**
-     * Write the event as part of a sentence. The callback may be NULL.
+     * Write a description of the event to `stream`, as a phrase that fits into a sentence. The
+     * callback may be NULL.
      * @param about The description of the virtual server that the event concerns, or NULL.
      */
     void (*put)(FILE *stream, const struct lyd_node *event, const char *about);
 };
 
-/** The topic of an event, or NULL. */
+/** Return the e-mail topic that matches an event, or NULL if there is none. */
 const struct mail_topic *mail_topic_of_event(const struct lyd_node *event);
 
 /**

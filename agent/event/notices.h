@@ -13,8 +13,8 @@
 #include "agent/event/event.h"
 
 /**
- * The maximum number of edits that one netconf-config-change lists individually. Further edits are
- * represented by their container.
+ * The maximum number of edits that one netconf-config-change lists individually. Beyond this
+ * number, the notification names only the container in which further edits were made.
  */
 #define NOTICE_EDITS_MAX 200
 
@@ -89,7 +89,7 @@ struct lyd_node *notice_events_lost(const struct ly_ctx *ctx, uint64_t count);
  */
 struct lyd_node *notice_complete(const struct ly_ctx *ctx, const char *name);
 
-/* change.c */
+/* The following functions are defined in change.c. */
 
 /**
  * Add the list of edits to a netconf-config-change notification. @return false if out of memory.

@@ -20,8 +20,8 @@ static int compare_found(const void *a, const void *b)
 }
 
 /*
- * Sort conditions by identity. Among duplicates, the condition that the judge added first comes
- * first.
+ * Sort conditions by kind, resource and qualifier. Duplicates stay in the order in which they were
+ * added.
  */
 static int compare_sorted(const void *a, const void *b)
 {
@@ -60,8 +60,8 @@ static bool sort_conditions(struct published *published)
 }
 
 /*
- * Store the paths of the judgement's objects. The nodes themselves are borrowed from a
- * configuration that may be freed.
+ * Replace the pointers to the observed objects by their paths. The pointers lead into a snapshot of
+ * the configuration, which may be freed while the published list still exists.
  */
 static bool keep_objects(struct published *published)
 {

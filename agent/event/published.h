@@ -1,7 +1,9 @@
 /*
- * The published form of a judgement, from which the alarms and the node's status are derived.
+ * The published form of a judgement (a list of conditions, see judgement.h). The alarms and the
+ * node's status are derived from it.
  *
- * It is immutable and reference-counted, so that a reader never blocks a judge. Any thread.
+ * It is immutable and reference-counted, so that a reader never blocks the code that publishes. Any
+ * thread.
  */
 #ifndef NORIA_EVENT_PUBLISHED_H
 #define NORIA_EVENT_PUBLISHED_H
@@ -13,7 +15,10 @@
 
 struct agent;
 
-/** The key that identifies a published judgement. */
+/**
+ * The key under which a list of conditions is published. A new list replaces the list with the same
+ * key.
+ */
 struct scope {
     const struct condition_table *table;
     unsigned topic;
@@ -22,25 +27,31 @@ struct scope {
     const char *qualifier;             /**< Set only by conditions_publish_one(); otherwise "". */
 };
 
-/** A published judgement. Users of the struct may read its members, but must not change them. */
+/**
+ * A published list of conditions (such as faults), with the objects that were observed. Other code
+ * may read the fields, but must not change them.
+ */
 struct published {
     struct hash_link link; /**< Private to conditions.c. */
     atomic_uint refs;
     struct scope scope; /**< Owns its strings. */
-    /** Includes the conditions kept by judgement_hold(). Its list of objects is empty. */
+    /**
+     * The conditions, including those that judgement_hold() has carried over from the previous
+     * list. The field `judgement.objects` is empty; see `objects` below.
+     */
     struct judgement judgement;
     /** The conditions, sorted by kind, resource and qualifier, without duplicates. Owned. */
     const struct condition **sorted;
     size_t sorted_count;
-    char **objects; /**< The paths of the objects that the judgement covers. Owned. */
+    char **objects; /**< The paths of the objects that were observed. Owned. */
     size_t object_count;
 };
 
 /**
- * Make the published form of a judgement. A condition that 'previous' also has keeps its start
- * time; the others begin at 'now'.
+ * Make an immutable, published list of conditions from `judgement`. A condition that `previous`
+ * also has keeps its start time; the others begin at `now`.
  * @param judgement Its contents are taken over, and it is left empty.
- * @param previous The published judgement that this one replaces. May be NULL.
+ * @param previous The published list that the new list replaces. May be NULL.
  * @return The result, with one reference, or NULL if out of memory.
  */
 struct published *published_new(const struct scope *scope, struct judgement *judgement,
@@ -56,15 +67,15 @@ void published_unref(struct published *published);
 const struct condition *published_find(const struct published *published,
                                        const struct condition *like);
 
-/** Whether the observation behind a published judgement is too old. */
+/** Whether the observation behind a published list of conditions is too old to be trusted. */
 bool published_is_stale(const struct published *published, int64_t now);
 
 /** Return when the delay of a published condition ends, on the clock of milliseconds_now(). */
 int64_t condition_due(const struct condition *condition);
 
 /**
- * Take a reference to every judgement that is published at this moment, in no particular order.
- * Defined in conditions.c.
+ * Take a reference to every list of conditions that is published at this moment, in no particular
+ * order. Defined in conditions.c.
  * @return An array, or NULL if out of memory. The caller releases each element and frees the array.
  */
 struct published **conditions_take(struct agent *agent, size_t *count);

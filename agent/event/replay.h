@@ -71,8 +71,8 @@ enum outcome replay_write(struct replay *replay, struct error *err);
 enum outcome replay_sync(struct replay *replay, struct error *err);
 
 /**
- * Start reading at the oldest event. @return A reader for replay_reader_free(), or NULL if out of
- * memory.
+ * Start reading at the oldest event.
+ * @return A reader, to be freed with replay_reader_free(), or NULL if out of memory.
  */
 struct replay_reader *replay_reader_new(const struct replay *replay);
 

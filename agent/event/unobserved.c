@@ -10,8 +10,8 @@
 #include "base/stall.h"
 
 /*
- * The time that a part of the agent may take to come up. SNMP needs over ten seconds on a busy
- * node.
+ * How long a backend may take to start before it is reported as down. SNMP needs over ten seconds
+ * on a busy node.
  */
 #define START_MS 30000
 
@@ -34,14 +34,19 @@ struct nodes {
 struct walk {
     struct findings *findings;
     const struct snapshot *running;
-    struct paths covered; /* objects that a published judgement covers */
-    struct paths unknown; /* resources that are unknown, with all below them */
-    bool stalled;         /* the core thread is stalled, so no judgement is fresh */
-    /* The members below concern the backend whose objects are being walked. */
-    struct nodes seen; /* nodes that backend_ops.judge has covered, with all their descendants */
+    struct paths covered; /* objects that a backend has published an observation of */
+    /* resources whose state is unknown; this extends to everything below them */
+    struct paths unknown;
+    bool stalled; /* the core thread is stalled, so all observations are out of date */
+    /* The fields below concern the backend whose objects are being walked. */
+    /*
+     * nodes that the on-demand check (backend_ops.judge) has observed; each stands for its whole
+     * subtree
+     */
+    struct nodes seen;
     const struct lysc_node **lists; /* the schema nodes of backend_ops.objects, ended by NULL */
     bool starting;
-    char text[600]; /* why an object has no judgement */
+    char text[600]; /* the message that says why an object has not been observed */
 };
 
 static void paths_add(struct paths *paths, const char *path)
@@ -102,8 +107,8 @@ static void note_published(struct walk *walk, const struct published *published)
 }
 
 /*
- * Whether a path or one of its ancestors is unknown. @param path Is modified temporarily, and
- * restored.
+ * Whether the resource at a path, or one of its ancestors, is in the set walk->unknown.
+ * @param path Is modified temporarily, and restored.
  */
 static bool is_unknown(const struct walk *walk, char *path)
 {
@@ -168,8 +173,8 @@ static const struct unit *unit_of(const struct schema *schema, const struct lysc
 }
 
 /*
- * Check the objects in all entries that can hold one of walk->lists. Each entry is walked only
- * once, even if it holds several of the lists.
+ * Look for unobserved objects in all configuration entries that can contain one of the YANG lists
+ * in walk->lists. Each entry is walked only once, even if it contains several of the lists.
  */
 static void check_entries(struct walk *walk, const struct schema *schema)
 {

@@ -1,6 +1,6 @@
 /*
- * Finds the configured objects that no judgement covers, and reports them as unknown. Any thread
- * that may read the operational state.
+ * Finds the configured objects on which no backend has reported, and gives them the status
+ * "unknown". Any thread that may read the operational state.
  */
 #ifndef NORIA_EVENT_UNOBSERVED_H
 #define NORIA_EVENT_UNOBSERVED_H
@@ -8,15 +8,16 @@
 #include "agent/event/findings.h"
 
 /**
- * For this long after its start or a commit, a backend need not have reported an object's state.
+ * The grace period after a backend's start or commit. During it, an object that the backend has not
+ * yet reported on counts as starting, not as unknown.
  */
 #define UNOBSERVED_GRACE_MS 10000
 
 /**
- * Add a condition to findings->own for each stale judgement, each backend that has not reported
- * yet, and each object of backend_ops.objects that no judgement covers. An object below a resource
- * that is already unknown gets no condition.
- * @param findings Must already hold the published judgements and those of backend_ops.judge.
+ * Report what is not being monitored. Add a condition to findings->own for each stale observation,
+ * for each backend that has not reported yet, and for each object of backend_ops.objects that
+ * nobody has observed. An object below a resource that is already unknown gets no condition.
+ * @param findings Must already hold the published conditions, and the results of backend_ops.judge.
  */
 void unobserved_find(struct findings *findings, const struct snapshot *running);
 

@@ -15,16 +15,18 @@
 #include "base/yang_string.h"
 
 #define SUMMARY_MOST 255 /* the maximum length of an SnmpAdminString */
-#define LISTED_MOST 200  /* the most reasons, and the most notes, that are listed */
+/* the maximum number of entries in each of the YANG lists "reason" and "note" */
+#define LISTED_MOST 200
 
 static const char *const status_names[] = {"well", "warning", "critical"};
 static const char *const nature_names[] = {"fault", "unknown", "ordered", "pending"};
 
-/* The summary. */
+/* The one-line summary of the node's status. */
 
 /*
- * Whether a finding concerns a service to clients. Findings about the agent and its group do not: a
- * conflict in the group is critical although all services run.
+ * Whether a condition or alarm concerns a service that clients use. Problems of the agent or of its
+ * device group do not. For example, a configuration conflict in the group is critical even though
+ * all services are running.
  */
 static bool is_about_service(const struct findings *findings, const struct finding *finding)
 {
@@ -33,7 +35,7 @@ static bool is_about_service(const struct findings *findings, const struct findi
            strcmp(area, "group-sync") != 0;
 }
 
-/* Return the first critical finding that means an outage of a service, or NULL. */
+/* Return the first critical condition or alarm that means an outage of a service, or NULL. */
 static const struct finding *find_outage(const struct findings *findings)
 {
     for (size_t i = 0; i < findings->count && findings->list[i].status == NODE_CRITICAL; i++)
@@ -43,8 +45,8 @@ static const struct finding *find_outage(const struct findings *findings)
 }
 
 /*
- * Whether a finding is one of the agent's minor alarms, such as mail-failed. These do not mean that
- * anything is down.
+ * Whether a status item is one of the agent's minor alarms, such as mail-failed. These alarms do
+ * not mean that anything is down.
  */
 static bool is_minor(const struct finding *finding)
 {
@@ -57,7 +59,10 @@ static bool is_minor(const struct finding *finding)
     return false;
 }
 
-/* Return the finding that the summary names if there is no outage, or NULL. */
+/*
+ * Choose the condition or alarm to name in the status summary when no service has an outage. Return
+ * NULL if there is nothing to report.
+ */
 static const struct finding *find_first(const struct findings *findings)
 {
     for (size_t i = 0; i < findings->reason_count; i++)
@@ -103,8 +108,9 @@ static void add_named(struct summary *summary, const struct finding *finding, co
 }
 
 /*
- * Append the operators' orders, such as "; ordered: web (handed over by root)". The detail is the
- * first clause of the first order's text.
+ * Append the operators' active overrides to the summary, as in "; ordered: web (handed over by
+ * root)". Only the first override is named, and the words in parentheses are the first clause of
+ * its text.
  */
 static void add_orders(struct summary *summary, const struct findings *findings)
 {
@@ -142,9 +148,9 @@ static void add_summary(struct state_writer *writer, struct lyd_node *top,
     state_write(writer, top, "summary", summary.line);
 }
 
-/* The lists. */
+/* The YANG lists of conditions and alarms. */
 
-/* Add 'count' findings, starting at index 'first', as entries of a YANG list. */
+/* Add `count` elements of findings->list, starting at index `first`, as entries of a YANG list. */
 static void add_rows(struct state_writer *writer, struct lyd_node *top, const char *list,
                      const struct findings *findings, size_t first, size_t count)
 {

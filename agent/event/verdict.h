@@ -1,6 +1,7 @@
 /*
  * Provides the node's status as operational state and as a metric. The status is derived from the
- * findings (findings.h). Any thread that may read the operational state.
+ * current conditions and active alarms (findings.h). Any thread that may read the operational
+ * state.
  */
 #ifndef NORIA_EVENT_VERDICT_H
 #define NORIA_EVENT_VERDICT_H
@@ -12,7 +13,8 @@
 #define CONDITIONS_TOP "/noria-alarms:conditions"
 
 /**
- * Fill the containers VERDICT_TOP and CONDITIONS_TOP from one collection of findings.
+ * Fill the containers VERDICT_TOP and CONDITIONS_TOP. Both are based on the same sample of the
+ * current conditions and alarms.
  * @param verdict,conditions The two containers. Each may be NULL.
  * @return FAILED if out of memory.
  */

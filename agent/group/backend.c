@@ -70,8 +70,9 @@ static void load(struct group *group)
     char fault[sizeof(group->fault)];
     const char *folder = group->agent->options.state_dir;
     /*
-     * A missing file is an error if the journal says that this node is a member. Leaving a group
-     * cannot cause this, because it updates the journal before it removes the file.
+     * A missing membership file is an error if the journal says that this node is a member of a
+     * group. Leaving a group cannot lead to that state, because it updates the journal before it
+     * removes the file.
      */
     if (membership_load(folder, &group->membership, &err) == DONE && !group->membership.self &&
         transactions_view(group->agent->transactions)->grouped)

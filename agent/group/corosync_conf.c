@@ -10,8 +10,8 @@
 #include "agent/group/membership.h"
 
 /*
- * Return the default token timeout for a group size. With 8 members, a timeout of 1000 ms broke the
- * ring under load, and 3500 ms did not.
+ * Return the default corosync token timeout for a group size. With 8 members under load, a timeout
+ * of 1000 ms made corosync lose members, and 3500 ms did not.
  */
 static unsigned token_ms(size_t members)
 {
@@ -19,8 +19,8 @@ static unsigned token_ms(size_t members)
 }
 
 /*
- * Return the consensus timeout. corosync.conf(5) allows it to be below the token timeout only with
- * two nodes.
+ * Return corosync's consensus timeout. According to corosync.conf(5), it may be shorter than the
+ * token timeout only in a cluster of two nodes.
  */
 static unsigned consensus_ms(size_t members, unsigned token)
 {
@@ -52,8 +52,8 @@ static void print_totem(FILE *out, const struct membership *membership, unsigned
             " token: %u\n token_coefficient: 0\n consensus: %u\n",
             token, consensus);
     /*
-     * Ping often even if the token timeout is long, because a link counts as up only after two
-     * replies.
+     * Keep knet's ping interval short even if corosync's token timeout is long, because knet counts
+     * a link as up only after two replies.
      */
     for (size_t link = 0; link < roster->links; link++)
         fprintf(out,

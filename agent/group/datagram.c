@@ -7,8 +7,8 @@
 #include "agent/group/internal.h"
 
 /*
- * Hash the key twice. HMAC replaces a long key with its plain hash, so a single hash would expose
- * part of the effective HMAC key.
+ * Hash the key twice. The key is also used for HMAC, and HMAC replaces a long key with its hash.
+ * Publishing bytes of a single hash would therefore expose part of the effective HMAC key.
  */
 uint64_t group_datagram_cookie(const struct group *group)
 {

@@ -13,8 +13,8 @@
 struct group;
 
 /**
- * Return the eight bytes that mark this group's datagrams. They are taken from a hash of the ring's
- * key.
+ * Return the eight bytes that identify a datagram as belonging to this group. They are taken from a
+ * hash of the group's corosync key.
  */
 uint64_t group_datagram_cookie(const struct group *group);
 

@@ -10,8 +10,8 @@
 #include "base/milliseconds.h"
 
 /*
- * How long a roster change waits for the ring to deliver it. After this timeout it takes effect
- * locally, and reaches the other members later.
+ * How long a change of the member list waits for corosync to deliver it. After this timeout the
+ * change takes effect locally, and reaches the other members later.
  */
 #define ANNOUNCE_MS 10000
 
@@ -34,8 +34,8 @@ static void log_changes(const struct roster *before, const struct roster *after)
 }
 
 /*
- * Reset the record of ring failures. Differing rosters break the ring, so a roster change may have
- * removed the cause.
+ * Reset the record of recent corosync ring failures. The ring keeps failing while members have
+ * different member lists, so a change of the list may have removed the cause.
  */
 static void forget_breaks(struct group *group)
 {
@@ -69,8 +69,8 @@ void group_take_roster(struct group *group, uint32_t sender, const struct roster
         forget_breaks(group);
     peer->other_roster = differs;
     /*
-     * Send the news over the ring if possible, so that a removed member also learns of its removal.
-     * Otherwise merge it directly.
+     * If the received member list contains changes, broadcast them through corosync if possible, so
+     * that a removed member also learns of its removal. Otherwise merge them locally.
      */
     if (has_news && (group_present_count(group) == 1 || !send_roster(group, &ours)))
         merge(group, roster);

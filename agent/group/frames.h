@@ -1,9 +1,9 @@
 /*
- * The protocol between the agent and its child program noria-group. They exchange frames over a
- * stream socket. A frame is a header and a body, in host byte order. The program is started in one
- * of two ways:
+ * The protocol between the agent and its child program noria-group, which runs the group's private
+ * corosync. They exchange frames over a stream socket. A frame is a header and a body, in host byte
+ * order. The program is started in one of two ways:
  *
- *     noria-group run PORT ADDRESS...      run this node's end of the ring
+ *     noria-group run PORT ADDRESS...      run this node's end of the corosync ring
  *     noria-group check PORT ADDRESS...    only check whether that could work
  */
 #ifndef NORIA_GROUP_FRAMES_H
@@ -22,19 +22,27 @@
 /** Kinds of frames. */
 enum ring_frame_kind {
     /* From the agent. */
-    RING_FRAME_KEY,   /**< The ring's key. This is always the first frame. */
+    RING_FRAME_KEY,   /**< corosync's secret key. This is always the first frame. */
     RING_FRAME_WATCH, /**< The ids of the other members, whose links are to be watched. */
-    RING_FRAME_CONF,  /**< corosync.conf. The first one starts corosync, later ones reload it. */
+    /**
+     * The text of corosync.conf. The first such frame starts corosync, and later ones make it
+     * reload.
+     */
+    RING_FRAME_CONF,
     /* Sent in both directions. */
     RING_FRAME_MESSAGE, /**< A message, with channel and sender. */
     /* From noria-group. */
-    RING_FRAME_PRESENT, /**< The ids of the nodes whose agents are in the ring. */
+    RING_FRAME_PRESENT, /**< The ids of the nodes whose agents have joined the corosync ring. */
     RING_FRAME_RING,    /**< corosync has formed a new ring: the ids of its nodes. */
     RING_FRAME_LINKS,   /**< Pairs of a member's id and a mask of its links that reach this node. */
     /* From the agent. */
-    /** Run corosync, but do not appear as present yet. Sent before the first RING_FRAME_CONF. */
+    /**
+     * Start corosync, but do not yet let the other members see this agent as present. This frame is
+     * sent before the first RING_FRAME_CONF.
+     */
     RING_FRAME_HOLD,
-    RING_FRAME_RELEASE, /**< End the hold, and appear as present from now on. */
+    /** Cancel RING_FRAME_HOLD: let the other members see this agent as present. */
+    RING_FRAME_RELEASE,
 };
 
 /** The header of a frame. Ids and masks in a body are uint32_t. */

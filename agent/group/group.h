@@ -13,7 +13,10 @@
 #include "base/log.h"
 #include "base/text.h"
 
-/** The part of the agent that manages the members and the corosync ring (agent/parts.c). */
+/**
+ * The built-in backend that manages the device group's members and its corosync ring
+ * (agent/parts.c).
+ */
 extern const struct backend_ops group_backend;
 
 /** The log area "group". */
@@ -27,18 +30,19 @@ extern struct log_area log_area_group;
 struct group_member {
     uint32_t id; /**< Never 0, and never reused. */
     char name[GROUP_NAME_SIZE];
-    bool present; /**< The member is in the ring now. Always true for this node. */
+    bool present; /**< The member is in the corosync ring at present. Always true for this node. */
 };
 
 /**
- * Get all members, in ascending order of id. Any thread. @return The number of members, or 0 if the
- * node is in no group.
+ * Get all members, in ascending order of id. Any thread.
+ * @return The number of members, or 0 if the node is in no group.
  */
 size_t group_members(const struct group *group, struct group_member members[GROUP_MEMBERS_MAX]);
 
 /**
- * Read from the state folder the name under which this node has joined. This also works before the
- * agent starts. @return false if the node is not a member.
+ * Read from the state folder the name under which this node joined its device group. This also
+ * works before the agent starts.
+ * @return false if the node is not a member.
  */
 bool group_stored_name(const char *state_dir, char name[GROUP_NAME_SIZE]);
 
@@ -49,12 +53,16 @@ bool group_stored_name(const char *state_dir, char name[GROUP_NAME_SIZE]);
 struct group_foreign_address {
     const struct lyd_node *leaf;
     const char *owner, *member;
-    const char *instead; /**< The member's own address on that link, or NULL if it is on no link. */
+    /**
+     * The address that `member` has on the same corosync link as the offending address. NULL if the
+     * offending address is not that of a link.
+     */
+    const char *instead;
 };
 
 /**
  * Call a function for each setting that would make this node use another member's address. Use it
- * during the step GROUP_ENTER.
+ * while this node is joining a group (GROUP_ENTER).
  * @param for_all Also report such settings for the other members.
  * @return FAILED if out of memory.
  */
@@ -68,31 +76,47 @@ group_find_foreign_addresses(const struct group *group, const struct snapshot *s
 enum outcome group_check_own_settings(const struct group *group, const struct change_set *changes,
                                       struct error *err);
 
-/** A member whose last status summary is this old has missed four summaries, and counts as hung. */
+/**
+ * A member counts as hung when its last periodic status message is this many seconds old. It has
+ * then missed four messages.
+ */
 #define GROUP_SILENT_SECONDS 20
 
-/** Whether a member is still in the ring, but its agent has stopped answering. */
+/** Whether a member is still in the corosync ring, but its agent has stopped answering. */
 bool group_member_hangs(struct group *group, uint32_t member);
 
-/** Record whether a member's heartbeats have stopped. If so, its status is unknown. Core thread. */
+/**
+ * Record whether a member's heartbeats have stopped. While they are stopped, the member's status is
+ * shown as unknown. Core thread.
+ */
 void group_set_stalled(struct group *group, uint32_t member, bool stalled);
 
-/** Record whether commits skip a member because it does not answer. Core thread. */
+/**
+ * Record whether the group commits without waiting for a member, because that member does not
+ * answer. Core thread.
+ */
 void group_set_passed_over(struct group *group, uint32_t member, bool passed_over);
 
-/** Return how long the ring takes to drop a dead member, or 0 if the node is in no group. */
+/**
+ * Return how long corosync takes to drop a dead member, in milliseconds, or 0 if the node is in no
+ * group.
+ */
 unsigned group_member_down_ms(const struct group *group);
 
 /** Return this node's member id, or 0 if the node is in no group. Any thread. */
 uint32_t group_self(const struct group *group);
 
-/** Whether the stored membership is lost or damaged. No member is listed then. Core thread. */
+/**
+ * Whether the file with this node's group membership is lost or damaged. If so, group_members()
+ * lists no members. Core thread.
+ */
 bool group_is_unreadable(const struct group *group);
 
 /**
  * Record how a member's configuration compares with this node's, for display in the group's state.
- * @param state "level" (which means in sync), "joining", "behind", "held" or "conflict". Copied.
- * @param reason An explanation for the operator, or NULL. Copied.
+ * @param state "level" (in sync), "joining", "behind", "held" (unable to apply the group's commits)
+ *     or "conflict". The string is copied.
+ * @param reason An explanation for the operator, or NULL. The string is copied.
  */
 void group_set_sync_state(struct group *group, uint32_t member, const char *state,
                           const char *reason);
@@ -117,13 +141,18 @@ enum group_role {
     /** The node is master of a VRRP instance. Two masters of one instance raise an alarm. */
     GROUP_MASTER,
     GROUP_PRIMARY, /**< The node is primary for a replicated resource. */
-    GROUP_STANDBY, /**< The node is a backup of a VRRP instance, and hears its master. */
-    GROUP_RIVAL,   /**< The node holds a bound address for which a neighbour also answers. */
+    /** The node is a backup of a VRRP instance, and receives its master's advertisements. */
+    GROUP_STANDBY,
+    /**
+     * The node has bound a virtual server's address (bind-address), but another host on the link
+     * also answers for that address.
+     */
+    GROUP_RIVAL,
 };
 
 /**
- * Record whether this node holds a role. This also works before there is a group. @param group May
- * be NULL.
+ * Record whether this node holds a role. This also works before the node is in a group.
+ * @param group May be NULL.
  */
 void group_set_role(struct group *group, enum group_role role, const char *name, bool holds);
 
@@ -135,16 +164,19 @@ bool group_member_holds(struct group *group, uint32_t member, enum group_role ro
 bool group_member_works(struct group *group, uint32_t member);
 
 /**
- * Stop reading the backends' state for this node's status summary, and wait for any read in
- * progress. Call it before the backends stop.
+ * Stop reading the backends' state for the status messages that this node sends to the other
+ * members, and wait for any read in progress. Call it before the backends stop.
  */
 void group_end_summaries(struct agent *agent);
 
-/** The steps in which a change of membership must act on the configuration. */
+/**
+ * The points during founding, joining or leaving a group at which the configuration must be
+ * processed. A handler (group_on_step()) does that work.
+ */
 enum group_step_kind {
     /**
-     * The node founds a group. At this step it is already the only member; the ring starts
-     * afterwards.
+     * The node founds a group. When the handler is called, the node is already the group's only
+     * member. corosync starts afterwards.
      */
     GROUP_FOUND,
     /**
@@ -153,15 +185,16 @@ enum group_step_kind {
      */
     GROUP_EXPORT,
     /**
-     * This node enters a group, whose exported configuration is in `configuration`. Unless this is
-     * a dry run, the node is already a member, and becomes present in the ring after the step. A
-     * failure cancels the membership.
+     * This node joins a group, whose exported configuration is in `configuration`. Unless this is a
+     * dry run, the node is already a member when the handler is called, but the other members see
+     * it as present only afterwards. If the handler fails, the membership is cancelled.
      */
     GROUP_ENTER,
     /**
-     * This node leaves the group. If an operator has asked for that on this node, a dry run comes
-     * first, and may refuse. In the real step the ring has stopped, but the node is still listed as
-     * a member. The step is retried until it is DONE, even after a restart.
+     * This node leaves the group. If an operator has requested that on this node, the handler is
+     * first called for a dry run, in which it may refuse. At the real call, corosync has stopped,
+     * but the node is still listed as a member. The call is retried until it ends with DONE, even
+     * after a restart.
      */
     GROUP_LEAVE,
 };
@@ -172,40 +205,47 @@ enum group_take { GROUP_TAKE_BOTH, GROUP_TAKE_GROUP, GROUP_TAKE_NODE };
 /** One step of a change of membership, as passed to the handler of group_on_step(). */
 struct group_step {
     enum group_step_kind kind;
-    /** Who has asked; NULL if another member has removed this node. */
+    /** Who has requested the change. NULL if another member has removed this node. */
     const struct origin *origin;
     bool dry_run;         /**< Change nothing. */
     enum group_take take; /**< Used only for GROUP_ENTER. */
     const char *name;     /**< The name of the node that founds, joins or leaves. */
-    /** Allocated with malloc(), and freed by the group's code. May be NULL. */
+    /**
+     * The group's exported configuration. It is allocated with malloc(), and the group's code frees
+     * it. May be NULL.
+     */
     char *configuration;
     size_t size;        /**< The size of 'configuration'. */
     struct text lines;  /**< Output for the operator; each line ends in a line feed. */
     struct error error; /**< Fill this in before done(REFUSED or FAILED). */
     /**
-     * The handler must call this exactly once: at once, or later from the event loop, but no later
-     * than in its part's stop().
+     * The handler must call this exactly once, either at once or later from the event loop. At the
+     * latest, it must be called when the handler's backend is stopped.
      */
     void (*done)(struct group_step *step, enum outcome outcome);
 };
 
 /**
- * Register the handler that carries out each struct group_step. @param run If NULL, the steps do
- * nothing.
+ * Register the handler that processes the configuration when a node founds, joins or leaves a group
+ * (struct group_step).
+ * @param run If NULL, no processing is done.
  */
 void group_on_step(struct group *group, void (*run)(void *arg, struct group_step *step), void *arg);
 
 /** Where an invited node reaches the NETCONF server. */
 struct group_door {
-    char address[GROUP_ADDRESS_SIZE]; /**< On input the preferred address; on output the listener's.
-                                       */
+    /** The preferred address on input, and the listener's address on output. */
+    char address[GROUP_ADDRESS_SIZE];
     uint16_t port;
     /** The host key's algorithm: "ed25519", "ecdsa" or "rsa". A static string. */
     const char *algorithm;
     unsigned char fingerprint[32]; /**< SHA-256 of the host key. */
 };
 
-/** A member sends this instead of its hello if it does not know the user of a forwarded session. */
+/**
+ * When a member receives a forwarded NETCONF session for a user whom it does not know, it sends
+ * this text instead of its <hello>.
+ */
 #define GROUP_UNKNOWN_USER "<unknown-user/>"
 
 /**
@@ -214,8 +254,8 @@ struct group_door {
  */
 struct group_server {
     /**
-     * Fill in where another node can reach the NETCONF server. @return false if no listener is
-     * reachable from another node.
+     * Fill in where another node can reach the NETCONF server.
+     * @return false if no listener is reachable from another node.
      */
     bool (*door)(struct agent *agent, struct group_door *door);
     /**
@@ -229,8 +269,8 @@ struct group_server {
 };
 
 /**
- * Register the NETCONF server's callbacks. @param server Borrowed; NULL when the server has
- * stopped.
+ * Register the NETCONF server's callbacks.
+ * @param server Borrowed. Pass NULL when the server has stopped.
  */
 void group_set_server(struct group *group, const struct group_server *server);
 
@@ -247,7 +287,10 @@ int group_open_tunnel(struct agent *agent, uint32_t member, const char *user, bo
  */
 bool group_lacks_address(const char *address);
 
-/** Whether a password is that of an invitation, even a used or expired one. Any thread. */
+/**
+ * Whether a password belongs to an invitation to join the group, even a used or expired invitation.
+ * Any thread.
+ */
 bool group_is_invited(const struct group *group, const char *user, const char *password);
 
 #endif

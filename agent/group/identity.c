@@ -14,8 +14,8 @@
 #include "base/state_folder.h"
 
 /*
- * A hypervisor gives a clone a new product UUID. /etc/machine-id would not do, because it is copied
- * with the disk.
+ * The file by which a cloned machine is detected: a hypervisor gives a clone a new product UUID.
+ * /etc/machine-id is unsuitable, because it is copied with the disk.
  */
 #define MACHINE_UUID "/sys/class/dmi/id/product_uuid"
 

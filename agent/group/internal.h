@@ -23,21 +23,32 @@
 /** The buffer size for a comma-separated list of all members' names. */
 #define GROUP_NAMES_SIZE (GROUP_MEMBERS_MAX * (GROUP_NAME_SIZE + 2))
 
-/** If this many small probes arrive without a large probe, the link is losing large packets. */
+/**
+ * Members test each link by sending small and large datagrams (probes.c). If this many small ones
+ * arrive in a row without a large one, the link is losing large packets.
+ */
 #define GROUP_SMALL_PROBES_MAX 6
 
-/** What a member's probes on one link have shown (probes.c). */
+/** The results of the test datagrams ("probes") that one member sends on one link (probes.c). */
 struct group_probed_link {
     unsigned silent_ticks;
     unsigned small_in_a_row;
-    int mtu; /**< The size of the member's large probes. */
-    /** The last two different agent start times that the member's probes have reported. */
+    int mtu; /**< The size of the member's large test datagrams. */
+    /**
+     * The last two different agent start times seen in test datagrams from this member. They reveal
+     * whether two machines claim to be the member.
+     */
     json_int_t starts[2];
-    json_int_t earlier_sent; /**< When the agent with the earlier start time last sent a probe. */
-    unsigned twin_ticks;     /**< Above 0 if two agents have recently sent probes as this member. */
+    /** When the agent with the earlier of the two `starts` last sent a test datagram. */
+    json_int_t earlier_sent;
+    /** Above 0 if two different agents have recently sent test datagrams as this member. */
+    unsigned twin_ticks;
 };
 
-/** This node's state for sending and receiving probe datagrams. */
+/**
+ * This node's state for sending and receiving the datagrams that test the links between members
+ * (probes.c).
+ */
 struct group_probes {
     uint32_t self; /**< The member id that this state was set up for. */
     json_int_t start;
@@ -48,7 +59,10 @@ struct group_probes {
 
 /** The search for a twin: another machine that acts as this member (twin.c). */
 struct group_twin {
-    /** Id of the member for which a twin was found, or 0. It stays set until the agent exits. */
+    /**
+     * The member id that another machine was found to be using too, or 0. It stays set until the
+     * agent exits.
+     */
     uint32_t found_for;
     /** When the ARP or neighbour discovery queries began, or 0 if none are running. */
     int64_t asking_ms;
@@ -63,22 +77,28 @@ struct group_peer {
     bool was_present;    /**< The member has been present at some time since the agent started. */
     int64_t since;       /**< When `present` last changed, in nanoseconds since 1970 UTC. */
     int64_t since_ms;    /**< `since` on the clock of milliseconds_now(). */
-    uint32_t links;      /**< A bit for each link that reaches the member. */
+    uint32_t links;      /**< A bit mask of the corosync links on which the member is reachable. */
     char sync_state[12]; /**< Set by group_set_sync_state(); "" before its first call. */
     char sync_reason[512];
     enum group_duty duty;
-    bool stalled;     /**< Set by group_set_stalled(). */
-    bool passed_over; /**< Set by group_set_passed_over(). */
-    bool has_offer;   /**< The member has stored the new ring key that is being offered. */
+    bool stalled;     /**< The member's heartbeats have stopped (group_set_stalled()). */
+    bool passed_over; /**< Commits do not wait for the member (group_set_passed_over()). */
+    bool has_offer;   /**< The member has stored the proposed new corosync key. */
     /** The member's latest status summary (summary.c), or NULL. Immutable; holds one reference. */
     json_t *summary;
-    int64_t heard;        /**< When the summary arrived, in nanoseconds since 1970 UTC. */
-    int64_t heard_ms;     /**< `heard` on the clock of milliseconds_now(). */
-    int64_t clock_off_ms; /**< Since when the member's summaries have shown a wrong clock, or 0. */
-    /** The member's clock offset in nanoseconds, once it has persisted; otherwise 0. */
+    int64_t heard;    /**< When `summary` arrived, in nanoseconds since 1970 UTC. */
+    int64_t heard_ms; /**< `heard` on the clock of milliseconds_now(). */
+    /**
+     * Since when the timestamps in the member's status messages have disagreed with this node's
+     * clock, or 0 if they agree.
+     */
+    int64_t clock_off_ms;
+    /**
+     * The member's clock offset in nanoseconds. It is 0 unless the offset has lasted for some time.
+     */
     int64_t clock_offset;
-    unsigned silent_ticks; /**< Ticks since the member's last summary. */
-    /** The member's last probe listed different members than this node's roster. */
+    unsigned silent_ticks; /**< Seconds (timer ticks) since the member's last status message. */
+    /** The member list in the member's last test datagram differed from this node's list. */
     bool other_roster;
     struct group_probed_link probed[GROUP_LINKS_MAX];
 };
@@ -100,14 +120,21 @@ struct group_summaries {
 struct group_task {
     bool busy;
     struct backend_call *call; /**< NULL if the node leaves without an rpc. */
-    struct membership next; /**< The membership to be stored, or whose roster is being announced. */
+    /** The new membership, which is to be stored or broadcast to the other members. */
+    struct membership next;
     struct program *check;
     struct group_step step;
     bool stepping;
-    /** The serial number of the roster message that the task waits for, or 0. */
+    /**
+     * The serial number of the member list that the task has broadcast and is waiting to receive
+     * back, or 0.
+     */
     json_int_t announced;
-    int64_t announced_ms; /**< When the roster message was sent. */
-    /** Called after the check, or when the roster message has come back. */
+    int64_t announced_ms; /**< When the member list was broadcast. */
+    /**
+     * The task's continuation. It is called when the program `check` has succeeded, or when
+     * corosync has delivered the broadcast member list back to this node.
+     */
     void (*then)(struct group *group);
     void (*stepped)(struct group *group, enum outcome result); /**< Called when `step` has ended. */
 };
@@ -115,30 +142,38 @@ struct group_task {
 /** The state of the device group on this node. */
 struct group {
     struct agent *agent;
-    /** The core thread holds it to change the next four members, and other threads to read them. */
+    /**
+     * Protects the next four fields. The core thread locks it to change them, and other threads
+     * lock it to read them.
+     */
     uv_mutex_t lock;
     struct membership membership;
     /** In ascending order of id. Includes this node while it is leaving. */
     struct group_peer peers[GROUP_MEMBERS_MAX + 1];
     size_t peer_count;
-    bool up;         /**< The node is in the ring. */
-    char fault[640]; /**< Why the node is not in the ring, or "". Also protected by `lock`. */
+    bool up; /**< The node is in the corosync ring. */
+    /** Why the node is not in the corosync ring, or "". Also protected by `lock`. */
+    char fault[640];
 
     struct transport *transport;
-    /** The ids of the nodes in the ring, including removed members. */
+    /**
+     * The ids of the nodes in the corosync ring, including those that have been removed from the
+     * group.
+     */
     uint32_t in_ring[2 * GROUP_MEMBERS_MAX];
     size_t in_ring_count;
     struct ring_listener listeners[RING_CHANNELS];
     unsigned timeout_ms; /**< The setting failure-timeout, or 0 if it is not set. */
     bool unstored;       /**< The membership could not be written yet. */
     bool unreadable;     /**< See group_is_unreadable(). */
-    json_int_t serial;   /**< The serial number of the last roster that was sent. */
+    /** The serial number of the last member list that this node has broadcast. */
+    json_int_t serial;
     /**
-     * During a key change, when this member, if alone, will try its other key; 0 if that is not
-     * planned.
+     * During a change of the corosync key, a member has two keys. If the member finds itself alone,
+     * it switches to the other key at this time. 0 means that no switch is planned.
      */
     int64_t other_key_ms;
-    int64_t offered_ms; /**< When this member last offered a new key. */
+    int64_t offered_ms; /**< When this member last proposed a new corosync key. */
 
     unsigned away_seconds; /**< The setting away-alarm-delay. */
     bool has_met;          /**< Another member has been present since the agent's start. */
@@ -146,7 +181,8 @@ struct group {
     struct group_summaries summaries;
     struct group_probes probes;
     struct group_twin twin;
-    bool is_copy; /**< The node may be a clone of the real member, so it stays out of the ring. */
+    /** The node might be a clone of the real member, so it stays out of the corosync ring. */
+    bool is_copy;
 
     struct group_tunnel *tunnels; /**< The forwarded NETCONF sessions (tunnel.c). */
     size_t tunnel_count;
@@ -157,7 +193,7 @@ struct group {
     void *step_arg;
     const struct group_server *server;
     uv_timer_t tick;    /**< Fires every second while the node is in a group. */
-    uv_timer_t restart; /**< Restarts the ring, or stops it if the node is leaving. */
+    uv_timer_t restart; /**< Restarts corosync, or stops it if the node is leaving. */
     /**
      * Reference count of handles and work requests on the loop. The last release frees this struct.
      */
@@ -165,16 +201,16 @@ struct group {
     bool stopping;
 };
 
-/* backend.c */
+/* The following function is defined in backend.c. */
 
 /** Release one reference in group->holders. The last release frees the group. */
 void group_release(struct group *group);
 
-/* ring.c */
+/* The following functions are defined in ring.c. */
 
 /**
- * Record why the ring is down, and log the reason if it is new. @param reason "" if no fault is
- * known.
+ * Record why the corosync ring is down, and log the reason if it is new.
+ * @param reason "" if no fault is known.
  */
 void group_set_fault(struct group *group, const char *reason);
 
@@ -189,41 +225,46 @@ size_t group_present_count(const struct group *group);
  */
 bool group_away_names(const struct group *group, char names[GROUP_NAMES_SIZE]);
 
-/** A member that is silent for more ticks than this has missed a summary. */
+/**
+ * A member has missed a periodic status message if nothing has arrived from it for more than this
+ * many seconds (timer ticks).
+ */
 #define GROUP_MISSED_TICKS 7
 
 /** Return how many members, including this node, are present and not known to hang. */
 size_t group_answering_count(const struct group *group);
 
 /**
- * Whether fewer members answer than a commit needs. Removing a member then requires the option
- * --alone.
+ * Whether too few members answer for the group to commit. Removing a member then requires the
+ * option --alone.
  */
 bool group_has_too_few(const struct group *group);
 
 /** Whether this node has been removed from the group, but has not finished leaving. */
 bool group_is_leaving(const struct group *group);
 
-/** Make a membership the current one, without storing it or notifying anybody. */
+/** Set group->membership, without writing it to disk or notifying anybody. */
 void group_put(struct group *group, const struct membership *membership);
 
-/** Store a membership, and make it the current one if that succeeds. */
+/** Write a membership to disk. If that succeeds, also set group->membership to it. */
 enum outcome group_store(struct group *group, const struct membership *membership,
                          struct error *err);
 
-/** Make a membership the current one at once. Store it now, and retry later if that fails. */
+/** Set group->membership at once, and write it to disk. If the write fails, it is retried later. */
 void group_keep(struct group *group, const struct membership *membership);
 
-/** Notify the ring's listeners of which members are present. */
+/** Tell the registered listeners (group_listen()) which members are present. */
 void group_notify_listeners(struct group *group);
 
-/** Start the ring, unless it is already running. */
+/** Start the group's corosync, unless it is already running. */
 void group_start_ring(struct group *group);
 
-/** Stop the ring, and notify its listeners. */
+/** Stop the group's corosync, and notify the registered listeners. */
 void group_end_ring(struct group *group);
 
-/** Restart the ring after a short delay, which lets its last messages arrive. */
+/**
+ * Restart the group's corosync after a short delay, so that messages in transit can still arrive.
+ */
 void group_restart_ring(struct group *group);
 
 /**
@@ -233,24 +274,27 @@ void group_restart_ring(struct group *group);
  */
 bool group_send_json(struct group *group, enum ring_channel channel, json_t *message);
 
-/* exchange.c */
+/* The following functions are defined in exchange.c. */
 
-/** Listen to RING_MEMBERS. */
+/** Start listening to the channel RING_MEMBERS, on which members exchange their member lists. */
 void group_exchange_open(struct group *group);
 
 /**
- * Send the task's roster over the ring, so that all present members merge it at the same point in
- * the message order. Call `then` afterwards.
+ * Broadcast the new member list (task.next.roster) through corosync, so that all present members
+ * merge it at the same point in the message order. Call `then` afterwards.
  */
 void group_announce(struct group *group, void (*then)(struct group *group));
 
-/** Time out a roster announcement that the ring does not deliver. Call it every second. */
+/**
+ * Stop waiting for a broadcast member list that corosync has not delivered in time. Call this
+ * function every second.
+ */
 void group_exchange_tick(struct group *group);
 
-/** Handle a roster received from a member that is outside the ring. */
+/** Handle a member list received from a member that is outside the corosync ring. */
 void group_take_roster(struct group *group, uint32_t sender, const struct roster *roster);
 
-/* corosync_conf.c */
+/* The following function is defined in corosync_conf.c. */
 
 /**
  * Return corosync's token timeout: the setting failure-timeout, or else the default for the group's
@@ -258,7 +302,7 @@ void group_take_roster(struct group *group, uint32_t sender, const struct roster
  */
 unsigned group_token_ms(const struct group *group);
 
-/* datagram.c */
+/* The following names belong to datagram.c. */
 
 /** An address with a port. */
 union group_endpoint {
@@ -273,19 +317,22 @@ union group_endpoint {
  */
 bool group_read_endpoint(const char *address, int port, union group_endpoint *endpoint);
 
-/* probes.c */
+/* The following functions are defined in probes.c. */
 
-/** Send the probes that are due, and read those that have arrived. Call it every second. */
+/**
+ * Send the datagrams that test the links to the other members, if they are due, and read those that
+ * have arrived. Call this function every second.
+ */
 void group_probes_tick(struct group *group);
 
-/** Handle the text of another member's probe, after its HMAC has been verified. */
+/** Handle the text of another member's link test datagram, after its HMAC has been verified. */
 void group_take_probe(struct group *group, uint32_t sender, size_t link, const char *text,
                       size_t size);
 
-/** Close the probes' sockets. */
+/** Close the sockets on which link test datagrams are exchanged. */
 void group_probes_close(struct group *group);
 
-/* identity.c */
+/* The following function is defined in identity.c. */
 
 /**
  * Check that this node is the real member and not a clone of it. Sets group->is_copy and
@@ -293,42 +340,49 @@ void group_probes_close(struct group *group);
  */
 bool group_check_identity(struct group *group);
 
-/* twin.c */
+/* The following functions are defined in twin.c. */
 
 /** Return whether this member is known to have a twin: another machine that acts as this member. */
 bool group_has_twin(const struct group *group);
 
 /**
- * Search for a twin by ARP or neighbour discovery for one of this node's own addresses.
- * @return true while the search still waits for a reply.
+ * Check whether another machine uses one of this node's own addresses, by sending ARP or neighbour
+ * discovery queries for the address.
+ * @return true while the check is still waiting for a reply.
  */
 bool group_ask_for_twin(struct group *group, const char *address);
 
 /** Close the sockets that group_ask_for_twin() has opened. */
 void group_stop_asking(struct group *group);
 
-/* key_change.c */
+/* The following functions are defined in key_change.c. */
 
 /**
- * Offer a new ring key if one is due, and discard the old key once all members have the new one.
+ * Propose a new corosync key if a change is due, and discard the old key once all members have the
+ * new one.
  */
 void group_key_review(struct group *group);
 
-/** Handle a ring message about a change of the key. */
+/** Handle another member's message about a change of the corosync key. */
 void group_key_message(struct group *group, uint32_t sender, json_t *message);
 
-/** If this member is alone during a key change, try the other key. Call it every second. */
+/**
+ * If this member finds itself alone during a change of the corosync key, switch between the old and
+ * the new key to find the other members. Call this function every second.
+ */
 void group_key_tick(struct group *group);
 
-/* summary.c */
+/* The following names belong to summary.c. */
 
-/** The JSON keys under which a summary lists each role, indexed by enum group_role. */
+/**
+ * The JSON keys under which a member's status message lists each role, indexed by enum group_role.
+ */
 extern const char *const group_role_keys[];
 
 /** Start listening to the channel RING_SUMMARY. @return false if out of memory. */
 bool group_summaries_open(struct group *group);
 
-/** Free all summaries at shutdown. */
+/** Free the stored status messages of all members at shutdown. */
 void group_summaries_free(struct group *group);
 
 /**
@@ -338,21 +392,23 @@ void group_summaries_free(struct group *group);
 void group_summaries_tick(struct group *group);
 
 /**
- * Return a member's latest summary, borrowed, or NULL if there is none or it is too old to trust.
+ * Return a member's latest status message, or NULL if there is none or it is too old to trust. The
+ * result is borrowed.
  */
 json_t *group_summary_of(const struct group_peer *peer);
 
 /**
- * Return a JSON object whose keys are the names for which a member holds a role. Borrowed; NULL if
- * this is not known.
+ * Return the objects, such as VRRP instances, for which a member holds a role. Their names are the
+ * keys of the returned JSON object, which is borrowed. Return NULL if the member's roles are not
+ * known.
  */
 json_t *group_roles(const struct group_peer *peer, enum group_role role);
 
-/* observe.c */
+/* The following functions are defined in observe.c. */
 
 /**
- * Judge the group's health, and publish the judgement. Call it every second, and after each change
- * of a member.
+ * Assess the group's health, and publish the resulting conditions. Call this function every second,
+ * and whenever a member's state changes.
  */
 void group_observe(struct group *group);
 
@@ -363,51 +419,62 @@ void group_observe(struct group *group);
  */
 json_t *group_bound_addresses(const struct schema *schema, const struct snapshot *running);
 
-/** Note by how many nanoseconds the time in a member's summary was ahead of this node's. */
+/**
+ * Record a member's clock offset: by how many nanoseconds the timestamp in its status message was
+ * ahead of this node's clock.
+ */
 void group_note_clock(struct group_peer *peer, int64_t offset, int64_t now_ms);
 
-/* tunnel.c */
-
-/** Listen to RING_FORWARD. */
-void group_tunnels_open(struct group *group);
-
-/** Close all tunnels at shutdown. */
-void group_tunnels_close(struct group *group);
-
-/* task.c */
+/* The following functions are defined in tunnel.c. */
 
 /**
- * Begin a task, and set task.next to the current membership. @return false if the task is refused;
- * the call has then been ended.
+ * Start listening to the channel RING_FORWARD, which carries NETCONF sessions forwarded between
+ * members.
+ */
+void group_tunnels_open(struct group *group);
+
+/** Close all forwarded NETCONF sessions at shutdown. */
+void group_tunnels_close(struct group *group);
+
+/* The following functions are defined in task.c. */
+
+/**
+ * Begin an operation that changes the membership (group->task), and set task.next to the current
+ * membership.
+ * @return false if the operation is refused. The rpc `call` has then already been ended.
  */
 bool group_task_begin(struct group *group, struct backend_call *call);
 
-/** Return the struct in which the current task's error must be stored. */
+/**
+ * Return the struct in which the error of the current membership operation (group->task) must be
+ * stored.
+ */
 struct error *group_task_error(struct group *group);
 
 /**
- * Check that the ring of task.next could start on this node. If so, call `then`; otherwise end the
- * task.
+ * Check that corosync could start on this node with the new membership (task.next). If so, call
+ * `then`. Otherwise end the current membership operation.
  */
 void group_task_check(struct group *group, void (*then)(struct group *group));
 
 /**
- * Run task.step, and call `stepped` when it has ended. Set the step's other members first. An error
- * of the step becomes the task's error.
+ * Pass task.step to the handler that processes the configuration (group_on_step()), and call
+ * `stepped` when the handler has finished. The caller must first set the other fields of task.step.
+ * An error from the handler becomes the error of the whole membership operation.
  */
 void group_task_step(struct group *group, enum group_step_kind kind, const char *name,
                      void (*stepped)(struct group *group, enum outcome result));
 
 /**
- * End the task and its rpc call. The lines that the steps have written become the rpc's output
- * `line`.
+ * End the current membership operation and its rpc call. The text in task.step.lines becomes the
+ * rpc's output leaf-list "line".
  */
 void group_task_end(struct group *group, enum outcome outcome);
 
-/** Add a leaf to the output of the task's call. */
+/** Add a leaf to the output of the rpc that started the current membership operation. */
 enum outcome group_task_output(struct group *group, const char *name, const char *value);
 
-/* invite.c, join.c, leave.c: the rpcs. */
+/* The following handlers of the group's rpcs are defined in invite.c, join.c and leave.c. */
 
 void group_invite(struct backend *backend, struct backend_call *call);
 void group_join(struct backend *backend, struct backend_call *call);
@@ -425,20 +492,23 @@ int group_find_invitation(const struct membership *membership, const char *passw
 enum outcome group_check_room(const struct group *group, struct error *err);
 
 /**
- * Copy the leaf-list `address` from a call's input into a member's addresses. @param[out] count The
- * number of addresses.
+ * Copy the leaf-list "address" from a call's input into a member's addresses.
+ * @param[out] count The number of addresses.
  */
 enum outcome group_read_addresses(struct backend_call *call, struct roster_member *member,
                                   size_t *count);
 
-/** Give a member an id that the roster has never had. */
+/** Give a new member an id that no current or former member of the group has had. */
 enum outcome group_choose_id(const struct roster *roster, struct roster_member *member,
                              struct error *err);
 
-/** Finish leaving the group, if this node has been removed and no task is running. */
+/**
+ * Finish leaving the group, if this node has been removed and no other membership operation is
+ * running.
+ */
 void group_finish_leaving(struct group *group);
 
-/* own_address.c */
+/* The following functions are defined in own_address.c. */
 
 /**
  * Find the node's main address: the first address of the interface with the default route, or else
@@ -452,7 +522,7 @@ bool group_own_address(char address[GROUP_ADDRESS_SIZE]);
  */
 void group_add_own_addresses(json_t *owners, const char *name);
 
-/* state.c */
+/* The following function is defined in state.c. */
 
 /** The group's backend_ops.operational callback. Any thread. */
 enum outcome group_operational(struct backend *backend, const struct state_request *request,

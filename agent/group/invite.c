@@ -17,7 +17,10 @@
 
 #define DEFAULT_PORT 5415
 
-/* How long an expired token is remembered, so that its user can be told that it has expired. */
+/*
+ * How long an expired invitation is remembered, so that a node that tries to use it can be told
+ * that it has expired.
+ */
 #define REMEMBERED (86400 * GROUP_SECOND)
 
 /* Invitations. */
@@ -77,8 +80,8 @@ enum outcome group_check_room(const struct group *group, struct error *err)
         return refuse(err, TAG_OPERATION_FAILED, NULL, "The group's ring is down. %s",
                       group->fault);
     /*
-     * An absent member would return without the new member in its roster, and would keep breaking
-     * the ring.
+     * Refuse while a member is absent. That member would return with a member list that lacks the
+     * new node, and the mismatch would make the corosync ring fail again and again.
      */
     if (group_away_names(group, away))
         return refuse(err, TAG_IN_USE, NULL,
@@ -124,7 +127,7 @@ enum outcome group_choose_id(const struct roster *roster, struct roster_member *
                   "found a new one.");
 }
 
-/* The token. */
+/* Creating the invitation token with which a new node joins. */
 
 static enum outcome find_door(struct group *group, struct group_door *door)
 {
@@ -150,8 +153,8 @@ static enum outcome give_token(struct group *group)
     if (find_door(group, &door) != DONE)
         return REFUSED;
     /*
-     * The token identifies the host key's algorithm by the second letter of its name, which is
-     * unique.
+     * The invitation token encodes the host key's algorithm as the second letter of its name. That
+     * letter differs between "ed25519", "ecdsa" and "rsa".
      */
     struct group_token token = {.port = door.port, .algorithm = door.algorithm[1]};
     memcpy(token.address, door.address, sizeof(token.address));
@@ -169,7 +172,7 @@ static enum outcome give_token(struct group *group)
     return group_task_output(group, "expires", clock_text(expires, time));
 }
 
-/* Founding. */
+/* Founding a new group. */
 
 static void on_founded(struct group *group, enum outcome outcome)
 {

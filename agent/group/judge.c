@@ -11,7 +11,7 @@
 #define METRICS "/noria-metrics:metrics"
 #define RESOURCES "/noria-volume:volumes/resource"
 
-/* Members that start together have found each other within this time. */
+/* The time that members which start together are given to find each other. */
 #define MEETING_SECONDS 15
 
 /* How long a member in maintenance may be absent, for example for a reboot or a new disk. */
@@ -53,7 +53,10 @@ static const struct condition_kind kinds[] = {
     [UNSTABLE] = {"noria-device-group:group-unstable", "unstable", .severity = ALARM_MAJOR,
                   .alarm = true},
     [AWAY_IN_MAINTENANCE] = {"member-away-in-maintenance", "maintenance", CONDITION_ORDERED},
-    /* AWAY and SILENT are reported only until the alarm LONG_AWAY is due. */
+    /*
+     * AWAY and SILENT are reported only at first. When the delay of the alarm LONG_AWAY has
+     * expired, that alarm replaces them.
+     */
     [AWAY] = {"member-away", "away", .severity = ALARM_WARNING, .wait = WAIT_PENDING},
     [SILENT] = {"member-silent", "silent", CONDITION_UNKNOWN, ALARM_WARNING, .wait = WAIT_PENDING},
     [LONG_AWAY] = {"noria-device-group:group-member-away", "away", .severity = ALARM_MAJOR,
@@ -123,8 +126,9 @@ struct advice {
 };
 
 /*
- * Return advice for a node that may have been restored from an old backup, or removed. The other
- * members do not answer a node with an old key or roster, so it cannot know the real cause.
+ * Return advice for a node that might have been restored from an old backup, or removed from the
+ * group. The advice is only a guess: the other members ignore a node with an old key or an old
+ * member list, so the node cannot learn the real cause.
  */
 static struct advice advice_for_restored(const struct group_observation *seen)
 {
@@ -162,7 +166,10 @@ static void judge_away(const struct group_observation *seen, const struct group_
     if (*seen->fault || member->away_seconds <= planned + seen->away_seconds)
         judgement_add(judgement, AWAY, path, "The member %s is not in the ring.", peer->name)
             ->delay = peer->was_present || *seen->fault ? 0 : MEETING_SECONDS;
-    /* keep alarms from before the agent's start until the member has been seen */
+    /*
+     * If the member has not been seen since the agent started, keep any link alarm from the agent's
+     * previous run.
+     */
     if (!peer->was_present)
         judgement_hold(judgement, LINK_DOWN, path);
     if (*seen->fault) /* while the ring is down, nothing is known about the other members */
@@ -241,9 +248,9 @@ static void judge_name(const struct group_observation *seen, const struct group_
 }
 
 /*
- * Report it if this node serves metrics on another member's address. A per-member value or an
- * earlier version can cause such a setting. The listener itself does not fail, because it can bind
- * to any address.
+ * Add a condition if this node is configured to serve metrics on another member's address. A
+ * per-member override or an earlier version of the agent can cause such a setting. The listener
+ * itself reports no error, because it is allowed to bind to non-local addresses.
  */
 static void judge_metrics_address(const struct group_observation *seen, const char *path,
                                   struct judgement *judgement)
@@ -353,8 +360,9 @@ static json_t *held_by(const struct group_seen_member *member, const char *key)
 }
 
 /*
- * Like held_by(), but return NULL if the member has missed a summary, since noria-guard may have
- * released the addresses of a hung agent. The role of primary is not affected.
+ * Like held_by(), but return NULL if the member has missed a status message. Its agent may then be
+ * hung, and the watchdog program noria-guard may have released its addresses. The primary role of a
+ * replicated resource is returned regardless, because noria-guard does not release it.
  */
 static json_t *surely_held_by(const struct group_seen_member *member, const char *key)
 {
@@ -371,8 +379,8 @@ static bool allows_two(const struct group_observation *seen, const char *key, co
 
 /*
  * Find the first pair of members that hold the same role or address, and return whether there is
- * one.
- * @param key The JSON key under which the summaries list the roles or addresses.
+ * such a pair.
+ * @param key The JSON key under which the members' status messages list the roles or addresses.
  */
 static bool find_rivals(const struct group_observation *seen, const char *key,
                         struct rivals *rivals)
@@ -425,8 +433,8 @@ static void judge_rivals(const struct group_observation *seen, struct judgement 
 }
 
 /*
- * Whether a VRRP instance has a master. It is enough that a member hears one, because the master
- * may not be a member, or its agent may be down.
+ * Whether a VRRP instance has a master. It is enough that some member receives a master's
+ * advertisements, because the master might be outside the group, or its agent might be down.
  */
 static bool has_master(const struct group_observation *seen, const char *instance)
 {
@@ -449,7 +457,7 @@ static void judge_instances(const struct group_observation *seen, struct judgeme
     }
 }
 
-/* The ring. */
+/* The health of the corosync ring. */
 
 static struct advice advice_for_unstable(const struct group_observation *seen)
 {

@@ -1,7 +1,7 @@
 /*
- * The judge of the corosync ring and its members. A member is healthy while it is present, has
- * reported recently, and has the same shared configuration as the others. Pure functions; any
- * thread.
+ * Assesses the health of the corosync ring and of the group's members. A member is healthy while it
+ * is present, has reported recently, and has the same shared configuration as the others. Pure
+ * functions; any thread.
  */
 #ifndef NORIA_GROUP_JUDGE_H
 #define NORIA_GROUP_JUDGE_H
@@ -10,8 +10,8 @@
 #include "agent/group/internal.h"
 
 /**
- * The JSON key under which a member's summary lists the bound addresses that it holds on shared
- * links.
+ * The JSON key under which a member's status message lists the addresses of virtual servers
+ * (bind-address) that the member has on network links shared with other hosts.
  */
 #define GROUP_ADDRESSES "addresses"
 
@@ -27,15 +27,16 @@ struct group_observation {
     const struct schema *schema;
     const struct snapshot *running;
     const struct membership *membership;
-    bool up;               /**< The node is in the ring. */
-    const char *fault;     /**< Why the node is not in the ring, or "". */
+    bool up;               /**< The node is in the corosync ring. */
+    const char *fault;     /**< Why the node is not in the corosync ring, or "". */
     bool has_met;          /**< Another member has been present since the agent's start. */
     unsigned away_seconds; /**< The setting away-alarm-delay. */
-    const struct group_stability *unstable; /**< NULL if the ring is stable. */
+    /** The record of recent failures of the corosync ring, or NULL if the ring is stable. */
+    const struct group_stability *unstable;
     struct group_seen_member members[GROUP_MEMBERS_MAX + 1];
     size_t count;
-    bool too_few;          /**< See group_has_too_few(). */
-    unsigned token_ms;     /**< The failure-timeout in use. */
+    bool too_few;      /**< Too few members answer for the group to commit (group_has_too_few()). */
+    unsigned token_ms; /**< The failure-timeout in use. */
     const char *host_name; /**< NULL if it is not known. */
     bool has_twin;         /**< Another machine acts as this member. */
 };
@@ -43,7 +44,10 @@ struct group_observation {
 /** The kinds of conditions that group_judge() can report. */
 extern const struct condition_table group_conditions;
 
-/** Judge the group. The scope is GROUP_PATH. */
+/**
+ * Assess the group's health, and add the resulting conditions to `judgement`. They are all at or
+ * below GROUP_PATH.
+ */
 void group_judge(const struct group_observation *seen, struct judgement *judgement);
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * Changes the ring's key after a member has been removed.
+ * Changes the group's corosync key after a member has been removed.
  *
- * When all members are present and the removed ones have left the ring, the member with the lowest
- * id offers a new key. Each member stores it as its spare key, and confirms this. When all have
- * confirmed, each swaps its two keys and restarts its ring. The messages are:
+ * When all members are present and the removed ones have left the corosync ring, the member with
+ * the lowest id proposes a new key. Each member stores it as its spare key, and confirms this. When
+ * all have confirmed, each swaps its two keys and restarts corosync. The messages are:
  *
  *     {"offer": KEY}
  *     {"stored": the beginning of that key}
@@ -19,20 +19,22 @@
 #include "base/milliseconds.h"
 
 /*
- * A member that is alone tries the other key after a random delay of between one and two times this
- * value.
+ * During a key change, a member that finds no other member switches between the old and the new
+ * corosync key. It does so after a random delay of between one and two times this value.
  */
 #define ALONE_MS 10000
 
-/* An offer that a member could not store is repeated after this time. */
+/*
+ * A new key is proposed again after this time, in case a member could not store the first proposal.
+ */
 #define OFFER_MS 10000
 
-/* This many leading characters of a key identify an offer. */
+/* A member's confirmation identifies the proposed key by this many leading characters. */
 #define TAG_LENGTH 8
 
 /*
- * Whether the key may change now: the ring has all members and no other node, and is not about to
- * restart.
+ * Whether the corosync key can be changed now: the ring has all members and no other node, and
+ * corosync is not about to restart.
  */
 static bool may_change(const struct group *group)
 {
@@ -125,8 +127,9 @@ void group_key_tick(struct group *group)
 {
     uint16_t random = 0;
     /*
-     * Repeat the offer. Do not discard the confirmations here: every member does that when the
-     * offer arrives, at the same point in the ring's order.
+     * Propose a new key again. Do not discard the confirmations of the previous proposal here.
+     * Every member does that when the new proposal arrives, and thus at the same point in
+     * corosync's message order.
      */
     if (may_change(group) && milliseconds_now() - group->offered_ms >= OFFER_MS)
         offer_key(group);

@@ -1,7 +1,7 @@
 /*
- * The rpcs leave and remove-member. Both mark a member as removed in the roster. A node that finds
- * itself removed stops its ring, takes the shared configuration over as its own, and forgets the
- * group.
+ * The rpcs leave and remove-member. Both mark a member as removed in the member list. A node that
+ * finds itself removed stops its corosync, keeps the shared configuration as its local
+ * configuration, and forgets the group.
  */
 #include <stdio.h>
 #include <string.h>
@@ -39,8 +39,8 @@ static void on_left(struct group *group, enum outcome outcome)
 }
 
 /*
- * Schedule the stop of the ring. The rpc leave then waits until group_finish_leaving() continues
- * it.
+ * Schedule corosync to stop: for a node that is leaving, group_restart_ring() does not start it
+ * again. The rpc leave stays pending until group_finish_leaving() completes it.
  */
 static void wait_for_end(struct group *group)
 {

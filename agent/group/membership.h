@@ -18,24 +18,30 @@
 
 #define GROUP_INVITATIONS_MAX 16
 
-/** A key of the ring. */
+/** A secret key of the group's corosync. */
 struct group_key {
     char text[GROUP_KEY_SIZE]; /**< "" if there is no key. */
     uint32_t removals; /**< The number of members that had been removed when the key was made. */
 };
 
-/** An invitation that this member has given. */
+/** An invitation to join the group, issued by this member. */
 struct group_invitation {
     char hash[65];   /**< SHA-256 of the invitation's password. */
     int64_t expires; /**< Nanoseconds since 1970 UTC. */
-    /** When it was issued, in nanoseconds since 1970 UTC; 0 if an earlier release has stored it. */
+    /**
+     * When the invitation was issued, in nanoseconds since 1970 UTC. It is 0 if the invitation was
+     * stored by an earlier release.
+     */
     int64_t given;
     char used_by[GROUP_NAME_SIZE]; /**< The node that has used it, or "" if it is unused. */
 };
 
 /** What a node knows of its group, as a plain value. {0} means that the node is in no group. */
 struct membership {
-    uint32_t self; /**< This node's id. If the roster marks it as removed, the node is leaving. */
+    /**
+     * This node's id. If the member list `roster` marks this id as removed, the node is leaving.
+     */
+    uint32_t self;
     uint16_t port; /**< The UDP port of link 0; each further link uses the next port. */
     struct roster roster;
     struct group_key key;   /**< The key in use. */
@@ -57,8 +63,9 @@ bool group_key_make(struct group_key *key, uint32_t removals);
 struct json_t *group_key_to_json(const struct group_key *key);
 
 /**
- * Parse the JSON of group_key_to_json(). @param json May be NULL. @return false if it is not a
- * valid key.
+ * Parse the JSON of group_key_to_json().
+ * @param json May be NULL.
+ * @return false if the JSON is not a valid key.
  */
 bool group_key_from_json(struct json_t *json, struct group_key *key);
 

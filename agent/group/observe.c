@@ -1,5 +1,6 @@
 /*
- * Gathers the observations that group_judge() needs, and publishes its judgement.
+ * Gathers the state of the group for group_judge(), and publishes the conditions that this function
+ * finds.
  */
 #include <arpa/inet.h>
 #include <ifaddrs.h>
@@ -16,14 +17,14 @@
 #define CLOCK_LIMIT (2 * GROUP_SECOND)
 
 /*
- * A clock offset must last this long before it counts. A delayed summary also looks like a wrong
- * clock, but only once.
+ * A member's clock offset must last this long before it is reported. A status message that was
+ * delayed in transit also looks like a wrong clock, but only once.
  */
 #define CLOCK_MS 4000
 
 /*
- * The maximum number of addresses in a summary, to keep it small. All members walk the same
- * configuration, so they report the same addresses.
+ * The maximum number of bound addresses in a status message, to keep the message small. All members
+ * walk the same configuration in the same order, so their truncated lists are still comparable.
  */
 #define ADDRESSES_TOLD 500
 
@@ -39,7 +40,7 @@ void group_note_clock(struct group_peer *peer, int64_t offset, int64_t now_ms)
         peer->clock_offset = offset;
 }
 
-/* Bound addresses. */
+/* The addresses of virtual servers that this node has bound (bind-address). */
 
 /*
  * Return a JSON object whose keys are the node's addresses on interfaces that answer ARP or

@@ -44,8 +44,8 @@ static int rank_of(const struct ifaddrs *entry, const char *preferred, const voi
 }
 
 /*
- * Of equally good addresses the first wins. Virtual addresses are added after the node's own, so
- * they are listed later.
+ * Among equally good addresses, the first that getifaddrs() lists is chosen. This prefers the
+ * node's permanent addresses, because virtual addresses are added later and are listed after them.
  */
 bool group_own_address(char address[GROUP_ADDRESS_SIZE])
 {

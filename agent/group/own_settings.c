@@ -68,7 +68,7 @@ static void drop_moving(json_t *owners, const struct snapshot *snapshot)
 
 /*
  * Return the name of the member that owns an address, or NULL if none does. For other members, only
- * their ring addresses are known.
+ * the addresses of their corosync links are known.
  */
 static const char *find_owner(struct review *review, const char *address)
 {
@@ -108,8 +108,8 @@ static void add_words(struct text *words, const struct lyd_node *node)
 }
 
 /*
- * Refuse a setting that uses another member's address. @param arg A struct error, which keeps the
- * first refusal.
+ * Refuse a setting that uses another member's address.
+ * @param arg A struct error. Only the first refusal is stored in it.
  */
 static void refuse_leaf(void *arg, const struct group_foreign_address *foreign)
 {
@@ -133,8 +133,8 @@ static void refuse_leaf(void *arg, const struct group_foreign_address *foreign)
 }
 
 /*
- * Return the address that 'member' has on the ring link to which 'address' belongs, or NULL if
- * 'address' is not a ring address.
+ * Find the corosync link on which some member has `address`, and return the address of `member` on
+ * that link. Return NULL if `address` is not the address of a link.
  */
 static const char *find_counterpart(const struct roster *roster, const struct roster_member *member,
                                     const char *address)

@@ -27,7 +27,7 @@ struct queue {
     z_stream stream; /* compresses the first message, if it is large */
     bool deflating;
     uint32_t index; /* the index of the first message's next piece */
-    bool waiting;   /* the piece sent last has not come back yet */
+    bool waiting;   /* corosync has not yet delivered the last piece back to this node */
     size_t ready;   /* the size of 'packet', or 0 if none is prepared */
     unsigned char packet[sizeof(struct head) + PIECES_PAYLOAD];
 };

@@ -46,12 +46,13 @@ bool pieces_queue(struct pieces *pieces, enum ring_channel channel, void *data, 
  */
 const void *pieces_next(struct pieces *pieces, size_t *size);
 
-/** Report that the ring has accepted the packet from pieces_next(). */
+/** Report that corosync has accepted the packet from pieces_next(). */
 void pieces_sent(struct pieces *pieces);
 
 /**
- * Process a packet from the ring. A malformed packet is dropped.
- * @return false if out of memory. The node has then missed a message, and must leave the ring.
+ * Process a packet that corosync has delivered. A malformed packet is dropped.
+ * @return false if out of memory. The node has then missed a message, and must leave the corosync
+ *     ring.
  */
 bool pieces_receive(struct pieces *pieces, uint32_t sender, const void *packet, size_t size);
 

@@ -1,7 +1,7 @@
 /*
- * Probes are datagrams that the members' agents exchange outside the corosync ring. They detect
- * faults that keep the ring from working, so they cannot travel over it. They are sent to the
- * ring's ports, where corosync drops them.
+ * Probes are test datagrams that the members' agents exchange outside the corosync ring. They
+ * detect faults that keep the ring from working, so they cannot travel over it. They are sent to
+ * corosync's UDP ports, where corosync drops them.
  *
  * A probe consists of PRIVILEGE_PROBE_MARK, an HMAC, and one of these messages:
  *
@@ -15,8 +15,9 @@
  *         Two agents send as MEMBER. "start" is when the later agent started, and "sent" is
  *         when the earlier agent sent its last probe.
  *
- * A replayed probe changes nothing: rosters only grow, and an agent that has exited sent nothing
- * after its successor's start. Earlier releases neither send nor read probes.
+ * A replay attack with old probes has no effect. An old member list adds nothing, because lists are
+ * only ever merged. An old probe cannot fake a second agent, because its "sent" is before the
+ * current agent's start. Earlier releases neither send nor read probes.
  */
 #include <netinet/udp.h>
 #include <openssl/crypto.h>
@@ -45,8 +46,8 @@ struct probe {
 #define HEAD_SIZE offsetof(struct probe, text)
 
 /*
- * Compute a probe's HMAC. Its key is derived from the ring's key, so that knet and the probes do
- * not use the same key.
+ * Compute the HMAC of a link test datagram. The HMAC key is derived from corosync's key, so that
+ * knet and these datagrams do not use the same key.
  */
 static bool sign(const struct group *group, const char *text, size_t size, unsigned char *hmac)
 {
@@ -77,8 +78,8 @@ static bool send_probe(const struct group *group, int fd, json_t *message, size_
     if (!length || size > sizeof(probe.text) || !sign(group, probe.text, size, probe.hmac))
         return false;
     /*
-     * Clear any pending socket error. A member whose ring is down rejects each datagram, and that
-     * error would make this send fail.
+     * Clear any pending socket error. A member whose corosync is down answers each datagram with an
+     * ICMP error, which would make this send fail.
      */
     getsockopt(fd, SOL_SOCKET, SO_ERROR, &(int){0}, &(socklen_t){sizeof(int)});
     return send(fd, &probe, HEAD_SIZE + size, 0) >= 0;
@@ -133,8 +134,9 @@ static void probe_member(struct group *group, const struct roster_member *member
 /* Receiving. */
 
 /*
- * Record the agent start time from a probe. A restarted agent never sends its previous start time
- * again, so if that time returns, two agents are sending as one member.
+ * Record the sender's start time from a link test datagram, in order to detect clones. An agent
+ * that restarts never sends its previous start time again. If an earlier start time reappears, two
+ * agents must therefore be sending as the same member.
  */
 static void note_start(struct group_probed_link *seen, json_int_t start, json_int_t sent)
 {
@@ -149,7 +151,8 @@ static void note_start(struct group_probed_link *seen, json_int_t start, json_in
 }
 
 /*
- * Handle a report that two agents run as one member. The agent that started later leaves the ring.
+ * Handle another member's report that two agents are running as the same member. If this agent is
+ * the one that started later, it leaves the corosync ring.
  */
 static void note_twin(struct group *group, json_int_t member, json_int_t start, json_int_t sent)
 {

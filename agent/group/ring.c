@@ -10,8 +10,9 @@
 #include "base/milliseconds.h"
 
 /*
- * The delay before the ring is restarted. A member receives its own last message at once, but the
- * others need a moment, or a retransmission.
+ * The delay before corosync is restarted, so that this node's last message still reaches the other
+ * members. The sender receives its own message at once, but the others need a moment, or even a
+ * retransmission.
  */
 #define LAST_MESSAGES_MS 200
 
@@ -189,8 +190,8 @@ static int by_id(const void *a, const void *b)
 }
 
 /*
- * Rebuild group->peers from the roster. If this node is leaving, it stays listed until it has left.
- * The caller holds the lock.
+ * Rebuild group->peers from the member list in group->membership. If this node is leaving, it stays
+ * listed until it has left. The caller holds the lock.
  */
 static void list_peers(struct group *group)
 {
@@ -239,8 +240,8 @@ enum outcome group_store(struct group *group, const struct membership *membershi
 {
     if (membership_store(group->agent->options.state_dir, membership, err) != DONE) {
         /*
-         * A write that has timed out may still take effect, so write the current membership again
-         * after it.
+         * A write that has timed out might still reach the disk later. Write the current membership
+         * again, so that it overwrites the rejected one.
          */
         group_keep(group, &group->membership);
         return FAILED;
@@ -348,8 +349,9 @@ static void set_links(struct group *group, const uint32_t *pairs, size_t count)
 }
 
 /*
- * Record the names of the members outside the ring that no link reaches. Return true if a link does
- * reach a member outside the ring.
+ * Examine the members that are not in the corosync ring. Write the names of those that no link can
+ * reach into group->stability.lost. Return true if at least one of the members is reachable on a
+ * link even though it is not in the ring.
  */
 static bool look_outside(struct group *group, const uint32_t *nodes, size_t count)
 {

@@ -38,13 +38,13 @@ enum ring_channel {
 /** The receiver of one channel. Its functions may call group_send(). */
 struct ring_listener {
     /**
-     * Called for each message on the channel. @param data Valid only during the call; not aligned,
-     * and not NUL-terminated.
+     * Called for each message on the channel.
+     * @param data Valid only during the call. It is not aligned, and not NUL-terminated.
      */
     void (*message)(void *arg, uint32_t sender, const void *data, size_t size);
     /**
-     * Called when the present members or the roster have changed, or the ring has come up or gone
-     * down.
+     * Called when a member has arrived or gone, when the list of members has changed, or when the
+     * corosync ring has come up or gone down.
      * @param present The ids of the present members, in ascending order. While the ring is down,
      *     this is only the node itself. It is empty once the node has left the group.
      */

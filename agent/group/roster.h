@@ -27,7 +27,7 @@ struct roster_member {
     char addresses[GROUP_LINKS_MAX][GROUP_ADDRESS_SIZE]; /**< Indexed by link. */
 };
 
-/** A roster. A plain value; {0} is empty. */
+/** The list of a group's members, with the ids of removed members. A plain value; {0} is empty. */
 struct roster {
     size_t links; /**< How many addresses each member has. */
     size_t count;
@@ -76,7 +76,8 @@ void roster_add(struct roster *roster, const struct roster_member *member);
 void roster_remove(struct roster *roster, uint32_t id);
 
 /**
- * Merge another roster of the same group into this roster. @return Whether the roster has changed.
+ * Merge another copy of the group's member list (`other`) into `roster`.
+ * @return Whether `roster` has changed.
  */
 bool roster_merge(struct roster *roster, const struct roster *other);
 
@@ -84,8 +85,9 @@ bool roster_merge(struct roster *roster, const struct roster *other);
 struct json_t *roster_to_json(const struct roster *roster);
 
 /**
- * Parse the JSON of roster_to_json(). @param json May be NULL. @return false if it is not a valid
- * roster.
+ * Parse the JSON of roster_to_json().
+ * @param json May be NULL.
+ * @return false if the JSON is not a valid member list.
  */
 bool roster_from_json(struct json_t *json, struct roster *roster);
 

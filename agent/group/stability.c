@@ -5,11 +5,15 @@
 #define MINUTE 60000
 
 /*
- * After this many breaks in a minute, a node that is cut off stays out of the ring. The pause
- * doubles each time.
+ * After the corosync ring has broken this many times in a minute, a node that is cut off suspends
+ * its corosync. The pause doubles each time.
  */
 #define BREAKS_TO_REST 3
-#define FAILED_MERGES_TO_REST 5 /* consecutive failures, for one member of a pair */
+/*
+ * The number of consecutive failed merges after which a lone node in a group of two suspends its
+ * corosync.
+ */
+#define FAILED_MERGES_TO_REST 5
 #define REST_MS 30000
 #define REST_MAX_MS 300000
 

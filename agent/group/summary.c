@@ -19,13 +19,22 @@
 #include "base/milliseconds.h"
 #include "base/processor_time.h"
 
-/* A summary is sent after this many ticks, even if nothing has changed. */
+/*
+ * The status message is repeated after this many seconds (timer ticks), even if nothing has
+ * changed.
+ */
 #define REPEAT_TICKS 5
 
-/* Computing the status of a large node is slow, so it may use at most 1/SHARE of the time. */
+/*
+ * Computing the status of a large node is slow, so that work is limited to 1/SHARE of one
+ * processor's time.
+ */
 #define SHARE 100
 
-/* The ring is restarted if it does not deliver this node's own summary for this many ticks. */
+/*
+ * corosync is restarted if it has not delivered this node's own status message back for this many
+ * seconds (timer ticks).
+ */
 #define STUCK_TICKS 30
 
 const char *const group_role_keys[] = {[GROUP_MASTER] = "masters",

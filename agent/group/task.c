@@ -80,7 +80,10 @@ void group_task_check(struct group *group, void (*then)(struct group *group))
     const struct membership *next = &group->task.next;
     const char *name = roster_find(&next->roster, next->self)->name;
     const char *former = transactions_view(group->agent->transactions)->member;
-    /* otherwise the node would get the per-member values of its former name */
+    /*
+     * Refuse if the host name has changed since the agent started. Otherwise the node would get the
+     * per-member overrides of its former name.
+     */
     if (strcmp(name, former) != 0) {
         group_task_end(group,
                        refuse(group_task_error(group), TAG_OPERATION_FAILED, NULL,

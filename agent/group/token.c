@@ -22,7 +22,7 @@ struct packed {
 
 #define SIZE_IPV4 (sizeof(struct packed) - 12)
 
-/* Return the FNV-1a checksum of the bytes after the member 'sum'. */
+/* Return the FNV-1a checksum of the bytes after the field `sum`. */
 static uint32_t sum_of(const struct packed *packed, size_t size)
 {
     const unsigned char *octets = (const unsigned char *)packed;

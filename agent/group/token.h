@@ -19,7 +19,7 @@
 #define GROUP_TOKEN_SIZE 128   /**< The buffer size for a token as text. */
 #define GROUP_PASSWORD_SIZE 33 /**< The buffer size for a token's password as text. */
 
-/** The contents of a token. */
+/** The contents of an invitation token, with which a node joins a device group. */
 struct group_token {
     char address[GROUP_ADDRESS_SIZE];
     uint16_t port;

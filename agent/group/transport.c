@@ -84,8 +84,8 @@ static bool send_body(struct transport *transport, enum ring_frame_kind kind, co
 }
 
 /*
- * Send the roster and corosync.conf to noria-group. If that fails, stop the process so that it is
- * restarted.
+ * Send the other members' ids and corosync.conf to noria-group. If that fails, stop the process so
+ * that it is restarted.
  */
 static void send_configuration(struct transport *transport)
 {

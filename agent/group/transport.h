@@ -26,8 +26,8 @@ struct transport_events {
      */
     void (*numbers)(void *arg, enum ring_frame_kind kind, const uint32_t *numbers, size_t count);
     /**
-     * Called when noria-group has exited unexpectedly. It will be restarted. @param reason The
-     * cause, as a sentence.
+     * Called when noria-group has exited unexpectedly. The program will be restarted.
+     * @param reason The cause, as a sentence.
      */
     void (*failed)(void *arg, const char *reason);
     void *arg;
@@ -42,16 +42,16 @@ struct transport *transport_start(uv_loop_t *loop, const struct membership *memb
                                   unsigned timeout_ms, const struct transport_events *events);
 
 /**
- * Start corosync at once, but keep this agent absent from the ring until transport_release().
- * corosync needs a second to find the other members, and a joining node uses that time to apply its
- * configuration. Call this right after transport_start().
+ * Start corosync at once, but do not let the other members see this agent as present until
+ * transport_release(). corosync needs a second to find the other members, and a joining node uses
+ * that time to apply its configuration. Call this right after transport_start().
  */
 void transport_hold(struct transport *transport);
 
-/** End the hold of transport_hold(), if there is one, so that this agent becomes present. */
+/** Let the other members see this agent as present, if transport_hold() has postponed that. */
 void transport_release(struct transport *transport);
 
-/** Apply a new roster or timeout without restarting the ring. The key does not change. */
+/** Apply a new member list or timeout without restarting corosync. The key does not change. */
 void transport_update(struct transport *transport, const struct membership *membership,
                       unsigned timeout_ms);
 
@@ -60,13 +60,13 @@ bool transport_send(struct transport *transport, enum ring_channel channel, cons
                     size_t size);
 
 /**
- * Stop the ring. This may be called from one of the transport's callbacks, and no more callbacks
- * follow. The argument may be NULL.
+ * Stop noria-group and its corosync, and free the transport. This may be called from one of the
+ * transport's callbacks, and no more callbacks follow. The argument may be NULL.
  */
 void transport_end(struct transport *transport);
 
 /**
- * Run noria-group to check whether the ring of a membership could start on this node.
+ * Run noria-group to check whether corosync could start on this node with the given membership.
  * @return See program_start().
  */
 struct program *transport_check(uv_loop_t *loop, const struct membership *membership,
@@ -74,8 +74,8 @@ struct program *transport_check(uv_loop_t *loop, const struct membership *member
                                 void *arg);
 
 /**
- * Interpret the result of transport_check(). @return REFUSED with the reason if the ring could not
- * start.
+ * Interpret the result of transport_check().
+ * @return REFUSED with the reason if corosync could not start.
  */
 enum outcome transport_check_result(const struct program_result *result, struct error *err);
 

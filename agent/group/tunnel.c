@@ -29,7 +29,7 @@ struct head {
 };
 
 struct group_tunnel {
-    uv_pipe_t pipe; /* must be the first member */
+    uv_pipe_t pipe; /* must be the first field */
     uv_shutdown_t shutdown;
     struct group_tunnel *next;
     struct group *group;
@@ -63,7 +63,7 @@ static void end(struct group_tunnel *tunnel)
     uv_close((uv_handle_t *)&tunnel->pipe, on_closed);
 }
 
-/* From the socket to the ring. */
+/* Forwarding from the local socket to the other member. */
 
 static void on_room(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 {
@@ -147,7 +147,7 @@ int group_open_tunnel(struct agent *agent, uint32_t member, const char *user, bo
     return -1;
 }
 
-/* From the ring to the socket. */
+/* Forwarding from the other member to the local socket. */
 
 static void accept_tunnel(struct group *group, uint32_t sender, const struct head *head,
                           const char *name, size_t size)

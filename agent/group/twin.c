@@ -36,7 +36,10 @@ struct inquiry {
     int family;
     uint8_t octets[sizeof(struct in6_addr)];
     uint64_t own, noted; /* The current and the recorded MAC address; 0 if there is none. */
-    /* An interface of this node has the recorded MAC address, and might itself reply. */
+    /*
+     * True if an interface of this node has the recorded MAC address. A reply from that address
+     * could then come from this node itself.
+     */
     bool has_noted;
     bool answered;
 };

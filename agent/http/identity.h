@@ -21,7 +21,7 @@ struct identity_files {
 /** The maximum number of files: certificate, key and client CA. */
 #define IDENTITY_FILES 3
 
-/** File metadata that shows when the certificate files have changed. Zero-initialise it. */
+/** File metadata by which a change of the certificate files is detected. Zero-initialise it. */
 struct identity_stamp {
     uint64_t inode[IDENTITY_FILES];
     int64_t size[IDENTITY_FILES],
@@ -29,10 +29,16 @@ struct identity_stamp {
         changed[IDENTITY_FILES];
 };
 
-/** Get the current stamp of the files with stat(2). @return false if a file is inaccessible. */
+/**
+ * Get the current inode, size and modification time of the files with stat(2).
+ * @return false if a file is inaccessible.
+ */
 bool identity_stamp(const struct identity_files *files, struct identity_stamp *stamp);
 
-/** Whether two stamps are equal, which means that the files have not changed. */
+/**
+ * Whether two samples of the files' metadata are equal, which means that the files have not
+ * changed.
+ */
 bool identity_stamp_same(const struct identity_stamp *a, const struct identity_stamp *b);
 
 /**

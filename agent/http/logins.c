@@ -19,14 +19,17 @@
 /* A cached successful login. */
 struct known {
     unsigned char digest[DIGEST];
-    /* The user's entry at the time of the login, with one reference; NULL if the slot is free. */
+    /*
+     * The user's configuration entry at the time of the login, with one reference. NULL if the slot
+     * is free.
+     */
     struct entry *user;
     uint64_t since; /* The time of the login, from uv_hrtime(). */
 };
 
 struct logins {
     unsigned char secret[DIGEST];
-    uv_mutex_t lock; /* Protects the members below. */
+    uv_mutex_t lock; /* Protects the fields below. */
     size_t next;     /* The slot that is overwritten next. */
     struct known known[KNOWN];
 };

@@ -23,7 +23,7 @@ enum mail_result {
  * Send a message.
  * @param addresses The recipients' addresses, ended by NULL.
  * @param message The message in SMTP's format (mail_message()).
- * @param hurry Once this flag is true, the delivery must end promptly.
+ * @param hurry Another thread may set this flag to make the delivery end promptly.
  * @param[in,out] error Must be "" on entry. It gets a description of any failure. After MAIL_SENT
  *     it is "", or says that some addresses did not get the message.
  */

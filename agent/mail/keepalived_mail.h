@@ -1,8 +1,8 @@
 /*
  * Provides the columns of KEEPALIVED-MIB that show which events are reported by e-mail.
  *
- * The e-mail settings are not part of the entries from which the tables' rows are made, so they are
- * read separately. On the SNMP thread.
+ * The rows of these MIB tables are built from virtual servers, whose configuration does not include
+ * the e-mail settings. The settings are therefore read separately. SNMP thread.
  */
 #ifndef NORIA_SNMP_KEEPALIVED_MAIL_H
 #define NORIA_SNMP_KEEPALIVED_MAIL_H
@@ -11,8 +11,8 @@
 #include "agent/mib/value.h"
 
 /**
- * The 'look' callback of struct snmp_table. It loads the e-mail settings that the functions below
- * and the MIB's mail group use.
+ * Load the e-mail settings that the functions below and the MIB's e-mail objects use. This is the
+ * `look` callback of struct snmp_table.
  */
 void keepalived_mail_look(const struct schema *schema, const struct snapshot *running);
 

@@ -17,9 +17,10 @@
 
 /** The events collected for one recipient. {0} is an empty digest. */
 struct mail_digest {
-    char *lines;       /**< One line for each event, or NULL. Owned. */
-    size_t size;       /**< The length of 'lines', without the NUL. */
-    unsigned count;    /**< The number of events, including those that have no line. */
+    char *lines; /**< The body of the e-mail, with one line for each event, or NULL. Owned. */
+    size_t size; /**< The length of 'lines', without the NUL. */
+    /** The number of events, including those beyond MAIL_LINES_MAX, which get no line. */
+    unsigned count;
     uint64_t lost;     /**< The number of events that were missed. */
     unsigned down, up; /**< The numbers of real servers that went down and came up. */
     unsigned quorums;  /**< The number of lost quorums. */

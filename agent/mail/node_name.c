@@ -12,8 +12,8 @@
 #define RESOLVER_MS 15000
 
 /*
- * Whether a host name has a real domain. "localhost.localdomain" does not count; /etc/hosts may
- * have it if nobody has named the host.
+ * Whether a host name has a real domain. "localhost.localdomain" does not count, since it is only a
+ * placeholder in the /etc/hosts of an unnamed host.
  */
 static bool has_domain(const char *name)
 {

@@ -14,8 +14,8 @@
  * Find the fully qualified host name, as hostname --fqdn does. Many mail servers refuse a sender
  * without a domain (RFC 5321, 2.3.5). This may block on a name server, so call it only on the
  * e-mail thread.
- * @param[out] name Is the plain host name if no domain is found.
- * @param hurry Once this flag is true, the wait ends.
+ * @param[out] name Gets the name, or the plain host name if no domain is found.
+ * @param hurry Another thread may set this flag to stop the wait for the name server.
  * @return Whether the name has a domain.
  */
 bool mail_node_name(char name[MAIL_NODE_NAME_SIZE], const atomic_bool *hurry);

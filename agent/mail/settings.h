@@ -39,7 +39,7 @@ struct mail_settings {
     bool named; /**< The node's full name has been found, so no further lookup is needed. */
     bool own_from, own_helo; /**< Whether 'from' and 'helo' are configured explicitly. */
     char *node;              /**< Name of this node in subjects. */
-    unsigned delay;          /**< Seconds. */
+    unsigned delay;          /**< How long events are collected before they are sent, in seconds. */
     bool smtp;               /**< True to send by SMTP, false to use a program. */
     char *program;
     char *url; /**< The mail server's URL for libcurl, without the helo name. */

@@ -25,7 +25,7 @@
 #define INTERVAL_MS 5000 /* the interval between checks of the HTTP server */
 #define SAMPLING_SECONDS 10
 
-/* The state of the metrics part. */
+/* The state of the metrics backend. */
 struct metrics {
     struct backend *backend;
     struct metrics_settings *settings; /* The settings in effect. Owned. */
@@ -75,8 +75,8 @@ static enum outcome open_server(struct metrics *metrics, struct error *err)
 }
 
 /*
- * Report the part as up or down. If the server could not be opened, keep the reason that
- * begin_server() has reported.
+ * Report the metrics backend as up or down. If the HTTP server could not be opened, keep the reason
+ * that begin_server() has reported.
  */
 static void report_status(struct metrics *metrics)
 {
@@ -193,8 +193,8 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
 }
 
 /*
- * The plan holds the settings that are not in effect: the new ones before apply, and the old ones
- * after it.
+ * step->plan always holds the settings that are not in effect: the new ones before apply, and the
+ * old ones after it.
  */
 static void prepare(struct backend *backend, struct backend_step *step)
 {
@@ -239,8 +239,8 @@ static void swap(struct backend *backend, struct backend_step *step)
 }
 
 /*
- * Update the sampler and the custom commands from running. This runs after the transaction has
- * ended, because it may have been rolled back.
+ * Update the sampler and the custom metric commands from the running configuration. This is
+ * postponed until the transaction has ended, because the transaction might still be rolled back.
  */
 static void follow_running(void *arg)
 {

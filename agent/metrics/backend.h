@@ -1,5 +1,5 @@
 /*
- * Metrics as a part of the agent: their configuration, their state, and the HTTP server.
+ * The built-in backend for metrics: their configuration, their state, and the HTTP server.
  */
 #ifndef NORIA_METRICS_BACKEND_H
 #define NORIA_METRICS_BACKEND_H
@@ -8,7 +8,7 @@
 
 struct own_commands;
 
-/** The backend_ops of the metrics part. */
+/** The callbacks of the built-in backend for metrics. */
 extern const struct backend_ops metrics_backend;
 
 /**
@@ -19,8 +19,8 @@ extern const struct backend_ops metrics_backend;
 void metrics_start(struct agent *agent);
 
 /**
- * Return the set of commands by which the operator defines custom metrics. Any thread, while
- * sources are being read.
+ * Return the commands that the operator has configured to produce custom metrics. Any thread may
+ * call this while it reads a metric source.
  */
 struct own_commands *metrics_own_commands(struct agent *agent);
 

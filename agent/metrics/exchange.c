@@ -37,9 +37,9 @@ struct exchanges {
     struct worker *checker, *slow; /* The threads for password checks and for slow pages. */
     void *data[PAGES_MAX];         /* Each page's private data. */
     uv_mutex_t quick;              /* Held while a fast page is made. */
-    uv_mutex_t lock;               /* Protects the list of sites. */
+    uv_mutex_t lock;               /* Protects `sites`. */
     struct site *sites;
-    int64_t last; /* The number of the last site. */
+    int64_t last; /* The number given to the newest element of `sites`. */
 };
 
 /* One HTTP request. Only one thread at a time uses it. */
@@ -56,8 +56,8 @@ struct exchange {
 /* Answers. */
 
 /*
- * Send a message to noria-http. It normally reads at once, so give up after FULL_MS, which means
- * that it hangs.
+ * Send a message to noria-http. If the socket is full, wait at most FULL_MS. noria-http normally
+ * reads at once, so a longer wait means that it hangs.
  */
 static void send_message(const struct exchanges *all, const struct ipc_message *message)
 {
@@ -221,10 +221,11 @@ static bool is_this_node(const char *host)
                                                  : false;
 }
 
-/* What applies to a client on the site through which it has connected. */
+/* The access settings of the listening socket through which a client has connected. */
 struct door {
-    bool open, secure; /* The site exists; its connections are encrypted. */
-    bool token, given; /* A token is configured; the client has given it. */
+    bool open, secure; /* `open`: the socket is still being served. `secure`: it uses TLS. */
+    /* `token`: a bearer token is configured. `given`: the client has presented that token. */
+    bool token, given;
 };
 
 static struct door find_door(struct exchanges *all, int64_t number, const char *given)
@@ -332,11 +333,11 @@ static void hear(void *arg)
     }
 }
 
-/* Sites. */
+/* The listening sockets that noria-http serves. */
 
 /*
- * Send a site to noria-http without blocking the core thread. If that fails, exchanges_rest()
- * retries.
+ * Pass a listening socket and its certificate to noria-http without blocking the core thread. If
+ * that fails, exchanges_rest() retries.
  */
 static void send_site(const struct exchanges *all, struct site *site)
 {
@@ -354,7 +355,10 @@ static void send_order(const struct exchanges *all, enum http_message kind, int6
     send_message(all, &message);
 }
 
-/* Called when noria-http has exited. Send all active sites again, for its successor. */
+/*
+ * Called when noria-http has exited. Send all active listening sockets again, so that the restarted
+ * process receives them.
+ */
 static void on_end(void *arg)
 {
     const struct exchanges *all = arg;
@@ -394,8 +398,8 @@ void exchanges_leave(struct exchanges *exchanges, struct site *site)
 /* Start and stop. */
 
 /*
- * The core thread must not wait for a page that is being made. If the lock is busy, the clean-up
- * waits for the next call.
+ * The core thread must not wait for a page that is being generated. If the lock `quick` is busy,
+ * the clean-up of the caches is skipped until the next call.
  */
 void exchanges_rest(struct exchanges *exchanges)
 {

@@ -11,20 +11,23 @@
 
 #include "agent/core/agent.h"
 
-/** The state of all requests, and of the process noria-http. */
+/**
+ * The agent's side of the HTTP server: the requests in progress, and the child process noria-http.
+ */
 struct exchanges;
 
 /**
- * A listening socket that noria-http serves. The caller owns the descriptors, and keeps them open
- * as long as the site exists.
+ * A "site" is a listening socket that noria-http serves, with its TLS and token settings. The
+ * caller owns the descriptors, and keeps them open as long as the struct is in use.
  */
 struct site {
-    int64_t number;    /**< Set by exchanges_serve(). */
-    int socket;        /**< The listening socket. */
-    int identity;      /**< A file with the certificate and key (HTTP_SERVE), or -1 without TLS. */
-    const char *token; /**< The token that admits scrapers, or NULL if none is configured. */
-    bool retired;      /**< Another site has taken over the socket. */
-    bool told;         /**< The site has been sent to noria-http. */
+    int64_t number; /**< Set by exchanges_serve(). */
+    int socket;     /**< The listening socket. */
+    int identity;   /**< A file with the certificate and key (HTTP_SERVE), or -1 without TLS. */
+    /** The bearer token with which metric scrapers authenticate, or NULL if none is configured. */
+    const char *token;
+    bool retired;      /**< A newer struct site has taken over the socket. */
+    bool told;         /**< The socket has been passed to noria-http. */
     struct site *next; /**< Private to exchange.c. */
 };
 
@@ -35,19 +38,23 @@ struct site {
 struct exchanges *exchanges_new(struct agent *agent);
 
 /**
- * Have noria-http serve a site's clients. This also holds after noria-http restarts. Core thread.
+ * Make noria-http accept clients on a listening socket (`site`). If noria-http restarts, the socket
+ * is passed to it again. Core thread.
  */
 void exchanges_serve(struct exchanges *exchanges, struct site *site);
 
-/** Stop a site from accepting new clients; its existing connections continue. Core thread. */
+/** Stop accepting new clients for `site`. Its existing connections continue. Core thread. */
 void exchanges_retire(struct exchanges *exchanges, struct site *site);
 
-/** Disconnect a site's clients. The site may be freed afterwards. Core thread. */
+/**
+ * Disconnect the clients of a listening socket (`site`). The struct may be freed afterwards. Core
+ * thread.
+ */
 void exchanges_leave(struct exchanges *exchanges, struct site *site);
 
 /**
- * Free the pages' unused caches, and resend any site that noria-http has not received. Call it
- * every few seconds.
+ * Do the periodic housekeeping: free the pages' unused caches, and retry passing any listening
+ * socket that noria-http has not received. Call it every few seconds.
  */
 void exchanges_rest(struct exchanges *exchanges);
 
@@ -55,8 +62,8 @@ void exchanges_rest(struct exchanges *exchanges);
 bool exchanges_is_silent(const struct exchanges *exchanges);
 
 /**
- * Tell the browsers that follow /events that something has changed. Any thread. @param number
- * Increases with each call.
+ * Tell the browsers that are connected to /events that something has changed. Any thread.
+ * @param number Must increase with each call.
  */
 void exchanges_notify_change(struct exchanges *exchanges, int64_t number);
 

@@ -14,9 +14,7 @@
 
 struct history_settings;
 
-/**
- * The part of the agent that applies /noria-metrics-history:metrics-history (history_backend.c).
- */
+/** The built-in backend that applies /noria-metrics-history:metrics-history (history_backend.c). */
 extern const struct backend_ops metrics_history_backend;
 
 /** Start recording samples, if that is configured. Core thread. Call it once the sampler runs. */
@@ -75,16 +73,21 @@ void history_add_resource(struct text *text, const char *resource);
 /** The state of the connection that feeds samples to noria-history. */
 struct history_feed;
 
-/** Create a feed. @param settings Must outlive the feed. @return NULL if out of memory. */
+/**
+ * Create the state for sending samples to noria-history.
+ * @param settings Must outlive the result.
+ * @return NULL if out of memory.
+ */
 struct history_feed *history_feed_new(struct agent *agent, const struct history_settings *settings);
 
 /** Send a sample to noria-history. @return false if the program does not accept it. */
 bool history_feed_send(struct history_feed *feed, struct sample *sample);
 
 /**
- * Request that the history files of a configuration entry's resources be renamed before the next
- * sample is sent. Any thread.
- * @param label The name of the first metric label of those resources.
+ * Queue the renaming of the history files that belong to a renamed configuration entry, such as a
+ * virtual server. The files are renamed before the next sample is sent. Any thread.
+ * @param label The metric label that holds the entry's name. Only metrics that have it as their
+ *     first label are affected.
  */
 void history_feed_rename(struct history_feed *feed, const char *label, const char *from,
                          const char *to);
@@ -95,7 +98,7 @@ void history_feed_cut(struct history_feed *feed);
 /** Close and free a feed. The argument may be NULL. */
 void history_feed_free(struct history_feed *feed);
 
-/* Operations, history_operations.c. */
+/* The rpcs on the history (history_operations.c). */
 
 /** Run the rpc read-metrics-history, on the client's thread. */
 void history_run_read(struct backend *backend, struct backend_call *call);

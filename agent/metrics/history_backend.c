@@ -47,12 +47,16 @@ struct ipc_message {
     struct sample *sample;
 };
 
-/* Feeding. */
+/* Sending samples to noria-history. */
 
 static void feed(void *arg)
 {
     struct ipc_message *message = arg;
-    stall_work_end(); /* not a stall: this waits for the program, which has its own watchdog */
+    /*
+     * Tell the stall detector to ignore the wait that follows. It is a wait for noria-history,
+     * which has its own watchdog.
+     */
+    stall_work_end();
     history_feed_send(message->feed, message->sample);
     sample_unref(message->sample);
     free(message);
@@ -73,8 +77,8 @@ static void on_sample(void *arg, struct sample *sample, const struct snapshot *r
 }
 
 /*
- * Rename the history files of a renamed entry. The first label of an entry's metrics has the name
- * of the entry's YANG list.
+ * Rename the history files of a renamed configuration entry. The entry's metrics are found by their
+ * first label, which is named like the entry's YANG list.
  */
 static void on_rename(void *arg, const struct rename *rename)
 {
@@ -103,7 +107,10 @@ static void on_line(void *arg, const char *line)
                   line + strlen(damaged));
         return;
     }
-    /* only now, because the program might exit at once after every start */
+    /*
+     * Report the backend as up only once the program has printed a status line. Starting it proves
+     * nothing, because it might exit at once.
+     */
     backend_report_up(history->backend);
     if (!strncmp(line, trouble, strlen(trouble)))
         agent_fault_begins(history->backend->agent, AGENT_HISTORY_NOT_KEPT, HISTORY, NULL, "%s.",
@@ -232,8 +239,8 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
 }
 
 /*
- * The plan holds the settings that are not in effect: the new ones before apply, and the old ones
- * after it.
+ * step->plan always holds the settings that are not in effect: the new ones before apply, and the
+ * old ones after it.
  */
 static void prepare(struct backend *backend, struct backend_step *step)
 {

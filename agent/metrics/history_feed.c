@@ -60,7 +60,7 @@ static void add(struct text *text, const char *format, ...)
     text_add_string(text, words);
 }
 
-/* Groups: the recorded metrics of each source. */
+/* Choosing which metrics of each source are recorded. */
 
 static bool is_kept(const struct history_feed *feed, const struct metric_source *source,
                     const struct metric *metric)
@@ -235,7 +235,10 @@ void history_feed_cut(struct history_feed *feed)
     uv_mutex_unlock(&feed->lock);
 }
 
-/* Close the connection after a failure, so that the next sample opens a new one. @return false. */
+/*
+ * Close the connection after a failure, so that the next sample opens a new one.
+ * @return Always false.
+ */
 static bool disconnect(struct history_feed *feed)
 {
     text_free(&feed->text);

@@ -16,8 +16,8 @@
 
 /*
  * Parse the reply to a "read" request into a graph, averaging adjacent values so that at most
- * VALUES_MOST remain. Unknown values at the start are skipped, so a short history fills the whole
- * graph.
+ * VALUES_MOST remain. Unknown values at the start are skipped, so that even a short history is
+ * stretched over the graph's full width.
  */
 static void read_values(char *answer, struct page_graph *graph)
 {

@@ -8,8 +8,8 @@
 #include "agent/metrics/history.h"
 #include "base/hash_table.h"
 
-#define RESOURCE_MOST 180 /* a longer file name is cut to this many bytes, and a hash is appended  \
-                           */
+/* the maximum length of a file name; a longer name is cut, and a hash is appended */
+#define RESOURCE_MOST 180
 #define KEPT_OF_METRIC 14
 
 const char *history_metric_name(const char *metric, char name[HISTORY_METRIC_SIZE])

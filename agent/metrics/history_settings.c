@@ -9,10 +9,13 @@
 #include "agent/metrics/history.h"
 
 #define HISTORY "/noria-metrics-history:metrics-history"
-#define ROWS_MOST 1000000 /* the most rows in an archive */
+#define ROWS_MOST 1000000 /* the maximum number of rows in an RRD archive */
 #define WORDS_MOST 64
 
-/* The default archives if none is configured, as pairs of resolution and rows. */
+/*
+ * The default RRD archives, used if none is configured. Each is a pair of a resolution in seconds
+ * and a number of rows.
+ */
 static const unsigned usual[][2] = {{10, 360}, {60, 1440}, {600, 1440}, {7200, 4800}};
 
 /* Append a formatted word, including its terminating NUL. */
@@ -33,8 +36,8 @@ static void add(struct text *text, const char *format, ...)
 }
 
 /*
- * Add an argument for each archive, from the finest resolution to the coarsest. The snapshot sorts
- * them as text, so they must be put in numeric order here.
+ * Add a command-line argument for each RRD archive, from the finest resolution to the coarsest. The
+ * configuration sorts the archives' keys as text, so they must be put in numeric order here.
  */
 static enum outcome add_archives(struct agent *agent, const struct snapshot *running,
                                  struct text *words, struct error *err)

@@ -18,7 +18,9 @@ struct history_settings {
 };
 
 /**
- * Read the history's settings from a snapshot. @return REFUSED if the archives do not fit together.
+ * Read the history's settings from a snapshot.
+ * @return REFUSED if an RRD archive is invalid: its resolution is not a multiple of the finest
+ *     resolution, or it would have no rows or too many.
  */
 enum outcome history_settings_new(struct agent *agent, const struct snapshot *running,
                                   struct history_settings **settings, struct error *err);

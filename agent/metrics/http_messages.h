@@ -22,19 +22,23 @@ enum http_message {
     HTTP_RETIRE, /**< Accept no more clients, because another server has taken over the socket. */
     HTTP_END,    /**< Disconnect all clients, and forget the server. */
     /**
-     * The reply to the request with this number. Its texts are those of enum http_answer_text, then
-     * the names and values of headers. If a file is attached, it is sent as the body instead of the
-     * text.
+     * The reply to the HTTP request with this number. The message's strings are those listed in
+     * enum http_answer_text, followed by the names and values of headers. If a file is attached, it
+     * is sent as the body instead of the string HTTP_BODY.
      */
     HTTP_ANSWER,
     HTTP_CHANGED, /**< Something has changed on the node. The number increases each time. */
 
     /* From noria-http. */
 
-    HTTP_ASK, /**< A request with this number. Its texts are those of enum http_ask_text. */
+    /**
+     * An HTTP request, identified by the message's number. The message's strings are listed in enum
+     * http_ask_text.
+     */
+    HTTP_ASK,
 };
 
-/** The positions of the texts in an HTTP_ANSWER. */
+/** The positions of the strings in an HTTP_ANSWER message. */
 enum http_answer_text {
     HTTP_STATUS, /**< The status code, such as "200". */
     HTTP_BODY,   /**< The body of a short reply, or HTTP_STREAM for a stream of change events. */
@@ -45,7 +49,10 @@ enum http_answer_text {
 /** The value of HTTP_BODY that makes noria-http send a stream of change events. */
 #define HTTP_STREAM "events"
 
-/** The positions of the texts in an HTTP_ASK. A text is "" if the client did not send it. */
+/**
+ * The positions of the strings in an HTTP_ASK message. A string is "" if the client did not send
+ * it.
+ */
 enum http_ask_text {
     HTTP_SERVER, /**< The number of the server that has received the request. */
     HTTP_PATH,

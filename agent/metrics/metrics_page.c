@@ -15,12 +15,15 @@
 #include "base/file.h"
 #include "base/log.h"
 
-#define BLOCK 131072                  /* the bytes that are written at once */
-#define KEPT_NS UINT64_C(30000000000) /* how long an unused text stays cached */
+#define BLOCK 131072 /* the bytes that are written at once */
+/* how long a generated page stays cached after its last use */
+#define KEPT_NS UINT64_C(30000000000)
 
 /* The cached text of the page in one format. */
 struct written {
-    /* The sample behind the text, with one reference; NULL if nothing is cached. */
+    /*
+     * The sample from which the text was generated, with one reference. NULL if nothing is cached.
+     */
     struct sample *sample;
     int file; /* The memory file that holds the text. Owned. */
     uint64_t length;

@@ -22,8 +22,8 @@ void openmetrics_add_name(struct text *text, const char *name)
 }
 
 /*
- * Append a label's value, escaping quotes, backslashes and line feeds, since users and the kernel
- * choose these names.
+ * Append a label's value, escaping quotes, backslashes and line feeds. The value can contain any of
+ * these, since it is a name chosen by a user or by the kernel.
  */
 static void add_escaped(struct text *text, const char *value)
 {
@@ -151,7 +151,7 @@ const char *resource_labels(const struct resource_names *names, size_t row, size
     return list_get(&names->labels, row, length);
 }
 
-/* Finding. */
+/* Matching resources with those of an earlier sample. */
 
 /*
  * An open-addressing hash table from keys to rows. A slot holds the row plus 1, or 0 if it is

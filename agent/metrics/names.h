@@ -15,13 +15,16 @@
 #include "agent/core/metric.h"
 #include "base/text.h"
 
-/** A list of texts, concatenated in one buffer and accessed by index. */
+/** A list of strings, concatenated in one buffer and accessed by index. */
 struct name_list {
     struct text text;
-    size_t *ends; /**< Where each text ends. Owned. */
+    size_t *ends; /**< The offset at which each string ends. Owned. */
 };
 
-/** Names of resources, in the order of their source's rows. */
+/**
+ * The names of the resources (such as disks or interfaces) of one metric source, in the order of
+ * the rows in its struct metric_table.
+ */
 struct resource_names {
     atomic_uint refs;
     const struct metric_source *source;
@@ -29,7 +32,7 @@ struct resource_names {
     struct name_list keys; /**< The label values, in the form of struct metric_table. */
     /** The labels in OpenMetrics form, such as `{interface="eth0"} `, or just a space. */
     struct name_list labels;
-    /** The names as NETCONF's samples show them, each NUL-terminated. */
+    /** The names as they appear in the operational state, each NUL-terminated. */
     struct name_list resources;
 };
 
@@ -52,8 +55,8 @@ struct resource_names *resource_names_of(const struct metric_table *table,
 void resource_names_unref(struct resource_names *names);
 
 /**
- * Return a resource's name as NETCONF's samples show it. It is "" if the source has only one
- * resource.
+ * Return a resource's name as it appears in the operational state. The name is "" if the source has
+ * only one resource.
  */
 const char *resource_name(const struct resource_names *names, size_t row);
 

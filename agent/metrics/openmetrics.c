@@ -196,7 +196,7 @@ static void add_end(struct metrics_writer *writer)
     writer->ended = true;
 }
 
-/* Write a block, or what is left. */
+/* Generate the next block of text. The last block may be shorter. */
 static void write_block(struct metrics_writer *writer)
 {
     while (writer->text.length < writer->block && !writer->text.failed && !writer->ended) {

@@ -24,7 +24,10 @@ struct sample;
 /** The values of all metrics at one moment. */
 struct collection;
 
-/** A position in the text of a collection. Set the first three members, and zero the rest. */
+/**
+ * The current position while the text of a struct collection is generated. Set the first three
+ * fields, and zero the rest.
+ */
 struct metrics_writer {
     const struct collection *collection;
     enum metrics_format format;
@@ -38,12 +41,12 @@ struct metrics_writer {
 };
 
 /**
- * Get the latest values of all metrics. Any thread. @param[out] made To be freed with
- * collection_free().
+ * Get the latest values of all metrics. Any thread.
+ * @param[out] made To be freed with collection_free().
  */
 enum outcome collection_new(struct agent *agent, struct collection **made, struct error *err);
 
-/** Return the sample behind a collection. Borrowed. */
+/** Return the sample whose values a struct collection holds. The result is borrowed. */
 struct sample *collection_sample(const struct collection *collection);
 
 /** Free a collection. The argument may be NULL. */

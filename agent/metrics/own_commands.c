@@ -15,8 +15,8 @@
 #define REASON_SIZE 192
 
 /*
- * One periodic command. It belongs to the core thread. The lock protects its value and its
- * membership of the table.
+ * One periodic command that produces a custom metric. The struct belongs to the core thread. The
+ * lock in struct own_commands protects `value`, `known` and `link`.
  */
 struct own_command {
     struct hash_link link;

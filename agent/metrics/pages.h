@@ -14,13 +14,13 @@ struct exchanges;
 /** Who may read a page. */
 enum page_reader {
     /**
-     * Clients with the token, and users who may read the metrics. If no token is configured,
-     * everybody.
+     * The page is for clients with the bearer token, and for users who may read the metrics. If no
+     * token is configured, it is open to everybody.
      */
     PAGE_FOR_SCRAPERS,
     /**
-     * Clients with the token, and users. What a user may not read by NETCONF is left out of the
-     * page.
+     * The page is for clients with the bearer token, and for all logged-in users. Data that a user
+     * has no right to read by NETCONF are left out of the page.
      */
     PAGE_FOR_USERS,
 };
@@ -46,7 +46,10 @@ struct page_request {
     struct agent *agent;
     void *data;       /**< What the page's begin() returned. */
     const char *user; /**< The logged-in user, or NULL if no login was needed. */
-    /** No login was needed, as with the token, so NETCONF's access control does not apply. */
+    /**
+     * True if the client needed no login, for example because it has the bearer token. NETCONF's
+     * access control then does not apply.
+     */
     bool open;
     const char *accept; /**< The client's Accept header. */
     bool gzip;          /**< The client accepts gzip. */
@@ -63,8 +66,8 @@ struct page {
      */
     bool (*answer)(const struct page_request *request, struct page_answer *answer);
     /**
-     * Create the page's private data. The callback may be NULL. @return NULL if the page cannot be
-     * served.
+     * Create and return the page's private data, or return NULL if the page cannot be served. This
+     * callback is optional.
      */
     void *(*begin)(struct agent *agent, struct exchanges *exchanges);
     /** Free cached data that no client has used for a while. May be NULL. */

@@ -14,8 +14,8 @@ static double rate_of(const struct metric_source *source, size_t column, double 
 }
 
 /*
- * Set the rates of one row. @param seconds The time between the samples, or 0 to copy the earlier
- * rates.
+ * Set the counters' rates for one resource (`row`).
+ * @param seconds The time between the samples, or 0 to copy the earlier rates.
  */
 static void set_row(struct sampled_source *sampled, size_t row, const struct sampled_source *before,
                     size_t old, double seconds)

@@ -26,15 +26,16 @@ struct follower {
 struct sampler {
     struct agent *agent;
     uv_thread_t thread;
-    uv_mutex_t following; /* Protects the followers, and is held while they are called. */
+    /* Protects the array of callbacks `followers`, and is held while they run. */
+    uv_mutex_t following;
     struct follower *followers;
     size_t follower_count, follower_room;
-    uv_mutex_t lock; /* Protects the members below. */
+    uv_mutex_t lock; /* Protects the fields below. */
     uv_cond_t wake, sampled;
     bool ending, hurried;
     uint64_t interval; /* Nanoseconds. */
     struct sample *last;
-    /* Only the sampler's thread uses the members below. */
+    /* Only the sampler's thread uses the fields below. */
     struct sample *baseline; /* The earlier sample from which rates are computed. */
     uint64_t spent;          /* Processor time of the last sampling, in nanoseconds. */
     uint64_t skipped;        /* How many intervals the last pause has skipped. */
@@ -207,7 +208,10 @@ static uint64_t pause_of(struct sampler *sampler)
 {
     uint64_t interval = sampler->interval, skipped = 0;
     uint64_t pause = interval - (uint64_t)clock_now() % interval;
-    /* the clock is a little behind: this multiple has just been sampled */
+    /*
+     * A very short pause means that the thread woke slightly early, and has just taken the sample
+     * that was due. Wait for the following interval instead.
+     */
     if (pause < interval / 8)
         pause += interval;
     for (; pause < sampler->spent * (SHARE - 1); pause += interval)
@@ -314,7 +318,7 @@ void sampler_free(struct sampler *sampler)
     free(sampler);
 }
 
-/* Followers. */
+/* The callbacks that are notified of each sample. */
 
 bool sampler_follow(struct sampler *sampler, sampler_fn function, void *arg)
 {

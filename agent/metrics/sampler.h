@@ -40,8 +40,12 @@ struct sample {
     int64_t time; /**< When the sampling began, in nanoseconds since 1970 UTC. */
     /** When the sampling began, from uv_hrtime(), which changes of the clock do not affect. */
     uint64_t moment;
-    bool apart; /**< Taken long enough after the previous sample to show how fast values change. */
-    /** If false, nothing is configured to read samples, so the costly sources have no rows. */
+    /** True if enough time has passed since the previous sample to compute meaningful rates. */
+    bool apart;
+    /**
+     * True if all sources were read. If false, the expensive sources (metric_source.costly) were
+     * skipped, because nothing is configured to use them.
+     */
     bool whole;
     /** The number of sources. All samples have the same sources in the same order. */
     size_t count;
@@ -86,9 +90,10 @@ void sampler_stop(struct sampler *sampler);
 void sampler_free(struct sampler *sampler);
 
 /**
- * Return a reference to the last sample, which the caller releases. If that sample lacks the costly
- * sources ('whole' is false), wait up to a second for the next. Any thread except the core thread.
- * @return NULL if there is no whole sample yet.
+ * Return a reference to the last sample, which the caller releases. If the expensive sources were
+ * skipped in that sample (`whole` is false), wait up to a second for the next sample. Any thread
+ * except the core thread.
+ * @return NULL if there is no complete sample yet.
  */
 struct sample *sampler_last(struct sampler *sampler);
 
@@ -99,9 +104,9 @@ struct sample *sample_ref(struct sample *sample);
 void sample_unref(struct sample *sample);
 
 /**
- * A callback that runs after each sampling, on the sampler's thread, which it blocks. The sample is
- * borrowed; use sample_ref() to keep it. Samples normally come one interval apart, but one
- * triggered by sampler_hurry() does not.
+ * A callback that runs on the sampler's thread after each sampling. The next sampling waits until
+ * it returns. The sample is borrowed; use sample_ref() to keep it. Calls normally come one interval
+ * apart, but sampler_hurry() can cause extra calls in between.
  * @param running The configuration with which the sample was taken; the running one may have
  *     changed since. Borrowed.
  */

@@ -12,14 +12,17 @@
 #include "base/log.h"
 
 #define OPENMETRICS "/noria-metrics:metrics/openmetrics"
-/* a retired server's clients are disconnected after this time */
+/* How long a replaced server may keep its existing clients before they are disconnected. */
 #define RETIRED_NS UINT64_C(60000000000)
 
 struct metrics_server {
     struct exchanges *exchanges;
     struct site site;
     char *token;
-    /* The stamps of the TLS files: as served, and at the last check. */
+    /*
+     * The TLS files' metadata: `served` as of when the files were loaded, and `seen` as of the last
+     * check.
+     */
     struct identity_stamp served, seen;
     uint64_t retired; /* When another server took over the socket (uv_hrtime()), or 0. */
 };
@@ -40,7 +43,8 @@ static void server_free(struct metrics_server *server)
 }
 
 /*
- * Open a server. @param before A server whose socket is taken over, or NULL to open a new socket.
+ * Open a server.
+ * @param before A server whose socket is taken over, or NULL to open a new socket.
  */
 static enum outcome open_server(struct exchanges *exchanges,
                                 const struct metrics_settings *settings,

@@ -14,7 +14,10 @@
 
 /* The page that was rendered last. Only the thread for slow pages uses it. */
 struct made {
-    char *user; /* The user it was rendered for; NULL for a client with the token. Owned. */
+    /*
+     * The user for whom the page was rendered, or NULL for a client with the bearer token. Owned.
+     */
+    char *user;
     uint64_t since;
     struct text html;
 };

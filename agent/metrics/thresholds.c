@@ -24,12 +24,12 @@
 #define TEXT_SIZE 320
 #define PATH_SIZE 256
 
-/* The hash key of a watched resource or of a group. */
+/* The hash key of a struct watched or a struct group. */
 struct key {
     const char *threshold, *resource;
 };
 
-/* A resource whose value is beyond the limit, or has an alarm. */
+/* A resource whose value is beyond a threshold's limit, or that still has an alarm. */
 struct watched {
     struct hash_link link;
     struct key key; /* Owned. */
@@ -39,11 +39,15 @@ struct watched {
     uint64_t known; /* The time of the last sample in which the resource had a value. */
     int severity;   /* The severity while the threshold counts as crossed, otherwise 0. */
     /*
-     * The severity published for the resource's own alarm. 0 if it has no alarm or shares a
-     * group's.
+     * The severity last published for an alarm about this resource alone. It is 0 if there is no
+     * such alarm, for example because the resource shares an alarm with others (`label`).
      */
     int told;
-    char *label; /* The label of the group whose alarm this resource shares, or NULL. Owned. */
+    /*
+     * If the resource shares one alarm with all resources that have the same value of a label, this
+     * is that value. Otherwise NULL. Owned.
+     */
+    char *label;
 };
 
 /* One alarm for all resources that share a label. key.resource holds the label's value. */
@@ -51,10 +55,10 @@ struct group {
     struct hash_link link;
     struct key key; /* Owned. */
     uint64_t round;
-    size_t count; /* How many resources are in the group in this round. */
+    size_t count; /* How many resources have crossed the threshold in the current sample. */
     /*
-     * The names of the resources in this round, and the names that the alarm lists. Each name ends
-     * with a NUL.
+     * `names` lists the resources that have crossed the threshold in the current sample. `told`
+     * lists those that the published alarm names. Each name ends with a NUL.
      */
     struct text names, told;
     int severity; /* The alarm's severity, or 0 if there is no alarm yet. */
@@ -68,8 +72,12 @@ struct thresholds {
      */
     uint64_t began, longest;
     size_t rounds;
-    bool settled;          /* The alarms left by the previous run of the agent have been checked. */
-    struct sample *before; /* The last sample that can serve to compute changes (sample->apart). */
+    bool settled; /* The alarms left by the previous run of the agent have been checked. */
+    /*
+     * The earlier sample from which changes per second are computed: the last one with
+     * sample->apart set.
+     */
+    struct sample *before;
     struct hash_table watched, groups;
 };
 
@@ -197,7 +205,10 @@ static void add_to_group(const struct look *look, const char *label, const char 
         text_add(&group->names, resource, strlen(resource) + 1);
 }
 
-/* Publish a group's alarm if its severity or its list of resources has changed. */
+/*
+ * Publish the alarm that several resources share, if its severity or its list of resources has
+ * changed.
+ */
 static void update_group_alarm(const struct look *look, struct group *group)
 {
     const struct threshold *threshold = &look->threshold;
@@ -218,7 +229,10 @@ static void update_group_alarm(const struct look *look, struct group *group)
 
 /* Evaluating values. */
 
-/* Whether the previous run of the agent left an alarm for the resource or for its group. */
+/*
+ * Whether the previous run of the agent left an active alarm for the resource. If `label` is not
+ * NULL, look instead for a shared alarm that lists the resource.
+ */
 static bool has_left(const struct look *look, const char *resource, const char *label)
 {
     char path[PATH_SIZE];
@@ -230,7 +244,10 @@ static bool has_left(const struct look *look, const char *resource, const char *
                                label ? resource : NULL);
 }
 
-/* Record the label of the resource's group. NULL means that it is in no group. */
+/*
+ * Record the label value under which the resource shares an alarm with other resources. NULL means
+ * that it shares no alarm.
+ */
 static void join_group(struct watched *watched, const char *label)
 {
     if (label && watched->label && !strcmp(label, watched->label))
@@ -241,7 +258,8 @@ static void join_group(struct watched *watched, const char *label)
 
 /*
  * Compare a resource's value with the threshold, and raise or clear its alarm.
- * @param label The label of the resource's group, or NULL.
+ * @param label The label value under which the resource shares an alarm with other resources, or
+ *     NULL.
  * @param value May be METRIC_ABSENT.
  */
 static void judge(const struct look *look, const char *resource, const char *label, double value)
@@ -279,9 +297,10 @@ static void judge(const struct look *look, const char *resource, const char *lab
 }
 
 /*
- * Handle a resource whose value is unknown in this sample: its alarm, if any, stays for a while.
- * @param anew A counter has restarted, so the next value will decide. Also keep a resource that is
- *     still waiting for its alarm.
+ * Handle a resource whose value is unknown in this sample. Its alarm, if any, stays active for up
+ * to UNKNOWN_NS.
+ * @param anew True if the gap is expected to be brief, for example because a counter has restarted.
+ *     A resource that is beyond the limit but has no alarm yet then also keeps its state.
  */
 static void leave(const struct look *look, const char *resource, const char *label, bool anew)
 {
@@ -401,8 +420,10 @@ static void update_group_alarms(const struct look *look)
 }
 
 /*
- * Drop the resources and groups that were not seen in this round, and clear their alarms. If round
- * is 0, drop them all and leave the alarms.
+ * Forget the resources and shared alarms that did not occur in the current sample, and clear their
+ * alarms.
+ * @param round The time of the current sample. If it is 0, forget everything, but leave the alarms
+ *     active.
  */
 static void forget_gone(struct thresholds *thresholds, uint64_t round)
 {
@@ -448,8 +469,9 @@ static void settle(struct thresholds *thresholds, const struct sample *sample)
 }
 
 /*
- * Evaluate all thresholds. running is the configuration that the sample was taken with, because a
- * newer one might name metrics that have not been measured yet.
+ * Evaluate all thresholds against a new sample. `running` is the configuration with which the
+ * sample was taken. A newer configuration is not used, because it might name metrics that have not
+ * been measured yet.
  */
 static void on_sample(void *arg, struct sample *sample, const struct snapshot *running)
 {

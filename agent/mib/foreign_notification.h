@@ -37,7 +37,7 @@ enum snmp_foreign {
 /** An object of a foreign notification. */
 struct snmp_foreign_object {
     oid name[SNMP_FOREIGN_NAME_MAX];
-    size_t length; /**< The length of name. 0 marks the end of the list. */
+    size_t length; /**< The length of `name`. 0 marks the end of the list. */
     bool scalar;   /**< The object never gets an index. */
     enum snmp_kind kind;
     const char *leaf; /**< The event's leaf that supplies the value, or NULL. */
@@ -50,26 +50,33 @@ struct snmp_foreign_notification {
     enum snmp_foreign kind;
     const char *module; /**< The event's YANG module. NULL ends the table. */
     const char *event;  /**< Name of the YANG notification. */
-    /** Return whether an event is to be sent as this notification. NULL accepts every event. */
+    /**
+     * Return whether an event is to be sent as this notification. If the callback is NULL, every
+     * event is sent.
+     */
     bool (*fits)(const struct lyd_node *event);
     oid name[SNMP_FOREIGN_NAME_MAX]; /**< snmpTrapOID. */
     size_t length;
     /**
-     * Write the objects' index and return its length. NULL if the objects have no index.
+     * Write the index that is appended to the objects' OIDs, and return its length. The callback is
+     * NULL if the objects have no index.
      * @param[out] index Has room for SNMP_FOREIGN_INDEX_MAX sub-identifiers.
      */
     size_t (*index)(const struct lyd_node *event, oid *index);
     struct snmp_foreign_object objects[SNMP_FOREIGN_OBJECTS_MAX + 1];
     /**
-     * Build the whole notification, including its OID, for cases that need more than the event. The
-     * field objects is then empty. If make is NULL, the notification is built from the fields
-     * above. Runs on the SNMP thread.
+     * Build the whole notification, including its OID. This callback is for notifications that need
+     * more data than the event has; the field `objects` is then empty. If `make` is NULL, the
+     * notification is built from the fields above. Runs on the SNMP thread.
      * @return snmpTrapOID and the objects, to be freed, or NULL if there is nothing to send.
      */
     netsnmp_variable_list *(*make)(struct agent *agent, const struct lyd_node *event);
 };
 
-/** Whether the notification matches the event and is of one of the kinds (enum snmp_foreign). */
+/**
+ * Whether the notification matches the event, and belongs to one of the MIBs selected in `kinds` (a
+ * mask of enum snmp_foreign).
+ */
 bool snmp_foreign_fits(const struct snmp_foreign_notification *notification, unsigned kinds,
                        const struct lyd_node *event);
 

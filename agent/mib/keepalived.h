@@ -29,25 +29,25 @@ bool keepalived_one(const struct lyd_node *row, struct snmp_value *value);
 /** Always give 2, which means no or disabled. */
 bool keepalived_two(const struct lyd_node *row, struct snmp_value *value);
 
-/** Give the health checks' setting delay-loop in seconds. */
+/** Give the health check setting "delay-loop", in seconds. */
 bool keepalived_delay_loop(const struct lyd_node *row, struct snmp_value *value);
 
-/** Give the health checks' setting delay-loop in microseconds. */
+/** Give the health check setting "delay-loop", in microseconds. */
 bool keepalived_delay_loop_usec(const struct lyd_node *row, struct snmp_value *value);
 
-/** Give the health checks' setting retry: how many failures are tolerated. */
+/** Give the health check setting "retry", which is the number of failures that are tolerated. */
 bool keepalived_retry(const struct lyd_node *row, struct snmp_value *value);
 
-/** Give the health checks' setting delay-before-retry in seconds. */
+/** Give the health check setting "delay-before-retry", in seconds. */
 bool keepalived_retry_delay(const struct lyd_node *row, struct snmp_value *value);
 
-/** Give the health checks' setting delay-before-retry in microseconds. */
+/** Give the health check setting "delay-before-retry", in microseconds. */
 bool keepalived_retry_delay_usec(const struct lyd_node *row, struct snmp_value *value);
 
-/** Give the health checks' setting warmup in seconds. */
+/** Give the health check setting "warmup", in seconds. */
 bool keepalived_warmup(const struct lyd_node *row, struct snmp_value *value);
 
-/** Give the health checks' setting warmup in microseconds. */
+/** Give the health check setting "warmup", in microseconds. */
 bool keepalived_warmup_usec(const struct lyd_node *row, struct snmp_value *value);
 
 /** Give the health checks' timeout in microseconds. */
@@ -65,13 +65,18 @@ bool keepalived_ha_suspend(const struct lyd_node *row, struct snmp_value *value)
 /** Whether omega mode is enabled(1) or disabled(2). */
 bool keepalived_omega(const struct lyd_node *row, struct snmp_value *value);
 
-/** Give the command in a leaf of the health checks, quoted as keepalived quotes it. */
+/**
+ * Give the command line that the health check setting `leaf` holds, quoted as keepalived quotes it.
+ */
 bool keepalived_command(const struct lyd_node *row, const char *leaf, struct snmp_value *value);
 
 /** What is done when a real server is down: remove(1), inhibit(2). */
 bool keepalived_action(const struct lyd_node *row, struct snmp_value *value);
 
-/** Give the virtual host that the row's own first HTTP check requests. */
+/**
+ * Give the HTTP virtual host of the server `row`. It is taken from the first HTTP or HTTPS health
+ * check that is configured directly on this server and names a virtual host.
+ */
 bool keepalived_virtual_host(const struct lyd_node *row, struct snmp_value *value);
 
 /** Give the tunnel type, if the row forwards through a tunnel. */

@@ -19,7 +19,7 @@ struct snmp_notified {
     enum snmp_kind kind;
     /** The event's leaf that supplies the value, such as "changed-by/username". */
     const char *leaf;
-    const char *other; /**< The leaf to use if the first one is absent, or NULL. */
+    const char *other; /**< The leaf to use if `leaf` is absent, or NULL. */
 };
 
 /** A notification. */
@@ -27,7 +27,7 @@ struct snmp_notification {
     unsigned id;        /**< The sub-identifier below noriaNotifications. */
     const char *module; /**< The module of the event's YANG notification. NULL ends the table. */
     const char *name;   /**< The name of the YANG notification. */
-    const char *leaf;   /**< A leaf of the event that must match the field value, or NULL. */
+    const char *leaf;   /**< A leaf of the event that must match `value`, or NULL. */
     const char *value;  /**< The value that the leaf must have. A leading "!" negates the match. */
     struct snmp_notified objects[SNMP_NOTIFIED_MAX + 1];
 };
@@ -62,7 +62,10 @@ enum noria_object {
     NORIA_VRRP_REASON,
 };
 
-/** The sub-identifiers of noriaEventsSuppressed, which belongs to no event, and of its object. */
+/**
+ * The sub-identifiers of the notification noriaEventsSuppressed and of its one object. No YANG
+ * event corresponds to this notification.
+ */
 #define SNMP_SUPPRESSED 1
 #define SNMP_SUPPRESSED_COUNT 1
 

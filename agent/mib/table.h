@@ -28,17 +28,24 @@ struct snmp_column {
      */
     const char *leaf;
     /**
-     * The leaf to use if the first one is absent, or NULL. KIND_ACTION gives it another meaning.
+     * The leaf to use if `leaf` is absent, or NULL. For KIND_ACTION the field has another meaning,
+     * which is described there.
      */
     const char *other;
     /** Compute the value if no leaf supplies it, and return whether there is one. May be NULL. */
     bool (*derive)(const struct lyd_node *row, struct snmp_value *value);
 };
 
-/** The most parts in an index. A health check of a real server needs that many. */
+/**
+ * The maximum number of components in a table's index. The index of a real server's health check
+ * has that many.
+ */
 #define SNMP_INDEX_MAX 3
 
-/** The longest index that a table builds itself: an IPv6 address and the parts before it. */
+/**
+ * The maximum number of sub-identifiers in an index that a table builds itself. It allows for an
+ * IPv6 address and the components before it.
+ */
 #define SNMP_INDEX_LONGEST 20
 
 /** The most YANG lists that the rows of one table can come from. */
@@ -47,10 +54,10 @@ struct snmp_column {
 /** The declaration of a table, or of a group of scalars. */
 struct snmp_table {
     const char *name;
-    const oid *root;       /**< The prefix of the field oid. NULL means noriaMIB. */
-    size_t root_length;    /**< The length of root. */
-    unsigned oid[4];       /**< The OID of the table or group, below root. */
-    size_t oid_length;     /**< The length of oid. */
+    const oid *root;       /**< The OID prefix that precedes `oid`. NULL means noriaMIB. */
+    size_t root_length;    /**< The length of `root`. */
+    unsigned oid[4];       /**< The OID of the table or group, below `root`. */
+    size_t oid_length;     /**< The length of `oid`. */
     size_t index_count;    /**< How many parts the index has. 0 means a group of scalars. */
     bool bare;             /**< The scalars' OIDs lack the instance suffix .0. */
     const char *row;       /**< The schema path of the nodes that become rows. */
@@ -61,8 +68,8 @@ struct snmp_table {
     /** Return whether a node is a row of the table. NULL accepts every node. */
     bool (*has)(const struct lyd_node *row);
     /**
-     * Return the last part of a row's index, or 0 if the node is not a row. If this is NULL, the
-     * row's stored number is used.
+     * Return the last component of a row's index, or 0 if the node is not a row. If the callback is
+     * NULL, the number that the agent has assigned to the list instance is used.
      */
     uint32_t (*number)(const struct entry *entry, const struct lyd_node *row);
     /**

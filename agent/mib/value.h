@@ -51,9 +51,10 @@ enum snmp_kind {
     KIND_TIME_STAMP,
     KIND_TIME_SINCE, /**< TimeTicks elapsed since the leaf's time. */
     /**
-     * INTEGER that always reads as 1. Setting it to 2 runs the action that the column's field
-     * `leaf` names. If `leaf` is the absolute path of an rpc's input leaf, that rpc runs instead.
-     * Its input is the row's value in the column whose leaf is `other`.
+     * An INTEGER that triggers an operation. It always reads as 1. Setting it to 2 runs the YANG
+     * action that the column's field `leaf` names. If `leaf` is instead the absolute path of an
+     * rpc's input leaf, that rpc runs. The input leaf then gets its value from the row's leaf that
+     * the field `other` names.
      */
     KIND_ACTION,
 };
@@ -106,9 +107,9 @@ void snmp_date_and_time(int64_t nanoseconds, unsigned char text[11]);
 /**
  * Return the time at which sysUpTime was 0, from which a TimeStamp (RFC 2579) counts.
  *
- * The previous result is kept unless it is off by a second. Readings of two clocks differ a little
- * each time, and a time stamp that moves would signal a false discontinuity. The result also stays
- * when sysUpTime wraps to 0 after 497 days.
+ * The result is computed from two clocks, so it would jitter a little from call to call. A manager
+ * would take a TimeStamp that moves for a discontinuity. The previous result is therefore kept
+ * unless it is off by a second. It is also kept when sysUpTime wraps to 0 after 497 days.
  * @param before The previous result, or 0 if there is none.
  * @param now The current time. Like the result, it is in nanoseconds since 1970 UTC.
  * @param uptime The current sysUpTime.
@@ -116,8 +117,8 @@ void snmp_date_and_time(int64_t nanoseconds, unsigned char text[11]);
 int64_t snmp_epoch(int64_t before, int64_t now, uint32_t uptime);
 
 /**
- * Return the time from when to now in hundredths of a second, modulo 2^32, or 0 if now is not
- * later.
+ * Return the time from `when` to `now` in hundredths of a second, modulo 2^32. Return 0 if `now` is
+ * not later than `when`.
  */
 uint32_t snmp_time_since(int64_t when, int64_t now);
 

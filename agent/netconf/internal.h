@@ -4,14 +4,17 @@
  * Threads: one thread, the acceptor, accepts connections. Each connection has a thread, which reads
  * the local socket or answers the queries of noria-ssh, the process that speaks SSH. Each session
  * has a thread that runs its operations and, over SSH, a second one that relays its bytes. The
- * threads share only what the server's lock guards, and links (link.h).
+ * threads share only what the server's lock guards, and the in-memory message channels of struct
+ * link (wire/link.h).
  *
- * libnetconf2 2.0.24 could listen and speak SSH itself. But it polls all sessions every 100
- * microseconds while any exists, lets only one client log in at a time, and during that login holds
- * the lock that a change of its addresses needs. So it only gets sessions that are already
- * connected and authenticated (nc_accept_inout()), and exchanges the hello messages. It also reads
- * requests byte by byte, at 40 system calls for a small one, and writes replies in pieces. So after
- * the hello messages, rpc.c and reply.c read and answer the requests.
+ * libnetconf2 2.0.24 could listen and speak SSH itself, but it is not used for that. It polls all
+ * sessions every 100 microseconds while any exists, lets only one client log in at a time, and
+ * during that login holds the lock that a change of its addresses needs. libnetconf2 therefore only
+ * gets sessions that are already connected and authenticated (nc_accept_inout()), and exchanges the
+ * hello messages.
+ *
+ * libnetconf2 also reads requests byte by byte, at 40 system calls for a small one, and writes
+ * replies in pieces. So after the hello messages, rpc.c and reply.c read and answer the requests.
  */
 #ifndef NORIA_NETCONF_INTERNAL_H
 #define NORIA_NETCONF_INTERNAL_H
@@ -73,10 +76,14 @@ enum counter {
 /** A NETCONF session. It is in the server's list for as long as its thread runs. */
 struct session {
     struct netconf_server *server;
-    struct link *link; /**< The session holds one reference to the link. */
-    char *user;        /**< Login name. Owned. */
-    char *host;        /**< Address of the client, or NULL for the local socket. Owned. */
-    /** The session is root's, over the local socket of this node or of another member. */
+    /** The message channel to the session's transport. The session holds one reference. */
+    struct link *link;
+    char *user; /**< Login name. Owned. */
+    char *host; /**< Address of the client, or NULL for the local socket. Owned. */
+    /**
+     * True for a session of root over the local socket, either on this node or forwarded from
+     * another member of the device group.
+     */
     bool local;
     /** The NETCONF session-id, or 0 before the hello. Guarded by the server's lock. */
     uint32_t id;
@@ -111,8 +118,8 @@ struct connection {
      */
     bool logged_in;
     /**
-     * Set if this struct only relays a session over SSH and is not a real connection. Otherwise
-     * NULL.
+     * NULL for a real connection. This struct is also used for the thread that relays the bytes of
+     * one SSH session, and `link` is then the message channel to that session.
      */
     struct link *link;
     char *user;    /**< The system user on whose behalf another member connects, or NULL. Owned. */
@@ -155,7 +162,7 @@ struct netconf_server {
     uint32_t counts[COUNTERS];
 };
 
-/* server.c */
+/* The following function is defined in server.c. */
 
 /**
  * Start a thread for a new connection, unless there are too many connections. Any thread.
@@ -165,7 +172,7 @@ struct netconf_server {
 void server_begin_connection(struct netconf_server *server, int socket, char *host, char *user,
                              void *(*run)(void *arg));
 
-/* connection.c */
+/* The following functions are defined in connection.c. */
 
 /** Start a detached thread with all signals blocked. @return Whether the thread has started. */
 bool server_thread(void *(*function)(void *arg), void *arg);
@@ -182,47 +189,53 @@ void server_logged_in(struct connection *connection);
 void server_connection_ended(struct connection *connection);
 
 /**
- * Start a thread that relays bytes between an SSH session's socket and its link, until either ends.
+ * Start a thread that relays bytes between an SSH session's socket and the message channel (`link`)
+ * to the session's thread, until either ends.
  * @param client The connection that the session belongs to.
  * @param socket A stream socket with the session's bytes. The function takes ownership.
  * @param link The function takes over the caller's reference.
  */
 void server_add_session(const struct connection *client, int socket, struct link *link);
 
-/* logins.c */
+/* The following function is defined in logins.c. */
 
 /**
- * Make room when too many logins are pending: close the oldest connection of the address that has
- * the most. This way, nobody can lock others out by connecting and sending nothing. The caller
- * holds the server's lock.
+ * Make room when too many logins are pending. Find the client address with the most pending logins,
+ * and close its oldest one. This way, nobody can lock others out by connecting and sending nothing.
+ * The caller holds the server's lock.
  */
 void logins_make_room(struct netconf_server *server);
 
-/* stream.c */
+/* The following function is defined in stream.c. */
 
 /**
- * Relay bytes between a stream socket and a link until one of them ends. Any thread.
- * @param link The function takes over the caller's reference, and cuts the link at the end.
+ * Relay bytes between a stream socket and a session's message channel (`link`), until one of them
+ * ends. Any thread.
+ * @param link The function takes over the caller's reference, and closes the channel at the end.
  * @param hang_up_cuts If true, a client that closes its end gets no more replies. If false, the
  *     session still answers the requests that it has received.
  */
 void stream_carry(int socket, struct link *link, bool hang_up_cuts);
 
-/* ssh.c, local.c */
+/* The following functions are defined in ssh.c and local.c. */
 
 /** Start noria-ssh. Core thread. */
 enum outcome ssh_start(struct netconf_server *server, struct error *err);
 
 /**
- * The thread of an SSH connection: pass it to noria-ssh, and answer that process's queries.
- * @param arg The connection.
+ * The thread function for an SSH connection. It passes the connection to noria-ssh, and answers
+ * that process's queries.
+ * @param arg The struct connection.
  */
 void *ssh_run(void *arg);
 
-/** The thread of a connection on the local socket: relay its bytes. @param arg The connection. */
+/**
+ * The thread function for a connection on the local socket. It relays the connection's bytes.
+ * @param arg The struct connection.
+ */
 void *local_run(void *arg);
 
-/* system_users.c */
+/* The following names concern system users (system_users.c). */
 
 /** Whether the configuration allows any system group to log in. Any thread. */
 bool system_users_enabled(const struct agent *agent, const struct snapshot *running);
@@ -240,17 +253,17 @@ static inline void server_limit_met(struct netconf_server *server, enum limit li
     atomic_fetch_add_explicit(&server->hits[limit], 1, memory_order_relaxed);
 }
 
-/* session.c */
+/* The following function is defined in session.c. */
 
 /**
  * Start a session in a thread of its own, which exchanges the hellos and then serves requests.
  * @param user The login name, which is copied.
  * @param local The session came over the local socket; root is exempt from access control.
- * @return The session's link, with a reference for the caller, or NULL on failure.
+ * @return The message channel to the session, with a reference for the caller, or NULL on failure.
  */
 struct link *session_begin(const struct connection *connection, const char *user, bool local);
 
-/* sessions.c */
+/* The following functions are defined in sessions.c. */
 
 /**
  * Register a session unless there are too many. Root's sessions over the local socket are always
@@ -287,7 +300,7 @@ struct origin session_origin(const struct session *session);
  */
 bool session_kill(const struct session *killer, uint32_t id);
 
-/* monitoring.c */
+/* The following functions are defined in monitoring.c. */
 
 /**
  * Add the current usage of each limit, and how often it was hit, to the node "state". Any thread.
@@ -298,7 +311,7 @@ enum outcome monitoring_limits(struct netconf_server *server, struct lyd_node *s
 /** Increment a counter of a session. Any thread; the caller must not hold the server's lock. */
 void session_count(struct session *session, enum counter counter);
 
-/* capabilities.c */
+/* The following functions are defined in capabilities.c. */
 
 /**
  * Notify subscribers if the server's capabilities have changed since its last run. Call it before
@@ -310,12 +323,12 @@ void capabilities_compare(struct agent *agent);
 bool capabilities_have(const struct netconf_server *server, const char *hello,
                        const char *capability);
 
-/* group_server.c */
+/* The following object is defined in group_server.c. */
 
 /** The callbacks through which the device group uses the NETCONF server. */
 extern const struct group_server netconf_group_server;
 
-/* auth.c */
+/* The following function is defined in auth.c. */
 
 /**
  * Whether the running configuration lets a user log in with a public key. Any thread.
@@ -335,7 +348,7 @@ struct hostkeys *settings_hostkeys(struct settings *settings);
 /** The limits of the running configuration. Any thread. */
 struct netconf_limits settings_limits(struct settings *settings);
 
-/* listen.c */
+/* The following functions are defined in listen.c. */
 
 /** Open the configured listeners. Those that cannot be opened are retried later. */
 enum outcome listeners_new(struct backend *backend, const struct snapshot *running,

@@ -22,8 +22,8 @@ static int compare(const void *a, const void *b)
 }
 
 /*
- * Return the oldest connection of the address that has the most. If addresses tie, return the
- * oldest connection among them.
+ * Find the client address with the most pending logins, and return its oldest connection. If
+ * several addresses tie, return the oldest connection among them.
  */
 static struct connection *choose(struct waiting *all, size_t count)
 {

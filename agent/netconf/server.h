@@ -1,8 +1,8 @@
 /*
  * The NETCONF server: sessions over SSH and over the local socket (libnetconf2).
  *
- * It has threads of its own: one accepts, and each connection and each session has one. All calls
- * of libnetconf2 and libssh are in this folder.
+ * The server has its own threads: one that accepts connections, one for each connection, and one
+ * for each session. All calls of libnetconf2 and libssh are in this folder.
  */
 #ifndef NORIA_NETCONF_SERVER_H
 #define NORIA_NETCONF_SERVER_H

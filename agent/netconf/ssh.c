@@ -138,8 +138,8 @@ static void answer_questions(struct login *login)
 {
     while (ipc_receive(login->questions, &login->message) > 0) {
         /*
-         * Close received descriptors first: the reply reuses the message with a borrowed
-         * descriptor.
+         * Close any descriptors that came with the query now. The reply reuses this struct and puts
+         * a borrowed descriptor into it, which must not be closed here.
          */
         ipc_close(&login->message);
         if (!answer_question(login))

@@ -1,5 +1,6 @@
 /*
- * Relays bytes between a stream socket and the link of a session.
+ * Relays bytes between a client's stream socket and its NETCONF session, through the session's link
+ * (wire/link.h).
  */
 #include <errno.h>
 #include <poll.h>

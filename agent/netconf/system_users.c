@@ -1,7 +1,7 @@
 /*
- * Sessions of system users, who have logged in through sshd or are on the node itself. The kernel
- * reports which user has connected and which groups that process has. Nothing is read from a client
- * before it is admitted. A refusal is sent as a line of text in place of the hello.
+ * NETCONF sessions of system users, who have logged in through sshd or are on the node itself. The
+ * kernel reports which user has connected and which groups that process has. Nothing is read from a
+ * client before it is admitted. A refused client gets a line of text in place of the NETCONF hello.
  */
 #include <errno.h>
 #include <grp.h>
@@ -38,7 +38,7 @@ struct account {
     int count;
     gid_t gids[GROUPS_MAX];
     char name[NAME_SIZE];
-    char groups[GROUPS_MAX][NAME_SIZE]; /* "" for a number without a name */
+    char groups[GROUPS_MAX][NAME_SIZE]; /* "" for a gid without a name */
     int error;                          /* ENOENT: there is no such user */
 };
 
@@ -180,10 +180,10 @@ static struct link *begin(const struct connection *connection, struct account *a
 }
 
 /*
- * Log the refusal and send it to the client. If the client is another member, it gets the reply
- * that it expects for an unknown user.
- * @param named The user's name is known. If not, the usual cause is that noria was run without
- *     sudo, so the refusal is logged at a lower level.
+ * Log the refusal and send it to the client. If the client is another member of the device group,
+ * it gets the reply that it expects for an unknown user.
+ * @param named True if the user's name is known. If false, the usual cause is that the command
+ *     noria was run without sudo, so the refusal is logged at a lower level.
  */
 static void send_refusal(const struct connection *connection, bool named, const struct error *err)
 {

@@ -12,19 +12,20 @@
 #include "agent/core/metric.h"
 #include "base/file.h"
 
-/* processor.c: */
+/* Defined in processor.c: */
 
 extern const struct metric_source node_source;     /**< Load and kernel tables. */
 extern const struct metric_source node_cpu_source; /**< Processor time by mode. */
 extern const struct metric_source node_memory_source;
 extern const struct metric_source node_pressure_source; /**< Time that tasks waited (PSI). */
 
-/* storage.c: */
+/* Defined in storage.c: */
 
-extern const struct metric_source node_disk_source;        /**< Whole disks. */
-extern const struct metric_source node_file_system_source; /**< Local file systems on a device. */
+extern const struct metric_source node_disk_source; /**< Whole disks. */
+/** Local file systems that are backed by a device. */
+extern const struct metric_source node_file_system_source;
 
-/* interfaces.c: */
+/* Defined in interfaces.c: */
 
 extern const struct metric_source node_interface_source;
 

@@ -14,14 +14,14 @@
 
 #include "privilege/privilege.h"
 
-#define READ_MOST 10000 /* packets in one turn of the loop */
+#define READ_MOST 10000 /* the most packets that one call reads from each socket */
 
 struct link {
     int fd, index;
     uint8_t mac[ETH_ALEN];
 };
 
-/* A solicitation has the same layout as an advertisement. */
+/* An IPv6 neighbour advertisement or solicitation. Both have the same layout. */
 struct discovery {
     struct nd_neighbor_advert head;
     struct nd_opt_hdr option;
@@ -46,7 +46,10 @@ static int send_arp(const struct link *link, struct link_address address, bool a
                : 0;
 }
 
-/* It goes to all nodes, ff02::1, or to the address's solicited-node group, ff02::1:ffXX:XXXX. */
+/*
+ * Send a neighbour advertisement to all nodes (ff02::1) if `announces` is set. Otherwise send a
+ * solicitation to the address's solicited-node group (ff02::1:ffXX:XXXX).
+ */
 static int send_discovery(const struct link *link, struct link_address address, bool announces)
 {
     struct sockaddr_in6 group = {.sin6_family = AF_INET6,

@@ -1,6 +1,6 @@
 /*
- * Speaks to the neighbours on an Ethernet link about an address: announces it, or asks who has it
- * (RFC 5227; RFC 4861, 7.2). Nothing here waits. Core thread.
+ * ARP and IPv6 neighbour discovery on an Ethernet link: announces an IP address, or probes which
+ * host has it (RFC 5227; RFC 4861, 7.2). No function here blocks. Core thread.
  */
 #ifndef NORIA_NODE_NEIGHBOURS_H
 #define NORIA_NODE_NEIGHBOURS_H
@@ -8,10 +8,10 @@
 #include <ifaddrs.h>
 #include <uv.h>
 
-/** The sockets of one network namespace, which are opened when they are needed. */
+/** The ARP and ICMPv6 sockets of one network namespace. Each is opened on first use. */
 struct neighbours {
-    const char *path; /**< Of the namespace; NULL: the agent's own. Borrowed. */
-    int fds[2];       /**< For ARP and for ICMPv6, or -1. */
+    const char *path; /**< The network namespace's path, or NULL for the agent's own. Borrowed. */
+    int fds[2];       /**< The ARP socket and the ICMPv6 socket. Each is -1 while not open. */
 };
 
 /** An IP address on a network interface. The pointers are borrowed. */
@@ -21,10 +21,13 @@ struct link_address {
     const uint8_t *octets;
 };
 
-/** Send a gratuitous ARP request, or an unsolicited neighbour advertisement. @return An errno. */
+/**
+ * Send a gratuitous ARP request, or an unsolicited neighbour advertisement. Return 0 or an errno
+ * value.
+ */
 int neighbours_announce(struct neighbours *neighbours, struct link_address address);
 
-/** Send an ARP probe, or a neighbour solicitation. @return An errno. */
+/** Send an ARP probe, or a neighbour solicitation. Return 0 or an errno value. */
 int neighbours_probe(struct neighbours *neighbours, struct link_address address);
 
 /**
@@ -36,7 +39,10 @@ void neighbours_read(struct neighbours *neighbours,
                      void (*heard)(void *arg, struct link_address address, uint64_t mac),
                      void *arg);
 
-/** Close the sockets, on a helper thread: the kernel takes milliseconds for a packet socket. */
+/**
+ * Close the sockets. A helper thread does this, because closing a packet socket takes the kernel
+ * milliseconds.
+ */
 void neighbours_close(struct neighbours *neighbours, uv_loop_t *loop);
 
 /**

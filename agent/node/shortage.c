@@ -19,7 +19,10 @@
 
 #define TEXT_MOST (1 << 20)
 #define DROP_COLUMN 10 /* The column "drop" of /proc/net/stat/nf_conntrack, counted from 0. */
-/* Enough buckets that hash collisions add little to the count of the busiest peer. */
+/*
+ * The number of hash buckets for counting TCP connections per peer. It is large enough that
+ * collisions hardly inflate the count of the busiest peer.
+ */
 #define PEER_BUCKETS 4096
 
 bool shortage_reaches(const struct shortage_level *level, unsigned percent)
@@ -57,8 +60,8 @@ static uint64_t sum_drops(char *statistics)
 }
 
 /*
- * The limit is global, but applies to each namespace separately. The statistics need
- * CONFIG_NF_CONNTRACK_PROCFS.
+ * nf_conntrack_max is one global setting, but limits each network namespace separately. The drop
+ * statistics exist only in a kernel with CONFIG_NF_CONNTRACK_PROCFS.
  */
 struct shortage_level shortage_read_conntrack(const char *namespace)
 {
@@ -84,8 +87,8 @@ struct shortage_level shortage_read_conntrack(const char *namespace)
 typedef bool take_message(struct nlmsghdr *message, struct shortage_level *level);
 
 /*
- * Run an rtnetlink dump and pass each message to take(). It never has to wait, because the kernel
- * prepares each datagram while the previous one is read.
+ * Run an rtnetlink dump and pass each message to take(). Non-blocking reads suffice, because the
+ * kernel prepares each datagram while the previous one is read.
  */
 static void dump(uint16_t type, int family, take_message *take, struct shortage_level *level)
 {
@@ -141,8 +144,8 @@ struct shortage_level shortage_read_neighbours(int family)
 }
 
 /*
- * Subtract a neighbour that does not count towards the limit: neigh_alloc() exempts permanent and
- * externally learnt entries, and frees stale ones.
+ * Subtract a neighbour entry from `level->used` if it does not count towards the table's limit. The
+ * kernel's neigh_alloc() exempts permanent and externally learnt entries, and frees stale ones.
  */
 static bool take_neighbour(struct nlmsghdr *message, struct shortage_level *level)
 {

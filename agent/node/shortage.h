@@ -19,8 +19,8 @@ enum shortage_kind {
 };
 
 /**
- * In per cent of the limit: an alarm is raised at SHORTAGE_HIGH, and stays active down to
- * SHORTAGE_LOW.
+ * Usage thresholds, in per cent of a resource's limit. An alarm is raised at SHORTAGE_HIGH, and
+ * stays active until usage falls below SHORTAGE_LOW.
  */
 #define SHORTAGE_HIGH 90
 #define SHORTAGE_LOW 80
@@ -29,7 +29,7 @@ enum shortage_kind {
 struct shortage_level {
     uint64_t used, limit;
     uint64_t drops;    /**< Packets that found the table full. */
-    bool counts_drops; /**< The kernel reports drops, so that field is valid. */
+    bool counts_drops; /**< True if the kernel counts drops, so that `drops` is valid. */
     bool unknown;      /**< The table could not be read. */
 };
 
@@ -49,9 +49,9 @@ struct shortage_level shortage_read_conntrack(const char *namespace);
 struct shortage_level shortage_read_neighbours(int family);
 
 /**
- * Read the usage of all resources in the agent's own network namespace. A level below SHORTAGE_LOW
- * may be an overestimate. For higher levels, sockets and neighbours are counted one by one, which
- * is too slow for the core thread.
+ * Read the usage of all resources in the agent's own network namespace. A reading below
+ * SHORTAGE_LOW is a quick estimate, and may be too high. From that threshold on, sockets and
+ * neighbours are counted one by one, which is too slow for the core thread.
  */
 void shortage_read_all(struct shortage_level levels[SHORTAGE_KINDS]);
 

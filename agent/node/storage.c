@@ -32,8 +32,9 @@ static bool read_disk(const char *line, struct disk *disk)
 }
 
 /*
- * Whether name is a partition of disk, which /proc/diskstats lists just before its partitions. sda1
- * is a partition of sda, and nvme0n1p1 of nvme0n1, but dm-10 is not one of dm-1.
+ * Whether `name` is a partition of `disk`. /proc/diskstats lists each disk just before its
+ * partitions. sda1 is a partition of sda, and nvme0n1p1 of nvme0n1, but dm-10 is not a partition of
+ * dm-1.
  */
 static bool is_partition(const char *name, const char *disk)
 {
@@ -87,7 +88,7 @@ struct mounted {
 };
 
 /*
- * Decode in place the escapes of three octal digits that the kernel writes for blanks and
+ * Decode octal escapes such as \040 in place. The kernel writes them in mountinfo for blanks and
  * backslashes.
  */
 static void unescape(char *text)
@@ -190,7 +191,10 @@ static const struct metric disk_metrics[] = {
     {0},
 };
 
-/* The disk times wrap at this many seconds, because the kernel reports milliseconds in 32 bits. */
+/*
+ * The period in seconds after which the disk time counters wrap around. The kernel reports them as
+ * milliseconds in 32 bits.
+ */
 #define WRAP (4294967296 / MILLISECONDS)
 static const double disk_wraps[] = {0, 0, 0, 0, WRAP, WRAP, WRAP};
 

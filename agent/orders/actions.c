@@ -1,5 +1,6 @@
 /*
- * Builds orders from the input of YANG actions, and adds orders to the operational state.
+ * Builds operator orders (temporary overrides, such as a drain) from the input of YANG actions, and
+ * adds them to the operational state.
  */
 #include <stdlib.h>
 #include <string.h>

@@ -13,31 +13,35 @@
 #include "base/hash_table.h"
 #include "base/state_file.h"
 
-/** An order that is waiting for its write to the state file. */
+/** An operator's order, such as a drain, that is waiting to be written to the state file. */
 struct order_giving {
     struct state_file_waiter waiter;
     struct orders *orders;
-    uint64_t number;     /**< A sequence number that shows which of two orders is newer. */
-    char *target;        /**< The target's name. Owned. */
-    struct order *order; /**< Owned. NULL if the order is already in force. */
+    uint64_t number; /**< A sequence number that shows which of two orders is newer. */
+    char *target;    /**< The target's name. Owned. */
+    /** The order to put into effect after the write, or NULL if it is already in force. Owned. */
+    struct order *order;
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
 
-/** A target that has an order in force or pending. */
+/** An object, such as a real server, on which an operator's order is in force or pending. */
 struct order_target {
-    struct hash_link link; /**< Must be the first member. */
+    struct hash_link link; /**< Must be the first field. */
     char *name;            /**< Owned. */
     struct order *order;   /**< The order in force, or NULL. Owned. */
-    /** When to end the order, by milliseconds_now(). 0 if it does not end after a duration. */
+    /**
+     * When the order expires, on the clock of milliseconds_now(). It is 0 for an order that was
+     * given without a duration.
+     */
     int64_t due;
-    bool over;       /**< The engine has been asked to end the order. */
+    bool over;       /**< The order has expired, and the engine has been asked to undo it. */
     bool copied;     /**< The order is a copy that orders_copy() made for a rename. */
     uint64_t number; /**< The sequence number of the last order, or of its cancellation. */
     struct order_giving *newest; /**< The newest order still waiting for its write, or NULL. */
 };
 
-/** All orders of one engine. */
+/** All operator orders (temporary overrides, such as drains) of one engine. */
 struct orders {
     const struct orders_type *type;
     struct agent *agent;
@@ -45,42 +49,46 @@ struct orders {
     struct state_file_type file_type;
     struct state_file *file;
     /**
-     * Guards the table of targets and their orders in force. The core thread reads them without it.
+     * Guards the table `targets` and each target's field `order`. The core thread reads both
+     * without taking this lock.
      */
     uv_mutex_t lock;
     struct hash_table targets;
     uint64_t last;      /**< The highest sequence number so far. */
-    uv_timer_t due;     /**< Fires when the next order is due to end. */
+    uv_timer_t due;     /**< Fires when the next order expires. */
     uv_timer_t loss;    /**< Runs while the alarm orders-lost is active. */
     int64_t next_end;   /**< When the timer `due` fires, by milliseconds_now(), or 0. */
-    char unstored[256]; /**< The text for orders_why_unstored(), or "". */
+    char unstored[256]; /**< Why the latest orders could not be written to disk, or "". */
     struct transactions_follower follower;
     struct rename_follower renames;
 };
 
-/* orders.c */
+/* Functions of orders.c. */
 
-/** Restore an order that was read from the state file. Return false if out of memory. */
+/** Restore an operator's order that was read from the state file. Return false if out of memory. */
 bool orders_recall(struct orders *orders, const char *target, const struct order *order);
 
 /*
- * lines.c: the callbacks of struct state_file_type that write and read the file. arg is the struct
- * orders.
+ * Functions of lines.c. These two are the callbacks of struct state_file_type that write and read
+ * the file of orders. `arg` is the struct orders.
  */
 
 bool orders_write(FILE *stream, const void *arg);
 enum outcome orders_read_file(void *arg, char *data, size_t size, struct error *err);
 
-/** Print or parse one line in the common format. These are the defaults for struct orders_type. */
+/**
+ * Print or parse one order as a line of tab-separated fields. These functions are used if struct
+ * orders_type has no callbacks `print` and `parse`.
+ */
 void orders_print(FILE *stream, const char *target, const struct order *order);
 const char *orders_parse(const char *line, const char *end, char target[ORDER_TARGET_SIZE],
                          struct order *order);
 
-/* notices.c */
+/* Functions of notices.c. */
 
 /**
- * Log a change of the order on a target, and emit the event resource-order. The target is an entry
- * of the type's unit or list.
+ * Log that the operator's order on `target` has changed, and emit the event resource-order.
+ * `target` is a key in the YANG list that orders_type.unit or orders_type.list names.
  */
 void orders_notify(const struct orders *orders, const char *target, const struct order *order,
                    enum order_cause cause);

@@ -1,7 +1,8 @@
 /*
- * Reads and writes the state file that holds the orders.
+ * Reads and writes the state file that holds operator orders (temporary overrides, such as a
+ * drain).
  *
- * In the common format, each order is one line of tab-separated fields:
+ * Unless an engine has its own format, each order is one line of tab-separated fields:
  *
  *     TARGET KIND VALUE SINCE UNTIL OWNER REASON MARKS
  *
@@ -23,7 +24,8 @@ void orders_print(FILE *stream, const char *target, const struct order *order)
 }
 
 /*
- * If a target has an order that is waiting for this write, print it instead of the order in force.
+ * Write one line for each target that has an order. If a newer order on the target is waiting for
+ * this write, that order is written instead of the order in force.
  */
 bool orders_write(FILE *stream, const void *arg)
 {

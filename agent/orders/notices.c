@@ -1,5 +1,5 @@
 /*
- * Logs changes of orders and reports them as events.
+ * Logs changes of operator orders, such as drains, and reports them as events.
  */
 #include <stdio.h>
 #include <stdlib.h>

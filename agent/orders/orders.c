@@ -1,5 +1,6 @@
 /*
- * The life cycle of orders: how they are given, take effect, expire and are removed.
+ * The life cycle of operator orders (temporary overrides, such as a drain): how they are issued,
+ * take effect, expire and are removed.
  */
 #include "agent/orders/orders.h"
 
@@ -12,27 +13,32 @@
 #include "agent/orders/term.h"
 #include "base/milliseconds.h"
 
-/* The size limit of the file in bytes, enough for several hundred thousand orders. */
+/*
+ * The size limit of the state file in bytes, enough for several hundred thousand operator orders.
+ */
 #define FILE_MAX ((size_t)1 << 28)
 
-/* The longest sleep while waiting for an order's end, so that a change of the clock is noticed. */
+/*
+ * The longest timeout of the timer that expires operator orders. The limit ensures that a change of
+ * the system clock is noticed.
+ */
 #define SLEEP_MS 60000
 
-/* The retry interval for an expired order that its engine has failed to end. */
+/* The retry interval if an engine has failed to undo an operator's order that has expired. */
 #define AGAIN_MS 30000
 
 /* How often to check whether the operator has removed an unreadable file of orders. */
 #define LOSS_MS 2000
 
 /*
- * The checksum line that starts a text file. Earlier releases read it as an order on a target that
- * is gone.
+ * The first line of a state file in text format, which holds the checksum. The line has the form of
+ * an order, so earlier releases accept it as an order on a target that does not exist.
  */
 #define FIRST_LINE "# crc32 " STATE_FILE_SUM "\t1\t0\t0\t0\t\t\n"
 
 static const struct order none;
 
-/* Targets. */
+/* The table of targets, which are the objects that orders apply to. */
 
 static struct order_target *find(const struct orders *orders, const char *name)
 {
@@ -65,7 +71,7 @@ static void drop(struct orders *orders, struct order_target *target)
     free(target);
 }
 
-/* Orders in force. */
+/* Putting operator orders into effect. */
 
 static void on_due(uv_timer_t *due);
 
@@ -97,9 +103,9 @@ static void expect_end(struct orders *orders, const struct order_target *target)
 }
 
 /*
- * Put an order into effect on a target, and take ownership of the order.
- * @param order NULL means that no order applies any more. The parameter `over` then says who
- *     cancelled the last one.
+ * Make `order` the order in force on a target, notify the engine, and take ownership of `order`.
+ * @param order NULL removes the target's order. `over` is then reported in its place, and names the
+ *     user who cancelled.
  */
 static void hold(struct orders *orders, struct order_target *target, struct order *order,
                  const struct order *over, enum order_cause cause)
@@ -126,7 +132,8 @@ static void hold(struct orders *orders, struct order_target *target, struct orde
 }
 
 /*
- * Replace control characters with blanks, since the common format separates by tabs and newlines.
+ * Replace control characters with blanks, because the state file uses tabs and newlines as
+ * separators.
  */
 static void flatten(char *text)
 {
@@ -177,7 +184,7 @@ bool orders_is_over(const struct orders *orders, const char *name)
     return target && target->over;
 }
 
-/* Orders that could not be stored. */
+/* Operator orders that could not be written to disk. */
 
 static void note_unstored(struct orders *orders, const char *why)
 {
@@ -202,7 +209,7 @@ const char *orders_why_unstored(const struct orders *orders)
     return *orders->unstored ? orders->unstored : NULL;
 }
 
-/* Giving orders. */
+/* Issuing operator orders. */
 
 static void giving_free(struct order_giving *giving)
 {
@@ -253,7 +260,8 @@ static void stored(struct state_file_waiter *waiter, enum outcome outcome, struc
 }
 
 /*
- * Allocate the state for writing an order. If out of memory, call done() and return NULL.
+ * Allocate the record that tracks the write of an operator's order to disk. If out of memory, call
+ * done() and return NULL.
  * @param order NULL if the order is already in force.
  */
 static struct order_giving *
@@ -279,8 +287,8 @@ begin_giving(struct orders *orders, const char *name, const struct order *order,
 }
 
 /*
- * Refuse a target name that is too long for a line of the file, or that has control characters,
- * which would break the line.
+ * Refuse a target name that is too long for a line of the state file, or that has control
+ * characters, which would break the line.
  */
 static enum outcome check_name(const char *name, struct error *err)
 {
@@ -321,7 +329,8 @@ void orders_set(struct orders *orders, const char *name, const struct order *ord
     struct order_target *target = find_or_add(orders, name);
     struct order *made = target && order->kind ? copy(orders, order) : NULL;
     if (target && (made || !order->kind)) {
-        target->newest = NULL; /* supersedes any order that waits for its write */
+        /* This order supersedes any order that is still waiting to be written. */
+        target->newest = NULL;
         target->number = ++orders->last;
         hold(orders, target, made, order, ORDER_GIVEN);
     } else {
@@ -352,7 +361,10 @@ void orders_ended(struct orders *orders, const char *name)
         end_order(orders, target);
 }
 
-/* End an expired order, or ask its engine to end it. */
+/*
+ * End an operator's order that has expired. If the engine has a callback end(), ask the engine to
+ * do so.
+ */
 static void begin_end(struct orders *orders, struct order_target *target, int64_t now)
 {
     if (!orders->type->end) {
@@ -415,8 +427,8 @@ void orders_update_copy(struct orders *orders, const char *from, const char *to)
 }
 
 /*
- * Drop the orders of targets that a commit has deleted. hold() is called too, because the engine
- * may already have a new target with the same name.
+ * Discard the operator's order on a target that a commit has deleted. The engine's hold() is also
+ * called to clear the order, because the engine may already have a new target with the same name.
  */
 static void forget_entry(struct orders *orders, const char *name)
 {
@@ -484,7 +496,8 @@ static void on_loss_timer(uv_timer_t *timer)
     if (state_file_damaged(orders->file))
         return;
     uv_timer_stop(timer);
-    state_file_changed(orders->file); /* rewrite it, or the next start finds the same damage */
+    /* Rewrite the state file, or the next start would find it damaged again. */
+    state_file_changed(orders->file);
     agent_fault_ends(orders->agent, AGENT_ORDERS_LOST, AGENT_RESOURCE, orders->type->file, NULL);
 }
 
@@ -522,7 +535,7 @@ struct orders *orders_open(const struct orders_type *type, struct agent *agent, 
                                                  .write = orders_write,
                                                  .read = orders_read_file,
                                                  .recovered = note_stored};
-    note_stored(orders); /* an alarm may be left from an earlier run */
+    note_stored(orders); /* clear any alarm left from an earlier run */
     uv_timer_init(&agent->loop, &orders->due);
     uv_timer_init(&agent->loop, &orders->loss);
     orders->due.data = orders->loss.data = orders;

@@ -30,12 +30,12 @@ struct lyd_node;
 #define ORDER_OWNER_SIZE 64
 #define ORDER_REASON_SIZE 256
 
-/** The kind that means "no order". */
+/** The value of order.kind that means "no order". */
 #define ORDER_NONE 0
 
-/** An order, as a plain value. All zero means no order. */
+/** An operator's temporary override, such as a drain, as a plain value. All zero means no order. */
 struct order {
-    unsigned kind;                /**< The index into the engine's kinds, or ORDER_NONE. */
+    unsigned kind;                /**< The index into orders_type.kinds, or ORDER_NONE. */
     int32_t value;                /**< A parameter of some kinds, such as a weight or a priority. */
     uint32_t marks;               /**< Flags that the engine defines. */
     int64_t since;                /**< When the order was given, in nanoseconds since 1970 UTC. */
@@ -44,20 +44,23 @@ struct order {
     char reason[ORDER_REASON_SIZE]; /**< The reason that the user gave. */
 };
 
-/** Why the order in force on a target has changed. */
+/** Why the operator's order (such as a drain) on a target has changed. */
 enum order_cause {
     ORDER_STORED, /**< The order was restored from the state file at the agent's start. */
     ORDER_GIVEN,  /**< An order was given or cancelled. */
     ORDER_ENDED,  /**< The previous order has expired. */
 };
 
-/** A kind of order. */
+/** A kind of operator's order, such as "drain". */
 struct order_kind {
     const char *name; /**< The name for the log and events, such as "drain". */
     bool lasts;       /**< Orders of this kind do not expire; the engine ends them. */
 };
 
-/** The constant description of an engine's orders: their kinds, targets and callbacks. */
+/**
+ * Describes the operator orders (temporary overrides) that an engine supports: their kinds, their
+ * targets and the engine's callbacks. It is constant.
+ */
 struct orders_type {
     const char *file;      /**< Name of the file in the state folder. */
     struct log_area *area; /**< The engine's log area. */
@@ -67,14 +70,16 @@ struct orders_type {
      */
     const struct order_kind *kinds;
     /**
-     * Path of the configuration list (the unit) whose entries are the targets, identified by their
-     * key "name". An order is then dropped or renamed together with its entry, and is reported as
-     * the event resource-order. If NULL, the engine does all that itself.
+     * The schema path of the configuration list whose entries are the targets of orders, identified
+     * by their key "name". An order is then deleted or renamed together with its list entry, and
+     * its changes are reported as the event resource-order. If this field is NULL, the engine must
+     * delete, rename and report orders itself.
      */
     const char *unit;
     /**
-     * The path of a state list whose entries are the targets, named by their key "name", or NULL.
-     * Each order is then reported as an event, but the engine must say which targets are gone.
+     * The schema path of an operational state list whose entries are the targets of orders,
+     * identified by their key "name". May be NULL. If it is set, orders are reported as events, but
+     * the engine must report deleted targets itself.
      */
     const char *list;
     const char *key; /**< The key of the state list, if it is not "name". */
@@ -85,23 +90,29 @@ struct orders_type {
      */
     bool (*hold)(void *arg, const char *target, const struct order *order, enum order_cause cause);
     /**
-     * Get the order that the configuration implies, which takes effect when another order expires.
-     * May be NULL.
+     * Fill in `order` with the order that the configuration itself implies for the target. That
+     * order takes effect when an operator's order expires. This callback may be NULL.
      */
     void (*configured)(void *arg, const char *target, struct order *order);
     /**
-     * Start to end an expired order. The order stays in force until orders_ended() is called, and
-     * until then this callback is retried periodically. If it is NULL, the order ends at once
-     * through hold().
+     * Start to undo an operator's order that has expired. The order stays in force until the engine
+     * calls orders_ended(), and until then this callback is retried periodically. If the callback
+     * is NULL, an expired order ends at once through hold().
      */
     void (*end)(void *arg, const char *target);
-    /** Refuse an order that cannot be stored: its loss in a restart would endanger data. */
+    /**
+     * If true, an order is refused if it cannot be written to disk, because losing the order in a
+     * restart would endanger data.
+     */
     bool only_stored;
 
     /* These fields exist only for the file formats of the first release: */
 
-    bool text; /**< The file is plain text, not a record. */
-    /** Print an order as a line. If this is NULL, the common format is used. */
+    bool text; /**< The state file is plain text, not in the format of base/record.h. */
+    /**
+     * Print an order as one line of the state file. If NULL, the default tab-separated format is
+     * used.
+     */
     void (*print)(FILE *stream, const char *target, const struct order *order);
     /**
      * Parse a line that print() wrote. Return the start of the next line, or NULL on a syntax
@@ -111,26 +122,30 @@ struct orders_type {
                          struct order *order);
 };
 
-/** The orders on an engine's targets. */
+/** The operator orders (temporary overrides, such as drains) of one engine. */
 struct orders;
 
 /**
- * Load an engine's stored orders, and call hold() for each.
- * @param arg Passed to the type's callbacks.
+ * Load an engine's operator orders from their state file, and put each into effect with
+ * type->hold().
+ * @param arg Passed to the callbacks in `type`.
  * @return The orders, to be closed with orders_close(), or NULL if out of memory.
  */
 struct orders *orders_open(const struct orders_type *type, struct agent *agent, void *arg);
 
-/** Write pending changes and free the orders, which may be NULL. It may still call hold(). */
+/**
+ * Write pending changes to disk and free `orders`, which may be NULL. The engine's callback hold()
+ * may still be called during this call.
+ */
 void orders_close(struct orders *orders);
 
 /**
- * Give an order, or cancel one with the kind ORDER_NONE. It takes effect when its write has
- * finished.
+ * Issue an operator's order, such as a drain, or cancel the target's order with the kind
+ * ORDER_NONE. The change takes effect when its write to disk has finished.
  * @param target The target's name. It is refused unless it is shorter than ORDER_TARGET_SIZE and
  *     free of control characters.
  * @param done Called from the event loop after the write, or at once on refusal or if out of
- *     memory. The callback may take over the error, but need not.
+ *     memory. The callback may take ownership of the error, but need not.
  */
 void orders_give(struct orders *orders, const char *target, const struct order *order,
                  void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
@@ -150,40 +165,46 @@ void orders_set(struct orders *orders, const char *target, const struct order *o
                 void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
 
 /**
- * Report that the engine has finished what end() started. It has no effect if a newer order is in
- * force.
+ * Report that the engine has finished undoing the target's expired order, as orders_type.end()
+ * requested. The call has no effect if a newer order is in force.
  */
 void orders_ended(struct orders *orders, const char *target);
 
-/** Whether an order on the target is waiting to be written. */
+/** Whether an operator's order on the target is still waiting to be written to disk. */
 bool orders_is_coming(const struct orders *orders, const char *target);
 
-/** Whether the target's order has expired and the type's end() has been called. */
+/**
+ * Whether the operator's order on the target has expired, and orders_type.end() has been called to
+ * undo it.
+ */
 bool orders_is_over(const struct orders *orders, const char *target);
 
 /**
- * Return why some orders in force are not stored, or NULL if all are. The string is borrowed until
- * the next pass of the event loop.
+ * Return why some of the operator orders in force could not be written to disk, or NULL if all are
+ * stored. The string is borrowed until the next pass of the event loop.
  */
 const char *orders_why_unstored(const struct orders *orders);
 
 /**
- * Copy the order of a target that is being renamed to the new name. hold() is called with
- * ORDER_STORED, and no event is sent. An engine that sets orders_type.unit needs neither this
- * function nor orders_update_copy().
+ * Prepare the rename of a target: copy the operator's order from the name `from` to the name `to`.
+ * The engine's hold() is called with ORDER_STORED, and no event is sent. An engine that sets
+ * orders_type.unit needs neither this function nor orders_update_copy().
  */
 void orders_copy(struct orders *orders, const char *from, const char *to);
 
 /**
- * Update the copy under the name 'to' if the order under 'from' has changed since orders_copy(). Do
- * nothing if 'to' has received an order of its own.
+ * Update the copy that orders_copy() made under the name `to`, if the order under `from` has
+ * changed since. Do nothing if `to` has received an order of its own.
  */
 void orders_update_copy(struct orders *orders, const char *from, const char *to);
 
-/** Drop the order of a target that is gone, without calling hold(). */
+/** Discard the operator's order on a deleted target, without calling the engine's hold(). */
 void orders_forget(struct orders *orders, const char *target);
 
-/** Get the order in force on a target. Any thread. @param[out] order Zeroed if there is none. */
+/**
+ * Copy the operator's order that is in force on a target into `order`, or zero `order` if there is
+ * no such order. Any thread.
+ */
 void orders_read(struct orders *orders, const char *target, struct order *order);
 
 /**
@@ -194,8 +215,9 @@ void orders_read(struct orders *orders, const char *target, struct order *order)
 enum outcome order_of_call(struct backend_call *call, unsigned kind, struct order *order);
 
 /**
- * Add an order's leaves kind, owner, reason, since and until to the container "order" in the node's
- * own module. It adds nothing if there is no order. Any thread.
+ * Add an operator's order to the operational state, as the container "order" below `node` and in
+ * the same YANG module. Its leaves are kind, owner, reason, since and until. Nothing is added for
+ * ORDER_NONE. Any thread.
  * @param kind The name of the order's kind in the YANG model.
  */
 enum outcome order_add_state(const struct order *order, const char *kind, struct lyd_node *node,

@@ -1,5 +1,6 @@
 /*
- * The status page's sections for alarms, other findings, and what is ordered or pending.
+ * Writes three sections of the status page: alarms, faults that have no alarm ("Findings"), and
+ * operator overrides and changes in progress ("Ordered or pending").
  */
 #include <stdlib.h>
 #include <string.h>
@@ -53,7 +54,10 @@ static bool repeats_earlier(const struct lyd_node *list, const struct lyd_node *
     return false;
 }
 
-/* Write the alarm's resource, and the resources of all later alarms that say the same. */
+/*
+ * Write the alarm's resource name, and those of all later alarms with the same type, text and
+ * severity.
+ */
 static void put_names(struct page_writer *page, const struct lyd_node *alarm)
 {
     size_t count = 0, looked = 0;

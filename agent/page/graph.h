@@ -18,7 +18,7 @@ struct page_graph {
     double values[PAGE_GRAPH_MOST]; /**< Oldest first. NaN means unknown. */
 };
 
-/** Where graphs come from. */
+/** The source of the data for the status page's graphs. */
 struct page_graphs {
     /**
      * Fill in the graph of one metric of a resource, and return false if there is none.
@@ -34,14 +34,14 @@ struct page_graphs {
 /** Return the last known value, or NaN if there is none. */
 double page_graph_last(const struct page_graph *graph);
 
-/** The largest value; 0 if none is known. */
+/** Return the graph's largest value, or 0 if no value is known. */
 double page_graph_most(const struct page_graph *graph);
 
 /**
  * Append a graph to the HTML. Draw nothing unless the graph has two consecutive known values.
  * @param label Text for screen readers, which says what the graph shows.
- * @param least The lowest value for the top of the vertical axis. With 0, the graph's largest value
- *     is the top.
+ * @param least The vertical axis reaches at least up to this value. With 0, it ends at the graph's
+ *     largest value.
  */
 void page_graph_draw(struct text *html, const struct page_graph *graph, const char *label,
                      double least);

@@ -13,8 +13,8 @@
 #define FULL 0.9 /* a file system fuller than this fraction gets a warning */
 
 /*
- * Open a tile that shows a value, and the text `about` that explains it. The caller may add a graph
- * before end_tile().
+ * Open a tile (a box on the status page) that shows `value` with the explanation `about`. The
+ * caller may add a graph before end_tile().
  */
 static void begin_tile(struct page_writer *page, enum tone tone, const char *title,
                        const char *value, const char *about)
@@ -30,7 +30,10 @@ static void end_tile(struct page_writer *page)
     text_add_string(&page->body, "</dd></div>");
 }
 
-/* Return the column of a metric, or -1 if there is none. */
+/*
+ * Return the index of the named metric in the source's table, or -1 if the source has no such
+ * metric.
+ */
 static int column_of(const struct metric_source *source, const char *name)
 {
     for (int i = 0; source->metrics[i].name; i++)
@@ -121,8 +124,8 @@ static void put_disk(struct page_writer *page)
 }
 
 /*
- * Write the tile for an interface, and return whether there was data. Only the history has the
- * rates.
+ * Write the tile with an interface's traffic rates, and return whether there was data. The rates
+ * come from the graphs' history, because the live metrics are only counters.
  */
 static bool put_interface(struct page_writer *page, const char *name)
 {

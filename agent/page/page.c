@@ -55,8 +55,8 @@ void page_begin_section(struct page_writer *page, const char *id, const char *ti
 /* The page's header. */
 
 /*
- * Return the page's heading, which is the first part of the status line. An outage names the
- * service: "web does not serve".
+ * Return the page's heading, which is the part of `headline` before the first colon or semicolon.
+ * For an outage, the heading names the service: "web does not serve".
  */
 static struct shown title_of(const char *headline)
 {
@@ -171,8 +171,8 @@ enum outcome page_write(struct agent *agent, const char *user, const struct page
 }
 
 /*
- * Write the hash of the text between the tags begin and end in status.html, in the syntax of a
- * Content-Security-Policy.
+ * Write the SHA-256 hash of the text between the tags `begin` and `end` in status.html, in the
+ * syntax of a Content-Security-Policy.
  */
 static void add_digest(char *to, size_t size, const char *begin, const char *end)
 {

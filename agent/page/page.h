@@ -38,8 +38,8 @@ const char *page_policy(void);
 /** Write the active alarms, the most severe first. Defined in alarms.c. */
 void page_put_alarms(struct page_writer *page);
 /**
- * Write the conditions that are not alarms: one section for faults, and one for what is ordered or
- * pending. Defined in alarms.c.
+ * Write the status page's two sections for problems that have no alarm: one for faults, and one for
+ * operator overrides and changes in progress. Defined in alarms.c.
  */
 void page_put_findings(struct page_writer *page);
 /** Write the virtual servers, those with faults first. Defined in servers.c. */
@@ -50,8 +50,8 @@ void page_put_section(struct page_writer *page, const struct view_section *secti
 void page_put_node(struct page_writer *page);
 
 /**
- * Expand a template for a row, and write html with the result in place of its one "%s". Nothing is
- * written if the result is empty. Defined in rows.c.
+ * Expand `template` with the values of a table row, and write `html` with the result in place of
+ * its one "%s". Nothing is written if the result is empty. Defined in rows.c.
  */
 void page_put_text(struct page_writer *page, const char *html, const struct view_row *row,
                    const char *template);
@@ -68,12 +68,15 @@ void page_begin_section(struct page_writer *page, const char *id, const char *ti
 const char *page_class(enum tone tone);
 
 /**
- * Write a row's state as a marker with a word. Defined in rows.c.
- * @param template The template that gives the word.
+ * Write the state of a table row as a word with a coloured marker. Defined in rows.c.
+ * @param template Expands to that word.
  */
 void page_put_state(struct page_writer *page, const struct view_row *row, const char *template);
 
-/** Write a metric's small graph with a label, if there is one, and return whether there was. */
+/**
+ * Write a metric's small graph, with `label` for screen readers. Return false and write nothing if
+ * the metric has no value above 0.
+ */
 bool page_put_graph(struct page_writer *page, const char *kind, const char *resource,
                     const char *metric, const char *label);
 

@@ -5,7 +5,7 @@
 
 #include "agent/page/page.h"
 
-#define ROWS_MOST 12 /* the most rows shown of a table that can be long */
+#define ROWS_MOST 12 /* the most rows shown of a long table */
 
 void page_put_text(struct page_writer *page, const char *html, const struct view_row *row,
                    const char *template)

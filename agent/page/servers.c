@@ -21,7 +21,7 @@ struct listing {
     bool unfolded;
 };
 
-/* Open an item in the list of faults. count is the number of items before it. */
+/* Open an item in the list of faults. `count` is the number of earlier items. */
 static void begin_fault(struct page_writer *page, size_t count, const char *class)
 {
     html_put(&page->body, count ? "<li class=\"%s\">" : "<ul class=\"faults\"><li class=\"%s\">",
@@ -29,8 +29,8 @@ static void begin_fault(struct page_writer *page, size_t count, const char *clas
 }
 
 /*
- * List the real servers that have a condition of their own or an order, and the sorry servers in
- * use.
+ * List the real servers that have a problem of their own or an operator's override (such as a
+ * drain), and the sorry servers in use.
  */
 static void put_faults(struct page_writer *page, const struct view_row *server,
                        const struct view_rows *reals)

@@ -14,7 +14,7 @@
 static const char *const containers[] = {"/noria-agent:agent", "/ietf-alarms:alarms", NODE_STATUS,
                                          NULL};
 
-/* Choosing which entries to read. */
+/* Selecting the parts of the data tree to read. */
 
 static struct entry_choice *choices_new(const struct schema *schema)
 {
@@ -102,8 +102,8 @@ static const struct lyd_node *find_container(const struct operational *part, con
 
 /*
  * Read one part of the state, and remove what the user may not read.
- * @param named NODE_STATUS reads the node's status and the other containers that the page shows.
- *     CONDITIONS reads only the conditions.
+ * @param named With NODE_STATUS, read the node's status and the other containers that the page
+ *     shows. With CONDITIONS, read only the list of conditions.
  */
 static enum outcome read_part(struct agent *agent, struct access *access, const char *named,
                               struct operational *part, struct error *err)

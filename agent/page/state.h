@@ -11,15 +11,17 @@
 #include "view/table.h"
 
 /**
- * Up to this many virtual servers are all read. If there are more, only the faulty ones are read.
+ * If there are at most this many virtual servers, the page reads them all. If there are more, it
+ * reads only the faulty ones.
  */
 #define PAGE_SERVERS_MOST 200
 
 /** The node's state for the page. It owns its data trees. */
 struct page_state {
     /**
-     * Three reads: most of the node's state, the virtual servers, and all conditions. The third is
-     * made only if the node's status lists just some of the conditions.
+     * The results of three reads of the operational state: [0] most of the node's state, [1] the
+     * virtual servers, [2] the full list of conditions (faults and other notable states). [2] is
+     * read only if the list in the node's status is truncated.
      */
     struct operational parts[3];
     const struct lyd_node *agent;  /**< /noria-agent:agent, or NULL if the user may not read it. */
@@ -37,7 +39,7 @@ struct page_state {
 enum outcome page_state_read(struct agent *agent, const char *user, struct page_state *state,
                              struct error *err);
 
-/** Append a table's rows to rows. They borrow from the state. */
+/** Append the rows of `table` to `rows`. The rows point into `state`, which must outlive them. */
 void page_state_rows(const struct page_state *state, const struct view_table *table,
                      struct view_rows *rows);
 

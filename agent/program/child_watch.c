@@ -11,8 +11,9 @@
 #include "base/task.h"
 
 /*
- * The poll intervals. Silence is summed up per poll, so that a pause of the agent itself does not
- * count.
+ * The watchdog's poll intervals: CALM_MS normally, and ALERT_MS while the child seems stuck. The
+ * child's unresponsive time grows by at most one interval per poll, so a pause of the agent itself
+ * is not blamed on the child.
  */
 #define CALM_MS 4000
 #define ALERT_MS 500
@@ -26,11 +27,11 @@ struct backlog {
 };
 
 struct child_watch {
-    uv_timer_t timer; /* must be the first member */
+    uv_timer_t timer; /* must be the first field */
     struct child_watch_options options;
     struct backlog backlog; /* the unread data at the last poll */
     bool stopped;           /* the child was stopped at the last poll */
-    unsigned long sleeps;   /* how often the child had slept by the last poll */
+    unsigned long sleeps;   /* the child's count of sleeps at the last poll */
     int64_t used_ms;        /* the child's processor time at the last poll */
     unsigned pause_ms, silent_ms;
 };
@@ -119,8 +120,8 @@ static int64_t take_used_time(struct child_watch *watch)
 }
 
 /*
- * Return how much of the last poll interval counts as silence. A child that is waiting for a
- * processor is charged less.
+ * Return how many milliseconds of the last poll interval count as time in which the child was
+ * unresponsive. Time that the child spent waiting for a processor counts only in part.
  */
 static unsigned weigh_pause(const struct child_watch *watch, int64_t used_ms)
 {

@@ -64,13 +64,13 @@ void command_start(uv_loop_t *loop, struct program_options options, struct progr
 struct run {
     struct command *command;
     command_explain_fn explain;
-    int file; /* receives the output of a configured program, otherwise -1 */
+    int file; /* The memory file for the output if command->configured is set, otherwise -1. */
 };
 
 /*
- * Create a fixed-size file in memory for a configured program's output. A pipe will not do: the
- * program may leave a daemon behind that inherits the output, and closing the pipe would kill that
- * daemon.
+ * Create a fixed-size memory file for the output of a program that the user has configured. A pipe
+ * will not do: the program may leave a daemon behind that inherits the output, and closing the pipe
+ * would kill that daemon with SIGPIPE.
  */
 static int open_output(void)
 {

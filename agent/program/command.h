@@ -1,7 +1,8 @@
 /*
- * An engine's commands: short programs whose exit status and diagnostics become an outcome.
+ * Runs an engine's commands. These are short-lived programs, whose exit status and diagnostics are
+ * turned into success or an error.
  *
- *     command_run()     one command, on a thread that may wait
+ *     command_run()     one command, on a thread that may block
  *     command_start()   one command, on the thread of an event loop
  *     queue.h           several commands in order, on the thread of an event loop
  *
@@ -29,9 +30,9 @@ enum outcome command_fail(struct error *err, const char *path, const char *name,
 char *command_summary(const char *diagnostics, const char *separator, char *(*filter)(char *line));
 
 /**
- * Like program_start(), but report every failure through done(). If out of memory, done() is called
- * at once. If the options keep no output, the result's output holds the first 4 KiB of standard
- * output and standard error together.
+ * Like program_start(), but report every failure through options.done(). If out of memory, done()
+ * is called at once. If `output_max` and `errors_max` are both 0, the result's `output` holds the
+ * first 4 KiB of standard output and standard error together.
  * @param[out] program Set before done() is called. May be NULL.
  */
 void command_start(uv_loop_t *loop, struct program_options options, struct program **program);
@@ -39,13 +40,18 @@ void command_start(uv_loop_t *loop, struct program_options options, struct progr
 /** A command for command_run(), and its result. Set the options, and zero the other fields. */
 struct command {
     struct arguments arguments;
-    const atomic_bool *hurry; /**< See program_run(). */
+    /** Once this flag becomes true, the program has two more seconds to finish. May be NULL. */
+    const atomic_bool *hurry;
     unsigned limit_ms;
-    /** How many bytes of standard output to keep. With 0, it goes into the diagnostics. */
+    /**
+     * How many bytes of standard output to capture. With 0, standard output is merged with standard
+     * error.
+     */
     size_t output_max;
-    bool outside;     /**< Run in the node's mount namespace, if the agent has its own. */
-    bool configured;  /**< The program is named by the configuration. output_max must then be 0. */
-    const char *user; /**< The user who runs a configured program. NULL or "" means root. */
+    bool outside; /**< Run in the node's mount namespace, if the agent has its own. */
+    /** The program's path comes from the user's configuration. `output_max` must then be 0. */
+    bool configured;
+    const char *user; /**< The user to run as if `configured` is set. NULL or "" means root. */
 
     int status;   /**< Out: the exit status, or -1 if the program did not exit by itself. */
     bool missing; /**< Out: the program is not installed. */
@@ -53,7 +59,7 @@ struct command {
      * Out: the NUL-terminated standard output if output_max is set, otherwise NULL. To be freed.
      */
     char *output;
-    size_t size;    /**< Out: the length of output. */
+    size_t size;    /**< Out: the length of `output`. */
     char text[512]; /**< Out: one line on why the command failed, or "". */
 };
 
@@ -61,7 +67,10 @@ struct command {
 #define command_add(COMMAND, ...) arguments_add(&(COMMAND)->arguments, __VA_ARGS__)
 #define command_format(COMMAND, ...) arguments_format(&(COMMAND)->arguments, __VA_ARGS__)
 
-/** Write command->text for a program that failed. Its diagnostics are in result->errors. */
+/**
+ * A callback that writes into command->text why the program has failed. The program's diagnostics
+ * are in result->errors.
+ */
 typedef void (*command_explain_fn)(struct command *command, const char *name,
                                    const struct program_result *result);
 

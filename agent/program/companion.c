@@ -10,7 +10,7 @@
 #include "agent/program/program.h"
 #include "base/task.h"
 
-/* A companion runs as the first of these users that exists on the node. */
+/* A helper process runs as the first of these users that exists on the node. */
 static const char *const users[] = {"noria", "nobody"};
 
 #define NOBODY 65534
@@ -36,8 +36,8 @@ static void on_again(uv_timer_t *timer)
 }
 
 /*
- * Log the process's output as a warning. It comes from a library or a sanitizer, just before an
- * exit.
+ * Log a line of the helper process's output as a warning. Such output is unexpected: it comes from
+ * a library or a sanitizer, just before the process exits.
  */
 static void on_line(void *arg, const char *line)
 {
@@ -52,7 +52,10 @@ static void on_end(void *arg, const struct program_result *result)
     char ending[PROGRAM_ENDING_SIZE];
     companion->program = NULL;
     if (result->fault == PROGRAM_NO_USER && companion->user) {
-        /* This happens to root in a user namespace that has no other users. */
+        /*
+         * Switching users has failed. This happens to root in a user namespace that maps no other
+         * users.
+         */
         log_notice(options->area, "%s runs as the agent's own user: it may not run as another one",
                    options->name);
         free(companion->user);
@@ -87,8 +90,8 @@ static void start(struct companion *companion)
 }
 
 /*
- * Return the user to run a companion as. Return NULL if the agent is not root, since only root can
- * switch users.
+ * Return the unprivileged user to run a helper process as. Return NULL if the agent is not root,
+ * since only root can switch users.
  */
 static struct program_user *find_user(void)
 {

@@ -17,14 +17,20 @@
 
 struct companion;
 
-/** Describes a companion. The strings are borrowed for the companion's lifetime. */
+/**
+ * Describes a companion, which is an unprivileged helper process of the agent. The strings are
+ * borrowed for the companion's lifetime.
+ */
 struct companion_options {
-    const char *name;      /**< The program's name, as in its grant (grants.h). */
+    const char *name; /**< The program's name, as in the list of permitted programs (grants.h). */
     const char *argument;  /**< The program's only argument, or NULL. */
     struct log_area *area; /**< The log area for the program's output and exit. */
-    /** The consequence of an exit, for the log: "clients have to connect anew". */
+    /**
+     * What an exit of the process means for users, as a phrase for the log: "clients have to
+     * connect anew".
+     */
     const char *loss;
-    bool urgent; /**< See child_watch.h. */
+    bool urgent; /**< Kill the process sooner if it hangs. See child_watch.h. */
     /** Called when the process has exited and will be restarted. May be NULL. */
     void (*ended)(void *arg);
     /** Called when the process stops reading messages or resumes (child_watch.h). May be NULL. */
@@ -33,18 +39,22 @@ struct companion_options {
 };
 
 /**
- * Start a companion. If its program cannot be started, that is logged and retried indefinitely.
+ * Start a companion (an unprivileged helper process). If its program cannot be started, the failure
+ * is logged and the start is retried indefinitely.
  * @return NULL, with errno set, if out of memory or descriptors.
  */
 struct companion *companion_start(uv_loop_t *loop, const struct companion_options *options);
 
-/** Return the agent's end of the socket to the companion. It is borrowed. */
+/** Return the agent's end of the socket to the helper process. The caller must not close it. */
 int companion_socket(const struct companion *companion);
 
-/** Stop a companion, which may be NULL. The event loop frees it later. */
+/** Stop the helper process. `companion` may be NULL. The event loop frees it later. */
 void companion_end(struct companion *companion);
 
-/** Restart the process at once if a signal has stopped it. Call this when a reply is overdue. */
+/**
+ * Kill and restart the helper process at once if a signal such as SIGSTOP has suspended it. Call
+ * this when a reply is overdue.
+ */
 void companion_replace_stopped(struct companion *companion);
 
 #endif

@@ -1,9 +1,11 @@
 /*
  * Writes the configuration files that the agent generates for an engine. Any thread.
  *
- *     trial        write the file under another name, have the engine check it, and remove it
- *     install      generated_file_put(); first generated_file_set_aside() if the file is not ours
- *     roll back    put the former text, or generated_file_save() before and _restore() after
+ * - Dry run: write the file under another name, have the engine check it, and remove it.
+ * - Install: call generated_file_put(). If somebody else wrote the existing file, call
+ *   generated_file_set_aside() first.
+ * - Roll back: write the former text again. Or call generated_file_save() before the change and
+ *   generated_file_restore() to undo it.
  */
 #ifndef NORIA_PROGRAM_GENERATED_FILE_H
 #define NORIA_PROGRAM_GENERATED_FILE_H
@@ -13,7 +15,11 @@
 
 /** Where a generated file is stored. */
 enum generated_place {
-    GENERATED_RUN,    /**< In the run folder. Not synced: the agent writes it again after a boot. */
+    /**
+     * In the agent's runtime folder. The file is not synced to disk, because the agent writes it
+     * again after a boot.
+     */
+    GENERATED_RUN,
     GENERATED_SYSTEM, /**< At the engine's own path, listed in privilege/files.c. Synced to disk. */
 };
 
@@ -27,8 +33,8 @@ bool generated_file_put(enum generated_place place, const char *path, const void
 bool generated_text_put(enum generated_place place, const char *path, const char *text);
 
 /**
- * Rename a system file that somebody else has written to PATH.kept. On failure, return false with
- * errno set.
+ * Rename an engine's configuration file that the agent did not write to PATH.kept. On failure,
+ * return false with errno set.
  */
 bool generated_file_set_aside(const char *path);
 

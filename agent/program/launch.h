@@ -1,7 +1,7 @@
 /*
- * Delays the start of a program that the operator has configured. Its file system may hang, and
- * execve(2) would hang with it. So a helper thread reads the program's file first, and the program
- * is started when that read has returned.
+ * Delays the start of a program that the operator has configured, until its file is known to be
+ * readable. The program's file system may hang, and execve(2) would hang with it. So a helper
+ * thread reads the program's file first, and the program is started when that read has returned.
  *
  * Only program.c uses this, on the event loop's thread.
  */
@@ -16,15 +16,16 @@ struct launch;
 
 /**
  * Start reading a program's file on a helper thread.
- * @param start The program to start. It is copied, and on success its descriptors are taken over.
- * @param ready Called from the event loop after the read, with the copy of start, which it may then
- *     run.
+ * @param start Describes the program to start. It is copied, and on success the launch takes
+ *     ownership of its descriptors.
+ * @param ready Called from the event loop after the read, with the copy of `start`. The callback
+ *     may then start the program.
  * @return A handle that is valid until ready() is called, or NULL with errno set.
  */
 struct launch *launch_begin(uv_loop_t *loop, const struct privilege_program *start,
                             void (*ready)(void *arg, struct privilege_program *start), void *arg);
 
-/** Cancel a launch without calling ready(). The launch may be NULL. */
+/** Cancel a pending program start without calling ready(). `launch` may be NULL. */
 void launch_cancel(struct launch *launch);
 
 /** Close the standard descriptors that were opened for starting a program. */

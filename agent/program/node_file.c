@@ -8,7 +8,7 @@
 #include "base/offload.h"
 #include "privilege/privilege.h"
 
-/* Close fd without changing errno, and return result. */
+/* Close `fd` without changing errno, and return `result`. */
 static int close_after(int fd, int result)
 {
     const int error = errno;

@@ -15,7 +15,10 @@
 
 #define GRACE_MS 1000
 
-/* How long to wait for a process to die after SIGKILL. One with much memory takes a while. */
+/*
+ * How long to wait for a process to die after SIGKILL. A process that uses a lot of memory takes a
+ * while to exit.
+ */
 #define KILL_MS 5000
 
 /* The PATH that programs get if the agent has none. */
@@ -34,7 +37,11 @@ struct output {
     int fd;     /* the pipe, or -1 */
     char *text; /* a buffer for max bytes and a NUL, or NULL for /dev/null */
     size_t size, max;
-    bool cut; /* Output was dropped. In line mode: the rest of the current line is being dropped. */
+    /*
+     * Output was discarded. If output goes to the callback line(), this means that the rest of an
+     * overlong line is being skipped.
+     */
+    bool cut;
 };
 
 enum stage {
@@ -287,12 +294,17 @@ static void on_exited(struct program *program)
     if (!program->exited) {
         program->result.status = -1;
         if (!has_ended(program) && !program->adopted) {
-            if (errno == EINPROGRESS) { /* a debugger gets the exit status first, so poll for it */
+            /*
+             * A debugger is attached and gets the exit status first, so poll until the status is
+             * available.
+             */
+            if (errno == EINPROGRESS) {
                 close_handle((uv_handle_t *)&program->exit);
                 uv_timer_start(&program->look, on_look, LOOK_MS, LOOK_MS);
                 return;
             }
-            program->result.fault = PROGRAM_NO_PROCESS; /* noria-commands does not reply */
+            /* The privileged helper noria-commands, which holds the exit status, does not reply. */
+            program->result.fault = PROGRAM_NO_PROCESS;
             program->result.error = EAGAIN;
         }
         program->exited = true;
@@ -315,8 +327,8 @@ static void on_look(uv_timer_t *timer)
 }
 
 /*
- * Report the result of a process that survives SIGKILL, for example because it waits for a device.
- * The process is still watched, but does not keep the event loop alive.
+ * Stop waiting for a process that survives SIGKILL, for example because it is blocked on a device,
+ * and call done(). The process is still watched, but does not keep the event loop alive.
  */
 static void give_up(struct program *program)
 {
@@ -337,7 +349,8 @@ static void on_limit(uv_timer_t *timer)
     } else if (!program->pid) {
         finish(program);
     } else if (program->stage != TERMINATING && has_ended(program)) {
-        on_exited(program); /* it has exited, but the loop was too busy to notice */
+        /* The process exited in time, but the event loop was too busy to notice. */
+        on_exited(program);
     } else if (program->stage == RUNS) {
         program->result.late = true;
         terminate(program);
@@ -387,7 +400,8 @@ void program_leave(struct program *program)
 /* Starting a program. */
 
 /*
- * Build an environment of PATH and the variables, in one allocation. Return NULL if out of memory.
+ * Build an environment array that holds PATH and `variables`, in one allocation. Return NULL if out
+ * of memory.
  */
 static char **environment_of(const struct program_variable *variables)
 {

@@ -5,7 +5,7 @@
  * process group, and has default signal handling. It gets only the three standard descriptors: an
  * input from memory, and /dev/null or a pipe for each output. Starting it copies no page tables, so
  * the cost does not grow with the agent's memory. A program that the agent starts on its own
- * initiative needs a grant (privilege/grants.h).
+ * initiative must be on the list of permitted programs (privilege/grants.h).
  *
  * A program belongs to an event loop: all calls and callbacks happen on that loop's thread. A
  * thread without a loop uses program_run().
@@ -29,7 +29,9 @@
 
 #include "privilege/privilege.h"
 
-/** A program that the agent has started or adopted. */
+/**
+ * A process that the agent has started, or an existing process that it watches (program_adopt()).
+ */
 struct program;
 
 /** A variable of the environment. */
@@ -38,9 +40,9 @@ struct program_variable {
     const char *value; /**< If NULL, the variable is left out. */
 };
 
-/** What a program wrote. */
+/** The captured standard output or standard error of a program. */
 struct program_text {
-    const char *text; /**< NUL-terminated. It is "" if no output was to be kept. */
+    const char *text; /**< NUL-terminated. It is "" if the output was not captured. */
     size_t size;      /**< The length without the NUL. */
     bool cut;         /**< The output was truncated. */
 };
@@ -50,8 +52,8 @@ struct program_result {
     enum program_fault fault; /**< Why the program could not be started, or 0. */
     int error;                /**< The errno of that fault, or 0. */
     /**
-     * The exit status, or -1 if a signal killed the program or the status is unknown
-     * (program_adopt()).
+     * The exit status. It is -1 if a signal killed the program, or if the status is unknown because
+     * the agent did not start the process (program_adopt()).
      */
     int status;
     int signal; /**< The signal that ended it, or 0. */
@@ -73,16 +75,20 @@ struct program_options {
     const struct program_variable *variables;
     const char *folder;              /**< The working directory. NULL means "/". */
     const struct program_user *user; /**< The user to run as. NULL means the agent's user. */
-    bool configured;                 /**< The program is named by the configuration. */
-    bool unconfined;   /**< Run outside the service's sandbox. Configured programs always do. */
+    bool configured;                 /**< The program's path comes from the user's configuration. */
+    /** Run outside the service's sandbox. This is implied if `configured` is set. */
+    bool unconfined;
     const void *input; /**< The data for standard input, or NULL for none. */
     size_t input_size;
-    const int *socket; /**< A descriptor to use as standard input instead. The caller keeps it. */
+    /**
+     * A descriptor to use as standard input in place of `input`, or NULL. The caller still owns it.
+     */
+    const int *socket;
 
     /**
-     * A descriptor for standard output, or NULL. The caller keeps it. If it is set, the options for
-     * standard output below apply to standard error instead. With joined and no output_max, both
-     * streams go to the descriptor.
+     * A descriptor to redirect standard output to, or NULL. The caller still owns it. If it is set,
+     * `output_max` and `line` apply to standard error instead. If `joined` is also set and
+     * `output_max` is 0, both streams go to the descriptor.
      */
     const int *into;
     size_t output_max; /**< How many bytes of standard output to keep. 0 sends it to /dev/null. */
@@ -117,15 +123,18 @@ struct program_options {
 struct program *program_start(uv_loop_t *loop, const struct program_options *options);
 
 /**
- * Kill a program and its group as at the time limit, without calling done(). The program may be
- * NULL.
+ * Terminate a program's process group with SIGTERM and, after the grace period, SIGKILL. done() is
+ * not called. `program` may be NULL.
  */
 void program_cancel(struct program *program);
 
 /** Shorten a program's time limit to at most the given time from now. */
 void program_hasten(struct program *program, uint32_t milliseconds);
 
-/** Let a program run on when the agent exits, without calling done(). The program may be NULL. */
+/**
+ * Stop watching a program, so that it keeps running when the agent exits. done() is not called.
+ * `program` may be NULL.
+ */
 void program_leave(struct program *program);
 
 /**
@@ -138,8 +147,8 @@ struct program *program_adopt(uv_loop_t *loop, pid_t pid,
                               void *arg);
 
 /**
- * Return the program's pid, or 0 if it has not been started. A configured program starts with a
- * short delay.
+ * Return the program's pid, or 0 if it has not been started. A program with the option `configured`
+ * starts after a short delay, because its file is read first (launch.h).
  */
 pid_t program_pid(const struct program *program);
 
@@ -163,8 +172,8 @@ bool program_run(const struct program_options *options, const atomic_bool *hurry
  *     agent's user.
  * @param group A group to use instead of the user's own, or NULL.
  * @param[out] missing Set to "user" or "group" if that name does not exist, otherwise to NULL.
- * @return NULL if a name is missing or if out of memory. errno is ETIMEDOUT if the user counts as
- *     missing because the name service has never answered.
+ * @return NULL if a name does not exist or if out of memory. If the name service has never
+ *     answered, the user is reported as missing, and errno is ETIMEDOUT.
  */
 struct program_user *program_user_new(const char *name, const char *group, const char **missing);
 
@@ -175,8 +184,8 @@ struct program_user *program_user_copy(const struct program_user *user);
 #define PROGRAM_ENDING_SIZE 128
 
 /**
- * Write into text how a program ended, as a phrase to follow its name: "ended with exit status 1".
- * Return text.
+ * Write into `text` how a program ended, as a phrase to follow the program's name: "ended with exit
+ * status 1". Return `text`.
  */
 const char *program_ending(const struct program_result *result, char text[PROGRAM_ENDING_SIZE]);
 

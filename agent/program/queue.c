@@ -7,7 +7,10 @@
 
 #define OUTPUT_MAX 8192
 
-/* What each additional subject adds to a command's time limit, and to the output that is kept. */
+/*
+ * A batched command acts on several objects. Each additional object adds this much to the command's
+ * time limit, and to the limit on its captured output.
+ */
 #define EACH_MS 5000
 #define EACH_OUTPUT 4096
 
@@ -82,8 +85,8 @@ static bool is_same(const struct queued *command, const char *const *arguments)
 }
 
 /*
- * Return an identical command that the subject can join without overtaking another of its commands,
- * or NULL.
+ * Return a queued batched command with equal arguments, to which `subject` can be appended. Return
+ * NULL if there is no such command, or if appending would reorder the commands on `subject`.
  */
 static struct queued *find_same(const struct command_queue *queue, const char *subject,
                                 const char *const *arguments)
@@ -135,8 +138,8 @@ void command_failures_free(struct command_failure *failures, size_t count)
 static void run_next(struct command_queue *queue);
 
 /*
- * Start the oldest queue, which is last in the list, unless it runs already. A long-running program
- * takes one queue at a time.
+ * Start the oldest queue, which is last in the list, unless it is already running. This is for
+ * runners that feed commands to one long-running program, which handles one queue at a time.
  */
 static void feed_next(const struct command_runner *runner)
 {
@@ -148,7 +151,8 @@ static void feed_next(const struct command_runner *runner)
 }
 
 /*
- * Call a queue's done() and free the queue. It is unlinked first, since done() may end the runner.
+ * Call a queue's done() and free the queue. The queue is unlinked first, because done() may call
+ * command_runner_end().
  */
 static void end(struct command_queue *queue, const struct command_fault *fault)
 {
@@ -174,8 +178,9 @@ static bool report(struct command_queue *queue, const struct command_fault *faul
 }
 
 /*
- * Remove the subject that a failure's object names from the current command. Return the subject, to
- * be freed, or NULL.
+ * Remove a failed object from the subjects (the last arguments) of the current batched command.
+ * `object` is the name that the program printed. Return the removed subject, to be freed, or NULL
+ * if no subject matches.
  */
 static char *take_subject(struct command_queue *queue, const char *object)
 {
@@ -194,8 +199,8 @@ static char *take_subject(struct command_queue *queue, const char *object)
 }
 
 /*
- * Split the current command's subjects between two commands. This finds the failing subject by
- * bisection when the output names none.
+ * Split the current batched command into two, each with half of the subjects (the objects to act
+ * on). This finds the failing subject by bisection if the program's output does not name it.
  */
 static void split(struct command_queue *queue)
 {
@@ -214,8 +219,8 @@ static void split(struct command_queue *queue)
 }
 
 /*
- * Handle the failure of a command with many subjects: report those that failed, and run it again
- * for the others.
+ * Handle the failure of a batched command, which acts on several objects: report the objects that
+ * failed, and run the command again for the others.
  */
 static void retry_others(struct command_queue *queue, const struct program_result *result)
 {

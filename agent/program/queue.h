@@ -17,11 +17,12 @@ struct command_queue;
 
 /** Why a command failed. The strings are valid only during the callback. */
 struct command_fault {
-    const char *subject; /**< The command's subject, or "" if the queue itself has failed. */
-    const char *text;    /**< One line; never empty. */
-    bool missing;        /**< The program is not installed. */
-    bool unstarted;      /**< The program could not be started, for whatever reason. */
-    bool late;           /**< The program did not end in time, so its effect is unknown. */
+    /** What the command acts on, such as a resource, or "" if the queue itself failed. */
+    const char *subject;
+    const char *text; /**< One line; never empty. */
+    bool missing;     /**< The program is not installed. */
+    bool unstarted;   /**< The program could not be started, for whatever reason. */
+    bool late;        /**< The program timed out, so its effect is unknown. */
 };
 
 /** The callbacks and options for one run of a queue. */
@@ -31,9 +32,12 @@ struct command_callbacks {
      * failure ends the queue.
      */
     bool (*failed)(void *arg, const struct command_fault *fault);
-    /** Called when the queue has ended. fault is the failure that ended it early, or NULL. */
+    /** Called when the queue has ended. `fault` is the failure that ended it early, or NULL. */
     void (*done)(void *arg, const struct command_fault *fault);
-    /** Called for each line that a command prints, before its end is reported. May be NULL. */
+    /**
+     * Called for each line that a command prints, before the command's completion is reported. May
+     * be NULL.
+     */
     void (*line)(void *arg, const char *line);
     /** Called with the whole output of each successful command, instead of line(). May be NULL. */
     void (*output)(void *arg, const char *subject, const char *text);
@@ -41,13 +45,19 @@ struct command_callbacks {
     unsigned limit_ms; /**< The time limit per command. 0 means the runner's limit. */
 };
 
-/** One subject for which a command with many subjects (command_queue_join()) has failed. */
+/**
+ * A failure of a batched command (command_queue_join()) for one of the objects that the command
+ * acts on.
+ */
 struct command_failure {
-    char *object; /**< The program's name for the subject. Owned. */
+    char *object; /**< The object's name as the program prints it. Owned. */
     char *text;   /**< The diagnostics, as one line; may be empty. Owned. */
 };
 
-/** How an engine's queues run. Set the members above 'first', and zero the rest. */
+/**
+ * The settings and state for running an engine's command queues. Set the fields above `first`, and
+ * zero the rest.
+ */
 struct command_runner {
     uv_loop_t *loop;
     struct log_area *area; /**< The log area for failures. */
@@ -57,11 +67,14 @@ struct command_runner {
     /** Return why a program failed, as one non-empty line that the caller frees, or NULL. */
     char *(*explain)(const char *name, const struct program_result *result);
     /**
-     * Parse the output of a command from command_queue_join() into its failures. Return an array
-     * that the caller frees, or NULL.
+     * Parse the output of a batched command (command_queue_join()) to find the objects for which it
+     * failed. Return an array that the caller frees, or NULL.
      */
     struct command_failure *(*find_failures)(const char *output, size_t *count);
-    /** Map a failure's object to its subject. If this is NULL, the object is the subject. */
+    /**
+     * Translate an object's name in the program's output into the `subject` given to
+     * command_queue_join(). If this callback is NULL, the two names are equal.
+     */
     const char *(*subject_of)(void *arg, const char *object);
     /**
      * Pass a command to a long-running program. If this is NULL, each command is a new process. If
@@ -75,7 +88,7 @@ struct command_runner {
     bool (*feed)(void *arg, const struct program_options *options);
     void *arg;
 
-    struct command_queue *first; /**< The queues that run. */
+    struct command_queue *first; /**< The head of the list of running queues. */
     bool ended;                  /**< command_runner_end() was called: new queues fail at once. */
 };
 
@@ -94,9 +107,10 @@ void command_queue_add(struct command_queue *queue, const char *subject,
 void command_queue_allow_failure(struct command_queue *queue);
 
 /**
- * Add a command that takes many subjects as its last arguments. If the queue has an identical
- * command, the subject is appended to it, unless a later command has the same subject. Add all
- * commands of one subject before those of the next.
+ * Add a batched command: one that takes several subjects (the objects to act on) as its last
+ * arguments. If the queue already has a batched command with equal arguments, `subject` is appended
+ * to that command, unless this would overtake a later command on `subject`. Add all commands of one
+ * subject before those of the next.
  *
  * The command must be idempotent: after a failure, the subjects that failed are reported one by
  * one, and the command runs again for the others.
@@ -117,7 +131,7 @@ void command_queue_free(struct command_queue *queue);
 /** Free an array of failures. */
 void command_failures_free(struct command_failure *failures, size_t count);
 
-/** Abort all running queues. Each one's done() gets a fault. */
+/** Abort all running queues. The callback done() of each queue is called with a fault. */
 void command_runner_end(struct command_runner *runner);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Runs a program on a thread that blocks until it ends, and describes in words how a program ended.
+ * Runs a program synchronously on the calling thread, and describes in words how a program ended.
  */
 #include <stdio.h>
 #include <string.h>
@@ -7,7 +7,8 @@
 #include "agent/program/program.h"
 
 /*
- * How often the caller's flag `hurry` is polled, and how much time the program has once it is set.
+ * How often program_run() polls its caller's flag `hurry`, and how long the program may still run
+ * once that flag is set.
  */
 #define HURRY_LOOK_MS 200
 #define HURRY_MS 2000
@@ -26,7 +27,10 @@ static void look_at_hurry(uv_timer_t *timer)
     program_hasten(waiting->program, HURRY_MS);
 }
 
-/* Close a handle that is still open at the end. A process that survives SIGKILL is left behind. */
+/*
+ * Close a handle that is still open when the private event loop has finished. Any handle other than
+ * our timer belongs to a process that has survived SIGKILL, and that process is abandoned.
+ */
 static void close_rest(uv_handle_t *handle, void *waiting)
 {
     if (uv_is_closing(handle))

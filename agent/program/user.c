@@ -14,12 +14,15 @@
 #include "base/offload.h"
 
 /*
- * The initial buffer size for a lookup. It is doubled as needed, as for a group with thousands of
- * members.
+ * The initial buffer size for a name service lookup. The buffer is doubled until the result fits,
+ * since a group may have thousands of members.
  */
 #define FIRST_SIZE 4096
 
-/* The timeouts for the name service, such as LDAP: without a cached answer, and with one. */
+/*
+ * Timeouts for the name service, such as LDAP. FIRST_MS applies if no answer is cached, and
+ * AGAIN_MS when a cached answer is refreshed.
+ */
 #define FIRST_MS 4000
 #define AGAIN_MS 250
 
@@ -157,8 +160,9 @@ struct program_user *program_user_new(const char *name, const char *group, const
     if (!answer)
         return NULL;
     /*
-     * First lookups and renewals use different subjects. Otherwise a first lookup would fail at
-     * once while an abandoned renewal still hangs.
+     * While a call hangs, offload_wait() fails new calls with the same `subject` at once. So first
+     * lookups use a different subject than cache refreshes, and a hung refresh cannot make them
+     * fail.
      */
     const char *subject = limit == FIRST_MS
                               ? "the name service of users and groups"

@@ -19,44 +19,54 @@
 
 #define PATH_SIZE 256
 
-/* What keeps an object from being ready for one kind of service. All pointers are borrowed. */
+/*
+ * The faults and operator overrides that keep an object from being ready for one kind of service.
+ * All pointers are borrowed.
+ */
 struct obstacles {
     enum readiness readiness;
     const struct condition *worst, *order;
     unsigned faulty; /* how many objects are not ready */
     /*
-     * For a VRRP instance: `down` has the faults that mean "not ready". `unready` also has those
-     * that mean "not ready yet".
+     * For a VRRP instance: `down` has the faults that make the instance "not ready". `unready` has
+     * those faults, and also the ones that make it "not ready yet".
      */
     struct service_faults down, unready;
     bool has_server; /* at least one of the instance's virtual servers is not down */
 };
 
-/* An entry of the configuration, or a top-level container, that has conditions. */
+/*
+ * A list entry or top-level container of the configuration that has faults or other conditions that
+ * affect readiness.
+ */
 struct object {
     struct hash_link link;
     struct obstacles by_kind[SERVICE_KINDS];
     char path[];
 };
 
-/* A VRRP instance, with the obstacles of everything that depends on it. */
+/*
+ * A VRRP instance. Its obstacles to readiness include those of the virtual servers and volumes that
+ * depend on it.
+ */
 struct instance {
     const struct lyd_node *node;
     const char *name;
     struct obstacles obstacles;
 };
 
-/* The working state of one assessment. */
+/* The working state while this node's readiness is being computed. */
 struct assessment {
     const struct schema *schema;
     const struct snapshot *running;
     struct hash_table objects;
-    struct obstacles member[SERVICE_KINDS]; /* obstacles of the node itself as a group member */
+    /* Obstacles that concern the node as a whole, as a member of its device group. */
+    struct obstacles member[SERVICE_KINDS];
     struct instance *instances;
     size_t instance_count;
     struct gateway_links links;
     json_t *report;
-    json_t *ready; /* the one entry that all ready services share */
+    json_t *ready; /* The JSON value for "ready", which all ready services share. */
     bool settling, failed;
 };
 
@@ -80,7 +90,7 @@ static void merge(struct obstacles *into, struct obstacles other)
     merge_faults(&into->unready, other.unready);
 }
 
-/* Sorting the conditions by object. */
+/* Grouping the faults and other conditions by the object that they concern. */
 
 static struct object *add_object(struct assessment *assessment, const char *resource)
 {
@@ -113,8 +123,9 @@ static void add_condition(struct assessment *assessment, const struct condition 
 }
 
 /*
- * Add the conditions of a judgement that affect readiness.
- * @param now The current time, or INT64_MAX for an unpublished judgement, whose conditions have no
+ * Add those conditions (faults and other notable states) of `judgement` that affect readiness.
+ * @param now The current time. A condition whose delay has not elapsed by then counts as "not ready
+ *     yet". Pass INT64_MAX for a judgement that was computed on demand, whose conditions have no
  *     delays.
  */
 static void add_judgement(struct assessment *assessment, const struct judgement *judgement,
@@ -136,7 +147,9 @@ static void add_findings(struct assessment *assessment, const struct findings *f
     add_judgement(assessment, &findings->own, INT64_MAX);
 }
 
-/* Return the combined obstacles of a list entry and of its top-level container. */
+/*
+ * Return what keeps a list entry from being ready, including the faults of its top-level container.
+ */
 static struct obstacles find_obstacles(const struct assessment *assessment, const char *list,
                                        const char *name, enum service_kind kind)
 {
@@ -155,7 +168,7 @@ static struct obstacles find_obstacles(const struct assessment *assessment, cons
     return found;
 }
 
-/* The report. */
+/* Building the readiness report. */
 
 /*
  * Return the reason why a service is not ready. It begins with the faulty object, as in
@@ -201,7 +214,8 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
 /* Virtual servers. */
 
 /*
- * Return which kind of service a virtual server is, or SERVICE_KINDS if it is not a service itself.
+ * Return SERVICE_ROUTE if the virtual server announces a route, and otherwise SERVICE_ADDRESS if it
+ * binds an address. Return SERVICE_KINDS if it does neither.
  */
 static enum service_kind kind_of_server(const struct lyd_node *server)
 {
@@ -221,8 +235,8 @@ static struct obstacles find_server_obstacles(const struct assessment *assessmen
 }
 
 /*
- * Whether an address is in the range from first to last. If last is NULL, the range is one address.
- * All addresses must be in canonical form.
+ * Whether `address` is in the range from `first` to `last`. If `last` is NULL, the range is one
+ * address. All addresses must be in canonical form.
  */
 static bool is_in_range(const char *address, const char *first, const char *last)
 {
@@ -236,8 +250,8 @@ static bool is_in_range(const char *address, const char *first, const char *last
 }
 
 /*
- * Whether a target listens on one of a VRRP instance's addresses. A firewall mark may match any
- * address, so it always counts.
+ * Whether `target` listens on one of a VRRP instance's addresses. A target with a firewall mark
+ * always counts, because the mark may match any address.
  * @param target A virtual server, or an entry of its list "member".
  */
 static bool is_reached_by(const struct lyd_node *target, const struct lyd_node *instance)
@@ -268,8 +282,8 @@ static bool follows(const struct lyd_node *server, const struct lyd_node *instan
 }
 
 /*
- * Record one virtual server as the fault in its obstacles. The hash of its name sets three of 63
- * bits, as in a Bloom filter.
+ * Record the virtual server `name` as the only faulty object in `obstacles`. The hash of the name
+ * sets three of 63 bits, as in a Bloom filter.
  */
 static void name_faults(struct obstacles *obstacles, const char *name)
 {
@@ -282,8 +296,9 @@ static void name_faults(struct obstacles *obstacles, const char *name)
 }
 
 /*
- * Return the obstacles that a bound address puts on its gateway instances. A standby order on the
- * address counts as one, because a VRRP master that stands by would leave the address unserved.
+ * For a virtual server that binds its own address, return the obstacles that it adds to the VRRP
+ * instances that are its real servers' gateway. An operator's standby order on the address counts
+ * as an obstacle, because a VRRP master that is on standby for the address would leave it unserved.
  */
 static struct obstacles find_bound_obstacles(const struct assessment *assessment,
                                              const struct lyd_node *server)
@@ -295,8 +310,8 @@ static struct obstacles find_bound_obstacles(const struct assessment *assessment
 }
 
 /*
- * List in the report the VRRP instances that a bound address follows as its gateways, and add the
- * address's obstacles to them.
+ * Find the VRRP instances that are the gateway of a virtual server's real servers. List them in the
+ * report, and add the obstacles of the virtual server's bound address to each instance.
  */
 static void assess_gateways(struct assessment *assessment, const struct lyd_node *server)
 {
@@ -328,7 +343,9 @@ static void assess_server(struct assessment *assessment, const struct lyd_node *
         assess_gateways(assessment, server);
     }
     struct obstacles obstacles = find_server_obstacles(assessment, server, SERVICE_INSTANCE);
-    /* an order on one virtual server does not keep the node from being master */
+    /*
+     * An operator's override on one virtual server does not keep the node from being VRRP master.
+     */
     obstacles.order = NULL;
     if (!obstacles.worst)
         return;
@@ -348,9 +365,9 @@ static bool has_working_server(const struct assessment *assessment, const struct
     return false;
 }
 
-/* VRRP instances, and the volumes that follow them. */
+/* VRRP instances, and the volumes whose role depends on them. */
 
-/* Return the VRRP instance of that name, or NULL. name may be NULL. */
+/* Return the VRRP instance called `name`, or NULL if there is none. `name` may be NULL. */
 static struct instance *find_instance(const struct assessment *assessment, const char *name)
 {
     for (size_t i = 0; name && i < assessment->instance_count; i++)

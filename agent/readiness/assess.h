@@ -1,6 +1,7 @@
 /*
- * Computes this node's readiness for each service from the configuration and the conditions. The
- * functions are pure. Any thread.
+ * Computes whether this node is ready to serve each service (a VRRP instance, virtual address,
+ * route or volume), from the configuration and the current faults. The functions are pure. Any
+ * thread.
  */
 #ifndef NORIA_READINESS_ASSESS_H
 #define NORIA_READINESS_ASSESS_H
@@ -9,14 +10,17 @@
 
 #include "agent/event/findings.h"
 
-/** Whether a configuration has any service. */
+/**
+ * Whether a configuration has any service whose readiness is assessed: a VRRP instance, a volume,
+ * or a virtual server that binds an address or announces a route.
+ */
 bool assess_has_services(const struct schema *schema, const struct snapshot *running);
 
 /**
- * Assess this node's readiness for all services.
- * @param findings The current conditions, or NULL for none.
+ * Assess whether this node is ready to serve each of its services.
+ * @param findings The node's current faults and other conditions, or NULL if there are none.
  * @param[out] settling Whether any service is in the state READINESS_NOT_YET.
- * @return A report with the parts "fitness" and "orders" (report.h), or NULL if out of memory.
+ * @return A JSON report with the keys "fitness" and "orders" (report.h), or NULL if out of memory.
  */
 json_t *assess_services(const struct schema *schema, const struct snapshot *running,
                         const struct findings *findings, bool *settling);

@@ -1,9 +1,10 @@
 /*
- * Heartbeats and beacons, with which members support each other's guards (noria-guard).
+ * Heartbeats and beacons between the members of a device group. They support noria-guard, the
+ * process that gives up a node's services if its agent hangs or dies.
  *
- * A member that has a guard sends a heartbeat over the ring every second, so the others soon notice
- * if its agent hangs. To members that hang or are away, each member sends beacons (guard_file.h):
- * datagrams that list the services it is ready to take over.
+ * A member that runs noria-guard sends a heartbeat to the group every second, so the others soon
+ * notice if its agent hangs. Each member sends beacons (guard_file.h) to the members that hang or
+ * are absent. A beacon is a datagram that lists the services that its sender is ready to take over.
  */
 #include <endian.h>
 
@@ -14,10 +15,13 @@
 
 #define TICK_MS INT64_C(1000)
 
-/* Heartbeats continue for this many ticks after the last guard has ended. */
+/* Heartbeats continue for this many ticks after this node's last noria-guard process has ended. */
 #define HEARTBEAT_TICKS 3
 
-/* The recipients of one tick's beacons, and the beacon being filled. */
+/*
+ * The state for sending beacons, the datagrams that list the services this node is ready to take
+ * over: their recipients, and the beacon being filled.
+ */
 struct sending {
     struct group *group;
     uint32_t members[GROUP_MEMBERS_MAX];
@@ -42,8 +46,8 @@ static void add_service(struct sending *sending, enum service_kind kind, const c
 }
 
 /*
- * Add the services of one kind that this node is ready for to the beacon. Return whether the node
- * has any service of that kind, ready or not.
+ * Add to the outgoing beacon datagram each service of this kind that the node is ready to take
+ * over. Return whether the node has any service of this kind, ready or not.
  */
 static bool add_services(struct sending *sending, const json_t *report, enum service_kind kind)
 {
@@ -102,14 +106,15 @@ static void on_tick(uv_timer_t *timer)
     for (size_t i = 0; i < services->peer_count; i++) {
         services->peers[i].silent_ticks++;
         /*
-         * A peer with an earlier version sends no report, and its summary changes without notice.
-         * So wake the followers on every tick.
+         * A peer that runs an earlier release sends no readiness report, and its state changes
+         * without notice. So notify the backends that depend on readiness on every tick.
          */
         if (!services->peers[i].report && services->gates[SERVICE_INSTANCE].count)
             services_wake_at(services, services->ticked);
     }
     services_check_peers(services);
-    if (pause < 3 * TICK_MS) /* after a longer pause this agent has hung, and its report is stale */
+    /* A longer pause means that this agent has hung, so its readiness report is stale. */
+    if (pause < 3 * TICK_MS)
         send_beacons(services);
 }
 

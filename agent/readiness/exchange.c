@@ -1,12 +1,13 @@
 /*
- * Exchanges readiness reports on the channel RING_READINESS. A member sends its report (report.h)
- * whenever it changes, with two extra fields:
+ * Exchanges readiness reports between the members of a device group, on the channel RING_READINESS.
+ * A member sends its report (report.h) whenever it changes, with two extra fields:
  *
  *     "question": 7, "answers": {"bravo": 3}
  *
- * A new question number asks the other members to reassess. "answers" holds the last question of
- * each member that has been answered. The channel also carries heartbeats (beacon.c). Earlier
- * versions of the agent drop this channel's messages.
+ * A new number in "question" asks the other members to assess their readiness again. "answers"
+ * gives, for each other member, the number of its last question that the sender has answered. The
+ * channel also carries heartbeats (beacon.c). Earlier versions of the agent drop this channel's
+ * messages.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -23,7 +24,10 @@ static struct services_peer *find_peer(struct services *services, uint32_t id)
     return NULL;
 }
 
-/* Rebuild the list of reports from the peers, and wake the followers. The caller holds the lock. */
+/*
+ * Rebuild the list of the peers' readiness reports, and schedule a notification of the backends
+ * that depend on it. The caller holds the lock.
+ */
 static void list_reports(struct services *services)
 {
     services->reports.count = 1 + services->peer_count;
@@ -122,8 +126,8 @@ void services_check_peers(struct services *services)
 }
 
 /*
- * Nothing is sent before the first assessment, since the report would claim that the node has no
- * services.
+ * Send this node's readiness report to the other members. Nothing is sent before readiness has
+ * first been assessed, since the report would claim that the node has no services.
  */
 void services_send(struct services *services)
 {

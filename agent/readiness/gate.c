@@ -22,8 +22,9 @@ static bool answer(struct gate *gate, bool allows)
 }
 
 /*
- * Whether another member can take the service over. Every ready member announces a route, so a
- * member that does not announce it yet never will, and does not count.
+ * Whether another member can take the service over. For a route, only members that already announce
+ * it count. Members announce a route as soon as they are ready, so a ready member that does not
+ * announce it now will not do so later either.
  */
 static bool has_taker(const struct gate_facts *facts)
 {
@@ -51,8 +52,9 @@ static bool may_go_on(struct gate *gate, const struct gate_facts *facts)
 }
 
 /*
- * Whether another member has taken over, or is about to. Allow some time after a yield: a fault may
- * vanish as soon as this node stops serving, before the other member has started.
+ * Whether another member has taken the service over, or is about to. Shortly after a handover, a
+ * ready member counts even if it does not serve yet, because this node's fault may vanish as soon
+ * as it stops serving.
  */
 static bool is_relieved(const struct gate *gate, const struct gate_facts *facts)
 {
@@ -73,7 +75,10 @@ static bool may_begin(struct gate *gate, const struct gate_facts *facts)
     }
     if (facts->own.readiness == READINESS_NOT || gate->closed)
         return answer(gate, !has_taker(facts) && !peers->settling);
-    /* When members start together, the order in which they get ready must not pick the master. */
+    /*
+     * This node is not ready yet, but may start unless a ready member already serves. Otherwise,
+     * when members start together, the first one to get ready would become master.
+     */
     return answer(gate, !peers->ready_serving);
 }
 

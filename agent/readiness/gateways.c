@@ -121,7 +121,10 @@ bool gateway_is_of(struct gateway_links *links, const struct lyd_node *instance,
             continue;
         if (!links->read)
             read_links(links);
-        /* An address bound to a loopback is on all members, so it depends on no instance. */
+        /*
+         * An address on a loopback or non-ARP interface is bound on all members, so it depends on
+         * no VRRP instance.
+         */
         if (shares_link(links, instance, real))
             return !find_subnet(links, interface, &(struct address){0});
     }

@@ -1,9 +1,9 @@
 /*
- * Finds the VRRP instances that a bound address depends on.
+ * Finds the VRRP instances that a virtual server with a bound address (bind-address) depends on.
  *
- * With nat, replies go to the real servers' gateway. If VRRP moves that gateway, a bound address
- * works only on the master. The real servers' routes are unknown, so a VRRP address on their link
- * counts as their gateway. Any thread.
+ * With NAT forwarding, the real servers send replies to their gateway. If VRRP moves that gateway
+ * address, the virtual server works only on the VRRP master. The agent does not know the real
+ * servers' routes, so it assumes that a VRRP address on their link is their gateway. Any thread.
  */
 #ifndef NORIA_READINESS_GATEWAYS_H
 #define NORIA_READINESS_GATEWAYS_H
@@ -24,11 +24,14 @@ struct gateway_links {
     bool failed; /**< The interfaces could not be read, so the results are invalid. */
 };
 
-/** Whether a virtual server binds an address, and gets its replies through a VRRP instance. */
+/**
+ * Whether `server` is a virtual server with a bound address whose real servers reply through an
+ * address of the VRRP instance `instance`.
+ */
 bool gateway_is_of(struct gateway_links *links, const struct lyd_node *instance,
                    const struct lyd_node *server);
 
-/** Free what the links own. */
+/** Free the cached subnets. */
 void gateway_links_clear(struct gateway_links *links);
 
 #endif

@@ -22,12 +22,15 @@
 
 struct guard {
     struct guard_owner owner;
-    /* The absolute paths of the guard's folder, its file and the temporary file. Owned. */
+    /*
+     * The absolute paths of noria-guard's working folder, its input file, and the temporary file
+     * for replacing that file. Owned.
+     */
     char *folder, *path, *temporary;
     uint64_t token;
-    struct program *program;   /* The guard process, or NULL. */
+    struct program *program;   /* The noria-guard process, or NULL. */
     struct child_watch *watch; /* Created when the first process starts. */
-    uv_timer_t timer;          /* Runs while the file exists or is due to be written. */
+    uv_timer_t timer;          /* Runs while noria-guard's input file exists or needs writing. */
     bool due;
     bool failing; /* A failure has already been logged. */
 };
@@ -57,7 +60,7 @@ static void note_failure(struct guard *guard, const char *what, const char *why)
     guard->failing = true;
 }
 
-/* The process. */
+/* The noria-guard process. */
 
 static void on_ended(void *arg, const struct program_result *result)
 {
@@ -94,8 +97,8 @@ static void start_process(struct guard *guard, const char *namespace)
 }
 
 /*
- * Write the guard's file. It need not survive a reboot, so it is not synced and the core thread
- * does not wait for a disk.
+ * Write noria-guard's input file. The file need not survive a reboot, so it is not synced, which
+ * would block the core thread.
  */
 
 static bool write_file(const struct guard *guard, const struct guard_list *list)
@@ -111,8 +114,8 @@ static bool write_file(const struct guard *guard, const struct guard_list *list)
 }
 
 /*
- * Write the owner's list to the guard's file and start the process, or remove the file if the list
- * is empty. Return whether a guard is needed.
+ * Write the backend's items to noria-guard's input file and start that process. If there are no
+ * items, remove the file. Return whether the process is needed.
  */
 static bool instruct(struct guard *guard)
 {

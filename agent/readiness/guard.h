@@ -1,7 +1,8 @@
 /*
- * The agent's side of noria-guard. If the agent dies or hangs, that process gives up the services
- * that have track-readiness, so that a ready member takes them over. It runs while the node is in a
- * device group and the backend that owns the guard lists at least one item. Core thread.
+ * The agent's side of noria-guard, a watchdog process. If the agent dies or hangs, noria-guard
+ * gives up the services that have the setting track-readiness, so that a ready member takes them
+ * over. The process runs while the node is in a device group and a backend lists at least one item
+ * (a route, address or tracked file) for it to give up. Core thread.
  */
 #ifndef NORIA_READINESS_GUARD_H
 #define NORIA_READINESS_GUARD_H
@@ -13,30 +14,37 @@
 struct agent;
 struct guard;
 
-/** The items (routes, addresses, tracked files) that a guard is to give up. */
+/**
+ * The items (routes, addresses, tracked files) that noria-guard is to give up if the agent hangs or
+ * dies.
+ */
 struct guard_list {
     struct text items;
-    /** How long the guard waits before it acts. At least GUARD_SECONDS is used. */
+    /**
+     * How many seconds the agent must be unresponsive before noria-guard acts. A value below
+     * GUARD_SECONDS is raised to that.
+     */
     unsigned seconds;
     /** The network namespace for the netlink requests, or NULL for the agent's own. Borrowed. */
     const char *namespace;
 };
 
-/** The backend that a guard works for. */
+/** The backend whose services a noria-guard process gives up if the agent hangs or dies. */
 struct guard_owner {
     struct agent *agent;
-    /** Add the items that the guard is to give up to an empty list. */
+    /** Fill the empty `list` with the items that noria-guard is to give up. */
     void (*list)(void *arg, struct guard_list *list);
     /**
-     * Called when the guard process has exited. It may have acted while the agent hung. May be
-     * NULL.
+     * Called when the noria-guard process has exited. The process may have given up services while
+     * the agent hung. This callback may be NULL.
      */
     void (*ended)(void *arg);
     void *arg;
 };
 
 /**
- * Make the next item conditional: it is given up only if another member is ready for this service.
+ * Name the service that the next item in the list belongs to. noria-guard then gives that item up
+ * only if another member is ready to take over the service.
  */
 void guard_list_service(struct guard_list *list, enum service_kind kind, const char *name);
 
@@ -44,18 +52,23 @@ void guard_list_service(struct guard_list *list, enum service_kind kind, const c
 void guard_list_item(struct guard_list *list, const struct guard_item *item);
 
 /**
- * Create a guard, and make the guard of a previous run of the agent exit.
- * @param owner The owner's callbacks, which are copied.
- * @param file The name of the guard's file in the run folder. It is copied.
+ * Create a guard, which manages a noria-guard process for one backend. A process left from a
+ * previous run of the agent is made to exit.
+ * @param owner The backend's callbacks, which are copied.
+ * @param file The name of the process's input file in the agent's runtime folder. It is copied.
  * @return NULL if out of memory.
  */
 struct guard *guard_begin(const struct guard_owner *owner, const char *file);
 
-/** Schedule a rewrite of the guard's file. Call it when the owner's list may have changed. */
+/**
+ * Schedule a rewrite of noria-guard's input file. Call it when the items that the backend's
+ * callback list() gives may have changed.
+ */
 void guard_review(struct guard *guard);
 
 /**
- * Stop a guard, which may be NULL. The event loop frees it later.
+ * Stop the noria-guard process and free `guard`, which may be NULL. The event loop frees the memory
+ * later.
  * @param stays Leave the process running, because the agent is exiting.
  */
 void guard_end(struct guard *guard, bool stays);

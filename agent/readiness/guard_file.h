@@ -1,10 +1,10 @@
 /*
- * The formats that noria-guard reads: the file from its own agent, and the beacons from other
- * members.
+ * The formats that noria-guard reads: the input file from its own agent, and the beacon datagrams
+ * from other members. noria-guard gives up the node's services if the agent hangs or dies.
  *
- * The file has a header followed by items. The agent touches it every second, replaces it to change
- * the items, and removes it to make the guard exit. A guard that has acted for a silent agent also
- * exits at the next touch.
+ * The file has a header followed by items. The agent touches the file every second, replaces it to
+ * change the items, and removes it to make noria-guard exit. If noria-guard has given up services,
+ * it also exits when the agent next touches the file.
  */
 #ifndef NORIA_READINESS_GUARD_FILE_H
 #define NORIA_READINESS_GUARD_FILE_H
@@ -12,14 +12,17 @@
 #include <linux/netlink.h>
 #include <stdint.h>
 
-/** An agent that is silent for this many seconds counts as dead or hung. */
+/** An agent that shows no sign of life for this many seconds counts as dead or hung. */
 #define GUARD_SECONDS 5
 
-/** The header of the guard's file. */
+/** The header of noria-guard's input file. */
 struct guard_head {
-    uint64_t token;   /**< A guard exits if this differs from the token that it was started with. */
-    uint64_t cookie;  /**< Only beacons with this cookie are accepted. */
-    uint64_t seconds; /**< The wait before a service is given up, and before it is taken back. */
+    /** noria-guard exits if this number differs from the one on its command line. */
+    uint64_t token;
+    /** noria-guard accepts only datagrams (struct guard_beacon) with this cookie. */
+    uint64_t cookie;
+    /** How long noria-guard waits before it gives up a service, and before it resumes one. */
+    uint64_t seconds;
 };
 
 /** An rtnetlink request. A length of 0 means no request. */
@@ -28,18 +31,21 @@ struct guard_request {
     char body[64];
 };
 
-/** The kinds of items. */
+/** The kinds of items in noria-guard's input file. */
 enum guard_item_kind {
     /**
-     * A condition: the next item of another kind is given up only if another member is ready for
-     * this service.
+     * Names the service of the next route, address or tracked file. noria-guard gives that item up
+     * only if another member is ready to take over the service.
      */
     GUARD_SERVICE,
     GUARD_NETLINK, /**< A route or an address. */
     GUARD_TRACKED, /**< A file that keepalived tracks. */
 };
 
-/** An item of the file. */
+/**
+ * An item in noria-guard's input file: something to give up if the agent hangs or dies, or the
+ * service that it belongs to.
+ */
 struct guard_item {
     enum guard_item_kind kind;
     union {
@@ -47,18 +53,20 @@ struct guard_item {
             struct guard_request give_up, take_back;
         } netlink;
         struct {
-            char path[96]; /**< Relative to the folder of the guard's file. */
+            char path[96]; /**< Relative to the folder of noria-guard's input file. */
             /**
-             * The numbers to write into the tracked file: step_down for the first second of giving
-             * up, give_up after that, and take_back to resume.
+             * The numbers to write into the file that keepalived tracks: `step_down` for the first
+             * second of giving up the service, `give_up` after that, and `take_back` to resume it.
              */
             int step_down, give_up, take_back;
         } tracked;
-        uint64_t service; /**< service_hash() in network byte order, as in a beacon. */
+        uint64_t service; /**< service_hash() in network byte order, as in struct guard_beacon. */
     };
 };
 
-/** This many services fit into a beacon within the minimum MTU of IPv6. */
+/**
+ * The most services in one struct guard_beacon, so that the datagram fits the minimum MTU of IPv6.
+ */
 #define GUARD_BEACON_SERVICES 128
 
 /**

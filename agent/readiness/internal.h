@@ -15,33 +15,40 @@
 /** A heartbeat is a one-byte message that says whether another one follows in a second. */
 enum { HEARTBEAT_LAST = '0', HEARTBEAT_MORE = '1' };
 
-/** Another member that is present. A "question" is a numbered request to reassess readiness. */
+/**
+ * Another member of the device group that is present. In the fields below, a "question" is a
+ * numbered request to assess readiness again.
+ */
 struct services_peer {
     struct group_member member;
-    json_t *report; /**< The peer's last report, or NULL. Holds one reference. */
+    json_t *report; /**< The peer's last readiness report, or NULL. Holds one reference. */
     bool hangs;
     bool beats;            /**< The peer has promised another heartbeat. */
-    unsigned silent_ticks; /**< Ticks since the peer's last message. */
-    json_int_t asked;      /**< The number of the peer's last question. */
-    json_int_t answering;  /**< The peer's question that the running assessment will answer. */
-    json_int_t answered;   /**< The peer's question that the last assessment has answered. */
+    unsigned silent_ticks; /**< One-second ticks since the peer's last message. */
+    json_int_t asked;      /**< The number of the peer's last request to assess readiness again. */
+    json_int_t answering;  /**< The value of `asked` when the running readiness assessment began. */
+    /** The value of `answering` when the last readiness assessment finished. */
+    json_int_t answered;
 };
 
-/** The state of the assessments, which run on a helper thread (schedule.c). */
+/** The state of the job that assesses this node's readiness on a helper thread (schedule.c). */
 struct services_assessor {
     uv_timer_t timer;
     uv_work_t work;
     bool working;
-    bool wanted; /**< Somebody reads the results, so assess even outside a group. */
-    bool review; /**< The result may be outdated. */
+    bool wanted; /**< A caller has queried readiness, so assess it even outside a device group. */
+    bool review; /**< The last assessment may be outdated. */
     bool urgent; /**< Somebody is waiting for the next assessment. */
     /** When the last assessment ended, by milliseconds_now(), or 0 if there was none. */
     int64_t ended;
-    /** As in struct services_peer, but for this node's own questions. */
+    /**
+     * The numbers of this node's own requests to assess readiness again: the one that the running
+     * assessment answers, and the one that the last assessment answered.
+     */
     json_int_t answering, answered;
     uv_mutex_t running; /**< Held during an assessment; guards `stopped`. */
     bool stopped;
-    /* The helper thread owns these fields while it works: */
+    /* Only the helper thread uses these fields while an assessment runs: */
     json_t *result; /**< The result of assess_services(). Holds one reference. */
     bool differs;   /**< The result differs from the previous one. */
     bool settling;
@@ -53,12 +60,14 @@ struct services {
     struct agent *agent;
     /** Guards `reports` and all JSON values here, for readers on other threads. */
     uv_mutex_t lock;
-    json_t *own;            /**< This node's report. Holds one reference. */
-    struct reports reports; /**< Borrows `own` and the peers' reports. */
+    json_t *own; /**< This node's readiness report. Holds one reference. */
+    /** The readiness reports of all present members. It borrows `own` and the peers' reports. */
+    struct reports reports;
     struct services_peer peers[GROUP_MEMBERS_MAX];
     size_t peer_count;
-    uint32_t self;    /**< 0: the node is in no group. */
-    json_int_t asked; /**< The number of this node's last question (request to reassess). */
+    uint32_t self; /**< This node's member id, or 0 if it is in no group. */
+    /** The number of this node's last request that all members assess readiness again. */
+    json_int_t asked;
 
     struct services_assessor assessor;
     struct transactions_follower commits;
@@ -71,54 +80,73 @@ struct services {
     unsigned heartbeats; /**< How many heartbeats are still to be sent. */
 
     struct readiness_follower *followers;
-    uv_timer_t news;     /**< The timer that notifies followers and other members of changes. */
+    /** The timer that notifies `followers` and the other members of changes in readiness. */
+    uv_timer_t news;
     int64_t news_due;    /**< When `news` fires, by milliseconds_now(), or 0 if it is stopped. */
-    int64_t quiet_until; /**< The earliest time at which `news` may fire again. */
-    bool unsent;         /**< A change of `own` has not been sent to the other members yet. */
+    int64_t quiet_until; /**< The earliest time at which the timer `news` may fire again. */
+    /** This node's report has a change that has not been sent to the other members yet. */
+    bool unsent;
     struct orders *orders;
-    struct order duty; /**< This member's duty as an order, whose kind is an enum duty. */
+    /**
+     * Whether this member is in service, has handed its services over, or is in maintenance. The
+     * state is stored as an operator's order, whose kind is an enum duty.
+     */
+    struct order duty;
     /** Whether this member is in maintenance, for other threads to read. */
     atomic_bool maintenance;
-    /** The number of open handles and pending jobs on the loop. The last one frees this struct. */
+    /**
+     * The number of open libuv handles and pending jobs. This struct is freed when the number
+     * reaches 0.
+     */
     unsigned holders;
 };
 
-/* life.c */
+/* Functions of life.c. */
 
-/** Decrement services->holders, and free the services when it reaches 0. */
+/** Decrement services->holders, and free `services` when the count reaches 0. */
 void services_release(struct services *services);
 
-/* schedule.c */
+/* Functions of schedule.c. */
 
-/** Set the timer of the next assessment. */
+/** Set the timer for the next assessment of this node's readiness. */
 void services_schedule(struct services *services);
 
-/** Schedule a call of the followers for no later than `due`, by milliseconds_now(). */
+/**
+ * Notify the subscribers (readiness_follow()) no later than `due`, which is a time of
+ * milliseconds_now().
+ */
 void services_wake_at(struct services *services, int64_t due);
 
-/** Notify the followers and the other members that this node's report has changed. */
+/**
+ * Notify the subscribers (readiness_follow()) and the other members that this node's readiness
+ * report has changed.
+ */
 void services_changed(struct services *services);
 
 /** Ask all members to reassess their readiness. */
 void services_ask(struct services *services);
 
-/* exchange.c */
+/* Functions of exchange.c. */
 
-/** Listen to RING_READINESS. */
+/**
+ * Start receiving the other members' readiness reports and heartbeats on the channel
+ * RING_READINESS.
+ */
 void services_exchange_open(struct services *services);
 
-/** Update which peers' agents hang, and which respond again. */
+/** Check for each other member whether its agent hangs or responds again, and record any change. */
 void services_check_peers(struct services *services);
 
-/** Send this node's report to the other members. */
+/** Send this node's readiness report to the other members. */
 void services_send(struct services *services);
 
 /**
- * Whether all members that send reports have answered this node's question with the given number.
+ * Whether all members that send readiness reports have answered this node's request to assess
+ * readiness again. `question` is the number of that request.
  */
 bool services_have_answered(const struct services *services, json_int_t question);
 
-/* beacon.c */
+/* Functions of beacon.c. */
 
 /**
  * Start or stop the timer `tick`. Call it when the node joins or leaves a group, or the agent
@@ -127,14 +155,17 @@ bool services_have_answered(const struct services *services, json_int_t question
 void services_schedule_ticks(struct services *services);
 
 /**
- * Keep sending heartbeats for the next few seconds, because a guard is running. services may be
- * NULL.
+ * Keep sending heartbeats to the other members for the next few seconds. Call it while a
+ * noria-guard process runs. `services` may be NULL.
  */
 void services_send_heartbeats(struct services *services);
 
-/* readiness.c */
+/* Functions of readiness.c. */
 
-/** Free the gates of services that no longer exist, or all gates if `all` is true. */
+/**
+ * Free the failover state (gate.h) of the services that no longer exist, or of all services if
+ * `all` is true.
+ */
 void services_drop_gates(struct services *services, bool all);
 
 /**
@@ -143,16 +174,19 @@ void services_drop_gates(struct services *services, bool all);
  */
 void services_renamed(void *arg, const struct rename *rename);
 
-/* maintenance.c */
+/* Functions of maintenance.c. */
 
-/** Load this member's stored duty. Return false if out of memory. */
+/**
+ * Load from disk whether this member is in service, has handed its services over, or is in
+ * maintenance. Return false if out of memory.
+ */
 bool services_duty_open(struct services *services);
 
 /** The rpcs begin-maintenance and end-maintenance. */
 void services_begin_maintenance(struct backend *backend, struct backend_call *call);
 void services_end_maintenance(struct backend *backend, struct backend_call *call);
 
-/* state.c */
+/* Functions of state.c. */
 
 /** The callback operational() of readiness_backend. Any thread. */
 enum outcome services_operational(struct backend *backend, const struct state_request *request,

@@ -6,7 +6,7 @@
 enum { NO_STANDBY, STANDBY_LATE, FAILING, STRANDED, MAINTENANCE };
 
 static const struct condition_kind kinds[] = {
-    /* The delays allow for members that notice a shared fault at different times. */
+    /* The delays avoid false alarms while the members notice a common fault at different times. */
     [NO_STANDBY] = {"noria-device-group:group-no-standby", "no standby", .severity = ALARM_WARNING,
                     .alarm = true, .delay = 10, .wait = WAIT_HIDDEN},
     [STANDBY_LATE] = {"standby-late", "no standby", .severity = ALARM_WARNING, .delay = 120,
@@ -21,7 +21,10 @@ static const struct condition_kind kinds[] = {
 
 const struct condition_table readiness_conditions = CONDITION_TABLE(kinds);
 
-/* The most services that get a condition of each kind. One fault may affect thousands. */
+/*
+ * The most services for which each kind of fault is reported. One cause may affect thousands of
+ * services.
+ */
 #define NAMED_MAX 12
 
 /* The state of one pass over all services. */
@@ -63,8 +66,9 @@ static void survey_gateway(struct survey *survey, enum service_kind kind, const 
 }
 
 /*
- * Report a service that has no ready standby, or that an unready member serves. A fault that all
- * members have is skipped, since their own statuses show it. An order is not a fault.
+ * Report a service that has no ready standby, or that an unready member serves while another is
+ * ready. If all members are unready, nothing is reported, since each member's own status shows its
+ * fault. A member that an operator has taken out of service does not count as faulty.
  */
 static void survey_service(void *arg, enum service_kind kind, const char *name)
 {
@@ -96,8 +100,8 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
 }
 
 /*
- * Report a member that is in maintenance. A hand-over is reported on the VRRP instances and
- * directors instead.
+ * Report a member that is in maintenance. A member that has only handed its services over is not
+ * reported here, because its VRRP instances and directors show that state.
  */
 static void judge_duty(const struct reporter *member, struct judgement *judgement)
 {

@@ -14,7 +14,10 @@ extern const struct backend_ops readiness_backend;
  */
 enum outcome readiness_start(struct agent *agent, struct error *err);
 
-/** Wait for a running assessment, and start no more. Call it before the backends stop. */
+/**
+ * Wait for a running readiness assessment to finish, and start no more. Call it before the backends
+ * stop.
+ */
 void readiness_end_assessments(struct agent *agent);
 
 /** Shut agent/readiness down. Call it after the backends have stopped. */

@@ -1,6 +1,7 @@
 /*
- * This member's duty: in service, handed over or in maintenance. It is stored as an order whose
- * only target is the member.
+ * Tracks whether this member is in service, has handed its services over, or is in maintenance.
+ * This state, called its duty, is stored as an operator's order (agent/orders) whose only target is
+ * the member itself.
  */
 #include <stdio.h>
 #include <string.h>
@@ -24,7 +25,8 @@ static bool hold(void *arg, const char *target, const struct order *order, enum 
                    order->reason);
     services->duty = *order;
     atomic_store(&services->maintenance, order->kind == DUTY_MAINTENANCE);
-    if (order->kind != DUTY_IN_SERVICE) /* forget earlier overrides and yields */
+    /* Forget earlier forced takeovers and automatic handovers. */
+    if (order->kind != DUTY_IN_SERVICE)
         services_drop_gates(services, true);
     uv_mutex_lock(&services->lock);
     json_object_set_new(services->own, "duty", json_integer(order->kind));
@@ -95,7 +97,8 @@ static void answer(void *arg)
 }
 
 /*
- * Called when the new duty is stored. The reply waits until engines and other members have seen it.
+ * Called when the new maintenance state has been written to disk. The reply to the rpc waits until
+ * the engines and the other members have seen that state.
  */
 static void on_stored(void *arg, enum outcome outcome, struct error *err)
 {
@@ -170,8 +173,8 @@ static void check_taking(void *arg, enum service_kind kind, const char *name)
 }
 
 /*
- * Finish end-maintenance. Volumes are not checked, since ending maintenance makes the member
- * primary of none.
+ * Finish the rpc end-maintenance. Volumes are not checked, because ending maintenance does not make
+ * this member the primary of any volume.
  */
 static void end_when_assessed(void *arg)
 {

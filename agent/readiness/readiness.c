@@ -12,13 +12,16 @@
 #define RENAME_MS 3000
 
 /*
- * The gate of one service: the state that decides whether this node may serve it (gate.h). It is
+ * The failover state of one service, which decides whether this node may serve it (gate.h). It is
  * created when the service is first not ready, or is renamed.
  */
 struct named_gate {
     struct hash_link link;
     struct gate gate;
-    /* After a rename, the gate repeats its last decision until this time, by milliseconds_now(). */
+    /*
+     * After a rename, the last decision on whether to serve stays in force until this time, by
+     * milliseconds_now().
+     */
     int64_t renamed_until;
     char *former; /* The name before a rename, or NULL. Owned. */
     char name[];
@@ -30,8 +33,8 @@ static bool has_name(const void *thing, const void *name)
 }
 
 /*
- * Return the gate of a service that is being renamed or has just been renamed. Otherwise return
- * NULL.
+ * Return the failover state of a service that is being renamed or has just been renamed. Otherwise
+ * return NULL.
  */
 static struct named_gate *find_renamed(const struct services *services, enum service_kind kind,
                                        const char *name)
@@ -74,7 +77,10 @@ struct service_peers readiness_peers(struct agent *agent, enum service_kind kind
             reports_count_peers(&services->reports, kind, renamed->former);
         peers = former.ready_serving ? former : peers;
     }
-    /* A peer with an earlier version sends no report, so take its roles from its group summary. */
+    /*
+     * A peer that runs an earlier release sends no readiness report. So look up in its status
+     * summary whether it is VRRP master or DRBD primary.
+     */
     const bool has_role = agent->group && (kind == SERVICE_INSTANCE || kind == SERVICE_VOLUME);
     for (size_t i = 0; has_role && i < services->peer_count; i++)
         peers.serving +=
@@ -89,7 +95,7 @@ bool readiness_has_gateway(const struct agent *agent, const char *server)
     return agent->services && report_has_gateway(agent->services->own, server);
 }
 
-/* Gates. */
+/* Failover state: whether this node may serve a service (gate.h). */
 
 static struct named_gate *find_named(struct hash_table *gates, const char *name, bool make)
 {
@@ -157,8 +163,8 @@ void services_drop_gates(struct services *services, bool all)
 }
 
 /*
- * Count a peer with an earlier version as ready and serving if it is master and its status is good.
- * It reports no readiness, and would otherwise be preempted.
+ * Count a peer that runs an earlier release as ready and serving if it is VRRP master and its
+ * status is good. Such a peer reports no readiness, and this node would otherwise preempt it.
  */
 static void count_earlier_masters(const struct services *services, const char *instance,
                                   struct service_peers *peers)
@@ -212,11 +218,11 @@ void readiness_override(struct agent *agent, enum service_kind kind, const char 
     services_wake_at(agent->services, milliseconds_now());
 }
 
-/* Planned moves. */
+/* Checks before an operator moves a service. */
 
 /*
  * Whether this node and an unready peer have the same fault, such as a real server that is down for
- * both. A move then makes nothing worse.
+ * both. Moving the service to that peer then makes nothing worse.
  */
 static bool share_fault(const struct service_state *own, const struct service_peers *peers)
 {
@@ -236,7 +242,11 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
     const bool shared = kind != SERVICE_VOLUME && share_fault(&own, &peers);
     if (!own.serves || peers.ready || (shared && !compared))
         return DONE;
-    if (shared) { /* the peer's reason names the shared fault, which is not the obstacle */
+    /*
+     * The peer's reason names the fault that both members have, which is not why the move is
+     * refused. Replace it.
+     */
+    if (shared) {
         peers.reason =
             "Beside a fault of both members, it still learns or checks, or has another fault.";
         peers.not_ready = 0;
@@ -272,7 +282,8 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
 /* What backends report. */
 
 /*
- * Set a key in an object of this node's report, and announce the change if there is one.
+ * Set a key in a JSON object of this node's readiness report. If the value has changed, notify the
+ * subscribers and the other members.
  * @param value The function takes over the reference. NULL removes the key.
  */
 static void put(struct services *services, json_t *object, const char *key, json_t *value)

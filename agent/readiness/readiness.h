@@ -2,14 +2,15 @@
  * Readiness: whether this node is fit to serve a service, and what the other members report about
  * themselves.
  *
- * Conditions decide it (condition_kind.readiness). A condition counts for the VRRP instance,
- * virtual server or replicated resource at or above the condition's path. A director's condition
- * counts for all its virtual servers. A VRRP instance also inherits from the virtual servers on its
- * addresses, from the volumes and bound addresses that follow it, and from its sync group.
+ * Readiness follows from conditions, which are faults and other notable states
+ * (condition_kind.readiness). A condition counts for the VRRP instance, virtual server or
+ * replicated resource at or above the condition's path. A director's condition counts for all its
+ * virtual servers. A VRRP instance also inherits the conditions of the virtual servers on its
+ * addresses, of the volumes and bound addresses that depend on it, and of its sync group.
  *
  * A helper thread assesses all services every second, or less often on a large node. The functions
- * here only look up the last result. Core thread. If readiness has not been started, as in unit
- * tests, everything is unknown.
+ * here only look up the last result. Core thread. If readiness_start() has not been called, as in
+ * unit tests, everything is unknown.
  */
 #ifndef NORIA_READINESS_READINESS_H
 #define NORIA_READINESS_READINESS_H
@@ -28,7 +29,8 @@ struct service_state {
      */
     const char *reason;
     bool serves;
-    bool ordered; /**< The node is not ready because of an order or maintenance. */
+    /** The node is not ready because of maintenance or an operator's override, such as a drain. */
+    bool ordered;
 };
 
 /** The states of the other present members for one service, as counts of members. */
@@ -39,10 +41,16 @@ struct service_peers {
     unsigned unready;       /**< Members that are not ready, or not ready yet. */
     unsigned not_ready;     /**< The unready members that will not become ready by themselves. */
     unsigned settling;      /**< Members that serve but are not ready yet, as after a commit. */
-    /** Members that hold the real servers' gateway, and are ready or becoming ready. */
+    /**
+     * Members that are VRRP master of the real servers' gateway address, and are ready or becoming
+     * ready.
+     */
     unsigned gateways;
     unsigned away; /**< Members that are not present. */
-    /** Members that send no report, because they run an earlier version or their agent hangs. */
+    /**
+     * Members that send no readiness report, because they run an earlier release or their agent
+     * hangs.
+     */
     unsigned unknown;
     /**
      * The name of one unready member and its reason, or NULL. Valid during this pass of the event
@@ -60,18 +68,22 @@ struct service_state readiness_get(struct agent *agent, enum service_kind kind, 
 /** Count the other members' states for a service. All counts are 0 outside a device group. */
 struct service_peers readiness_peers(struct agent *agent, enum service_kind kind, const char *name);
 
-/** Whether this node is master of a VRRP instance that a virtual server's bound address follows. */
+/**
+ * Whether this node is master of a VRRP instance that is the gateway for the real servers of the
+ * virtual server named `server`.
+ */
 bool readiness_has_gateway(const struct agent *agent, const char *server);
 
 /**
  * Whether this node may start or continue to serve an address or a route. Do not use it for
  * volumes.
  *
- * In maintenance, the node may serve nothing; after a hand-over, only a bound address. Otherwise it
- * may serve whenever no other member is ready. If another member is ready, this node starts only
- * once it is ready itself. The caller must check other orders. Followers are called when the answer
- * may have changed.
- * @param yields The setting track-readiness: a node that has been not ready for some seconds stops
+ * In maintenance, the node must serve nothing. After an operator's hand-over, it may serve only a
+ * virtual server's bound address. Otherwise it may serve whenever no other member is ready. If
+ * another member is ready, this node starts only once it is ready itself. The caller must check
+ * other operator overrides, such as drains. Subscribers (readiness_follow()) are notified when the
+ * answer may have changed.
+ * @param yields The setting track-readiness: a node that has been unready for some seconds stops
  *     serving. It must then stay ready for a while, longer each time, before it serves again.
  */
 bool readiness_allows(struct agent *agent, enum service_kind kind, const char *name, bool yields);
@@ -83,18 +95,18 @@ bool readiness_allows(struct agent *agent, enum service_kind kind, const char *n
 void readiness_override(struct agent *agent, enum service_kind kind, const char *name);
 
 /**
- * Check a planned move of a service away from this node. Call readiness_refresh() first.
- * @return REFUSED if this node serves and every other member that has the service reports that it
- *     is unready. A fault that this node shares is no obstacle.
+ * Check whether an operator may move a service away from this node. Call readiness_refresh() first.
+ * @return REFUSED if this node serves the service and every other member that has it configured
+ *     reports that it is unready. A fault that this node has too does not count.
  */
 enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind, const char *name,
                                     struct error *err);
 
 /**
- * Check a planned move of a service to this node. Call readiness_refresh() first. This node's own
- * orders are ignored.
+ * Check whether an operator may move a service to this node. Call readiness_refresh() first.
+ * Operator overrides on this node are ignored.
  * @param served Another node, not necessarily a member, is known to serve.
- * @return REFUSED if this node is not ready and another node may be serving. READINESS_NOT_YET is
+ * @return REFUSED if this node is not ready and another node might be serving. READINESS_NOT_YET is
  *     accepted: the node then waits until it is ready.
  */
 enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind, const char *name,
@@ -108,14 +120,14 @@ void readiness_set_serving(struct agent *agent, enum service_kind kind, const ch
                            bool serves);
 
 /**
- * Schedule an assessment soon. Call it when an input of backend_ops.judge has changed. The call is
- * cheap.
+ * Schedule a new assessment of this node's readiness. Call it when something has changed that a
+ * backend's callback judge() reads. The call is cheap.
  */
 void readiness_review(struct agent *agent);
 
 /**
- * Make all members reassess now, for an order that must not rely on an old result. It waits a few
- * seconds at most.
+ * Make all members assess their readiness now, for an operator's request that must not rely on an
+ * old result. It waits a few seconds at most.
  * @param done Called once, either at once or from the event loop, and at the latest before the
  *     backends stop.
  */
@@ -125,14 +137,14 @@ void readiness_refresh(struct agent *agent, void (*done)(void *arg), void *arg);
 bool readiness_in_maintenance(const struct agent *agent);
 
 /**
- * Return the order that has put this member into maintenance or handed its services over, or NULL
- * if it is in service. The order is borrowed.
+ * Return the operator's order that has put this member into maintenance or handed its services
+ * over, or NULL if the member is in service. The order is borrowed.
  */
 const struct order *readiness_off_duty(const struct agent *agent);
 
 /**
- * End this member's hand-over, because an operator has resumed a part of it. Maintenance is not
- * ended.
+ * Clear this member's state "handed over", because an operator has resumed one of its services. A
+ * member in maintenance stays in maintenance.
  */
 void readiness_end_hand_over(struct agent *agent);
 
@@ -145,23 +157,26 @@ bool readiness_member_in_maintenance(struct agent *agent, const char *member);
 bool readiness_member_has_told(struct agent *agent, const char *member);
 
 /**
- * Record what an engine still runs on this member, for the command that waits until maintenance is
- * reached. Services that the node serves are listed without this call.
+ * Record what an engine still runs on this member, for the command that waits until the member is
+ * idle for maintenance. Services that the node serves are listed without this call.
  * @param what A text such as "2 jobs of Slurm", which is copied. NULL means that nothing remains.
  */
 void readiness_set_remaining(struct agent *agent, const char *engine, const char *what);
 
-/** A subscriber to changes of readiness, serving or maintenance on any member. */
+/**
+ * A subscriber that is notified when any member's readiness or maintenance state changes, or when a
+ * member starts or stops serving.
+ */
 struct readiness_follower {
     void (*changed)(void *arg); /**< Called from the event loop. One call may cover many changes. */
     void *arg;
     struct readiness_follower *next; /**< Private to agent/readiness. */
 };
 
-/** Subscribe a follower. It is borrowed until readiness_unfollow(). */
+/** Subscribe to changes of readiness. `follower` is borrowed until readiness_unfollow(). */
 void readiness_follow(struct agent *agent, struct readiness_follower *follower);
 
-/** Unsubscribe a follower. It is harmless if the follower is not subscribed. */
+/** Unsubscribe from changes of readiness. This is harmless if `follower` is not subscribed. */
 void readiness_unfollow(struct agent *agent, struct readiness_follower *follower);
 
 #endif

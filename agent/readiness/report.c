@@ -121,8 +121,9 @@ struct service_peers reports_count_peers(const struct reports *reports, enum ser
 }
 
 /*
- * Read a member's faults for a VRRP instance. What is only "not ready yet" keeps a member from
- * starting to serve, but does not count if it already serves.
+ * Read a member's faults for a VRRP instance from its readiness report. Faults that only mean "not
+ * ready yet" are included unless the member already serves, because they only keep a member from
+ * starting.
  */
 static struct service_faults read_faults(const json_t *report, const char *instance, bool serves)
 {

@@ -1,5 +1,6 @@
 /*
- * A report is what one member says about its services. It is JSON, both on the ring and in memory.
+ * A readiness report is what one member says about its services. It is JSON, both in the group's
+ * messages and in memory.
  *
  *     {"fitness": {"vrrp-instance": {"web": [0], "mail": [2, "No real server is up."]}},
  *      "orders": {"route": {"dns": "Drained by root."}},
@@ -8,10 +9,11 @@
  *      "duty": 2, "owner": "root", "reason": "new kernel", "since": NANOSECONDS,
  *      "remaining": {"compute": "2 jobs"}}
  *
- * "fitness" lists all services of the member, each with an enum readiness that ignores orders. A
- * VRRP instance's entry may continue with two struct service_faults. The first covers what is not
- * ready; the second also covers what is not ready yet.
- * "gateways" lists the VRRP instances that a bound address follows (gateways.h).
+ * "fitness" lists all services of the member, each with an enum readiness that ignores operator
+ * overrides ("orders"). A VRRP instance's array may continue with two struct service_faults. The
+ * first covers what is not ready; the second also covers what is not ready yet.
+ * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
+ * real servers' gateway (gateways.h).
  *
  * Readers skip unknown fields. The functions are pure, and their results are borrowed from the
  * report. Any thread.
@@ -30,26 +32,33 @@
 #define REPORT_GATEWAYS "gateways"
 #define REPORT_REMAINING "remaining"
 
-/** Whether a member may serve. The values are stored, and are part of the protocol. */
+/**
+ * Whether a member is in service, has handed its services over, or is in maintenance. The values
+ * are stored on disk, and are part of the group's protocol.
+ */
 enum duty { DUTY_IN_SERVICE, DUTY_HANDED_OVER, DUTY_MAINTENANCE };
 
 /**
- * The faults that keep a member from being ready for a VRRP instance. A report has them as [count,
- * bits, others].
+ * The faults that keep a member from being ready for a VRRP instance. A readiness report encodes
+ * them as the JSON array [count, bits, others].
  */
 struct service_faults {
     json_int_t count; /**< The number of faulty virtual servers. */
     json_int_t bits;  /**< A Bloom filter of the faulty servers' names. */
-    int others;       /**< A flag: there is another obstacle, or no virtual server is left. */
+    /**
+     * True if there is also a fault other than these virtual servers, or if none of the instance's
+     * virtual servers works.
+     */
+    int others;
 };
 
-/** A member that is present. */
+/** A present member of the device group, with its readiness report. */
 struct reporter {
     char name[GROUP_NAME_SIZE];
     json_t *report; /**< NULL if the member sends no report. */
 };
 
-/** All members that are present. This node is the first. */
+/** The readiness reports of all present members. members[0] is this node. */
 struct reports {
     struct reporter members[GROUP_MEMBERS_MAX + 1];
     size_t count;
@@ -57,8 +66,8 @@ struct reports {
 };
 
 /**
- * Indexed by enum service_kind: the kinds' names in reports and the YANG model, and their names in
- * messages.
+ * Two tables indexed by enum service_kind. service_keys[] has each kind's name in readiness reports
+ * and the YANG model. service_nouns[] has its name in messages for users.
  */
 extern const char *const service_keys[], *const service_nouns[];
 
@@ -66,38 +75,54 @@ extern const char *const service_keys[], *const service_nouns[];
 uint64_t service_hash(enum service_kind kind, const char *name);
 
 /**
- * Create a part of a report, with an empty object for each kind of service. Return NULL if out of
- * memory.
+ * Create a section of a readiness report, such as "fitness", with an empty JSON object for each
+ * kind of service. Return NULL if out of memory.
  */
 json_t *report_new_part(void);
 
-/** Return the JSON object, keyed by service name, for one kind in a part of a report, or NULL. */
+/**
+ * Return report[part][kind], a JSON object keyed by service name, or NULL if it is absent. `part`
+ * is a section such as "fitness".
+ */
 json_t *report_part(const json_t *report, const char *part, enum service_kind kind);
 
-/** The member's duty. */
+/**
+ * Return whether the report's sender is in service, has handed its services over, or is in
+ * maintenance.
+ */
 enum duty report_duty(const json_t *report);
 
-/** Whether a duty keeps a member from a kind of service. */
+/**
+ * Whether a member in the given state (in service, handed over or in maintenance) is barred from
+ * serving this kind of service.
+ */
 bool duty_withholds(enum duty duty, enum service_kind kind);
 
 /**
- * Return a member's state for a service, ignoring its orders and its duty. It is READINESS_UNKNOWN
- * if the member does not have the service.
+ * Return a member's state for a service, ignoring operator overrides, hand-over and maintenance. It
+ * is READINESS_UNKNOWN if the member does not have the service.
  */
 struct service_state report_fitness(const json_t *report, enum service_kind kind, const char *name);
 
-/** Like report_fitness(), but taking the member's orders and duty into account. */
+/** Like report_fitness(), but taking operator overrides, hand-over and maintenance into account. */
 struct service_state report_state(const json_t *report, enum service_kind kind, const char *name);
 
-/** The first VRRP instance that a virtual server's bound address follows, or NULL. */
+/**
+ * Return the name of the first VRRP instance that is a gateway for the real servers of the virtual
+ * server `server`, or NULL.
+ */
 const char *report_gateway(const json_t *report, const char *server);
 
 /**
- * Whether the member is master of a VRRP instance that a virtual server's bound address follows.
+ * Whether the report's sender is master of a VRRP instance that is a gateway for the real servers
+ * of the virtual server `server`.
  */
 bool report_has_gateway(const json_t *report, const char *server);
 
-/** Count the states of all members for a service, except this node, which is the first. */
+/**
+ * Count the other members by their state for a service. This node, reports->members[0], is not
+ * counted.
+ */
 struct service_peers reports_count_peers(const struct reports *reports, enum service_kind kind,
                                          const char *name);
 

@@ -1,6 +1,7 @@
 /*
- * Schedules the assessments of services, and the notifications to followers and other members. The
- * cost of both grows with the configuration, so each gets a bounded share of processor time.
+ * Schedules the assessments of this node's readiness, and the notifications to subscribers and
+ * other members. The cost of both grows with the configuration, so each gets a bounded share of
+ * processor time.
  */
 #include <stdlib.h>
 #include <sys/param.h>
@@ -15,21 +16,24 @@
 #include "base/stall.h"
 
 /*
- * The minimum pause between assessments: normally, while a service is not ready yet, and after a
- * change.
+ * The minimum pause between readiness assessments: PERIOD_MS normally, SETTLING_MS while a service
+ * is not ready yet, and REVIEW_MS after a change.
  */
 #define PERIOD_MS 1000
 #define SETTLING_MS 250
 #define REVIEW_MS 20
 
-/* A pause is this many times as long as the work before it: normally, and after a change. */
+/*
+ * To bound processor use, a pause lasts at least this many times as long as the work before it:
+ * IDLE_SHARE normally, and BUSY_SHARE after a change.
+ */
 #define IDLE_SHARE 100
 #define BUSY_SHARE 15
 
 /* The timeout of readiness_refresh(). */
 #define REFRESH_MS 3000
 
-/* A caller of readiness_refresh(). */
+/* A pending call of readiness_refresh(). */
 struct services_waiter {
     void (*done)(void *arg);
     void *arg;
@@ -45,7 +49,7 @@ static void start_timer(uv_timer_t *timer, uv_timer_cb callback, int64_t due)
     uv_timer_start(timer, callback, (uint64_t)MAX(wait, 1), 0);
 }
 
-/* Notifying followers and other members. */
+/* Notifying subscribers and other members. */
 
 static void end_waits(struct services *services)
 {
@@ -69,7 +73,7 @@ static void on_news(uv_timer_t *timer)
     const int64_t began = processor_ms();
     services->news_due = 0;
     for (struct readiness_follower *next, *at = services->followers; at; at = next) {
-        next = at->next; /* the callback may unsubscribe this follower */
+        next = at->next; /* the callback may unsubscribe `at` */
         at->changed(at->arg);
     }
     if (services->unsent)
@@ -96,7 +100,7 @@ void services_changed(struct services *services)
     services_wake_at(services, milliseconds_now());
 }
 
-/* Assessments. */
+/* Running readiness assessments. */
 
 static json_t *assess_node(struct agent *agent, bool *settling)
 {
@@ -110,7 +114,7 @@ static json_t *assess_node(struct agent *agent, bool *settling)
     return result;
 }
 
-/* Run one assessment on the helper thread. If out of memory, the last result is kept. */
+/* Assess this node's readiness, on the helper thread. If out of memory, the last result is kept. */
 static void assess(uv_work_t *work)
 {
     struct services *services = work->data;

@@ -20,7 +20,11 @@ struct listing {
     struct state_writer writer;
     const struct reports *reports;
     struct lyd_node *status;
-    bool troubled; /* this pass lists the services that are not redundant */
+    /*
+     * True in the first pass, which lists the services that lack redundancy. The second pass lists
+     * the others.
+     */
+    bool troubled;
     size_t listed, omitted;
 };
 
@@ -145,8 +149,8 @@ static void add_status(struct listing *listing)
 }
 
 /*
- * Show the last known duty of members that send no report. A member that reboots during maintenance
- * is still in maintenance.
+ * For a member that sends no readiness report, show whether it was last known to be in maintenance.
+ * A member that reboots during maintenance is still in maintenance.
  */
 static void add_last_duties(struct listing *listing, struct group *group)
 {

@@ -1,5 +1,6 @@
 /*
- * The replica's backend. It connects the replication protocol with the ring, the clock and the log.
+ * The backend that replicates the configuration in a device group. It connects the replication
+ * protocol with the group's messaging, the clock and the log of commits.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,8 +14,8 @@
 #include "base/milliseconds.h"
 
 /*
- * For at most this long after the start, replica_may_be_stale() is true while the member has not
- * caught up.
+ * After the agent's start, replica_may_be_stale() is true until this member has caught up with the
+ * group's commits, but at most for this long.
  */
 #define STALE_MS 10000
 
@@ -89,9 +90,10 @@ bool replica_is_idle(const struct replica *replica)
 /* Work on the event loop. */
 
 /*
- * Whether this member has caught up. Being in sync with a majority is enough, since a majority has
- * every commit except those of 'commit --alone'. A member that is held or in a conflict counts too,
- * as it gains nothing by waiting.
+ * Whether this member has caught up with the group's commits. Being in sync with a majority is
+ * enough, since a majority has every commit except those of 'commit --alone'. The result is also
+ * true if this member cannot apply the commits (MEMBER_HELD) or has a merge conflict, because
+ * waiting would not help.
  */
 static bool has_caught_up(const struct replica *replica)
 {
@@ -138,8 +140,9 @@ void replica_wake(struct replica *replica)
 }
 
 /*
- * Pass this node's local state to the protocol. This is skipped during the protocol's own
- * transaction, since its end reports the new state.
+ * Pass this node's local state (lock, unconfirmed commit, digest) to the replication protocol. This
+ * is skipped while a transaction of the protocol runs, because the new state is reported when that
+ * transaction ends.
  */
 static void note_local(void *arg)
 {
@@ -157,7 +160,7 @@ static void on_transaction(void *arg, const struct change_set *changes)
     note_local(arg);
 }
 
-/* Any thread. */
+/* Called when a datastore lock is released. Any thread. */
 static void on_unlock(void *arg)
 {
     agent_post(((struct replica *)arg)->agent, note_local, arg);
@@ -166,7 +169,10 @@ static void on_unlock(void *arg)
 static void on_message(void *arg, uint32_t sender, const void *data, size_t size)
 {
     struct replica *replica = arg;
-    /* An agent that is shutting down starts nothing new. The others will see it leave. */
+    /*
+     * An idle agent that is shutting down ignores messages, so that it starts no new work. The
+     * other members will see it leave the group.
+     */
     if (!replica->started || (replica->agent->ending && replica_is_idle(replica)))
         return;
     protocol_receive(replica->protocol, sender, data, size);
@@ -298,7 +304,8 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
                  &(struct ring_listener){on_message, on_members, replica});
     group_on_step(agent->group, replica_membership_step, replica);
     replica_follow_members(replica);
-    replica_state_show(replica); /* a reader may come before the loop's first turn */
+    /* Publish the state now, since a client may read it before the event loop first runs. */
+    replica_state_show(replica);
     replica->stale_until = has_caught_up(replica) ? 0 : milliseconds_now() + STALE_MS;
     return backend_start_at_once(backend, running, err);
 }

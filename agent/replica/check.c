@@ -1,5 +1,5 @@
 /*
- * The checks that the member where a commit originates can make for all members, without querying
+ * Checks that the member where a commit originates makes on behalf of all members, without querying
  * them.
  */
 #include <stdlib.h>
@@ -9,8 +9,8 @@
 #include "agent/replica/internal.h"
 
 /*
- * Return the reason why only one member may have an entry, if the snapshot gives it to several.
- * Otherwise return NULL.
+ * Check a configuration entry that only one member may use. Return the reason for that restriction
+ * if the snapshot assigns the entry to several members. Otherwise return NULL.
  */
 static const char *find_rivalry(const struct replica *replica, const struct snapshot *snapshot,
                                 const struct entry *like)
@@ -48,7 +48,10 @@ static enum outcome check_exclusive(const struct replica *replica, const struct 
     return REFUSED;
 }
 
-/* The configuration has to be valid on each member, also on one that is away. */
+/*
+ * Check that the changed configuration is valid on every other member, with that member's overrides
+ * applied. This includes members that are absent.
+ */
 static enum outcome check_values(struct replica *replica, const struct transaction_request *request,
                                  const struct change_set *changes, struct error *err)
 {
@@ -83,8 +86,9 @@ static bool is_placement(const struct entry *entry)
 }
 
 /*
- * Whether an entry applies to at least one member, by its list of nodes or, for a placement, by the
- * members it names.
+ * Whether a configuration entry applies to at least one member. An ordinary entry applies to the
+ * nodes that it lists. A placement, which restricts data to certain members, applies to the members
+ * that it names.
  */
 static bool is_for_a_member(const struct replica *replica, const struct snapshot *snapshot,
                             const struct entry *entry)
@@ -101,8 +105,8 @@ static bool is_for_a_member(const struct replica *replica, const struct snapshot
 }
 
 /*
- * Refuse an entry that applies to no member. A mistyped name would otherwise silently keep it from
- * all engines.
+ * Refuse a configuration entry that applies to no member. Otherwise a mistyped node name would
+ * silently leave the entry unused on all members.
  */
 static enum outcome check_nodes(const struct replica *replica, const struct change_set *changes,
                                 const struct change *change, struct error *err)
@@ -130,8 +134,8 @@ static enum outcome check_nodes(const struct replica *replica, const struct chan
 }
 
 /*
- * Refuse a new per-member row that names a local entry. Rows are replicated, so it would change
- * another member's local entry.
+ * Refuse a new per-member override whose target is local (unreplicated) configuration. Overrides
+ * are replicated, so this one would change the local configuration of another member.
  */
 static enum outcome check_row(const struct replica *replica, const struct change_set *changes,
                               const struct change *change, struct error *err)

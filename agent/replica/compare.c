@@ -19,8 +19,8 @@ static enum side who_changed(bool ours, bool theirs)
 }
 
 /*
- * Join the values or keys of a node and its later instances into one string, to be freed. The node
- * may be NULL.
+ * Join the values or keys of `first` and of the later instances of its list or leaf-list into one
+ * string, to be freed. `first` may be NULL.
  */
 static char *list_instances(const struct lyd_node *first, bool *failed)
 {
@@ -46,8 +46,8 @@ static char *path_of(const struct lyd_node *node, bool order)
 }
 
 /*
- * Return one side's value as it is shown, to be freed. Return NULL if the side has neither the node
- * nor a default for it.
+ * Return the value that one side of a merge has for a data node, as text for users, to be freed.
+ * Return NULL if that side has neither the node nor a default for it.
  */
 static char *shown_value(struct comparison *comparison, const struct merge_part *part,
                          enum side side, const char *path)
@@ -87,8 +87,9 @@ static bool note_part(void *arg, const struct merge_part *part)
     struct comparison *comparison = arg;
     const struct lyd_node *node = part->ours ? part->ours : part->theirs;
     /*
-     * A leaf needs no path for its member rows, since a member's own value does not depend on the
-     * shared value.
+     * The node's path is recorded so that per-member overrides of the node can follow the merge's
+     * decision. A leaf does not need this, because a member's override of a leaf is independent of
+     * the shared value.
      */
     const bool has_rows = !part->order && node->schema->nodetype != LYS_LEAF;
     char *head = path_of(part->head, part->order), *path = path_of(node, false);

@@ -26,7 +26,7 @@ void replica_conflicts_write(const struct open_conflicts *open, struct text *out
         conflicts_write_details(out, open->conflicts, true);
 }
 
-/* Building the state. This runs on the readers' threads. */
+/* Building the operational state. This code runs on the thread of whoever reads the state. */
 
 struct state_builder {
     const char *members[SIDE_BOTH + 1]; /* a member's name for each side; NULL for SIDE_BOTH */
@@ -62,7 +62,8 @@ static struct lyd_node *add_instance(struct state_builder *builder, struct lyd_n
 }
 
 /*
- * Add a setting with both sides' values to a list.
+ * Add to the YANG list `list` an instance that shows one setting with its values on both sides of
+ * the merge.
  * @param notes Each side's text for the leaf changed-by, or NULL.
  */
 static struct lyd_node *add_setting(struct state_builder *builder, struct lyd_node *parent,
@@ -138,7 +139,10 @@ enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *
 
 /* Resolving conflicts. */
 
-/* Whether the list of conflicts that the caller has read (its "edition") is outdated. */
+/*
+ * Whether the request refers to an outdated list of merge conflicts. Its leaf "edition" is the
+ * version of the list that the client has read.
+ */
 static bool has_other_list(const struct replica *replica, const struct lyd_node *request)
 {
     const char *edition = leaf_value(request, "edition");

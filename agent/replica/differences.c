@@ -1,6 +1,7 @@
 /*
- * Lists how a node's configuration differs from the group's at a join or a sync, and creates the
- * member rows that keep a joining node's own values.
+ * Lists how a node's configuration differs from the device group's when the node joins the group or
+ * syncs from a member. It also creates the per-member overrides that let a joining node keep its
+ * own values.
  */
 #include <stdarg.h>
 #include <stdio.h>
@@ -22,15 +23,23 @@ struct comparison {
     const struct effective_view *view;
     const struct snapshot *own, *group;
     enum group_take take;
-    const char *there;  /* "in the group", or "on alpha" */
-    const char *result; /* the wording for what happens to a value that cannot stay on both sides */
+    const char *there; /* "in the group", or "on alpha" */
+    /* The phrase that says which value wins, such as "this node takes the group's". */
+    const char *result;
     bool syncs;
     struct entry **puts; /* the entries to add; holds one reference to each */
     size_t put_count, put_room;
     struct text *lines;
     size_t line_count;
-    bool follows; /* the joining node keeps no value of its own in this entry */
-    bool copied;  /* a data node of the joining node was copied into the group's entry */
+    /*
+     * In the current configuration entry, the joining node takes the group's values and gets no
+     * overrides.
+     */
+    bool follows;
+    /*
+     * A data node that only the joining host has was copied into the group's version of the entry.
+     */
+    bool copied;
     bool failed;
 };
 
@@ -64,7 +73,10 @@ static void report(struct comparison *comparison, const struct lyd_node *node, c
     free(path);
 }
 
-/* Add an entry to comparison->puts, and take over its reference. NULL counts as a failure. */
+/*
+ * Add an entry to comparison->puts, and take over its reference. A NULL entry marks the comparison
+ * as failed.
+ */
 static void put(struct comparison *comparison, struct entry *entry)
 {
     if (entry && array_grow(&comparison->puts, comparison->put_count, &comparison->put_room,
@@ -77,8 +89,11 @@ static void put(struct comparison *comparison, struct entry *entry)
 }
 
 /*
- * Create a member row for a data node: a member value or a placement, depending on list.
- * @param only_if_placed Only add the member to a placement that the group has, and create none.
+ * Create a per-member override for a data node. If `list` is MEMBER_VALUES, the override gives
+ * `member` its own value. If `list` is PLACEMENTS, it restricts the node to certain members,
+ * including `member`.
+ * @param only_if_placed Only add `member` to a placement that the group already has, and create no
+ *     new one.
  */
 static void add_row(struct comparison *comparison, const char *member, const char *list,
                     const struct lyd_node *node, const char *value, bool only_if_placed)
@@ -114,7 +129,10 @@ static void add_row(struct comparison *comparison, const char *member, const cha
     free(path);
 }
 
-/* Whether a node is a secret or has a secret in its path. No member row may name such a node. */
+/*
+ * Whether a data node is a secret or has a secret key in its path. A per-member override must not
+ * refer to such a node.
+ */
 static bool is_secret(const struct lyd_node *node)
 {
     char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
@@ -197,7 +215,8 @@ static bool compare_own_only(struct comparison *comparison, const struct lyd_nod
 
 /*
  * Compare the children of two data nodes recursively.
- * @param theirs The group's node. It receives copies of what only the joining node has.
+ * @param theirs The group's version of the data node. It receives copies of the children that only
+ *     `own` has.
  */
 static void compare_children(struct comparison *comparison, const struct lyd_node *own,
                              struct lyd_node *theirs)
@@ -291,7 +310,8 @@ static struct lyd_node *find_node(const struct schema *schema, const struct snap
 }
 
 /*
- * List in words the members that a node is placed on. row is its placement, or NULL if it has none.
+ * Return the names of the members that get the data node at `path`, as text for users. `row` is the
+ * placement that restricts the node to certain members, or NULL if there is no restriction.
  */
 static struct words describe_placement(const struct schema *schema, const struct snapshot *side,
                                        const char *path, const struct entry *row)
@@ -307,8 +327,8 @@ static struct words describe_placement(const struct schema *schema, const struct
 }
 
 /*
- * Return a member value for display, without the module prefix that a row stores with an identity.
- * row may be NULL.
+ * Return the value of a per-member override for display. An identity is shown without its module
+ * prefix. `row` is the override, or NULL if the member uses the shared value.
  */
 static const char *describe_value(const struct entry *row)
 {
@@ -321,8 +341,8 @@ static const char *describe_value(const struct entry *row)
 }
 
 /*
- * Report a member row that differs. A join keeps the group's rows and reports nothing, unless the
- * node's configuration replaces the group's.
+ * Report a per-member override that differs between this node and the group. In a join, the group's
+ * overrides stay and nothing is reported, unless the node's configuration replaces the group's.
  */
 static void compare_rows(struct comparison *comparison, const struct change *change)
 {
@@ -342,7 +362,10 @@ static void compare_rows(struct comparison *comparison, const struct change *cha
                describe_value(change->after), comparison->there, comparison->result);
 }
 
-/* Warn about a user that only one side has, since that user gains power over the other side. */
+/*
+ * Warn about a login user that only the joining node or only the group has. After the join, that
+ * user's rights extend to all members.
+ */
 static void report_user(struct comparison *comparison, const struct change *change)
 {
     const struct entry *user = change->before ? change->before : change->after;
@@ -379,8 +402,8 @@ static void compare_change(struct comparison *comparison, const struct change *c
 }
 
 /*
- * Add the joining node to the group's placements of data that it has too, so that it keeps that
- * data.
+ * A placement restricts data to certain members. Add the joining node to each of the group's
+ * placements whose data the node also has, so that the node keeps that data.
  */
 static void join_placements(struct comparison *comparison, const struct snapshot *own)
 {
@@ -398,7 +421,7 @@ static void join_placements(struct comparison *comparison, const struct snapshot
     }
 }
 
-/* Whether the join creates an identical member row. */
+/* Whether the join creates a per-member override with the same key and value as `row`. */
 static bool is_made_anew(const struct comparison *comparison, const struct entry *row)
 {
     for (size_t i = 0; i < comparison->put_count; i++) {
@@ -410,9 +433,10 @@ static bool is_made_anew(const struct comparison *comparison, const struct entry
 }
 
 /*
- * Report the member values left from an earlier member of this name, and return those to delete. A
- * node that replaces a dead one inherits them. But in entries that the node already has they would
- * change its configuration, so there they are deleted.
+ * Report the per-member overrides left from an earlier member with the joining node's name. A node
+ * that replaces a dead member inherits them. But overrides in entries that the node already has
+ * would change its configuration, so those are to be deleted: store them in `rows`, and return
+ * their number.
  */
 static size_t find_old_values(struct comparison *comparison, const struct snapshot *own,
                               const struct entry ***rows)

@@ -10,7 +10,7 @@
 #include "agent/replica/compare.h"
 #include "base/array.h"
 
-/* Entries to texts. */
+/* Serialising configuration entries as XML. */
 
 char *entries_name(const struct entry *entry)
 {
@@ -97,7 +97,7 @@ void shared_changes_clear(struct shared_changes *changes)
     *changes = (struct shared_changes){0};
 }
 
-/* Texts to entries. */
+/* Parsing configuration entries from XML. */
 
 static enum outcome fail_unknown(const char *cause, struct error *err)
 {
@@ -113,8 +113,8 @@ static enum outcome fail_key(struct error *err)
 }
 
 /*
- * Wrap XML in the top-level container of a unit. Return a string to be freed, or NULL if out of
- * memory.
+ * Wrap XML in the element of the top-level YANG container that `unit` belongs to. Return a string
+ * to be freed, or NULL if out of memory.
  */
 static char *wrap(const struct unit *unit, const char *text)
 {
@@ -126,8 +126,8 @@ static char *wrap(const struct unit *unit, const char *text)
 }
 
 /*
- * Parse an entry's XML.
- * @param[out] entry The new entry. It is NULL for a list entry if text is NULL.
+ * Parse a configuration entry's XML.
+ * @param[out] entry The new entry. It is NULL if `text` is NULL and the entry is a list instance.
  */
 static enum outcome parse(const struct schema *schema, const struct unit *unit, const char *text,
                           const struct entry *previous, struct entry **entry, struct error *err)
@@ -158,10 +158,12 @@ struct edits {
     const struct entry **dels;
     size_t put_count, put_room, del_count, del_room;
     /*
-     * All new entries of one list are created by a single edit, which is fast when there are many.
+     * The fields below collect the new list instances. All those of one list are created by a
+     * single edit, which is fast when there are many.
      */
-    struct text *texts;         /* the XML of the new entries, indexed by the unit's rank */
-    struct entry_place *places; /* where the new entries must appear, to check their keys */
+    struct text *texts; /* The XML of the new instances of each list, indexed by unit->rank. */
+    /* The expected list and key of each new instance, which are checked after the edit. */
+    struct entry_place *places;
     size_t place_count, place_room;
 };
 
@@ -310,7 +312,11 @@ static const char *store_text(void *arg, const char *name)
     const struct entry_source *source = arg;
     const struct entry *entry =
         entry_at_path(source->view->schema, source->snapshot(source->arg), name);
-    bool failed = false; /* ignored: computing the digest has already cached every text */
+    /*
+     * Can be ignored: entry_text() cannot fail here, because computing the digest has already
+     * cached every entry's XML.
+     */
+    bool failed = false;
     return text_of(sharing_shared(source->view->sharing, entry), &failed);
 }
 

@@ -15,13 +15,13 @@
 
 #define GROUP_SYNC "/noria-group-sync:group-sync"
 
-/** A request from a client of this member, from its submission until its reply. */
+/** A commit request from a client of this member, from its submission until its reply. */
 struct waiting_request {
     struct waiting_request *next;
     struct transaction_request *request;
     /**
-     * The request's original callback. The replica's own callback replaces it while the request
-     * waits.
+     * The request's original completion callback. While the request waits, request->finished points
+     * to a callback of the replication code instead.
      */
     void (*finished)(struct transaction_request *request, enum outcome outcome, bool stale,
                      struct error *err);
@@ -30,25 +30,31 @@ struct waiting_request {
 };
 
 /**
- * The one transaction that the protocol runs at a time: a local client's, or a job from other
- * members.
+ * The transaction that the replication protocol is running; there is only one at a time. It carries
+ * out either a local client's request or a "job", which applies changes from other members.
  */
 struct run {
-    /** Must be first, so that a pointer to it is a pointer to the run. */
+    /**
+     * Must be the first field, so that callbacks can cast a pointer to it to a struct
+     * membership_run.
+     */
     struct transaction_gate gate;
     struct replica *replica;
     bool active;
     enum { NEXT_NOTHING, NEXT_BEGIN, NEXT_APPLY, NEXT_STORE, NEXT_ABANDON } next;
-    uint32_t before, after; /**< For transaction_apply(). */
-    const char *deltas;     /**< For transaction_store(). */
+    uint32_t before, after; /**< The arguments for transaction_apply(). */
+    const char *deltas;     /**< The changes to the commit log, to pass to transaction_store(). */
     struct transaction *transaction;
     const struct change_set *changes;    /**< The transaction's changes, once it is prepared. */
     struct transaction_request *request; /**< The client's request, or job_request. */
-    /** A bit for each changed engine whose state nodes share, as passed to the gate. */
+    /**
+     * A bit for each changed engine whose state is shared between nodes, as passed to the callback
+     * gate.prepared().
+     */
     uint32_t common;
     enum round_kind kind;
 
-    /* Only for a job: */
+    /* These fields are used only when the transaction applies changes from other members: */
     const struct protocol_job *job;
     struct wire_reader reader; /**< Owns the strings in `terms`. */
     struct commit_terms terms;
@@ -60,7 +66,10 @@ struct run {
 
 /** The transaction by which the node joins, founds or leaves a group. */
 struct membership_run {
-    /** Must be first, so that a pointer to it is a pointer to the run. */
+    /**
+     * Must be the first field, so that callbacks can cast a pointer to it to a struct
+     * membership_run.
+     */
     struct transaction_gate gate;
     struct replica *replica;
     bool active;
@@ -68,32 +77,36 @@ struct membership_run {
     struct transaction_request request;
     struct confirmed_part part;
     struct text deltas;
-    char *orders;            /**< For a join: the group's orders. Owned. */
-    struct group_step *step; /**< The group's step that waits for the result, or NULL. */
+    /** For a join: the group's operator orders (such as drains), serialised. Owned. */
+    char *orders;
+    /** The pending request from agent/group that gets the result, or NULL. */
+    struct group_step *step;
 };
 
 /**
- * The result of a join's dry run, cached for the real join that follows. All zero if there is none.
+ * The result of a dry run of joining a group, cached for the real join that follows. All zero if
+ * nothing is cached.
  */
 struct rehearsal {
     char *configuration; /**< The group's configuration. Owned. */
     size_t size;
-    char *orders; /**< The group's orders. Owned. */
+    char *orders; /**< The group's operator orders (such as drains), serialised. Owned. */
     enum group_take take;
     struct snapshot *base, *target; /**< Holds one reference to each. */
     struct text deltas, lines;
     uint64_t until; /**< When the cached result expires. */
 };
 
-/** The copy of the replica's state that readers on other threads see. */
+/** A copy of the replication state, for threads that read the operational state and the metrics. */
 struct shown_state {
     uv_mutex_t lock; /**< Guards the fields below. */
     bool grouped, writable;
     struct text conflicts; /**< As written by replica_conflicts_write(). */
     char holders[PROTOCOL_MEMBERS_MAX * 66], lacking[PROTOCOL_MEMBERS_MAX * 66];
     size_t in_sync, conflict_count;
-    uint64_t commits, commit_ns, refusals; /**< Counters for this member's clients. */
-    uint64_t catch_ups, merges;            /**< How many were stored. */
+    /** Counts and total duration of the commits of this member's clients. */
+    uint64_t commits, commit_ns, refusals;
+    uint64_t catch_ups, merges; /**< How many catch-ups and merges this member has completed. */
 };
 
 struct replica {
@@ -103,48 +116,70 @@ struct replica {
     struct protocol *protocol;
     struct entry_source source;
     bool started;
-    uv_idle_t soon; /**< Carries out what the protocol has asked for. */
-    /** Drives the protocol's ticks, the timeouts of calls and the retries of membership changes. */
+    /** Runs the replication protocol's pending work in the next pass of the event loop. */
+    uv_idle_t soon;
+    /**
+     * Drives the protocol's ticks, the timeouts of pending rpcs and the retries of membership
+     * changes.
+     */
     uv_timer_t timer;
     struct transactions_follower follower;
     struct protocol_member members[PROTOCOL_MEMBERS_MAX];
-    /** Each member's validation state, or NULL. Owned. */
+    /**
+     * For each member, the cached state for validating that member's view of the configuration, or
+     * NULL. Owned.
+     */
     struct member_check *checks[PROTOCOL_MEMBERS_MAX];
     size_t member_count;
     uint32_t self;
     /** The snapshot that `digest` covers, or NULL. Holds one reference. */
     struct snapshot *digested;
     uint64_t digest;
-    bool shared_unconfirmed; /**< The unconfirmed commit is the group's. */
+    bool shared_unconfirmed; /**< The pending confirmed commit is group-wide, not local. */
     bool take_back;          /**< The unconfirmed commit is to be rolled back. */
     /**
-     * The queue of clients' requests. If `asked` is set, the protocol is handling the first. Owned.
+     * The queue of clients' commit requests. Owned. If `asked` is set, the replication protocol is
+     * handling the first request.
      */
     struct waiting_request *waiting;
     bool asked;
     struct run run;
-    unsigned catch_ups; /**< How many catch-ups have ended. */
-    bool consent;       /**< An operator has accepted the next catch-up. */
+    unsigned catch_ups; /**< How many attempts to catch up with the group's commits have ended. */
+    /**
+     * An operator has run accept-changes, which permits the next catch-up even if it destroys data.
+     */
+    bool consent;
     struct membership_run membership;
     struct rehearsal rehearsal;
-    bool left; /**< The node has left its group, which may still list it for a moment. */
+    /** The node has left its group, but the list of members may still include it for a moment. */
+    bool left;
     uint64_t membership_retry; /**< When to retry a failed attempt to found or leave a group. */
-    struct backend_call *call; /**< An operation that waits for its effect, or NULL. */
+    /** The rpc resolve-conflicts or accept-changes whose reply is pending, or NULL. */
+    struct backend_call *call;
     uint64_t call_mark, call_deadline;
-    /** The ids of the members that were held when `call` began; 0 in other slots. */
+    /**
+     * The ids of the members that were unable to apply the group's commits (MEMBER_HELD) when
+     * `call` began. The other slots are 0.
+     */
     uint32_t held_before[PROTOCOL_MEMBERS_MAX];
-    struct backend_call *sync_call;      /**< The pending call of the RPC sync-from, or NULL. */
-    const struct replica_orders *orders; /**< The callbacks for orders, or NULL. */
-    int64_t stale_until;    /**< See replica_may_be_stale(); by milliseconds_now(), or 0. */
+    struct backend_call *sync_call; /**< The pending call of the RPC sync-from, or NULL. */
+    /** The callbacks that list, compare and adopt operator orders (such as drains), or NULL. */
+    const struct replica_orders *orders;
+    /**
+     * Until this time, by milliseconds_now(), replica_may_be_stale() is true. 0 once the member has
+     * caught up.
+     */
+    int64_t stale_until;
     uint64_t shown_edition; /**< Version of the conflict list that shown.conflicts holds. */
     size_t shown_merged;    /**< Number of merged settings in shown.conflicts. */
     struct shown_state shown;
 };
 
-/* backend.c */
+/* Functions of backend.c. */
 
 /**
- * Schedule the pending work, and an update of the shown state, for the next pass of the event loop.
+ * Schedule the pending replication work for the next pass of the event loop. That pass also updates
+ * the state that other threads read.
  */
 void replica_wake(struct replica *replica);
 
@@ -152,8 +187,8 @@ void replica_wake(struct replica *replica);
 void replica_follow_members(struct replica *replica);
 
 /**
- * Return this member's current lock, unconfirmed commit and digest, which the protocol cannot know
- * by itself.
+ * Return the local state that the replication protocol needs: whether running is locked, whether a
+ * commit is unconfirmed, and the digest of the shared configuration.
  */
 struct protocol_local replica_local(struct replica *replica);
 
@@ -172,23 +207,29 @@ bool replica_has_group(const struct replica *replica);
 /** Whether the configuration says that commits need all members. */
 bool replica_needs_all(const struct replica *replica);
 
-/* requests.c */
+/* Functions of requests.c. */
 
 /**
- * Take over a request if it concerns the group, and return whether it does. This is the callback
- * for transactions_intercept().
+ * Take over a transaction request if it must be committed across the device group, and return
+ * whether it was taken. This is the callback for transactions_intercept().
  */
 bool replica_requests_take(void *replica, struct transaction_request *request);
 
-/** Give the protocol the next request, if it has none. */
+/**
+ * Pass the next queued client request to the replication protocol, unless the protocol is still
+ * handling one.
+ */
 void replica_requests_advance(struct replica *replica);
 
 /** The callback protocol_host.answer: finish the client's request. */
 void replica_requests_answer(void *replica, const struct protocol_answer *answer);
 
-/* check.c */
+/* Functions of check.c. */
 
-/** Refuse a client's change that is not valid on another member, or that no member would get. */
+/**
+ * Refuse a client's change if it would make another member's configuration invalid, or if it would
+ * apply to no member.
+ */
 enum outcome replica_check_members(struct replica *replica,
                                    const struct transaction_request *request, struct error *err);
 
@@ -196,9 +237,9 @@ enum outcome replica_check_members(struct replica *replica,
 enum outcome replica_check_values(struct replica *replica,
                                   const struct transaction_request *request, struct error *err);
 
-/* conflicts.c */
+/* Functions of conflicts.c. */
 
-/** Serialise the open conflicts for the readers of the state. */
+/** Serialise the unresolved merge conflicts, for the threads that read the operational state. */
 void replica_conflicts_write(const struct open_conflicts *open, struct text *out);
 
 /**
@@ -208,43 +249,55 @@ void replica_conflicts_write(const struct open_conflicts *open, struct text *out
 enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *status,
                                    struct error *err);
 
-/** Resolve the conflicts that a resolve-conflicts request names, in favour of the winner's side. */
+/**
+ * Resolve the merge conflicts that a resolve-conflicts request names, in favour of the values of
+ * the member with the id `winner`.
+ */
 enum outcome replica_conflicts_resolve(struct replica *replica, const struct lyd_node *request,
                                        uint32_t winner, const char *user, struct error *err);
 
-/* run.c */
-
-/** Whether the transaction is a real catch-up or merge, and not just a check of one. */
-bool replica_run_catches_up(const struct run *run);
-
-/** Set the callbacks of the protocol's host that run transactions. */
-void replica_run_offer(struct protocol_host *host);
-
-/** Do the step that the protocol has asked for, if there is one. */
-void replica_run_advance(struct replica *replica);
-
-/* membership.c */
+/* Functions of run.c. */
 
 /**
- * Carry out a step in which the group changes this node's membership. This is the callback for
- * group_on_step().
+ * Whether the running transaction really applies missed commits or a merge, as opposed to a dry run
+ * of a merge.
+ */
+bool replica_run_catches_up(const struct run *run);
+
+/** Fill in those callbacks of `host` through which the replication protocol runs transactions. */
+void replica_run_offer(struct protocol_host *host);
+
+/**
+ * Run the next phase of the transaction (begin, apply, store or abandon), if the replication
+ * protocol has requested one.
+ */
+void replica_run_advance(struct replica *replica);
+
+/* Functions of membership.c. */
+
+/**
+ * Carry out a request of agent/group to found, join or leave a group, or to export the
+ * configuration for a joining node. This is the callback for group_on_step().
  */
 void replica_membership_step(void *replica, struct group_step *step);
 
-/** Start or end replication if the group's list of members calls for it. */
+/**
+ * Start replication if this node is the only member of a new group, and end it if the node is no
+ * longer a member of any group.
+ */
 void replica_membership_advance(struct replica *replica);
 
 /** Drop the cached dry run of a join, if there is one. */
 void replica_forget_rehearsal(struct replica *replica);
 
-/* differences.c */
+/* Functions of differences.c. */
 
 /**
- * Build the configuration of a joining node: the group's, plus member rows that keep the node's own
- * settings.
+ * Build the configuration of a joining node: the group's configuration, plus per-member overrides
+ * that keep the node's own settings.
  * @param group The node's snapshot with the group's shared entries in place of its own.
  * @param[out] target The result, with a reference for the caller. It is not validated yet.
- * @param[out] lines Receives a line for each difference, which says what happens to it.
+ * @param[out] lines Receives one line for each difference, which says how the join resolves it.
  */
 enum outcome replica_differences_keep(const struct effective_view *view, const struct snapshot *own,
                                       const struct snapshot *group, enum group_take take,
@@ -252,61 +305,74 @@ enum outcome replica_differences_keep(const struct effective_view *view, const s
                                       struct error *err);
 
 /**
- * Add a member value wherever a join would give a member another member's address.
- * @param[in,out] target Replaced if values are added. Set to NULL if out of memory.
+ * Add a per-member override wherever a join would configure one member with another member's IP
+ * address.
+ * @param[in,out] target Replaced if overrides are added. Set to NULL if out of memory.
  */
 enum outcome replica_differences_own_address(const struct replica *replica, enum group_take take,
                                              struct snapshot **target, struct text *lines,
                                              struct error *err);
 
 /**
- * Describe in lines how a sync would change this node's snapshot into the target.
- * @param member The member whose entries the target has.
+ * List what the rpc sync-from would change on this node: append to `lines` one line for each
+ * difference between `own` and `target`.
+ * @param member The name of the member whose configuration `target` has.
  */
 enum outcome replica_differences_list(const struct effective_view *view, const struct snapshot *own,
                                       const struct snapshot *target, const char *member,
                                       struct text *lines, struct error *err);
 
-/* sync.c */
+/* Functions of sync.c. */
 
-/** The operation sync-from. */
+/**
+ * Handle the rpc sync-from, which replaces this member's shared configuration with another
+ * member's.
+ */
 void replica_sync_call(struct backend *backend, struct backend_call *call);
 
-/** Set the caller's name and consent on the sync's transaction. */
+/**
+ * Set the user name and the consent of the caller of sync-from on the transaction that carries the
+ * sync out.
+ */
 void replica_sync_set_up(struct replica *replica);
 
 /**
- * List the differences once the sync's target snapshot is built. Return whether the job should
- * continue.
+ * List the differences for the rpc sync-from, once its target snapshot is built. Return whether the
+ * transaction should continue.
  */
 bool replica_sync_approve(struct replica *replica);
 
-/** Reply to the sync-from call when its job has ended. */
+/** Reply to the rpc sync-from when its transaction has ended. */
 void replica_sync_ended(struct replica *replica, enum job_end end, const struct error *error);
 
-/** Fail the pending sync-from call if its job cannot start. */
+/** Fail the pending rpc sync-from if its transaction cannot start. */
 void replica_sync_advance(struct replica *replica);
 
-/* state.c */
+/* Functions of state.c. */
 
-/** Publish the members' sync states: as conditions, as operational state, and to agent/group. */
+/**
+ * Publish whether each member is in sync: in the node's status and alarms, in the operational
+ * state, and to agent/group.
+ */
 void replica_state_show(struct replica *replica);
 
-/** The backend's operational(). Any thread. */
+/** The callback operational() of replica_backend. Any thread. */
 enum outcome replica_state_operational(struct backend *backend, const struct state_request *request,
                                        struct error *err);
 
-/* metrics.c */
+/* Defined in metrics.c. */
 
 /** The backend's sources of metrics, terminated by NULL. */
 extern const struct metric_source *const replica_metrics[];
 
-/* operations.c */
+/* Defined in operations.c. */
 
-/** The backend's operations. */
+/** The rpcs that replica_backend handles. */
 extern const struct backend_operation replica_operations[];
 
-/** Reply to the waiting operation if it has taken effect or timed out. */
+/**
+ * Reply to the pending rpc resolve-conflicts or accept-changes if it has taken effect or timed out.
+ */
 void replica_operations_advance(struct replica *replica);
 
 #endif

@@ -44,8 +44,8 @@ static void judge_conflicts(const struct open_conflicts *open, struct judgement 
 }
 
 /*
- * Report a held member. The advice is chosen by the text of the reason, since a member reports
- * nothing else.
+ * Report a member that cannot apply the group's commits. The advice is chosen by matching the text
+ * of the reason, because that text is all that the member reports.
  */
 static void judge_held(const struct replica_observation *seen, struct judgement *judgement)
 {

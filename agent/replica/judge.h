@@ -1,7 +1,7 @@
 /*
- * Derives conditions from the state of the shared configuration: conflicts, held members (which
- * refuse the group's commits), and whether commits are possible. agent/group/judge.c has the
- * conditions of each member. The judge is pure. Any thread.
+ * Derives faults from the state of the replicated configuration: merge conflicts, members that
+ * cannot apply the group's commits, and too few members to commit. agent/group/judge.c reports the
+ * faults of individual members. The functions are pure. Any thread.
  */
 #ifndef NORIA_REPLICA_JUDGE_H
 #define NORIA_REPLICA_JUDGE_H
@@ -9,25 +9,32 @@
 #include "agent/event/judgement.h"
 #include "agent/replica/protocol/protocol.h"
 
-/** The protocol's state, as input for the judge. All pointers are borrowed. */
+/**
+ * The state of the replication protocol, as input for replica_judge(). All pointers are borrowed.
+ */
 struct replica_observation {
     /** The number of members, and how many of them would take part in a commit. */
     size_t members, side;
     bool needs_all;   /**< commit-needs is 'all'. */
-    const char *held; /**< The name of a held member, which refuses the group's commits, or NULL. */
+    const char *held; /**< The name of a member that cannot apply the group's commits, or NULL. */
     const char *held_reason;
-    const char *ahead; /**< A member whose commits the held one lacks, or NULL. */
+    const char *ahead; /**< A member that has commits that the member `held` lacks, or NULL. */
     bool ahead_can_sync;
     struct open_conflicts open;
 };
 
-/** The kinds of conditions. */
+/** The table of the faults that replica_judge() can report. */
 extern const struct condition_table replica_conditions;
 
-/** Whether enough members would take part in a commit. */
+/**
+ * Whether enough members are available for a commit: half of them, or all if commit-needs says so.
+ */
 bool replica_is_writable(const struct replica_observation *seen);
 
-/** Add the conditions that follow from the observation. They belong to the container group-sync. */
+/**
+ * Add to `judgement` the faults that follow from the replication state `seen`. They are reported on
+ * the YANG container group-sync.
+ */
 void replica_judge(const struct replica_observation *seen, struct judgement *judgement);
 
 #endif

@@ -22,7 +22,7 @@
 /* How long the result of a join's dry run is cached. A join that comes later computes it again. */
 #define REHEARSAL_MS 30000
 
-/* Functions for the agent's start. */
+/* Functions that the agent calls while it starts. */
 
 bool replica_has_confirmed(struct journal *journal)
 {
@@ -30,8 +30,8 @@ bool replica_has_confirmed(struct journal *journal)
 }
 
 /*
- * Collect a snapshot's shared entries, or its member rows if sharing is NULL. Return their number.
- * The caller frees the array.
+ * Collect a snapshot's replicated entries, or its per-member overrides if `sharing` is NULL. Return
+ * their number. The caller frees the array.
  */
 static size_t pick(const struct snapshot *snapshot, const struct sharing *sharing,
                    struct entry ***entries)
@@ -74,7 +74,7 @@ enum outcome replica_keep_shared(const struct schema *schema, struct journal *jo
     return outcome;
 }
 
-/* The transaction. */
+/* The transaction that changes the node's membership. */
 
 static void prepared(struct transaction_gate *gate, struct transaction *transaction,
                      const struct change_set *changes, uint32_t common)
@@ -154,8 +154,8 @@ static void begin_run(struct replica *replica, enum membership_change change, co
                                      .protocol = "group",
                                      .comment = comment,
                                      /*
-                                      * Entries that this transaction removes must not destroy any
-                                      * data.
+                                      * This mode keeps the engines from destroying data when the
+                                      * transaction removes configuration.
                                       */
                                      .rollback = ROLLBACK_EDITED,
                                      .gate = &run->gate,
@@ -191,8 +191,8 @@ static void found(struct replica *replica)
 }
 
 /*
- * Return the configuration that this node's engines hold, without member rows. The caller gets a
- * reference, or NULL if out of memory.
+ * Return this node's effective configuration: per-member overrides are applied, and the overrides
+ * themselves are removed. The caller gets a reference, or NULL if out of memory.
  */
 static struct snapshot *held_by_engines(const struct replica *replica)
 {
@@ -205,7 +205,10 @@ static struct snapshot *held_by_engines(const struct replica *replica)
     return held;
 }
 
-/* Leave the group. What this node's engines hold becomes its own configuration. */
+/*
+ * Leave the group. The node's effective configuration, with its per-member overrides applied,
+ * becomes its own configuration.
+ */
 static void leave(struct replica *replica)
 {
     struct membership_run *run = &replica->membership;
@@ -280,8 +283,8 @@ static enum outcome take_package(const struct replica *replica, const struct pac
 }
 
 /*
- * Write the join's deltas: the group's log, plus a commit with the rows and entries that the node
- * brings.
+ * Write the changes that a join makes to this node's commit log: the group's log, plus one commit
+ * with the configuration and per-member overrides that the node contributes.
  */
 static void write_deltas(struct replica *replica, const struct package *package,
                          const struct snapshot *group)
@@ -299,8 +302,8 @@ static void write_deltas(struct replica *replica, const struct package *package,
 }
 
 /*
- * Check the target against the backends' rules. The other members do so too, and their refusal
- * would leave the node half joined.
+ * Check the joined configuration against the backends' rules. The other members will check it too,
+ * and if they refused it then, the node would be left half joined.
  */
 static enum outcome check_rules(const struct replica *replica, const struct snapshot *target,
                                 struct error *err)
@@ -312,8 +315,9 @@ static enum outcome check_rules(const struct replica *replica, const struct snap
 }
 
 /*
- * Return the configuration that the node joins with. Even outside a group it can have member rows,
- * after loading or rolling back to a member's configuration.
+ * Return the configuration that the node joins with. Even outside a group, running can contain
+ * per-member overrides, if a member's configuration was loaded or restored. They are applied first,
+ * unless the node's configuration is to replace the group's.
  */
 static struct snapshot *joiner_configuration(const struct replica *replica, enum group_take take)
 {
@@ -323,7 +327,10 @@ static struct snapshot *joiner_configuration(const struct replica *replica, enum
                : snapshot_ref(running);
 }
 
-/* Plan a join: fill in the run's target and deltas, and the step's list of differences. */
+/*
+ * Prepare a join: compute the target snapshot and the changes to the commit log in
+ * replica->membership, and list the differences in step->lines.
+ */
 static enum outcome plan_entry(struct replica *replica, struct group_step *step, struct error *err)
 {
     struct membership_run *run = &replica->membership;
@@ -352,7 +359,8 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
                          error_message(&cause));
     if (outcome == DONE)
         write_deltas(replica, &package, group);
-    const char *orders = wire_string(&package.reader); /* earlier versions send no orders */
+    /* A member that runs an earlier release sends no operator orders. */
+    const char *orders = wire_string(&package.reader);
     run->orders = strdup(orders ? orders : ORDERS_NONE);
     if (outcome == DONE && !run->orders)
         outcome = fail_memory(err);
@@ -435,7 +443,7 @@ static void enter(struct replica *replica, struct group_step *step)
     submit(&replica->membership, outcome, &error);
 }
 
-/* The membership steps that agent/group requests. */
+/* Handling the requests of agent/group to found, join or leave a group. */
 
 static enum outcome refuse_busy(struct replica *replica, struct error *err)
 {

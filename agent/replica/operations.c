@@ -78,9 +78,9 @@ static void accept_changes(struct backend *backend, struct backend_call *call)
 }
 
 /*
- * Whether the resolution of conflicts has taken effect on the members.
- * @param[out] member, reason If the decision has left a member held, its name and the reason.
- *     Otherwise reason stays NULL.
+ * Whether the operator's resolution of merge conflicts has taken effect on the members.
+ * @param[out] member, reason If a member cannot apply the result, these receive its name and the
+ *     reason. Otherwise `reason` stays NULL.
  */
 static bool is_carried_out(const struct replica *replica, const char **member, const char **reason)
 {

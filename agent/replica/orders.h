@@ -1,6 +1,7 @@
 /*
- * The callbacks through which a join and a sync reach the shared orders. Those live in a higher
- * layer (agent/steering), which this folder must not include. Core thread.
+ * The callbacks through which a join and the rpc sync-from access the operator orders (such as
+ * drains) that the group shares. The orders are implemented in a higher layer, agent/steering,
+ * whose headers this folder must not include. Core thread.
  */
 #ifndef NORIA_REPLICA_ORDERS_H
 #define NORIA_REPLICA_ORDERS_H
@@ -8,33 +9,44 @@
 #include "agent/core/agent.h"
 #include "base/text.h"
 
-/** What happens to orders that differ from another member's. */
+/**
+ * How to treat this node's operator orders (such as drains) if they differ from another member's.
+ */
 enum orders_rule {
     ORDERS_UNITE, /**< For a join: the orders of both sides apply on all members. */
-    /** For a join: this node's orders end, and the group's arrive over the ring. */
+    /**
+     * For a join: this node's orders are cancelled, and the group's orders arrive later as group
+     * messages.
+     */
     ORDERS_DROP_OWN,
-    ORDERS_REPLACE, /**< For a sync: the other member's orders replace this node's. */
+    ORDERS_REPLACE, /**< For sync-from: the other member's orders replace this node's. */
 };
 
-/** The serialised form of an empty list of orders. */
+/** The serialised form of an empty list of operator orders. */
 #define ORDERS_NONE "[]"
 
-/** The callbacks for the shared orders. */
+/** The callbacks for the operator orders (such as drains) that the members of a group share. */
 struct replica_orders {
     /**
-     * Serialise this node's orders for another member. Return a string to be freed, or NULL if out
-     * of memory.
+     * Serialise this node's operator orders for another member. Return a string to be freed, or
+     * NULL if out of memory.
      */
     char *(*list)(struct agent *agent);
-    /** Add a line for each order that differs from another member's list. */
+    /**
+     * Compare this node's operator orders with `list`, another member's serialised orders. Append
+     * one line to `lines` for each difference.
+     */
     void (*compare)(struct agent *agent, const char *list, enum orders_rule rule,
                     struct text *lines);
-    /** Make the changes that compare() describes. */
+    /**
+     * Change this node's operator orders according to `rule`, given another member's serialised
+     * orders in `list`. compare() previews these changes.
+     */
     void (*take)(struct agent *agent, const char *list, enum orders_rule rule, const char *user);
 };
 
 /**
- * Register the callbacks for the shared orders.
+ * Register the callbacks for the operator orders (such as drains) that the group shares.
  * @param replica May be NULL.
  * @param orders Borrowed. NULL unregisters the callbacks.
  */

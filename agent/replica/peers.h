@@ -10,33 +10,34 @@
 bool replica_in_group(const struct agent *agent);
 
 /**
- * Whether the agent has just started and may still lack commits of the group. This ends when it has
- * caught up, and at the latest after ten seconds.
+ * Whether the agent has just started and might still lack commits of the group. The result becomes
+ * false once the agent has caught up, and at the latest after ten seconds.
  */
 bool replica_may_be_stale(const struct agent *agent);
 
 /**
- * Whether the current transaction is a catch-up or a merge, so other members already have its
- * changes.
+ * Whether the current transaction applies commits that this member has missed, or merges them with
+ * its own. Other members then already have its changes.
  */
 bool replica_catches_up(const struct agent *agent);
 
 /**
- * Whether a node is a member that also gets the current transaction, or already has its changes.
- * For a transaction that does not go through the group, such as a validation, return whether the
- * member is present.
+ * Whether `node` names a member of the group that also applies the current transaction, or already
+ * has its changes. For a transaction that is not replicated, such as a validation, return whether
+ * the member is present.
  */
 bool replica_reaches(const struct agent *agent, const char *node);
 
 /**
- * Whether the group has abandoned the current transaction, so that a step need not wait any longer.
+ * Whether the group has aborted the current transaction, so that a backend can stop waiting for its
+ * engine.
  */
 bool replica_has_given_up(const struct agent *agent);
 
 /**
- * Return the running datastore that the current transaction leads to, with all members' values and
- * entries. It is borrowed for the step. Return NULL if the transaction does not go through the
- * group.
+ * Return the running datastore that the current transaction will produce, including the overrides
+ * and entries for other members. It is borrowed until the backend's current phase (such as prepare)
+ * ends. Return NULL if the transaction is not replicated.
  */
 const struct snapshot *replica_target(const struct agent *agent);
 

@@ -1,6 +1,7 @@
 /*
- * Queues the requests of this member's clients that concern the group. The protocol handles one at
- * a time. Each gets its reply when all members have finished with it.
+ * Queues those requests of this member's clients that need the whole group, such as commits of
+ * shared configuration. The replication protocol handles one at a time. Each gets its reply when
+ * all members have finished with it.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,7 +24,8 @@ static enum outcome name_members(const struct replica *replica, const struct com
 }
 
 /*
- * Check a request, and fill in what to ask of the protocol.
+ * Check a client's transaction request, and fill in `wish`, the matching request for the
+ * replication protocol.
  * @param[out] concerns Whether the other members must take part.
  */
 static enum outcome judge(const struct replica *replica, const struct transaction_request *request,
@@ -39,8 +41,8 @@ static enum outcome judge(const struct replica *replica, const struct transactio
     wish->kind = part->terms && part->terms->confirmed ? ROUND_CONFIRMED_COMMIT : ROUND_COMMIT;
     wish->kind = part->locks ? ROUND_LOCK : wish->kind;
     /*
-     * A lock needs no round while a confirmed commit is pending, since all members already refuse
-     * other commits.
+     * A lock need not involve the other members while a confirmed commit is pending, since they
+     * already refuse other commits.
      */
     *concerns = shared || (part->locks && !pending) || (part->terms && replica->shared_unconfirmed);
     if (!found)
@@ -89,8 +91,8 @@ static void log_refusal(const struct replica *replica, const struct transaction_
 }
 
 /*
- * Check a validation request for all members, without querying their engines. Return true if it has
- * been finished with an error.
+ * Check a validate-only request against the configuration of every member, without querying their
+ * engines. If the check fails, finish the request with the error and return true.
  */
 static bool refuse_check(struct replica *replica, struct transaction_request *request)
 {

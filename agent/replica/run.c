@@ -1,6 +1,7 @@
 /*
- * Runs the protocol's transactions: a local client's, or a job with the changes of other members.
- * The protocol requests the next step, and the next pass of the event loop carries it out.
+ * Runs the transactions of the replication protocol: either a local client's, or a "job" that
+ * applies changes from other members. The protocol requests each phase, and the next pass of the
+ * event loop carries it out.
  */
 #include <stdio.h>
 #include <string.h>
@@ -56,7 +57,10 @@ static void finished(struct transaction_request *request, enum outcome outcome, 
                      struct error *err)
 {
     struct run *run = (struct run *)request->gate;
-    /* A local commit has come first, so rebuild the job's target on top of it. */
+    /*
+     * A local commit got in first, so start again and apply the other members' changes on top of
+     * it.
+     */
     if (stale && run->job && !run->transaction) {
         run->next = NEXT_BEGIN;
         replica_wake(run->replica);
@@ -67,7 +71,7 @@ static void finished(struct transaction_request *request, enum outcome outcome, 
     }
 }
 
-/* The callbacks of the transaction's gate, which pauses it between its phases. */
+/* The callbacks of struct transaction_gate, which pauses the transaction between its phases. */
 
 static void write_terms(struct text *out, const struct transaction_request *request)
 {
@@ -98,8 +102,8 @@ static void read_terms(struct run *run)
 static void host_describe(void *arg, struct text *out, enum delta_kind kind, struct commit_id id);
 
 /*
- * Reserve room in the journal before voting, since a vote is a promise to store. The size is that
- * of a checkpoint, the largest kind of delta.
+ * Reserve room in the journal before voting for a commit, since a vote is a promise to store it.
+ * The size is computed for DELTA_CHECKPOINT, which gives the largest update of the commit log.
  */
 static void reserve(struct run *run)
 {
@@ -156,7 +160,10 @@ static void applied(struct transaction_gate *gate)
 
 /* Starting a transaction. */
 
-/* Build and validate the job's target snapshot. Runs on a helper thread. */
+/*
+ * Apply the changes from other members to a snapshot, and validate the result. Runs on a helper
+ * thread.
+ */
 static void make_target(uv_work_t *work)
 {
     struct run *run = work->data;

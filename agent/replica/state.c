@@ -1,6 +1,6 @@
 /*
- * Publishes the members' sync states for operators: as conditions, as the state of
- * noria-group-sync, and to agent/group.
+ * Publishes for operators whether the members are in sync: in the node's status and alarms, in the
+ * operational state of noria-group-sync, and to agent/group.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,7 +16,8 @@ struct obstacle {
 };
 
 /*
- * Describe what keeps members from catching up, and how to end it. The text is "" if nothing does.
+ * Describe what keeps members from catching up, such as a lock, and how the operator can remove it.
+ * The text is "" if there is no obstacle.
  */
 static struct obstacle find_obstacle(const struct replica *replica)
 {
@@ -47,7 +48,8 @@ static struct obstacle find_obstacle(const struct replica *replica)
 
 /*
  * Pass each member's sync state to agent/group, and return how many members are in sync.
- * @param[out] seen Receives a held member, if there is one.
+ * @param[out] seen Receives the details of a member that cannot apply the group's commits, if there
+ *     is one.
  */
 static size_t show_sync_states(struct replica *replica, struct replica_observation *seen)
 {
@@ -121,7 +123,7 @@ void replica_state_show(struct replica *replica)
     uv_mutex_unlock(&shown->lock);
 }
 
-/* Building the state. This runs on the readers' threads. */
+/* Building the operational state. This code runs on the thread of whoever reads the state. */
 
 static enum outcome add_names(struct lyd_node *status, const char *leaf, const char *names,
                               struct error *err)

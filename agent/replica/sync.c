@@ -1,5 +1,6 @@
 /*
- * The operation sync-from: this member takes the shared entries and the orders of another one.
+ * The rpc sync-from: this member replaces its shared configuration and its operator orders (such as
+ * drains) with those of another member.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -70,7 +71,10 @@ static uint64_t digest_of_lines(const struct text *lines)
     return digest;
 }
 
-/* Add the differences to the reply of a dry run. orders holds the lines about orders. */
+/*
+ * Add the differences to the reply of a dry run of sync-from. `orders` holds the lines that
+ * describe differences in operator orders, such as drains.
+ */
 static void output_lines(struct replica *replica, const struct shared_changes *changes,
                          const struct text *orders)
 {

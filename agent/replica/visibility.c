@@ -14,7 +14,8 @@ static bool reads_everything(struct agent *agent, const struct origin *origin)
     for (size_t i = 0; reads && i < agent->schema->unit_count; i++) {
         const struct unit *unit = &agent->schema->units[i];
         /*
-         * Skip the units of member rows. They only quote other units, whose access rights decide.
+         * Skip noria-group-sync. Its per-member overrides only repeat data from other parts of the
+         * configuration, whose access rights are checked anyway.
          */
         if (strncmp(unit->path, GROUP_SYNC, strlen(GROUP_SYNC)) != 0)
             reads = access_covers(&access, unit, ACCESS_READ);

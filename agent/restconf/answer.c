@@ -74,8 +74,8 @@ enum outcome answer_refuse(struct request *request, unsigned status, enum error_
 }
 
 /*
- * Return the HTTP status for an error (RFC 8040, 7). A 4xx promises that nothing was changed, which
- * holds for a refusal but not for a failure.
+ * Return the HTTP status for an error (RFC 8040, 7). A 4xx status promises that nothing was
+ * changed. That is true for the outcome REFUSED, but not always for FAILED.
  */
 static unsigned status_of(const struct error *err)
 {
@@ -151,7 +151,7 @@ static void add_error(struct request *request)
     free(path);
 }
 
-/* Append the JSON or the XML string, whichever matches the answer's format. */
+/* Append either `json` or `xml` to the body, whichever matches the reply's format. */
 static void add_either(struct request *request, const char *json, const char *xml)
 {
     text_add_string(&request->answer.body, request->format == FORMAT_JSON ? json : xml);

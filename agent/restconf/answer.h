@@ -7,22 +7,22 @@
 #include "agent/restconf/request.h"
 #include "agent/restconf/syntax/patch.h"
 
-/** Add a header. */
+/** Add a header to the HTTP reply. */
 void answer_header(struct answer *answer, const char *name, const char *value);
 
-/** Add to the body, as printf() does. */
+/** Append text to the reply's body, formatted as by printf(). */
 void answer_add(struct answer *answer, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 /**
- * Append JSON to the body, and take over the reference. NULL, from a failed allocation, marks the
- * answer as failed.
+ * Append JSON to the reply's body, and take over the reference to `json`. If `json` is NULL, as
+ * after a failed allocation, the reply is marked as failed.
  */
 void answer_add_json(struct answer *answer, struct json_t *json);
 
 /**
- * Print data in the request's format. Return a string to be freed, or NULL, which marks the answer
- * as failed.
+ * Print data in the request's format. Return a string to be freed. On failure, mark the reply as
+ * failed and return NULL.
  * @param options LYD_PRINT_* flags.
  */
 char *answer_print(struct request *request, const struct lyd_node *node, uint32_t options);

@@ -9,8 +9,8 @@
 #define CAPABILITY "urn:ietf:params:restconf:capability:"
 
 /*
- * The modules of RFC 8040, cut down to the nodes that this server has. Debian packages neither
- * module.
+ * The YANG modules of RFC 8040, cut down to the nodes that this server has. They are embedded
+ * because no Debian package provides them.
  */
 static const struct outline {
     const char *name, *nodes;
@@ -66,7 +66,7 @@ struct lyd_node *api_state_new(const struct ly_ctx *own)
     return NULL;
 }
 
-/* Add a module to the YANG library. parent is a module-set or the container modules-state. */
+/* Add a module to the YANG library. `parent` is a module-set or the container modules-state. */
 static bool add_module(struct lyd_node *parent, const struct lys_module *module)
 {
     const bool is_set = parent->schema->nodetype == LYS_LIST;
@@ -101,7 +101,7 @@ enum outcome api_read_host_meta(struct request *request)
     return DONE;
 }
 
-/* Serve a GET of the API root, or of the node at path below it. */
+/* Serve a GET of the API root, or of the node at `path` below it. */
 static enum outcome read_in_root(struct request *request, const char *path)
 {
     const struct models *models = request->models;

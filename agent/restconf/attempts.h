@@ -1,14 +1,14 @@
 /*
  * Counts wrong passwords for each pair of address and user. A limit per connection would be
- * useless, since an HTTP client can reconnect for each attempt. The counts are a plain value, which
- * the owner must lock.
+ * useless, since an HTTP client can reconnect for each attempt. The table has no lock of its own,
+ * so the caller must serialise access.
  */
 #ifndef NORIA_RESTCONF_ATTEMPTS_H
 #define NORIA_RESTCONF_ATTEMPTS_H
 
 #include <stdint.h>
 
-/** A count is forgotten this long after its last failure. */
+/** A count of failed logins is reset this long after the last failure. */
 #define ATTEMPTS_SECONDS 10
 
 /**
@@ -29,7 +29,7 @@ struct attempts {
 unsigned attempts_count(const struct attempts *attempts, const char *host, const char *user,
                         int64_t now);
 
-/** Count a failure. */
+/** Count a failed login of a user from an address. */
 void attempts_add(struct attempts *attempts, const char *host, const char *user, int64_t now);
 
 #endif

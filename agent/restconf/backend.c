@@ -15,17 +15,25 @@
 #include "agent/restconf/token.h"
 #include "base/clock.h"
 
-#define LOOK_MS 2000 /* how often the certificate, limits and child are polled */
+/*
+ * How often the certificate files, the login limits and the child process noria-restconf are
+ * polled.
+ */
+#define LOOK_MS 2000
 
 struct log_area log_area_restconf = {.name = "restconf"};
 
 struct restconf {
     struct backend *backend;
-    struct entry *settings;         /* The settings in force. Holds one reference. */
-    struct restconf_server *server; /* May be NULL. After RESTCONF is disabled, it stays until its
-                                       requests have finished. */
-    struct restconf_terms terms;    /* The descriptors are owned. */
-    /* The stamp of the certificate files at the last attempt to read them. */
+    struct entry *settings; /* The settings in force. Holds one reference. */
+    /* May be NULL. After RESTCONF is disabled, it stays until its requests have finished. */
+    struct restconf_server *server;
+    /* The socket, certificate and limits for the server. The descriptors are owned. */
+    struct restconf_terms terms;
+    /*
+     * Identifies the version of the certificate files at the last attempt to read them, to detect
+     * changes.
+     */
     struct identity_stamp stamp;
     struct error refusal; /* The error from the last attempt to read the certificate files. */
     uv_timer_t timer;
@@ -61,8 +69,8 @@ static void tell_server(struct restconf *restconf)
 }
 
 /*
- * Close the listening socket. shutdown() frees the port at once, although the child has the socket
- * too.
+ * Close the listening socket. shutdown() frees the port at once, even though the child process
+ * noria-restconf still has the socket open.
  */
 static void close_socket(struct restconf *restconf)
 {
@@ -281,8 +289,8 @@ static enum outcome become(struct restconf *restconf, const struct snapshot *sna
     struct entry *next = settings_of(restconf->backend->schema, snapshot);
     enum outcome outcome = DONE;
     /*
-     * Skip serve() if the settings are unchanged, so a token can be revoked even while the port or
-     * certificate is unavailable.
+     * Skip serve() if the server's settings are unchanged. This way a commit that only revokes an
+     * access token succeeds even while the port or certificate is unavailable.
      */
     if (is_enabled(next) && !entry_same(next, restconf->settings))
         outcome = serve(restconf, next, err);

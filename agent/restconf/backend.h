@@ -15,7 +15,8 @@ void restconf_start(struct agent *agent);
 
 /**
  * Stop serving. Call it before anything else stops. It is safe without restconf_start().
- * @return false if a request is still running. The data that it reads must then not be freed.
+ * @return false if a request is still running. The caller must then not free the agent's data,
+ *     which that request may still read.
  */
 bool restconf_stop(struct agent *agent);
 

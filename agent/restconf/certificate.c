@@ -81,8 +81,8 @@ static enum outcome make_own(const char *folder, const char *address, struct err
 /* Reading. */
 
 /*
- * Get the expiry and fingerprint of the certificate, which is the first string in the identity
- * file.
+ * Get the expiry and fingerprint of a certificate. It is the first string in the file `identity`,
+ * which identity_read() has created.
  */
 static bool read_facts(int identity, struct certificate_facts *facts)
 {

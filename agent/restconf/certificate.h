@@ -20,20 +20,26 @@ struct certificate_facts {
 
 /** A loaded certificate. */
 struct certificate {
-    int identity; /**< The descriptor from identity_read(), to be closed. -1 after a failure. */
+    /**
+     * The descriptor of the file from identity_read() that holds certificate and key, or -1 after a
+     * failure. The caller closes it.
+     */
+    int identity;
     struct identity_stamp stamp;
     struct certificate_facts facts;
 };
 
 /**
- * Load the configured certificate. If that is the agent's own and it is missing, generate it first.
- * @param settings The container restconf.
- * @param[out] certificate Its stamp of the files is set even after a failure.
+ * Load the configured certificate. If that is the agent's self-signed certificate and it is
+ * missing, generate it first.
+ * @param settings The YANG container restconf.
+ * @param[out] certificate Its field `stamp`, which identifies the version of the files, is set even
+ *     if the files are unusable.
  */
 enum outcome certificate_load(const struct agent *agent, const struct lyd_node *settings,
                               struct certificate *certificate, struct error *err);
 
-/** Whether the certificate files have changed since the stamp was taken. */
+/** Whether the certificate files have changed since `stamp` was recorded. */
 bool certificate_has_changed(const struct agent *agent, const struct lyd_node *settings,
                              const struct identity_stamp *stamp);
 

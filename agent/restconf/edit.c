@@ -11,7 +11,7 @@
 #include "agent/restconf/version.h"
 #include "base/yang_string.h"
 
-#define COMMENT_SIZE 256 /* the limit on a comment in noria-history */
+#define COMMENT_SIZE 256 /* the size limit of a comment in the commit history */
 
 struct commit {
     struct request *request;
@@ -51,7 +51,10 @@ static enum outcome save_startup(struct rpc *rpc)
     return FAILED;
 }
 
-/* Commit the steps of an edit to running. @param[out] made Receives edit_steps.made. */
+/*
+ * Commit a sequence of edits to running.
+ * @param[out] made Receives how many of the edits succeeded.
+ */
 static enum outcome commit_steps(struct request *request, struct edit_step *all, size_t count,
                                  size_t *made)
 {
@@ -98,7 +101,11 @@ static enum outcome edit_by_patch(struct request *request)
         rpc->origin.comment = NULL;
         patch.refused = made < patch.count ? patch.edit_ids[made] : NULL;
     }
-    if (patch.id && made) /* no patch status without a patch, or if its resource is missing */
+    /*
+     * Send no yang-patch-status if the patch could not be parsed, or if the resource in the URL is
+     * missing.
+     */
+    if (patch.id && made)
         answer_patch_status(request, &patch);
     patch_clear(&patch);
     return outcome;
@@ -108,8 +115,8 @@ static enum outcome edit_by_patch(struct request *request)
 
 /*
  * Decode the body of a POST, whose URL names the parent of the new resource. Ansible before
- * netcommon 5.1 posts to the missing resource's own path instead. That is accepted too, unless the
- * resource could have a child of the same name.
+ * netcommon 5.1 posts to the path of the new resource itself instead. That form is accepted too,
+ * unless it is ambiguous because the resource could have a child of the same name.
  */
 static enum outcome decode_new(struct request *request)
 {

@@ -14,8 +14,8 @@
 #include "base/milliseconds.h"
 #include "base/xml_look.h"
 
-#define FULL_MS 3000 /* how long to wait for room in the child's socket before a reply is dropped  \
-                      */
+/* How long to wait for room in the socket to noria-restconf before a reply is dropped. */
+#define FULL_MS 3000
 
 struct exchange *exchange_new(struct agent *agent, const struct models *models, int socket,
                               struct ipc_message *message)
@@ -86,7 +86,7 @@ enum outcome exchange_serve(struct exchange *exchange, uint64_t limit)
     return outcome;
 }
 
-/* The answer. */
+/* The reply. */
 
 /* Return a file in memory that holds the content, or -1 if out of memory or descriptors. */
 static int new_file(const struct text *content)
@@ -112,8 +112,8 @@ static void finish_body(struct request *request)
 }
 
 /*
- * Build the message with the reply. The caller closes its descriptor. Return false if out of
- * memory.
+ * Build the IPC message that carries the reply. The caller closes the message's descriptor. Return
+ * false if out of memory.
  */
 static bool make_message(const struct exchange *exchange, struct ipc_message *message)
 {

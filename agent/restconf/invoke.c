@@ -70,7 +70,10 @@ static enum outcome write_output(struct request *request)
     char *text = child ? answer_print(request, output, LYD_PRINT_WD_EXPLICIT) : NULL;
     if (!text)
         return DONE;
-    /* libyang has printed the operation's name where RESTCONF has "output". */
+    /*
+     * libyang has printed the operation's name as the outer element, but RESTCONF requires
+     * "output", so replace the name.
+     */
     if (request->format == FORMAT_JSON) {
         answer_add(&request->answer, "{\"%s:output%s", module->name, strstr(text, "\":"));
     } else {

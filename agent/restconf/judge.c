@@ -14,7 +14,10 @@ static const struct condition_kind kinds[] = {
                  .severity = ALARM_WARNING, .alarm = true,
                  .over = "RESTCONF no longer serves that certificate."},
     [NOT_RENEWED] = {"certificate-not-renewed", "old certificate", .severity = ALARM_WARNING,
-                     .delay = 5, .wait = WAIT_HIDDEN, /* the files may be replaced one at a time */
+                     /*
+                      * The delay allows for certificate and key being replaced one after the other.
+                      */
+                     .delay = 5, .wait = WAIT_HIDDEN,
                      .advice = "Mend the files; the agent reads them again by itself."},
 };
 

@@ -1,23 +1,24 @@
 /*
- * Derives conditions from the state of the server's certificate. The judge is pure.
+ * Derives warnings and alarms from the state of the server's certificate. The function is pure.
  */
 #ifndef NORIA_RESTCONF_JUDGE_H
 #define NORIA_RESTCONF_JUDGE_H
 
 #include "agent/event/judgement.h"
 
-/** The state of the certificate, as input for the judge. */
+/** The state of the certificate, as input for restconf_judge(). */
 struct restconf_observation {
     int64_t now; /**< Nanoseconds since 1970 UTC. */
     int64_t end; /**< When the served certificate expires, in the same unit. 0 if none is served. */
-    const char *file;    /**< The certificate's file, or NULL if it is the agent's own. */
+    /** The certificate's file, or NULL for the agent's self-signed certificate. */
+    const char *file;
     const char *refusal; /**< Why the current certificate files cannot be used, or NULL. */
 };
 
-/** The kinds of conditions. */
+/** The table of the faults that restconf_judge() can report. */
 extern const struct condition_table restconf_conditions;
 
-/** Add conditions if the certificate expires soon, or its new files are unusable. */
+/** Add a fault to `judgement` if the certificate expires soon, or if its new files are unusable. */
 void restconf_judge(const struct restconf_observation *seen, struct judgement *judgement);
 
 #endif

@@ -17,7 +17,7 @@ struct gate {
     struct logins *logins;
     pthread_mutex_t hashing; /* Held while a password is checked. */
     atomic_uint waiting;     /* How many requests hold or wait for `hashing`. */
-    pthread_mutex_t lock;    /* Guards the attempts. */
+    pthread_mutex_t lock;    /* Guards `attempts`. */
     struct attempts attempts;
 };
 
@@ -27,7 +27,7 @@ struct login {
     struct request *request;
     const struct lyd_node *limits;
     const char *host;
-    char *user, *password; /* Owned. Both are in one allocation, which begins at user. */
+    char *user, *password; /* Owned. Both are in one allocation, which begins at `user`. */
 };
 
 struct gate *gate_new(void)
@@ -89,7 +89,10 @@ static void count_failure(const struct login *login)
 
 static enum outcome hash_password(const struct login *login)
 {
-    if (is_barred(login)) /* check again: requests ahead in the queue may have failed */
+    /*
+     * Check the limit again: while this request waited for the lock, other logins may have failed.
+     */
+    if (is_barred(login))
         return refuse_rate(login, "login-attempts");
     if (logins_check(login->gate->logins, login->request->rpc.agent, login->user, login->password,
                      login->host))
@@ -111,7 +114,10 @@ static enum outcome check_password(const struct login *login)
         outcome = hash_password(login);
         pthread_mutex_unlock(&gate->hashing);
     } else {
-        /* counts, since the client learns that this is not the cached password */
+        /*
+         * Count this as a failed login. The cached password would have been accepted above, so the
+         * refusal tells the client that its guess is not that password.
+         */
         count_failure(login);
         outcome = refuse_rate(login, "max-logins");
     }
@@ -122,7 +128,7 @@ static enum outcome check_password(const struct login *login)
 /* Identifying the user. */
 
 /*
- * Admit the client if name is a configured user.
+ * Admit the client if `name` is a configured user.
  * @param name May be NULL.
  * @param means How the client has authenticated, for the log of a failure.
  */

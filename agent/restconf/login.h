@@ -13,13 +13,18 @@
 /** The container with the limits on logins. */
 #define LOGIN_LIMITS "/noria-agent:netconf-server"
 
-/** The cache of correct passwords, and the counts of wrong ones. */
+/**
+ * The state of password authentication: a cache of correct passwords, and the counts of wrong ones.
+ */
 struct gate;
 
-/** Create a gate, to be freed with gate_free(). Return NULL if out of memory. */
+/**
+ * Create the state of password authentication, to be freed with gate_free(). Return NULL if out of
+ * memory.
+ */
 struct gate *gate_new(void);
 
-/** Free a gate, which may be NULL. */
+/** Free the state of password authentication. `gate` may be NULL. */
 void gate_free(struct gate *gate);
 
 /**

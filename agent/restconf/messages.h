@@ -2,8 +2,8 @@
  * The messages (base/ipc.h) between the agent and its child process noria-restconf.
  *
  * noria-restconf speaks HTTP and TLS, and knows nothing of RESTCONF. A request with a short body is
- * a single RESTCONF_ASK. A longer body is announced first, so that only an authenticated user can
- * fill memory.
+ * a single RESTCONF_ASK. For a longer body, the headers are sent first in a RESTCONF_ANNOUNCE, so
+ * that only an authenticated user can make the server buffer a large body.
  */
 #ifndef NORIA_RESTCONF_MESSAGES_H
 #define NORIA_RESTCONF_MESSAGES_H
@@ -11,38 +11,43 @@
 /** The kinds of messages. A message about a request carries that request's number. */
 enum restconf_message {
     /**
-     * From the agent: serve new clients with these settings. Existing clients continue. The texts
-     * are an enum serve_text. The files are the listening socket and the TLS identity
-     * (agent/http/identity.h).
+     * From the agent: serve new clients with these settings. Existing clients continue. The
+     * message's strings are indexed by enum serve_text. Its descriptors are the listening socket
+     * and the file with the TLS certificate and key (agent/http/identity.h).
      */
     RESTCONF_SERVE = 1,
     /**
-     * From the agent: the reply to a request. The texts are an enum answer_text. A long body comes
-     * as a file instead.
+     * From the agent: the reply to a request. The message's strings are indexed by enum
+     * answer_text. A long body is passed as a file descriptor instead of a string.
      */
     RESTCONF_ANSWER,
-    /** From the child: the number is 1 if it serves with the latest identity, otherwise 0. */
+    /**
+     * From the child, in reply to RESTCONF_SERVE: the message's number is 1 if the child serves
+     * with the new TLS certificate, otherwise 0.
+     */
     RESTCONF_SERVING,
     /**
-     * From the child: a request whose body is still to come. The texts are an enum ask_text. To
-     * accept the body, the agent replies with the status 100, an empty file for the body, and the
-     * size limit as the length.
+     * From the child: a request whose body is still to come. The message's strings are indexed by
+     * enum ask_text. To accept the body, the agent replies with the status 100, an empty file to
+     * hold the body, and the size limit in ANSWER_LENGTH.
      */
     RESTCONF_ANNOUNCE,
     /**
-     * From the child: a complete request. The texts are an enum ask_text. An announced body comes
-     * as the file.
+     * From the child: a complete request. The message's strings are indexed by enum ask_text. After
+     * a RESTCONF_ANNOUNCE, the body is passed as a file descriptor.
      */
     RESTCONF_ASK,
 };
 
-/** The longest body, in bytes, that is sent as a text instead of a file. */
+/**
+ * The longest body, in bytes, that is passed as a string in the IPC message instead of as a file.
+ */
 #define RESTCONF_SHORT_BODY 16384
 
-/** The texts of RESTCONF_SERVE, which are both numbers. */
+/** The indexes of the strings in a RESTCONF_SERVE message. Both strings are decimal numbers. */
 enum serve_text { SERVE_CONNECTIONS, SERVE_LOGIN_SECONDS };
 
-/** The texts of RESTCONF_ANSWER, in order. */
+/** The indexes of the strings in a RESTCONF_ANSWER message. */
 enum answer_text {
     ANSWER_STATUS,
     ANSWER_USER,   /**< The user who has logged in, or "". */
@@ -51,7 +56,10 @@ enum answer_text {
     ANSWER_HEADERS, /**< From here on, pairs of a header's name and value. */
 };
 
-/** The texts of a request, in order. Whatever the client did not send is "". */
+/**
+ * The indexes of the strings in a RESTCONF_ASK or RESTCONF_ANNOUNCE message. A string is "" if the
+ * client did not send that item.
+ */
 enum ask_text {
     ASK_METHOD,
     ASK_URI,       /**< Path and query, not decoded. */

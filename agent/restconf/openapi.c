@@ -100,7 +100,7 @@ static json_t *new_operation(const struct lysc_node *node, json_t *body, json_t 
                      body ? json_pack("{so}", "content", body) : NULL, "responses", responses);
 }
 
-/* Add an HTTP method to the path of `place`. Takes ownership of the operation. */
+/* Add an HTTP method to the OpenAPI path place->path. Takes ownership of `operation`. */
 static void add_method(struct description *description, const struct place *place,
                        const char *method, json_t *operation)
 {
@@ -151,8 +151,8 @@ static void add_data(struct description *description, const struct place *place,
 }
 
 /*
- * Add a list key to a path as a parameter named "list-key". If an outer list has used that name
- * already, a number is appended.
+ * Append a YANG list key to a URL template as the parameter "{LIST-KEY}", made of the names of the
+ * list and the key. If an outer list has already used that parameter name, a number is appended.
  */
 static void add_key(const struct lysc_node *key, struct text *path, json_t *parameters)
 {
@@ -169,8 +169,8 @@ static void add_key(const struct lysc_node *key, struct text *path, json_t *para
 }
 
 /*
- * Compute the place of a node from its parent's place, `above`.
- * @param[out] place The caller frees its members, also after a failure.
+ * Compute the URL template and parameters of a schema node from those of its parent, `above`.
+ * @param[out] place The caller frees its fields, even after a failure.
  * @return false if out of memory.
  */
 static bool enter(const struct place *above, const struct lysc_node *node, struct place *place)

@@ -1,8 +1,9 @@
 /*
  * GET and HEAD of data (RFC 8040, 4.3).
  *
- * agent/rpc reads the entries on the request's path, as far as the user has access. This file finds
- * the target in the resulting trees, reduces it to what the query asks for, and prints it.
+ * agent/rpc reads the parts of the datastore that lie on the request's path, as far as the user has
+ * access. This file finds the target resource in the resulting trees, reduces it to what the query
+ * asks for, and prints it.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -88,7 +89,8 @@ static struct lyd_node *find_target(struct lyd_node *trees, const struct target 
 }
 
 /*
- * Reduce a tree to the selected fields and to the view.
+ * Prune a tree to what the query selects: the parameter "fields", and the depth and content in
+ * `view`.
  * @param[in,out] node Is set to NULL if nothing is left of the tree.
  */
 static enum outcome reduce(const struct view *view, const struct fields *fields, uint32_t above,
@@ -115,9 +117,9 @@ static enum outcome print(struct request *request, const struct lyd_node *node, 
 }
 
 /*
- * Print one container, list entry or leaf. If the query filters out all of a container or list
- * entry, print the bare instance from the request's path.
- * @param node The function takes ownership, unless the node is a key. NULL stands for an empty
+ * Print one container, list entry or leaf. If the query filters out the whole content of a
+ * container or list entry, print it empty, as built from the request's path.
+ * @param node The function takes ownership, unless the node is a list key. NULL stands for an empty
  *     container.
  */
 static enum outcome show_instance(struct request *request, struct lyd_node *node,
@@ -282,7 +284,7 @@ static enum outcome check_target(struct request *request)
     return DONE;
 }
 
-/* Read the entries on the request's path, and put their trees into rpc->output. */
+/* Read the data that lie on the request's path, and put the resulting trees into rpc->output. */
 static enum outcome gather(struct request *request, const struct snapshot *running)
 {
     struct rpc *rpc = &request->rpc;
@@ -330,8 +332,9 @@ static enum outcome read_data(struct request *request, const struct snapshot *ru
 }
 
 /*
- * Evaluate the request's preconditions against the configuration's version. The version covers only
- * the running configuration, not state or other datastores.
+ * Evaluate the request's HTTP preconditions, such as If-None-Match, against the configuration's
+ * revision. The revision covers only running, so reads of state or of other datastores are not
+ * checked.
  */
 static enum outcome compare_version(struct request *request, const struct snapshot *running)
 {
@@ -349,7 +352,10 @@ static enum outcome compare_version(struct request *request, const struct snapsh
 
 enum outcome request_read_data(struct request *request)
 {
-    /* Take the snapshot before the read, so that the version is never newer than the data. */
+    /*
+     * Take the snapshot before the read, so that the ETag in the reply is never newer than the
+     * data.
+     */
     struct snapshot *running = agent_configured(request->rpc.agent);
     enum outcome outcome =
         request_check_access(request, reads_state(request) ? "get" : "get-config");

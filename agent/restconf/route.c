@@ -23,7 +23,7 @@ static const struct document {
     const char *path;
     enum outcome (*read)(struct request *request);
     unsigned parameters;
-    bool has_own_type; /* The Accept header is ignored. */
+    bool has_own_type; /* The resource has a fixed media type, so the Accept header is ignored. */
 } documents[] = {
     {HOST_META, api_read_host_meta, 0, true},
     {RESTCONF_ROOT, api_read_root, SELECTING, false},

@@ -14,7 +14,8 @@
  * them.
  */
 #define LIFETIME_DAYS 3650
-#define ADDRESSES_MAX 64 /* in the certificate; a load balancer may have thousands */
+/* The most IP addresses in the certificate. A load balancer may have thousands. */
+#define ADDRESSES_MAX 64
 #define SERIAL_BITS 127
 
 static void add_name(struct text *names, const char *kind, const char *name)

@@ -18,14 +18,19 @@
 #include "base/milliseconds.h"
 #include "base/thread.h"
 
-#define STOP_MS 5000  /* how long the agent's shutdown waits for requests */
-#define JOBS_MAX 1024 /* the limit on request threads, whatever the child sends */
+#define STOP_MS 5000 /* how long the agent's shutdown waits for requests */
+/* The limit on request threads, however many requests noria-restconf relays. */
+#define JOBS_MAX 1024
 
 /* A request that is being served on its own thread. */
 struct job {
     struct restconf_server *server;
     struct exchange *exchange;
-    const char *user; /* Points to exchange->user while the job counts towards that user's limit. */
+    /*
+     * Points to exchange->user while the request counts towards that user's limit of concurrent
+     * requests.
+     */
+    const char *user;
     struct job *next;
 };
 
@@ -38,21 +43,22 @@ struct restconf_server {
     int stop[2]; /* A pipe whose write end is closed when the server stops. */
     uv_thread_t thread;
     struct restconf_terms terms;
-    bool told;            /* The current `terms` have been sent to the child. */
-    bool silent;          /* The child is not reading its messages. */
-    atomic_bool unfit;    /* The child cannot use the certificate. */
-    pthread_mutex_t lock; /* Guards the following members. */
+    bool told;            /* The current `terms` have been sent to noria-restconf. */
+    bool silent;          /* noria-restconf is not reading its messages. */
+    atomic_bool unfit;    /* noria-restconf cannot use the certificate. */
+    pthread_mutex_t lock; /* Guards the following fields. */
     pthread_cond_t idle;
     struct job *jobs;
     unsigned job_count;
     bool ending;
 };
 
-/* Jobs. */
+/* Serving each request on its own thread. */
 
 /*
- * Count the job towards a user's limit, or towards nobody's if `user` is NULL.
- * @return The number of jobs that the user has now.
+ * Count the request `job` towards a user's limit of concurrent requests. If `user` is NULL, stop
+ * counting it.
+ * @return The number of requests that the user has in progress.
  */
 static unsigned count_for(struct job *job, const char *user)
 {

@@ -20,7 +20,8 @@ struct restconf_terms {
      * restconf_server_set_terms().
      */
     int socket;
-    int identity; /**< The certificate file from identity_read(). Borrowed like `socket`. */
+    /** The descriptor of the certificate file from identity_read(). Borrowed like `socket`. */
+    int identity;
     unsigned connections, login_seconds;
 };
 

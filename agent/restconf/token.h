@@ -16,8 +16,8 @@ const char *token_find_user(const struct schema *schema, const struct snapshot *
                             const char *token);
 
 /**
- * Serve the rpc create-token. It is registered as a backend_operation that reads, so it runs on the
- * requester's thread.
+ * Serve the rpc create-token. Its backend_operation has the flag `reads`, so it runs on the
+ * requester's thread instead of the core thread.
  */
 void token_create(struct backend *backend, struct backend_call *call);
 

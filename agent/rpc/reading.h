@@ -1,12 +1,13 @@
 /*
  * Reads datastores and the server's own state into replies (get, get-config, get-data).
  *
- * All data enters a reply through one function, add_entry() in reading.c. It selects the requested
- * part of an entry, reduces that part to what the view shows, and prints it into rpc->data.
+ * The configuration is stored as many small trees, called entries. All data enters a reply through
+ * one function, add_entry() in reading.c. It selects the requested part of an entry, prunes that
+ * part according to the struct view, and prints it into rpc->data.
  *
- * With a path filter, nothing is printed, and rpc->output gets the top-level trees instead. They
- * hold what the user may read of the entries on the path. The caller then finds the node and
- * applies the view.
+ * With a path filter (for RESTCONF), nothing is printed, and rpc->output gets the top-level trees
+ * instead. They hold what the user may read of the entries on the path. The caller then finds the
+ * node and applies the view.
  */
 #ifndef NORIA_RPC_READING_H
 #define NORIA_RPC_READING_H
@@ -22,7 +23,7 @@ struct reading {
 };
 
 /**
- * Set a view's handling of defaults from the request's parameter with-defaults (RFC 6243, 4.5.1).
+ * Set view->defaults from the request's parameter with-defaults (RFC 6243, 4.5.1).
  * @param fallback The LYD_PRINT_WD_* mode to use if the parameter is absent.
  */
 void reading_defaults(const struct rpc *rpc, uint32_t fallback, struct view *view);
@@ -42,7 +43,7 @@ enum outcome reading_snapshot(struct rpc *rpc, const struct reading *reading,
 enum outcome reading_operational(struct rpc *rpc, const struct reading *reading);
 
 /**
- * A source of server state that lies outside the configuration's entries, and consists of whole
+ * A source of server state that has no configuration, such as the YANG library. It supplies whole
  * top-level trees.
  */
 struct extra_state {
@@ -54,7 +55,7 @@ struct extra_state {
     enum outcome (*read)(struct rpc *rpc, struct lyd_node **tree);
 };
 
-/** All sources of extra state. Defined in agent/parts.c. */
+/** All sources of server state that has no configuration. Defined in agent/parts.c. */
 extern const struct extra_state extra_states[];
 
 /** Read the list of event streams (RFC 5277, 3.2.5.1). This is an extra_state.read callback. */

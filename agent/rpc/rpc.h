@@ -22,7 +22,10 @@ struct rpc {
     struct origin origin;
     struct access access;           /**< The access rights of the request's user. */
     const struct lyd_node *request; /**< The node of the rpc or action. Borrowed. */
-    /** A borrowed descriptor that reports a hang-up when nobody waits for the reply any more. */
+    /**
+     * A descriptor on which poll() reports a hang-up once the requester no longer waits for the
+     * reply. Borrowed.
+     */
     int asker;
     struct error error; /**< Why the request was refused or has failed. */
     bool protocol;      /**< The error is in the request, not in the data. */

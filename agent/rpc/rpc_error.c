@@ -15,8 +15,7 @@
 #define NAME_MOST 255
 #define PATH_MOST 4096
 
-/* -- Texts ---------------------------------------------------------------------------------------
- */
+/* Escaping text. */
 
 void rpc_add_escaped(struct text *xml, const char *string, size_t limit)
 {
@@ -48,8 +47,7 @@ static void add_element(struct text *text, const char *name, const char *value)
     text_add_string(text, ">");
 }
 
-/* -- Paths ---------------------------------------------------------------------------------------
- */
+/* Paths. */
 
 /*
  * Return how many bytes of a path to report. A path that is too long is cut back to the deepest
@@ -162,8 +160,7 @@ static char *with_all_prefixes(const char *path)
     return text_take(&text);
 }
 
-/* -- error-info ----------------------------------------------------------------------------------
- */
+/* The element error-info. */
 
 /*
  * Return the value of <bad-element>, which some error tags require. If the error names no element,
@@ -229,8 +226,7 @@ static void add_broken_rule(struct text *info, const struct ly_ctx *ctx, const s
     }
 }
 
-/* -- The error -----------------------------------------------------------------------------------
- */
+/* The complete error. */
 
 const char *rpc_error_type(const struct error *err, bool protocol)
 {

@@ -54,8 +54,9 @@ enum outcome rpc_get_revision(struct rpc *rpc)
 }
 
 /*
- * Return whether the two sides of a change differ in their explicit values. Defaults are ignored,
- * because an entry that was read from the history may lack some that the other entry has.
+ * Return whether the old and new versions in a change differ in their explicit values. Defaults are
+ * ignored, because a version that was read from the commit history may lack defaults that the other
+ * version has.
  */
 static bool differs(const struct change *change)
 {
@@ -66,8 +67,8 @@ static bool differs(const struct change *change)
 }
 
 /*
- * Add one side (before or after) of the entries that differ to the reply, as the output node
- * `name`.
+ * Add the changed configuration entries to the reply, as the output node `name`. It gets their new
+ * versions if `after` is true, and otherwise their old versions.
  */
 static enum outcome print_side(struct rpc *rpc, const struct change_set *changes, bool after,
                                const char *name)

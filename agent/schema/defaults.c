@@ -41,7 +41,10 @@ static bool is_implicit(const struct lysc_node *schema)
     return schema->nodetype == LYS_CHOICE || lysc_is_np_cont(schema);
 }
 
-/* Whether an implicit node is the same in every instance. */
+/*
+ * Whether a node that libyang adds by default is the same in every list instance, regardless of
+ * other configuration.
+ */
 static bool is_constant(const struct lysc_node *schema)
 {
     if (lysc_node_when(schema) || !(schema->nodetype & (LYS_LEAF | LYS_CONTAINER)))
@@ -53,8 +56,8 @@ static bool is_constant(const struct lysc_node *schema)
 }
 
 /*
- * Move the constant default nodes of one list instance in the sample to the list's schema node,
- * where all instances share them. Do the same for nested list instances.
+ * Move the constant default nodes of `instance`, a list instance in the SAMPLE tree, to the list's
+ * schema node, where all instances share them. Do the same for nested list instances.
  */
 static bool share_from(struct lyd_node *instance)
 {

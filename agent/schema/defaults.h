@@ -1,11 +1,12 @@
 /*
- * Default values that all instances of a very long list share.
+ * Default values that all instances of a very long list share, to save memory.
  *
- * Two thirds of the nodes of a typical virtual server are defaults. Its entry omits the defaults
- * that do not depend on other configuration, both in the virtual server itself and in the lists
- * directly below it. The schema keeps one shared node for each of these defaults, and child_node()
- * and leaf_value() find it there. A shared node has no parent, and so no path. Loops over children
- * and libyang's searches do not see shared nodes, and must work on an entry_copy().
+ * Two thirds of the nodes of a typical virtual server are defaults. Its stored tree omits the
+ * defaults that do not depend on other configuration, both in the virtual server itself and in the
+ * lists directly below it. The schema keeps one shared node for each of these defaults, and
+ * child_node() and leaf_value() find it there. A shared node has no parent, and so no path. Loops
+ * over children and libyang's searches do not see shared nodes, so they must work on a copy from
+ * entry_copy().
  *
  * The shared nodes are created with the schema and never change, so any thread may read them.
  */
@@ -25,22 +26,25 @@ bool defaults_share(const struct ly_ctx *ctx);
 /** Free the shared defaults. Call it before the context is destroyed. */
 void defaults_free(const struct ly_ctx *ctx);
 
-/** Whether the instances of a list share defaults. */
+/** Whether the instances of a list share one copy of their default nodes. */
 static inline bool defaults_are_shared(const struct lysc_node *list)
 {
     return list->priv;
 }
 
 /**
- * Return the first shared default among a node's children, or NULL if there is none. The others are
- * linked by `next`.
+ * Return the first of the default nodes that all instances of this node's list share, or NULL if
+ * there is none. The others are linked by `next`.
  */
 static inline const struct lyd_node *defaults_of(const struct lyd_node *node)
 {
     return node->schema ? node->schema->priv : NULL;
 }
 
-/** Free the default nodes of a list instance that the shared defaults replace. */
+/**
+ * Save memory by freeing a list instance's own default nodes, wherever the schema holds a shared
+ * copy.
+ */
 void defaults_leave_out(struct lyd_node *instance);
 
 /**

@@ -58,7 +58,7 @@ char *libyang_data_path(const struct ly_err_item *item)
         return NULL;
     char *name = missing_name(item), *path;
     const char *last = strrchr(item->data_path, '/');
-    /* With a quote, the "/@" is inside a key's value. */
+    /* If a quote follows, the "/@" is part of a key's value, and not metadata. */
     bool metadata = last && last[1] == '@' && !strchr(last, '\'');
     if (!name && metadata)
         return strndup(item->data_path, (size_t)(last - item->data_path));

@@ -10,7 +10,10 @@
 #include "agent/schema/schema.h"
 #include "agent/schema/yang_log.h"
 
-/* The metadata of the first instance of a list or leaf-list that libyang orders. */
+/*
+ * The name of the internal metadata that libyang puts on the first instance of a list or leaf-list
+ * that it sorts.
+ */
 #define ORDER "lyds_tree"
 
 static void log_message(LY_LOG_LEVEL level, const char *message, const char *data_path,
@@ -24,7 +27,10 @@ void libyang_begin_log(void)
     ly_set_log_clb(log_message);
 }
 
-/* @return The name of what an error says is missing, to be freed; NULL: nothing is. */
+/*
+ * Return the name of the node that an error reports as missing, or NULL for any other error. The
+ * caller frees the name.
+ */
 static char *missing_name(const struct ly_err_item *item)
 {
     char *name = NULL;
@@ -32,8 +38,8 @@ static char *missing_name(const struct ly_err_item *item)
 }
 
 /*
- * Of what is missing libyang tells the node that lacks it, and of metadata the node with their name
- * behind it, "/m:a/@m:b".
+ * For a missing node, libyang reports the parent's path, so append the node's name. For metadata,
+ * it reports "/m:a/@m:b", so remove the last step.
  */
 char *libyang_data_path(const struct ly_err_item *item)
 {
@@ -41,7 +47,8 @@ char *libyang_data_path(const struct ly_err_item *item)
         return NULL;
     char *name = missing_name(item), *path;
     const char *last = strrchr(item->data_path, '/');
-    bool metadata = last && last[1] == '@' && !strchr(last, '\''); /* which ends a key */
+    /* If a quote follows, the "/@" is part of a key's value, and not metadata. */
+    bool metadata = last && last[1] == '@' && !strchr(last, '\'');
     if (!name && metadata)
         return strndup(item->data_path, (size_t)(last - item->data_path));
     if (!name)
@@ -57,7 +64,7 @@ char *libyang_schema_path(const struct ly_err_item *item)
     return item->schema_path ? strdup(item->schema_path) : NULL;
 }
 
-/* A node of that name, also in choices. */
+/* Find a mandatory child by name, also inside choices. */
 static const struct lysc_node *find_mandatory(const struct lysc_node *parent, const char *name)
 {
     const struct lysc_node *child, *found = NULL;
@@ -130,10 +137,11 @@ bool libyang_prefixes_own_identities(void)
 }
 
 /*
- * Work around a crash in lyd_validate_unique() of libyang 6.4. It crashes on a leaf that has a
- * default but is absent, such as a leaf in another case of a choice. However, it skips an instance
- * that lacks the first leaf of the "unique" statement. So move a leaf without a default to the
- * front: in our modules, that leaf is in the same case.
+ * Work around a crash in lyd_validate_unique() of libyang 6.4. That function crashes on a leaf that
+ * has a default but is absent, such as a leaf in an inactive case of a choice. However, it skips a
+ * list instance that lacks the first leaf of the "unique" statement. So move a leaf without a
+ * default to the front. In our modules that leaf is in the same case as the others, so the instance
+ * is skipped whenever the case is inactive.
  */
 static LY_ERR order_uniques(struct lysc_node *node, void *arg, ly_bool *skip)
 {
@@ -153,8 +161,8 @@ static LY_ERR order_uniques(struct lysc_node *node, void *arg, ly_bool *skip)
 }
 
 /*
- * With libyang 6, this function only applies the workaround for "unique". It replaces the one in
- * schema_values.c, which knows only the binary value format of libyang 2 and 3.
+ * With libyang 6, this function only applies the workaround in order_uniques(). It replaces the
+ * implementation in schema_values.c, which knows only the binary value format of libyang 2 and 3.
  */
 void schema_quicken_values(struct ly_ctx *ctx, const struct sample *sample)
 {

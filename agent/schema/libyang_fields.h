@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* After libyang's headers, which it does not include itself. */
+/* This header must follow libyang's other headers, because it does not include them itself. */
 #include <libyang/plugins_types.h>
 
 /** Return a type's plugin: the functions that store, print and compare its values. */
@@ -31,7 +31,7 @@ static inline bool libyang_has_default(const struct lysc_node *node);
 /**
  * Return the address of the pointer in which an anydata or anyxml node holds its tree. The tree's
  * top-level nodes have no parent.
- * @param node May be NULL. No other thread may be using it.
+ * @param node May be NULL. No other thread must be using the node.
  * @return NULL if the node is of another kind, or holds text.
  */
 static inline struct lyd_node **libyang_any_place(const struct lyd_node *node);
@@ -46,8 +46,9 @@ static inline const char *libyang_any_text(const struct lyd_node *node);
 static inline LY_ERR libyang_any_copy(struct lyd_node *node, struct lyd_node *tree);
 
 /**
- * Return the canonical text of default number 'index' of a leaf or leaf-list, or NULL if there is
- * no such default. The text is valid until the end of the caller's block.
+ * Return the canonical text of a default value of a leaf or leaf-list, or NULL if there is no such
+ * default. `index` selects among a leaf-list's defaults, and is 0 for a leaf. The text is valid
+ * until the end of the caller's block.
  */
 #define libyang_default(node, index) libyang_default_in(node, index, LIBYANG_DEFAULT_ROOM)
 
@@ -80,7 +81,8 @@ static inline struct lyd_node *libyang_any_take(struct lyd_node *node)
 #ifndef NORIA_SCHEMA_LIBYANG_6_H
 
 /**
- * Size of one byte in the unit of libyang's type plugins. They count bytes, or bits in libyang 6.
+ * The factor that converts a length in bytes to the unit that libyang's type plugins expect. They
+ * count bytes in libyang 2 and 3, but bits in libyang 6.
  */
 #define LIBYANG_BYTE 1
 #define LIBYANG_DEFAULT_ROOM NULL
@@ -173,8 +175,8 @@ static inline bool libyang_has_default(const struct lysc_node *node)
 }
 
 /*
- * libyang 6 keeps a default only as the module spells it, so compute the canonical text into
- * 'room'.
+ * libyang 6 stores a default only as it is written in the module, so compute the canonical text
+ * into the buffer `room`.
  */
 static inline const char *libyang_default_in(const struct lysc_node *node, size_t index, char *room)
 {

@@ -1,5 +1,7 @@
 /*
- * Finds the constraints of the YANG modules that involve more than one entry of the datastore.
+ * Finds the YANG constraints that involve more than one entry of the datastore. An entry is a piece
+ * of the configuration that is stored separately, such as one virtual server, and a unit is a kind
+ * of entry.
  *
  * Most constraints concern a single entry, and are checked on that entry alone. Three kinds of the
  * others are checked with indexes: "unique", references to the key of another entry, and the number
@@ -19,30 +21,34 @@
 struct schema;
 struct unit;
 
-/** A leafref whose target is the key of an entry. */
+/** A leafref whose target is the key of a list directly below a top-level container. */
 struct reference_rule {
-    const struct lysc_node *leaf; /**< A leaf or leaf-list somewhere in the unit. */
-    const struct unit *target; /**< The unit that the leaf refers to. It is a list with one key. */
+    const struct lysc_node *leaf; /**< The leaf or leaf-list that holds the reference. */
+    const struct unit *target;    /**< The list that the leaf refers to. It has exactly one key. */
 };
 
-/** The constraints of a unit that involve more than one entry. */
+/**
+ * The YANG constraints on one unit (a top-level list or container) that involve more than one of
+ * the separately stored configuration entries.
+ */
 struct unit_rules {
     struct reference_rule *references; /**< Owned. */
     size_t reference_count;
     /**
-     * A change of this unit must be validated in one tree with all units that have `gathered` set.
+     * A change of this list or container cannot be validated alone. It must be validated in one
+     * tree with all units that have `gathered` set.
      */
     bool whole;
     /**
-     * The unit belongs in the common validation tree: it has `whole` set, or a constraint of such a
-     * unit may read it.
+     * This list or container belongs in the combined tree for validation. Either it has `whole`
+     * set, or a constraint of a unit with `whole` set may read it.
      */
     bool gathered;
 };
 
 /**
- * Find the constraints of all units.
- * @param[out] rules An array indexed by the units' rank. Free it with rules_free().
+ * Find the YANG constraints that span several configuration entries.
+ * @param[out] rules An array with one element for each of schema->units. Free it with rules_free().
  */
 enum outcome rules_find(const struct schema *schema, struct unit_rules **rules, struct error *err);
 

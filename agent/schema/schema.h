@@ -33,19 +33,25 @@ struct yang_module {
  */
 struct unit {
     const struct lysc_node *top; /**< The top-level container. */
-    /** The list whose instances form the unit. NULL if the unit is the rest of `top`. */
+    /**
+     * The list, directly below `top`, whose instances form the unit. NULL if the unit is the rest
+     * of the container `top`.
+     */
     const struct lysc_node *list;
-    size_t rank; /**< The unit's index among all units. Snapshots are sorted by it. */
+    size_t rank; /**< The index in schema->units. Snapshots are sorted by it. */
     bool config; /**< Whether the unit holds configuration. If not, it holds only state. */
     char *path;  /**< Path of the list or container, "/module:top/list". Owned. */
 };
 
-/** The modules and their units. */
+/**
+ * The loaded YANG modules, and the units (top-level lists and containers) into which their data are
+ * divided.
+ */
 struct schema {
     struct ly_ctx *ctx; /**< Owned. */
-    struct unit *units; /**< Indexed by rank. Owned. */
+    struct unit *units; /**< Indexed by unit->rank. Owned. */
     size_t unit_count;
-    /** The constraints that involve several entries, indexed by the unit's rank. Owned. */
+    /** For each of `units`, the YANG constraints that span several configuration entries. Owned. */
     struct unit_rules *rules;
     char fingerprint[FINGERPRINT_SIZE]; /**< The fingerprint of the YANG modules. */
 };
@@ -96,21 +102,22 @@ void schema_read_decimal(struct ly_ctx *ctx);
 void schema_free(struct schema *schema);
 
 /**
- * Return the unit for the rest of a top-level container, that is, for all children except the lists
- * that are units themselves. Return NULL if there is none.
+ * Return the unit (a separately stored part of the data) that holds a top-level container, except
+ * for those lists that are units themselves. Return NULL if there is none.
  */
 const struct unit *schema_unit_of_top(const struct schema *schema, const struct lysc_node *top);
 
 /**
- * Return the unit of a list directly below a top-level container, or NULL if the list is not a
- * unit.
+ * Return the unit (a separately stored part of the data) for a list directly below a top-level
+ * container. Return NULL if the list's instances are not stored separately.
  */
 const struct unit *schema_unit_of_list(const struct schema *schema, const struct lysc_node *list);
 
 /**
- * Return the root node of the unit that contains a data node. This may be the node itself.
- * @param[out] unit Is set to the unit, or to NULL if the node is in no unit.
- * @return The unit's root node, or the top of the tree if there is no unit.
+ * Return the root of the separately stored piece of data that contains `node`. That root is a list
+ * instance or a top-level container, and may be `node` itself.
+ * @param[out] unit Is set to the unit that describes the piece, or to NULL if there is none.
+ * @return The piece's root node, or the top of the tree if there is no unit.
  */
 const struct lyd_node *schema_own_node(const struct schema *schema, const struct lyd_node *node,
                                        const struct unit **unit);

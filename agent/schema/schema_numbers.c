@@ -9,7 +9,10 @@
 
 #define OTHER_BASES ((uint32_t)(LYD_VALHINT_OCTNUM | LYD_VALHINT_HEXNUM))
 
-/* libyang's own types, and each with our way to read a value. */
+/*
+ * For each integer type: libyang's original type plugin, and our copy of it that parses only
+ * decimal values.
+ */
 static struct lyplg_type originals[LY_DATA_TYPE_COUNT], numbers[LY_DATA_TYPE_COUNT];
 
 static LY_ERR store_decimal(const struct ly_ctx *ctx, const struct lysc_type *type,

@@ -6,8 +6,8 @@
 static const char list[] = "/noria-agent:snmp-agent/community[";
 
 /*
- * The key may itself contain quotes and brackets, so it is not parsed. The list has only leaves, so
- * everything up to the path's last step can be removed.
+ * The key may itself contain quotes and brackets, so it is not parsed. The list's children are all
+ * leaves, so it is safe to remove everything from the "[" up to the path's last step.
  */
 void secret_keys_remove(char *path)
 {

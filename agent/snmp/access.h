@@ -34,14 +34,14 @@ void snmp_access_registered(void);
 void snmp_access_forget(struct snmp_settings *const *settings);
 
 /**
- * Return the user as whom a request may write: the login name by which access control (NACM) knows
- * the manager.
- * @return The name, which the settings own, or NULL if the manager may only read.
+ * Return the login name under which a SET request is checked by access control (NACM).
+ * @return The name, which `settings` owns, or NULL if the manager may only read.
  */
 const char *snmp_access_writer(const struct snmp_settings *settings, const netsnmp_pdu *pdu);
 
 /**
- * Return whether a manager that has been admitted can certainly see the whole subtree below an OID.
+ * Return true if a manager that has been admitted is known to have read access to the whole subtree
+ * below the OID `root`.
  */
 bool snmp_access_sees_all(const struct snmp_settings *settings, const netsnmp_pdu *pdu,
                           const oid *root, size_t length);

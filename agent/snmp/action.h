@@ -1,8 +1,8 @@
 /*
  * Runs the rpcs and actions of backends (RFC 7950, 7.14 and 7.15) that an SNMP SET requests.
  *
- * Such an operation has at most one input leaf, and no output. It runs as the user that the manager
- * writes as. Call the functions on the SNMP thread.
+ * Such an operation has at most one input leaf, and no output. It runs with the rights of the login
+ * user that the manager is mapped to (snmp_access_writer()). Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_ACTION_H
 #define NORIA_SNMP_ACTION_H

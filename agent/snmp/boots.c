@@ -27,8 +27,8 @@ void snmp_boots_keep(const char *folder)
         log_warning(AREA_SNMP, "%s/" FILE_NAME " is damaged: Net-SNMP's own count takes its place",
                     folder);
     /*
-     * Net-SNMP's file has no checksum. Its count can only be ahead after starts that failed to
-     * write the agent's copy.
+     * Net-SNMP's file has no checksum, so correct its count if that is not plausible. A valid count
+     * exceeds the agent's copy by one, or by a few more if earlier starts failed to write the copy.
      */
     const uint64_t counted = snmpv3_local_snmpEngineBoots();
     if (boots && (counted <= boots || counted > boots + AHEAD_MAX))

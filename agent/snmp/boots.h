@@ -9,8 +9,8 @@
 #define NORIA_SNMP_BOOTS_H
 
 /**
- * Make sure that Net-SNMP's boot count is higher than the last saved count, and then save it. A
- * failure is logged.
+ * Make sure that Net-SNMP's boot count is higher than the last saved count, and then save the new
+ * count. A failure is logged.
  * @param folder SNMP's subfolder of the state folder.
  */
 void snmp_boots_keep(const char *folder);

@@ -27,14 +27,15 @@ enum outcome snmp_cache_new(struct agent *agent, const struct snmp_table *const 
 void snmp_cache_free(struct snmp_cache *cache);
 
 /**
- * Read the clock once for all variables of a request. The following calls use this time to decide
- * whether rows are too old.
+ * Call this at the start of each SNMP request. It reads the clock once, and the cache uses that
+ * time for all variables of the request to decide whether rows are too old.
  */
 void snmp_cache_begin_request(struct snmp_cache *cache);
 
 /**
- * Return the rows of a table that contain the given instance, if it exists. Rows that are too old
- * are read again. If that fails, the failure is logged and the old rows are returned.
+ * Return the cached rows of a table, or the page of them that would contain the given instance.
+ * Rows that are too old are read again. If that fails, the failure is logged and the old rows are
+ * returned.
  * @param suffix The part of the instance's OID after the OID of the table or group.
  * @return The rows, which the cache owns. They stay unchanged until the next call.
  */

@@ -50,8 +50,12 @@ struct snmp_child {
     /* The session through which the agent library answers PDUs; NULL while SNMP is down. */
     netsnmp_session *session;
     struct snmp_tables *tables; /* The MIB tables; NULL while SNMP is down. */
-    bool settling; /* Requests are deferred, because a transaction is waiting for this thread. */
-    bool answered; /* The current request has been answered. */
+    /*
+     * True while a transaction waits in snmp_child_settle(). Managers' requests are deferred
+     * meanwhile.
+     */
+    bool settling;
+    bool answered;           /* The current request has been answered. */
     struct octets_head head; /* The header of the last message received. */
     struct octets question, answer;
     struct ipc_message message;
@@ -61,7 +65,7 @@ struct snmp_child {
 
 /*
  * Net-SNMP's encoding hook: serialise the PDU for noria-snmp instead of encoding it in BER. The
- * library gets one dummy byte, because it compares lengths.
+ * library gets a dummy packet of one byte, because it checks the packet's length.
  */
 static int build(netsnmp_session *session, netsnmp_pdu *pdu, u_char **packet, size_t *size,
                  size_t *length)
@@ -218,8 +222,8 @@ void snmp_child_notify(struct snmp_child *child, const netsnmp_variable_list *va
 /* --- messages from noria-snmp --- */
 
 /*
- * Answer the greeting of a newly started process. Queue everything that the previous process knew,
- * and then the pending notifications.
+ * Answer the SNMP_HELLO of a newly started noria-snmp. Queue all settings for it again, and then
+ * the pending notifications.
  */
 static void answer_hello(struct snmp_child *child)
 {
@@ -227,7 +231,8 @@ static void answer_hello(struct snmp_child *child)
         send_message(child, SNMP_NOTHING, -1);
         return;
     }
-    if (child->clock.boots) { /* A restart of the process counts as a new boot for managers. */
+    /* Managers must see a restart of noria-snmp as a new boot of the SNMP engine. */
+    if (child->clock.boots) {
         snmp_library_boot_after(snmpv3_local_snmpEngineBoots());
         snmp_boots_keep(get_persistent_directory());
         snmp_store(netsnmp_ds_get_string(NETSNMP_DS_LIBRARY_ID, NETSNMP_DS_LIB_APPTYPE));
@@ -237,7 +242,7 @@ static void answer_hello(struct snmp_child *child)
     octets_put_data(&child->answer, child->id->octets, child->id->length);
     octets_put(&child->answer, child->clock.boots);
     send_message(child, SNMP_ENGINE, -1);
-    child->woken = true; /* The new process fetches without being told. */
+    child->woken = true; /* A new process fetches its instructions without an SNMP_WAKE. */
     child->settled = false;
     child->introduce(child->owner);
     instructions_return(&child->instructions, waiting, SNMP_NOTIFY);
@@ -260,8 +265,8 @@ static void answer_fetch(struct snmp_child *child)
 }
 
 /*
- * Check a manager's address with TCP wrappers. Net-SNMP counts each admitted packet, but so does
- * noria-snmp, so that count is undone.
+ * Check a manager's address with TCP wrappers. Net-SNMP's check increments snmpInPkts for an
+ * admitted packet. noria-snmp counts that packet too, so undo the increment.
  */
 static void answer_admit(struct snmp_child *child)
 {
@@ -292,7 +297,8 @@ static void answer_request(struct snmp_child *child)
     }
     precedence_yield(child->precedence);
     netsnmp_pdu *pdu = pdu_get_request(&child->question);
-    if (pdu && pdu->command != SNMP_MSG_SET) /* A SET waits for its commit, which is not a stall. */
+    /* Watch for stalls, except in a SET, which may legitimately wait long for its commit. */
+    if (pdu && pdu->command != SNMP_MSG_SET)
         stall_work_begin("SNMP");
     child->answered = pdu && child->tables && snmp_tables_walk(child->tables, pdu, &child->answer);
     if (child->answered)

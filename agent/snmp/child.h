@@ -3,9 +3,9 @@
  * notification targets.
  *
  * This code receives decoded requests and answers them with Net-SNMP's agent library, so it handles
- * neither BER nor keys. Instructions for the process wait in a queue, from which the process
- * fetches them one by one. A restarted process knows nothing, so the owner then queues everything
- * again.
+ * neither BER nor keys. Instructions for the process, such as to serve a socket or send a
+ * notification, wait in a queue, from which the process fetches them one by one. A restarted
+ * process has no state, so the callback introduce() then queues all settings again.
  *
  * Call the functions on the SNMP thread, while Net-SNMP runs as master agent.
  */

@@ -16,7 +16,10 @@ struct snmp_destination {
     uint16_t port;   /**< The UDP port. */
     char *community; /**< The community, which is a secret. NULL for SNMPv3. Owned. */
     char *user;      /**< The name of one of the agent's own SNMPv3 users, or NULL. Owned. */
-    /** A user of the target's SNMP engine. Its name is NULL if there is none. */
+    /**
+     * The SNMPv3 user that is defined on the target's SNMP engine, not on the agent's. Its name is
+     * NULL if no such user is configured.
+     */
     struct snmp_user remote;
     struct snmp_engine_id engine; /**< The target's engine ID, if `remote` is set. */
     bool inform;      /**< Send informs, which the target acknowledges (RFC 3416, 4.2.7). */
@@ -41,8 +44,8 @@ const struct snmp_user *snmp_destination_user(const struct snmp_destination *des
                                               const struct snmp_settings *settings);
 
 /**
- * Check the users of the targets' engines. None may name the agent's own engine, and two targets
- * must not give the same user different keys.
+ * Check the SNMPv3 users that are defined on the targets' SNMP engines. A target's engine ID must
+ * not be the agent's own, and two targets must not give the same user different keys.
  * @param id The agent's own engine ID.
  */
 enum outcome snmp_destinations_check(const struct snmp_settings *settings,

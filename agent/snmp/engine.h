@@ -17,8 +17,8 @@
 #include "agent/snmp/usm.h"
 
 /**
- * The SNMP engine. Before use, set `agent` and the members that the owner supplies, and zero the
- * rest.
+ * The state of Net-SNMP's agent library in this process. Before use, set `agent` and the fields
+ * that the caller supplies, such as `directory` and the callbacks, and zero the rest.
  */
 struct snmp_engine {
     struct agent *agent;
@@ -32,7 +32,10 @@ struct snmp_engine {
     struct snmp_set *set;            /**< Owned. */
     const struct snmp_table **known; /**< All tables, NULL-terminated. Owned. */
     struct snmp_tables *tables;      /**< The tables as registered with Net-SNMP. Owned. */
-    /** The callbacks around a change by SET, and their argument. See struct snmp_set_context. */
+    /**
+     * The callbacks that run before and after a SET request changes the configuration, and their
+     * argument. See struct snmp_set_context.
+     */
     bool (*begin_change)(void *owner);
     void (*end_change)(void *owner);
     void *owner;
@@ -43,13 +46,15 @@ struct snmp_engine {
     int wake;                       /**< The eventfd that wakes the SNMP thread. */
     struct pollfd *polled; /**< The descriptors to poll, starting with the eventfd. Owned. */
     size_t polled_count, polled_room;
-    /** The number of the listeners' descriptors in `polled`. They follow the eventfd. */
+    /**
+     * How many descriptors in `polled` belong to `listeners`. They come directly after the eventfd.
+     */
     size_t listening;
     int busy; /**< The socket that was read last. */
     /** How many more requests may be read from `busy` before all descriptors are polled again. */
     unsigned ahead;
     struct snmp_engine_id id;
-    /** The settings whose users and targets noria-snmp has been given. */
+    /** The settings whose users and targets have been sent to the child process noria-snmp. */
     const struct snmp_settings *served;
 };
 
@@ -72,8 +77,8 @@ enum outcome snmp_engine_retry(struct snmp_engine *engine, struct error *err);
 
 /**
  * Wait for requests and answer them. The wait also ends on a wake-up or a timeout.
- * @return true if all descriptors were polled, so that the caller should check for orders from
- *     other threads.
+ * @return true if all descriptors were polled, including the eventfd by which other threads wake
+ *     this thread. The caller should then check for requests from those threads.
  */
 bool snmp_engine_serve(struct snmp_engine *engine, unsigned milliseconds);
 

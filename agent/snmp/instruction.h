@@ -1,6 +1,6 @@
 /*
- * The queue of instructions for noria-snmp: settings to learn and things to do, in the order in
- * which the process fetches them.
+ * The queue of instructions that the agent has for its child process noria-snmp, such as new
+ * settings or a notification to send. noria-snmp fetches them in the order of the queue.
  */
 #ifndef NORIA_SNMP_INSTRUCTION_H
 #define NORIA_SNMP_INSTRUCTION_H
@@ -11,7 +11,7 @@
 struct instruction {
     struct instruction *next;
     enum snmp_message kind;
-    uint32_t number; /**< The number of the socket that the instruction is about. */
+    uint32_t number; /**< The ID of the socket that the instruction is about. */
     int file;        /**< A borrowed descriptor to pass along, or -1. */
     struct octets octets;
 };
@@ -50,7 +50,7 @@ struct instruction *instructions_take_all(struct instructions *instructions);
 void instructions_return(struct instructions *instructions, struct instruction *first,
                          enum snmp_message kind);
 
-/** Wipe and free an instruction. It may be NULL. */
+/** Wipe and free an instruction. `instruction` may be NULL. */
 void instruction_free(struct instruction *instruction);
 
 #endif

@@ -18,7 +18,7 @@
 
 /** A listening socket. */
 struct snmp_listener {
-    char *spec; /**< The address as the settings write it. Owned. */
+    char *spec; /**< The address as written in the settings. Owned. */
     int socket; /**< Owned. */
     int type;   /**< SOCK_DGRAM or SOCK_STREAM. */
     uint32_t number;
@@ -28,7 +28,7 @@ struct snmp_listener {
 struct snmp_connection {
     int socket; /**< Owned. noria-snmp has a duplicate. */
     uint32_t number;
-    uint32_t listener; /**< The number of the listener that accepted it. */
+    uint32_t listener; /**< The `number` of the listener that accepted the connection. */
 };
 
 /** All listening sockets and their connections. Before use, set `child` and zero the rest. */
@@ -39,7 +39,7 @@ struct snmp_listeners {
     size_t connection_count;
     struct snmp_connection connections[SNMP_CONNECTIONS_MAX];
     uint32_t last_number;
-    bool said; /**< It has been logged that there are too many connections. */
+    bool said; /**< "Too many connections" has already been logged. */
 };
 
 /**
@@ -56,8 +56,8 @@ enum outcome snmp_listeners_open(struct snmp_listeners *listeners,
                                  const struct snmp_address *address, struct error *err);
 
 /**
- * Pass the listening sockets to a newly started noria-snmp. The TCP connections have ended with the
- * previous process.
+ * Pass the listening sockets to a newly started noria-snmp process. TCP connections are not passed
+ * on, because they ended when the previous process exited.
  */
 void snmp_listeners_introduce(struct snmp_listeners *listeners);
 

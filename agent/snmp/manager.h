@@ -21,13 +21,13 @@
 
 /** A localised key (RFC 3414, 2.6). It is a secret. */
 struct snmp_key {
-    size_t length; /**< 0 means that there is no ID. */
+    size_t length; /**< 0 means that there is no key. */
     unsigned char octets[SNMP_KEY_MAX];
 };
 
 /**
- * A subtree of OIDs in a view. If some positions of the OID are wildcards, it stands for a family
- * of subtrees.
+ * A subtree of OIDs in a view. An OID with wildcards at some positions stands for a family of
+ * subtrees.
  */
 struct snmp_subtree {
     oid name[MAX_OID_LEN]; /**< 0 at the wildcard positions. */
@@ -61,7 +61,7 @@ struct snmp_user {
 
 /** An SNMP engine ID. */
 struct snmp_engine_id {
-    size_t length; /**< 0 means that there is no ID. */
+    size_t length; /**< 0 means that there is no key. */
     unsigned char octets[SNMP_ENGINE_ID_MAX];
 };
 

@@ -21,7 +21,8 @@
 /** Kinds of messages. */
 enum snmp_message {
     /** Questions from noria-snmp, to which the agent replies. */
-    SNMP_HELLO = 1, /**< A new process has started, and knows nothing. The reply is SNMP_ENGINE. */
+    /** noria-snmp has just started and has no settings yet. The reply is SNMP_ENGINE. */
+    SNMP_HELLO = 1,
     SNMP_FETCH, /**< Requests the next instruction, and confirms that the previous one is done. */
     /**
      * Carries an address, and asks whether that host may send requests. The reply is SNMP_YES or
@@ -45,7 +46,11 @@ enum snmp_message {
     SNMP_NOTIFY,   /**< Carries the variables of a notification for all targets. */
     SNMP_YES,
     SNMP_RESPONSE, /**< Carries an error status and variables. */
-    SNMP_LATER,    /**< The settings are being changed: fetch instructions, then ask again. */
+    /**
+     * The settings are being changed. noria-snmp must fetch its instructions and then repeat the
+     * request.
+     */
+    SNMP_LATER,
 };
 
 /** Serialise what noria-snmp needs to know about the users and targets. */

@@ -34,7 +34,8 @@ void snmp_notifier_register(struct snmp_notifier *notifier, const struct snmp_en
 void snmp_notifier_free(struct snmp_notifier *notifier);
 
 /**
- * Start sending to the destinations in the settings. They are notified of the agent's start once.
+ * Start sending notifications to the destinations in the settings. The notification that the agent
+ * has started is sent only once.
  * @param child The connection to noria-snmp, which knows the destinations and does the sending.
  *     Borrowed.
  */

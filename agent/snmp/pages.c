@@ -5,13 +5,13 @@
 
 #include "base/log.h"
 
-/* A table with fewer entries than this is read as a whole, not in pages. */
+/* A MIB table with fewer configuration entries than this is read as a whole, not in pages. */
 #define ENTRIES_MIN 500
 
 /*
- * The number of entries in a page. It is small enough for a backend to query its engine for just
- * these entries. With more, the IPVS backend would read the kernel's whole table for every page,
- * which is slow.
+ * The number of configuration entries, such as virtual servers, in a page. It is small enough for a
+ * backend to query the state of just these entries. With more, the IPVS backend would read the
+ * kernel's whole table for every page, which is slow.
  */
 #define PAGE_ENTRIES 16
 
@@ -22,12 +22,12 @@
 #define LIFETIME_MIN UINT64_C(1000000000)
 #define LIFETIME_PER_COST 20
 
-/* The rows of up to PAGE_ENTRIES consecutive entries. */
+/* The MIB rows of up to PAGE_ENTRIES consecutive configuration entries. */
 struct snmp_page {
     struct snmp_rows rows; /* rows.leaves is borrowed from snmp_pages.model. */
 };
 
-/* The list whose instances give the first part of the index. */
+/* Return the YANG list whose instances supply the first part of the table's index. */
 static const struct lysc_node *first_list(const struct snmp_table *table,
                                           const struct lysc_node *row)
 {
@@ -57,7 +57,10 @@ void snmp_pages_init(struct snmp_pages *pages, struct agent *agent, const struct
 
 void snmp_pages_end(struct snmp_pages *pages)
 {
-    /* clang's analyzer does not see that the last statement empties the pages for a second call. */
+    /*
+     * clang's analyzer warns falsely about a second call of this function. It does not see that the
+     * last statement resets `pages`.
+     */
     // NOLINTBEGIN(clang-analyzer-unix.Malloc)
     for (size_t i = 0; i < pages->slot_count; i++) {
         struct snmp_page *page = pages->slots[i];
@@ -82,7 +85,7 @@ static int compare_places(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Allocate the slots, and sort the unit's entries by number. */
+/* Allocate the page slots, and fill `places` with the configuration entries, sorted by number. */
 static bool find_places(struct snmp_pages *pages, size_t first, size_t count)
 {
     pages->places = calloc(count, sizeof(*pages->places));
@@ -138,8 +141,8 @@ static int compare_keys(const void *a, const void *b)
 }
 
 /*
- * Read the state of `count` consecutive entries, and fill `rows` from it. Entries that cannot have
- * rows are skipped.
+ * Read the operational state of `count` consecutive configuration entries, and fill `rows` from it.
+ * Entries that cannot yield rows of this table are skipped.
  */
 static enum outcome read_entries(struct snmp_pages *pages, size_t first, size_t count,
                                  struct snmp_rows *rows, struct error *err)
@@ -166,8 +169,8 @@ static enum outcome read_entries(struct snmp_pages *pages, size_t first, size_t 
     if (outcome != DONE)
         return outcome;
     /*
-     * Skip an entry that has been deleted and recreated meanwhile. It has a new number, and so
-     * belongs to another page.
+     * Skip a configuration entry that has been deleted and recreated since the pages were laid out.
+     * It has a new number, and so belongs to another page.
      */
     for (size_t i = 0; i < state.count; i++) {
         uint32_t number = state.entries[i]->number;
@@ -218,14 +221,15 @@ static const struct snmp_page *page_at(struct snmp_pages *pages, size_t slot)
 }
 
 /*
- * Return the slot of the first entry whose number is at least `number`, or slot_count if there is
- * none.
+ * Return the page slot of the first configuration entry whose number is at least `number`. Return
+ * slot_count if there is no such entry.
  */
 static size_t slot_of(const struct snmp_pages *pages, oid number)
 {
     size_t low = 0, high = pages->count;
 
-    if (pages->last < pages->slot_count) { /* A walk usually continues in the last slot. */
+    /* A table walk usually continues in the slot that was used last. */
+    if (pages->last < pages->slot_count) {
         size_t first = pages->last * PAGE_ENTRIES, end = first + PAGE_ENTRIES;
         if (pages->places[first].number <= number && end < pages->count &&
             number < pages->places[end].number) {
@@ -246,8 +250,8 @@ static size_t slot_of(const struct snmp_pages *pages, oid number)
 const struct snmp_rows *snmp_pages_rows(struct snmp_pages *pages, const oid *suffix, size_t length)
 {
     /*
-     * The suffix is the entry's sub-identifier, the column, and then the index. If no row matches,
-     * any page will do.
+     * suffix[0] is the sub-identifier of the table's Entry object, suffix[1] is the column, and the
+     * index starts at suffix[2]. If no row can match, any page will do.
      */
     size_t slot = length > 2 ? slot_of(pages, suffix[2]) : 0;
     const struct snmp_page *page =

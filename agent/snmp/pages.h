@@ -1,10 +1,11 @@
 /*
- * Reads the rows of a large MIB table in pages of a few configuration entries each.
+ * Reads the rows of a large MIB table in pages. A page covers a few configuration entries, such as
+ * virtual servers.
  *
  * Reading the state of a hundred thousand virtual servers takes seconds, and no manager waits that
- * long for its first reply. If a table's index starts with the number of an entry, the entries are
- * sorted by number, and a request reads only the pages that it reaches. Call the functions on the
- * SNMP thread.
+ * long for its first reply. Paging works if the table's index starts with the unique number that
+ * the agent assigns to each entry. The entries are then sorted by that number, and a request reads
+ * only the pages that it needs. Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_PAGES_H
 #define NORIA_SNMP_PAGES_H
@@ -12,27 +13,30 @@
 #include "agent/core/agent.h"
 #include "agent/snmp/rows.h"
 
-/** A configuration entry with its number, by which it is sorted. */
+/**
+ * A configuration entry, such as a virtual server, with its unique number, which is the sort key.
+ */
 struct snmp_place {
     uint32_t number;
     const struct entry *entry; /**< Borrowed. */
 };
 
 /**
- * The pages of a table. Zero-initialise before use. Other code may read the documented members, but
- * must not change any.
+ * A MIB table that is read page by page. Zero-initialise it before use. Other code may read the
+ * documented fields, but must not change any field.
  */
 struct snmp_pages {
     /**
-     * The unit whose entry numbers are the first part of the table's index. NULL if there is none,
-     * so that the table cannot be paged.
+     * The configuration list (a "unit") whose entries' numbers form the first part of the table's
+     * index. NULL if the index does not start with such a number; the table cannot be paged then.
      */
     const struct unit *unit;
-    /** The table's rows as snmp_rows_init() has prepared them, the template for each page. */
+    /** An empty set of rows from snmp_rows_init(), which serves as the template for each page. */
     const struct snmp_rows *model;
     struct agent *agent;
-    struct snapshot *running;  /**< A reference to the snapshot that holds the entries, or NULL. */
-    struct snmp_place *places; /**< All entries of the unit, sorted by number. Owned. */
+    struct snapshot *running; /**< A reference to the snapshot that holds the entries, or NULL. */
+    /** All entries of the configuration list `unit`, sorted by number. Owned. */
+    struct snmp_place *places;
     size_t count;
     /** One page for every PAGE_ENTRIES entries, NULL until it is read. Owned. */
     struct snmp_page **slots;
@@ -51,8 +55,8 @@ void snmp_pages_init(struct snmp_pages *pages, struct agent *agent, const struct
 
 /**
  * Discard all pages, and start again from the current running configuration.
- * @return Whether the table has enough entries to be read in pages. If it has not, or if memory has
- *     run out, the result is false and there are no pages.
+ * @return true if the table is read in pages. false if it has too few entries for paging, or if out
+ *     of memory; there are then no pages.
  */
 bool snmp_pages_begin(struct snmp_pages *pages);
 
@@ -74,8 +78,8 @@ const struct snmp_rows *snmp_pages_next(struct snmp_pages *pages, const oid *suf
                                         bool inclusive, struct snmp_instance *at);
 
 /**
- * Call snmp_rows_fill(), and let the table's `look` callback see the running configuration during
- * the call.
+ * Call snmp_rows_fill(). If the table has a `look` callback, pass it the running configuration
+ * beforehand, and NULL afterwards.
  */
 enum outcome snmp_pages_fill(struct agent *agent, struct snmp_rows *rows,
                              const struct operational *state, struct error *err);

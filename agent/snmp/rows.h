@@ -28,7 +28,8 @@ struct snmp_rows {
     const struct lysc_node *other;  /**< The schema node of table->other_row, or NULL. */
     const struct lysc_node *third;  /**< The schema node of table->third_row, or NULL. */
     /**
-     * The rows were requested since they were filled. The code that fills them maintains this flag.
+     * A manager has requested the rows since they were last filled. The caller that fills the rows
+     * maintains this flag.
      */
     bool asked;
     bool filled; /**< The rows have been filled from operational state. */
@@ -46,7 +47,7 @@ struct snmp_rows {
     /** The string values, packed one after another, each as its length and its bytes. Owned. */
     unsigned char *texts;
     size_t text_size, text_capacity;
-    /** The indexes that the table computes itself, packed one after another. Owned. */
+    /** The row indexes from the table's `index` callback, packed one after another. Owned. */
     uint32_t *indexes;
     size_t index_size, index_capacity;
 };
@@ -54,8 +55,8 @@ struct snmp_rows {
 /** The index of a row and where its values are. */
 struct snmp_row {
     /**
-     * The row's index. If the table computes its indexes, this is the offset and length in
-     * snmp_rows.indexes.
+     * The row's index. If the table has an `index` callback, this holds instead the offset and
+     * length of the index in snmp_rows.indexes.
      */
     uint32_t index[SNMP_INDEX_MAX];
     uint32_t cell; /**< The row's position in each column's cells. */
@@ -79,15 +80,15 @@ enum outcome snmp_rows_init(struct snmp_rows *rows, const struct snmp_table *tab
                             const struct ly_ctx *ctx, struct error *err);
 
 /**
- * Return whether a configuration node may yield rows once its state is read. The result is false
- * only if the table's rows come from configuration, and the node has none of them.
+ * Return whether a configuration node might yield table rows once its state is read. The result is
+ * false only if the rows stand for configuration nodes, and `node` contains no such node.
  */
 bool snmp_rows_may_have(const struct snmp_rows *rows, const struct lyd_node *node);
 
 /** Remove all rows. */
 void snmp_rows_empty(struct snmp_rows *rows);
 
-/** Free what rows own, and empty them. */
+/** Free the memory that `rows` owns, and leave it empty. */
 void snmp_rows_free(struct snmp_rows *rows);
 
 /** Replace the rows with those built from operational state. On failure, no rows are left. */
@@ -124,7 +125,7 @@ size_t snmp_rows_suffix(const struct snmp_rows *rows, const struct snmp_instance
 const uint32_t *snmp_rows_index(const struct snmp_rows *rows, const struct snmp_row *row,
                                 size_t *length);
 
-/** The leaf that gives a column its values, or NULL. */
+/** Return the YANG leaf that supplies a column's values, or NULL. */
 const struct lysc_node *snmp_rows_leaf(const struct snmp_rows *rows, size_t column);
 
 /** Whether the row of an instance has a value in the instance's column. */

@@ -25,11 +25,11 @@ struct snmp_set;
 /** What the SET handler needs from the rest of the agent. */
 struct snmp_set_context {
     struct agent *agent;
-    struct snmp_cache *cache; /**< Its rows are read again after a commit. */
+    struct snmp_cache *cache; /**< The cached MIB tables, which are read again after a commit. */
     /** Points to the current settings. While *settings is NULL, nobody may write. */
     struct snmp_settings *const *settings;
     /**
-     * Called before the SNMP thread starts a transaction, which may block it.
+     * Called before the SNMP thread starts a transaction, which may block that thread.
      * @return Whether the transaction may start.
      */
     bool (*begin_change)(void *owner);
@@ -40,7 +40,7 @@ struct snmp_set_context {
 /** Create the SET handler. Return NULL if out of memory. */
 struct snmp_set *snmp_set_new(const struct snmp_set_context *context);
 
-/** Free the SET handler. It may be NULL. */
+/** Free the SET handler. `set` may be NULL. */
 void snmp_set_free(struct snmp_set *set);
 
 /**

@@ -38,7 +38,10 @@ struct snmp_network {
 /** One community string. */
 struct snmp_community {
     char *name; /**< The community string, which is a secret. Owned. */
-    /** The login name under which the community writes, or NULL if it may only read. Owned. */
+    /**
+     * The login name under which SET requests with this community run, or NULL if the community may
+     * only read. Owned.
+     */
     char *writer;
     char *view; /**< The name of the community's view. NULL means that it sees everything. Owned. */
     size_t length; /**< The length of `name`. */
@@ -52,8 +55,8 @@ struct snmp_settings {
     enum snmp_mode mode;
     char *agentx_socket; /**< Owned. */
     /**
-     * The login name under which the master agent's managers write, or NULL if they may only read.
-     * Owned.
+     * The login name under which SET requests from the AgentX master agent run, or NULL if such
+     * requests are not allowed. Owned.
      */
     char *agentx_writer;
     char *contact;  /**< sysContact, or NULL. Owned. */
@@ -80,12 +83,12 @@ struct snmp_settings {
 enum outcome snmp_settings_new(const struct schema *schema, const struct snapshot *snapshot,
                                struct snmp_settings **settings, struct error *err);
 
-/** Free the settings. They may be NULL. */
+/** Free the settings. `settings` may be NULL. */
 void snmp_settings_free(struct snmp_settings *settings);
 
 /**
- * Return whether the settings have a listening address with the given `spec`. NULL settings have
- * none.
+ * Return whether the settings contain a listening address with the given `spec`. Return false if
+ * `settings` is NULL.
  */
 bool snmp_settings_have(const struct snmp_settings *settings, const char *spec);
 

@@ -1,6 +1,6 @@
 /*
- * The AgentX subagent (RFC 2741): what the mode agentx needs in addition to the tables. Call the
- * functions on the SNMP thread.
+ * The code that Noria needs to run as an AgentX subagent (RFC 2741), apart from the MIB tables.
+ * Call the functions on the SNMP thread.
  *
  * A master agent requests one variable at a time, even if its manager requests many, and Net-SNMP's
  * subagent passes each request through pipes internally. To save that cost, a request that concerns
@@ -21,8 +21,8 @@ void snmp_subagent_configure(const char *socket);
 enum outcome snmp_subagent_check(const char *socket, struct error *err);
 
 /**
- * Start answering the master agent's requests for the tables directly. Do nothing if no master
- * agent is connected.
+ * Start answering the master agent's requests for Noria's tables directly, bypassing Net-SNMP's
+ * slower dispatch. Do nothing if no master agent is connected.
  */
 void snmp_subagent_adopt(struct snmp_tables *tables);
 
@@ -30,8 +30,8 @@ void snmp_subagent_adopt(struct snmp_tables *tables);
 struct netsnmp_transport_s *snmp_subagent_transport(void);
 
 /**
- * Return whether the last request was answered directly. If not, Net-SNMP may still have work
- * pending.
+ * Return whether the master agent's last request was answered directly, bypassing Net-SNMP. If not,
+ * Net-SNMP may still have work pending.
  */
 bool snmp_subagent_answered(void);
 

@@ -15,7 +15,7 @@
 void snmp_system_register(struct snmp_settings *const *settings, const struct snmp_clock *clock);
 
 /**
- * List Noria's MIBs in sysORTable, which for a subagent is the master agent's table. Call it
+ * List Noria's MIBs in sysORTable. A subagent lists them in the master agent's sysORTable. Call it
  * between init_agent() and init_snmp().
  */
 void snmp_system_register_mibs(bool subagent);

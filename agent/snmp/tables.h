@@ -1,5 +1,5 @@
 /*
- * Collects the MIB tables to serve from the agent's own parts and from the backends.
+ * Collects the MIB tables to serve: those of the agent itself, and those of the backends.
  */
 #ifndef NORIA_SNMP_TABLES_H
 #define NORIA_SNMP_TABLES_H

@@ -14,16 +14,19 @@
  * The configuration entries that the variables of one SET can refer to. Zero-initialise before use.
  */
 struct snmp_targets {
-    struct snapshot *running;     /**< A reference to the running configuration. */
-    const struct unit *unit;      /**< The unit that `entries` belong to. */
+    struct snapshot *running; /**< A counted reference to the running configuration. */
+    const struct unit *unit;  /**< The configuration list (a "unit") that `entries` belong to. */
     const struct entry **entries; /**< Sorted by entry number. The array is owned. */
     size_t count;
 };
 
-/** Initialise the targets from the current running configuration. */
+/**
+ * Initialise `targets` with the current running configuration, in which the variables of one SET
+ * are then looked up.
+ */
 void snmp_targets_begin(struct snmp_targets *targets, struct agent *agent);
 
-/** Release what the targets hold, and empty them. */
+/** Release the snapshot and the array that `targets` holds, and leave it empty. */
 void snmp_targets_clear(struct snmp_targets *targets);
 
 /**
@@ -55,12 +58,12 @@ bool snmp_target_find(struct snmp_targets *targets, const struct snmp_rows *rows
 bool snmp_target_is_rpc(const struct snmp_rows *rows, size_t column);
 
 /**
- * Find a column's rpc and its input for the row that an OID names. The row comes from the
- * operational state, and need not be configured.
+ * For a writable column that stands for an rpc, find the rpc and its input for the row that an OID
+ * names. The row comes from the operational state, and need not be configured.
  * @param rows The table's current rows.
  * @param[out] path The path of the rpc. The caller frees it.
- * @param[out] value The value for the rpc's input leaf, whose name is the last step of the column's
- *     leaf path. The caller frees it.
+ * @param[out] value The value for the rpc's input leaf, whose name is the last component of the
+ *     column's leaf path. The caller frees it.
  * @return false if there is no such row, or if out of memory.
  */
 bool snmp_target_rpc(const struct snmp_rows *rows, size_t column, const oid *suffix, size_t length,

@@ -17,7 +17,7 @@ struct snmp_report {
     bool finished; /**< Whether submitted settings have been processed since the last report. */
     enum outcome outcome; /**< The result of applying the settings. */
     struct error error;   /**< Why the settings were not applied. The receiver clears it. */
-    bool up;              /**< Whether all that the settings ask for is served. */
+    bool up;              /**< Whether the SNMP service is running fully as configured. */
     char *reason;         /**< Why `up` is false, or NULL. The receiver frees it. */
 };
 
@@ -36,12 +36,12 @@ enum outcome snmp_thread_start(struct agent *agent, const struct snmp_engine_id 
  * Submit new settings to the SNMP thread. The result of the previous settings must have been
  * reported. Core thread.
  *
- * While the SNMP thread waits for the transaction of a SET, nobody may wait for that thread. In
- * that case the settings are applied after the transaction, and a failure shows only in the SNMP
- * agent's status.
+ * If the SNMP thread is blocked in the transaction of a SET, waiting for that thread would
+ * deadlock. In that case the settings are applied after the transaction, and a failure shows only
+ * in the SNMP agent's status.
  * @param settings The function takes ownership.
  * @param strict As in snmp_engine_apply().
- * @return Whether a report will say that the thread has finished with these settings.
+ * @return true if the caller may wait for a report with `finished` set for these settings.
  */
 bool snmp_thread_submit(struct snmp_thread *thread, struct snmp_settings *settings, bool strict);
 

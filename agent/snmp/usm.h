@@ -16,8 +16,8 @@ bool snmp_usm_localize(const struct snmp_engine_id *id, const char *hash, const 
                        struct snmp_key *key);
 
 /**
- * Replace Net-SNMP's users with those in the settings, including the users of the targets' engines.
- * Call it on the SNMP thread.
+ * Replace Net-SNMP's SNMPv3 users with those in the settings, including the remote users of
+ * notification targets. Call it on the SNMP thread.
  */
 enum outcome snmp_usm_apply(const struct snmp_engine_id *id, const struct snmp_settings *settings,
                             struct error *err);

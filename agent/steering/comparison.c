@@ -1,6 +1,8 @@
 /*
- * Compares this node's orders with another member's, when a member joins the group or is
- * synchronised. A list of orders is represented as an order_book with one slot on each page.
+ * Compares the operators' orders (temporary overrides, such as drains) on this node with those on
+ * another member of the device group. This happens when a member joins the group or is
+ * synchronised. Each member's list of orders is held in a struct order_book, with a single slot for
+ * each real server or host.
  */
 #include <stdio.h>
 #include <string.h>
@@ -9,7 +11,10 @@
 #include "agent/steering/shared.h"
 #include "base/clock.h"
 
-/* A placeholder for the member that gave an order, which a list of orders does not record. */
+/*
+ * A dummy member ID. order_book_give() needs the member that gave an order, but the lists that are
+ * compared here do not record it.
+ */
 #define ANY_MEMBER 1
 
 struct listing {
@@ -46,7 +51,10 @@ static void add_held(void *arg, const char *target)
         add(listing, target, &order);
 }
 
-/* List active orders, and orders on real servers that only other members have. */
+/*
+ * List the operators' orders that are in force on this node, and those that wait because their real
+ * server is configured only on other members.
+ */
 static void list_own(struct listing *listing)
 {
     const struct order_book *book = shared_orders_book(listing->steering);
@@ -92,8 +100,8 @@ static void describe(struct text *lines, const struct order_page *page, const st
 }
 
 /*
- * Compare this node's order for a target with the other member's, and describe or apply the
- * difference. Either `own` or `theirs` may be NULL.
+ * Compare the operator's order that this node has for a real server or host (`own`) with the other
+ * member's (`theirs`), and describe or apply the difference. Either may be NULL.
  */
 static void compare_orders(const struct comparison *comparison, const struct order_page *page,
                            const struct order *own, const struct order *theirs)

@@ -1,9 +1,11 @@
 /*
- * Orders for a host, which drain all real servers with the host's address, in all virtual servers.
+ * Host orders. An operator gives a host order to drain all real servers with the host's address, in
+ * all virtual servers.
  *
- * A host order is copied to each of these real servers, unless the real server's own order already
- * keeps clients away. It also applies to real servers that are configured later, and to those whose
- * own order ends (maintenance.c, configured.c). The copies have the timestamp of the host order.
+ * A host order is copied to each of these real servers, unless the real server already has an order
+ * that keeps clients away, such as force-down. The host order also applies to real servers that are
+ * configured later, and to real servers whose individual order ends (maintenance.c, configured.c).
+ * The copies have the timestamp of the host order.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -59,11 +61,11 @@ bool hosts_order(const struct steering *steering, const char *address, struct st
     return host;
 }
 
-/* Applying host orders. */
+/* Applying a host's drain to its real servers. */
 
 /*
- * Return whether a real server's order already keeps clients away, which makes the host order
- * unnecessary there.
+ * Return whether an order on a real server, such as force-down, already keeps new clients away. A
+ * drain of the whole host then need not be applied to that real server.
  */
 static bool keeps_away(const struct steering_order *order)
 {
@@ -80,8 +82,8 @@ bool hosts_overrule(const struct steering *steering, const char *address,
 }
 
 /*
- * Apply a changed host order to one of the host's real servers. Always return false, so that
- * each_real() continues.
+ * After a host's drain has been ordered or revoked, update one of the host's real servers. Always
+ * return false, so that each_real() continues.
  */
 static bool renew(void *arg, const struct steering_key *key)
 {
@@ -92,8 +94,8 @@ static bool renew(void *arg, const struct steering_key *key)
     if (!now.order.host && (!find(steering, key->address) || keeps_away(&now.order)))
         return false;
     /*
-     * In a device group, orders may arrive out of sequence, so keep an operator's order on the real
-     * server if it is the newer one.
+     * In a device group, operators' orders may arrive out of sequence. If an operator's order for
+     * this real server is newer than the order for its host, keep the real server's order.
      */
     if (steering->agent->group && group_self(steering->agent->group) &&
         steering_is_operators(&now.order) && !hosts_overrule(steering, key->address, &now.order))
@@ -110,8 +112,8 @@ static bool is_there(void *arg, const struct steering_key *key)
 }
 
 /*
- * Call a function for each real server with the given address, until it returns true. Return
- * whether it did.
+ * Call `function` for each real server with the given address, until a call returns true. Return
+ * whether any call returned true.
  */
 static bool each_real(const struct agent *agent, const struct snapshot *running,
                       const char *address,
@@ -133,8 +135,8 @@ static bool each_real(const struct agent *agent, const struct snapshot *running,
 }
 
 /*
- * Store a host's order in memory, or remove it if order->kind is HOST_NONE. Return false if out of
- * memory.
+ * Store an operator's order to drain a host in memory, or remove the host's order if order->kind is
+ * HOST_NONE. Return false if out of memory.
  */
 static bool put(struct steering *steering, const char *address, const struct order *order,
                 bool told)
@@ -161,7 +163,10 @@ static bool hold(void *arg, const char *address, const struct order *order, enum
     struct steering *steering = arg;
     if (!put(steering, address, order, cause == ORDER_STORED))
         return false;
-    /* For an order loaded at start-up, steering_maintain_all() updates the real servers. */
+    /*
+     * ORDER_STORED means that the order was loaded from disk at start-up. In that case
+     * steering_maintain_all() updates the real servers later.
+     */
     if (cause != ORDER_STORED)
         each_real(steering->agent, steering->agent->running, address, renew, steering);
     workplaces_notify(steering);
@@ -195,7 +200,7 @@ struct progress {
 
 /*
  * Count a host's real servers, those that have drained, and the remaining connections. Call it with
- * the lock held, or on the core thread.
+ * steering->lock held, or on the core thread.
  */
 static struct progress look_at(const struct steering *steering, const char *address)
 {
@@ -276,7 +281,7 @@ enum outcome hosts_read(struct steering *steering, struct lyd_node *node, struct
     return outcome;
 }
 
-/* Orders of other members (shared.h). */
+/* Callbacks for sharing host drains with the other members of the device group (shared.h). */
 
 static bool shared_held(struct steering *steering, const char *address, struct order *order)
 {
@@ -306,7 +311,7 @@ const struct shared_scope shared_hosts = {shared_held, shared_each, shared_put};
 
 /* The rpcs. */
 
-/* A host order that is being written to stable storage. */
+/* An operator's order to drain or resume a host, while it is being written to stable storage. */
 struct host_giving {
     struct backend_call *call;
     struct steering *steering;

@@ -15,38 +15,46 @@
 #include "agent/transaction/transaction.h"
 #include "base/state_file.h"
 
-/** A current fact about one engine that other engines follow, such as a VRRP role (standing.h). */
+/**
+ * A named value that one backend publishes for others to act on, such as the role of a VRRP
+ * instance (standing.h).
+ */
 struct standing_fact {
     const char *kind; /**< A static string. */
     char *name;       /**< Owned. */
     int value;
-    bool frozen; /**< A rename is replacing the fact's name, so the value must not change. */
+    /** The VRRP instance is being renamed, so updates under this old name are ignored. */
+    bool frozen;
 };
 
-/** All current standing facts, and their followers. */
+/**
+ * All values that backends publish for each other, such as VRRP roles, and the subscribers to their
+ * changes.
+ */
 struct standing {
     struct standing_fact *facts; /**< Owned. */
     size_t count, room;
     struct standing_follower *followers;
 };
 
-/** Free the standing facts, and leave the struct empty. */
+/** Free all facts (the published values, such as VRRP roles), and leave the struct empty. */
 void standing_clear(struct standing *standing);
 
 /**
- * Handle one phase of a VRRP instance's rename: copy the facts about the instance to its new name,
- * and finally drop those of the unused name.
+ * Handle one phase of a VRRP instance's rename. The values published about the instance, such as
+ * its role, are first copied to the new name. At the end, the values under the name that is no
+ * longer used are dropped.
  */
 void standing_rename_instance(struct steering *steering, const struct rename *rename);
 
-/** An order for a host. */
+/** A host that an operator has ordered to drain. */
 struct host {
     char address[STEERING_ADDRESS_SIZE];
     struct order order;
     bool told; /**< It has been reported that the host has drained. */
 };
 
-/** The orders for hosts (hosts.c). */
+/** The hosts that operators have ordered to drain (hosts.c). */
 struct hosts {
     struct orders *orders;
     struct host *hosts; /**< Owned. Only the core thread writes it, with steering->lock held. */
@@ -54,25 +62,29 @@ struct hosts {
 };
 
 /**
- * An immediate write of the check results, which does not wait to batch further changes
- * (verdicts.c).
+ * The state of an urgent write of the health check results to disk, which does not wait to batch
+ * further changes (verdicts.c).
  */
 struct steering_haste {
-    struct state_file_waiter waiter; /**< Must be the first member. */
+    struct state_file_waiter waiter; /**< Must be the first field. */
     struct steering *steering;       /**< NULL while no immediate write is in progress. */
     bool again;                      /**< Another write is due after the current one. */
     uint64_t next; /**< The earliest time for the next write, on the clock of uv_hrtime(). */
 };
 
-/** The calls whose orders are stored, but whose replies still wait for the backends (replies.c). */
+/**
+ * Operators' calls, such as drains, that have been stored on disk, but whose replies wait until the
+ * backends have applied them (replies.c).
+ */
 struct replies {
     struct backend_call **calls; /**< The array is owned. */
     size_t count, room;
 };
 
 /**
- * The state of steering. It all belongs to the core thread, except that other threads may read the
- * table while they hold the lock.
+ * The run-time state that steers traffic to real servers: health check results and operators'
+ * orders, such as drains. It all belongs to the core thread, except that other threads may read
+ * `table` while they hold `lock`.
  */
 struct steering {
     struct agent *agent;
@@ -82,24 +94,29 @@ struct steering {
     uv_idle_t turn;     /**< Runs once, at the start of the next iteration of the event loop. */
     uv_idle_cb on_turn; /**< The callback of `turn` (life.c). It never changes. */
     struct steering_service *changed;
-    uint64_t generation; /**< Increases with every change that is reported to the followers. */
+    /** Increases with every change that is reported to the subscribers in `followers`. */
+    uint64_t generation;
     struct steering_follower *followers;
     struct steering_workplace *workplaces; /**< Written under the lock. */
     struct transactions_follower transactions;
     struct rename_follower renames;
     struct standing standing;
     struct ways *ways;     /**< Owned. */
-    struct orders *orders; /**< The stored orders on real servers. */
+    struct orders *orders; /**< The stored operators' orders on real servers, such as drains. */
     struct hosts hosts;
     struct replies replies;
-    struct shared_orders *shared; /**< The device group's orders on real servers and hosts. NULL
-                                     until the first iteration of the event loop. */
-    struct serving *serving;      /**< Orders on whole virtual servers. Owned. */
-    struct state_file *verdicts;  /**< The file of check results. */
+    /**
+     * The operators' orders on real servers and hosts, as shared with the device group. NULL until
+     * the first iteration of the event loop.
+     */
+    struct shared_orders *shared;
+    /** Operators' orders on whole virtual servers, such as stand-by. Owned. */
+    struct serving *serving;
+    struct state_file *verdicts; /**< The file of check results. */
     struct steering_haste haste;
     /**
-     * The table holds something that must be checked after the transaction
-     * (steering_is_unconfirmed()).
+     * `table` holds an update that arrived during a transaction, and must be checked against the
+     * configuration afterwards (steering_is_unconfirmed()).
      */
     bool unconfirmed;
     bool stopping;
@@ -108,52 +125,63 @@ struct steering {
 /* The following functions are in changes.c. */
 
 /**
- * Schedule the reporting of changes and the pending writes for the next iteration of the event
- * loop.
+ * Schedule steering's deferred work for the next iteration of the event loop: notifying the
+ * subscribers of changes, and starting the pending writes.
  */
 void steering_soon(struct steering *steering);
 
 /** Mark a virtual server as changed. */
 void steering_note(struct steering *steering, struct steering_service *service);
 
-/** Report the changes to the followers. */
+/** Notify the subscribers (struct steering_follower) of the virtual servers that have changed. */
 void steering_tell(struct steering *steering);
 
-/** Remove a record if it holds no information any more. Call it with the lock held. */
+/**
+ * Remove a real server's record from the table if it holds no information any more. Call it with
+ * steering->lock held.
+ */
 void steering_tidy(struct steering *steering, struct steering_record *record);
 
 /* The following functions are in orders.c. */
 
-/** Load the stored orders on real servers. Return false if out of memory. */
+/**
+ * Load the stored operators' orders on real servers, such as drains. Return false if out of memory.
+ */
 bool steering_orders_open(struct steering *steering);
 
 /**
- * Return whether an operator gave this order for the real server itself, rather than through its
- * host or the configuration.
+ * Return whether an operator gave this order (an override such as a drain) directly for the real
+ * server. The result is false for an order that comes from a drain of the whole host or from the
+ * configuration.
  */
 static inline bool steering_is_operators(const struct steering_order *order)
 {
     return order->kind && order->kind != STEERING_ORDER_LEAVE && !order->configured && !order->host;
 }
 
-/** Convert a steering order to the generic struct order of agent/orders. */
+/** Convert a struct steering_order to the generic struct order of agent/orders. */
 struct order steering_general_order(const struct steering_order *order);
 
 /* The following functions are in replies.c. */
 
-/** Complete a call with DONE as soon as all followers have applied the pending changes. */
+/**
+ * Complete a call with DONE as soon as all subscribed backends (struct steering_follower) have
+ * applied the pending changes.
+ */
 void replies_add(struct steering *steering, struct backend_call *call);
 
 /**
- * Complete the calls that need not wait any longer. If steering is stopping, complete all calls.
+ * Complete the calls from replies_add() whose changes the backends have applied. During shutdown,
+ * complete all of these calls.
  */
 void replies_send(struct steering *steering);
 
 /* The following functions are in forget.c. */
 
 /**
- * Drop what steering knows about servers that are no longer in the running configuration.
- * @param changes The changes to examine. NULL examines everything that steering knows.
+ * Drop the check results and operators' orders of servers that are no longer in the running
+ * configuration.
+ * @param changes The configuration changes to examine. If NULL, all known servers are examined.
  */
 void steering_forget(struct steering *steering, const struct change_set *changes);
 
@@ -161,51 +189,64 @@ void steering_forget(struct steering *steering, const struct change_set *changes
 void steering_forget_of(struct steering *steering, const struct entry *server);
 
 /**
- * Drop the orders on the real servers of the virtual server 'name', without sending events. It is
- * for renames, where the orders live on under the other name.
+ * Drop the operators' orders, such as drains, on the real servers of the virtual server `name`,
+ * without sending events. Use it when a virtual server is renamed, since the orders continue under
+ * the other name.
  */
 void steering_forget_orders(struct steering *steering, const char *name);
 
 /**
- * Drop the state of what a transaction has deleted, and apply the orders that it has configured.
- * This is the callback for transactions_follow().
+ * At the end of a transaction, drop the state of the servers that it has deleted, and apply the
+ * maintenance settings, such as drains, that it has configured. This is the callback for
+ * transactions_follow().
  */
 void steering_transaction_ended(void *arg, const struct change_set *changes);
 
 /* renames.c */
 
-/** Callback for renames_follow(): move orders and VRRP facts to an entry's new name. */
+/**
+ * When a virtual server or VRRP instance is renamed, move its run-time state, such as drains and
+ * the VRRP role, to the new name. This is the callback for renames_follow().
+ */
 void steering_renamed(void *arg, const struct rename *rename);
 
 /* The following functions are in workplaces.c. */
 
-/** Return whether any engine runs work on the host with this address. */
+/**
+ * Return whether a backend that gives hosts other work than load-balanced traffic, such as batch
+ * jobs, manages the host with this address.
+ */
 bool workplaces_have(const struct steering *steering, const char *address);
 
 /**
- * Return whether any engine still has work on the host with this address. Any thread, with the lock
- * held.
+ * Return whether the host with this address still has work that a drain must wait for, such as
+ * batch jobs. Any thread, with steering->lock held.
  */
 bool workplaces_busy(const struct steering *steering, const char *address);
 
-/** Notify the engines that the orders for hosts have changed. */
+/**
+ * Notify the backends that give work to hosts, such as batch jobs, that a host's drain has been
+ * ordered or has ended.
+ */
 void workplaces_notify(const struct steering *steering);
 
 /* The following functions are in hosts.c. */
 
-/** Load the stored orders for hosts. Return false if out of memory. */
+/** Load the stored operators' orders to drain hosts. Return false if out of memory. */
 bool hosts_open(struct steering *steering);
 
 /**
- * Get the order that a real server inherits from its host, for use when it has no other order.
- * @return Whether the host has an order.
+ * If an operator has ordered the host with this address to drain, fill `order` with the drain that
+ * the host's real servers inherit. It applies to a real server that has no other order.
+ * @return Whether the host has such an order.
  */
 bool hosts_order(const struct steering *steering, const char *address,
                  struct steering_order *order);
 
 /**
- * Return whether the host's order replaces a real server's own `order`. It does if it is at least
- * as recent, and the own order does not already keep clients away.
+ * Return whether a drain of the whole host replaces `order`, an operator's override for one of the
+ * host's real servers. The drain does so if it is at least as recent as `order`, and `order` does
+ * not already keep clients away.
  */
 bool hosts_overrule(const struct steering *steering, const char *address,
                     const struct steering_order *order);
@@ -216,7 +257,7 @@ bool hosts_overrule(const struct steering *steering, const char *address,
  */
 void hosts_check(struct steering *steering);
 
-/** Add the state of all host orders to the container host-orders. Any thread. */
+/** Add the state of all host drains to the YANG container host-orders. Any thread. */
 enum outcome hosts_read(struct steering *steering, struct lyd_node *node, struct error *err);
 
 /** The handlers of the rpcs that drain and resume a host. */
@@ -225,15 +266,21 @@ void hosts_resume(struct backend *backend, struct backend_call *call);
 
 /* The following functions are in serving.c. */
 
-/** Load the stored orders on virtual servers. Return false if out of memory. */
+/**
+ * Load the stored operators' orders on whole virtual servers, such as stand-by. Return false if out
+ * of memory.
+ */
 bool serving_open(struct steering *steering);
 
-/** Store the remaining orders, complete the waiting calls, and free steering->serving. */
+/**
+ * Write the operators' orders on virtual servers that are not on disk yet, complete the waiting
+ * calls, and free steering->serving.
+ */
 void serving_close(struct steering *steering);
 
 /**
- * Put the pending orders into force, except on virtual servers that a transaction is changing. Call
- * it once per iteration of the event loop.
+ * Apply the pending operators' orders on virtual servers, such as stand-by. Virtual servers that a
+ * transaction is changing are left for a later call. Call it once per iteration of the event loop.
  */
 void serving_enforce(struct steering *steering);
 
@@ -247,32 +294,42 @@ void serving_prepare(struct backend *backend, struct backend_step *step);
 void serving_release(struct backend *backend, void *plan);
 
 /**
- * Handle the actions serve, stand-by and release, and the rpc that gives these orders to several
- * virtual servers.
+ * Handle the YANG actions `serve`, `stand-by` and `release` of a virtual server, and the rpc that
+ * does the same for several virtual servers at once.
  */
 void serving_order(struct backend *backend, struct backend_call *call);
 
 /**
- * Return whether a virtual server has a stand-by order, and copy its order to `order`. Any thread.
+ * Return whether an operator has ordered a virtual server to stand by. The operator's order for
+ * that server is copied to `order`. Any thread.
  */
 bool serving_stands_by(struct steering *steering, const char *name, struct order *order);
 
-/** Return whether any virtual server may have an order to serve or to stand by. Any thread. */
+/**
+ * Return whether any virtual server might have an operator's order to serve or to stand by. Any
+ * thread.
+ */
 bool serving_has_orders(struct steering *steering);
 
-/** Add a virtual server's order, as state data, to a copy of its node. Any thread. */
+/**
+ * Add the operator's order for a virtual server, such as stand-by, as state data to `server`, which
+ * is a copy of the configuration node. Any thread.
+ */
 enum outcome serving_add_state(struct steering *steering, struct lyd_node *server,
                                struct error *err);
 
 /* The following functions are in maintenance.c. */
 
 /**
- * Apply the orders that a transaction has configured. The running configuration must already
- * include the transaction.
+ * Apply the maintenance settings of real servers, such as drains, that a transaction has
+ * configured. The running configuration must already include the transaction.
  */
 void steering_maintain(struct steering *steering, const struct change_set *changes);
 
-/** Apply all orders in the running configuration. Call it at start-up. */
+/**
+ * Apply all maintenance settings of real servers, such as drains, in the running configuration.
+ * Call it at start-up.
+ */
 void steering_maintain_all(struct steering *steering);
 
 /* The following functions are in configured.c. */
@@ -282,8 +339,8 @@ const struct lyd_node *steering_configured_in(const struct lyd_node *server,
                                               const struct steering_key *key);
 
 /**
- * Return whether the real server of a key is configured. A key without an address refers to the
- * virtual server.
+ * Return whether the real server that `key` identifies is configured. A key without an address
+ * identifies the virtual server.
  */
 bool steering_is_configured(const struct agent *agent, const struct steering_key *key);
 
@@ -294,22 +351,23 @@ bool steering_is_configured(const struct agent *agent, const struct steering_key
 bool steering_is_typed(const struct agent *agent, const struct steering_key *key);
 
 /**
- * Return whether steering accepts reports about a key. It does if the key is configured, or may be
- * once the current transaction ends.
+ * Return whether updates, such as check results, are accepted for the server that `key` identifies.
+ * They are accepted if the server is configured, or might be configured once the current
+ * transaction ends.
  */
 bool steering_is_known(const struct steering *steering, const struct steering_key *key);
 
 /**
- * Return whether a report that arrives now is unconfirmed, because a transaction is in progress.
- * The running configuration may then still lack the report's server, or still show a server that is
- * being deleted and recreated. All unconfirmed reports are checked once no transaction is in
- * progress.
+ * Return whether an update about a server, such as a check result, must be treated as provisional
+ * because a transaction is in progress. The running configuration may then still lack that server,
+ * or still show a server that is being deleted and recreated. All provisional updates are checked
+ * against the configuration once no transaction is in progress.
  */
 bool steering_is_unconfirmed(struct steering *steering);
 
 /**
- * Return the record of a key, creating it if that is allowed. NULL means that the report about the
- * key must be dropped.
+ * Return the table's record for a real server, creating it if steering_is_known() accepts the key.
+ * If the result is NULL, the caller must drop its update about that server.
  */
 struct steering_record *steering_record_for(struct steering *steering,
                                             const struct steering_key *key);
@@ -318,14 +376,15 @@ struct steering_record *steering_record_for(struct steering *steering,
 struct steering_key steering_key_of(const struct lyd_node *real, const char *virtual_server);
 
 /**
- * Return the order that a real server's configuration gives, with kind STEERING_ORDER_NONE if it
- * gives none. The node may be NULL.
+ * Return the order, such as a drain, that the `maintenance` setting in a real server's
+ * configuration gives. Its kind is STEERING_ORDER_NONE if there is no such setting. `real` may be
+ * NULL.
  */
 struct steering_order steering_order_in(const struct lyd_node *real);
 
 /**
- * Return whether the server of a key is configured and enabled, and this node serves its virtual
- * server.
+ * Return whether the server that `key` identifies is configured and enabled, and this node serves
+ * its virtual server.
  */
 bool steering_is_enabled(struct agent *agent, const struct steering_key *key);
 

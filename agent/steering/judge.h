@@ -1,7 +1,7 @@
 /*
- * Turns the orders on virtual and real servers into conditions, each with the nature
- * CONDITION_ORDERED. An order for a host counts as an order on each of its real servers. The
- * functions are pure. Any thread.
+ * Turns operators' orders on virtual and real servers (temporary overrides, such as drains) into
+ * status conditions, each with the nature CONDITION_ORDERED. An order for a host counts as an order
+ * on each of its real servers. The functions are pure. Any thread.
  */
 #ifndef NORIA_STEERING_JUDGE_H
 #define NORIA_STEERING_JUDGE_H
@@ -10,16 +10,19 @@
 #include "agent/orders/orders.h"
 #include "agent/steering/steering.h"
 
-/** All kinds of condition that orders can cause. */
+/** All kinds of status condition that operators' orders, such as drains, can cause. */
 extern const struct condition_table steering_conditions;
 
-/** Add the condition of a virtual server that stands by. */
+/**
+ * Add to `judgement` the status condition for a virtual server that an operator has put on standby.
+ */
 void steering_judge_stand_by(const struct lyd_node *server, const struct order *order,
                              struct judgement *judgement);
 
 /**
- * Add the condition for an order on a real server. A real server that is being removed from the
- * configuration gets none.
+ * Add to `judgement` the status condition for an operator's order on a real server, such as a
+ * drain. No condition is added for a real server that drains because it is being removed from the
+ * configuration.
  */
 void steering_judge_real(const struct steering_key *key, const struct steering_order *order,
                          struct judgement *judgement);

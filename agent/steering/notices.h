@@ -1,5 +1,6 @@
 /*
- * Steering's reports: the notifications of noria-operations, and log lines.
+ * Emits the notifications of the YANG module noria-operations, and log lines, about operators'
+ * orders such as drains.
  *
  * Any thread. If the agent has no event service, as in unit tests, no notification is emitted.
  */
@@ -9,7 +10,8 @@
 #include "agent/steering/steering.h"
 
 /**
- * Emit the notification order-change.
+ * Emit the notification order-change, which reports that an operator's order on a real server, such
+ * as a drain, has changed.
  * @param key A key without an address stands for all real servers of the virtual server.
  * @param order The order that is now in force.
  * @param owner The user who made the change, or NULL if the order has expired.

@@ -1,5 +1,6 @@
 /*
- * The actions of noria-operations: orders on real servers, and on all of a virtual server.
+ * The actions of the YANG module noria-operations, by which operators give temporary overrides,
+ * such as a drain, for a real server or a whole virtual server.
  */
 #ifndef NORIA_STEERING_OPERATIONS_H
 #define NORIA_STEERING_OPERATIONS_H

@@ -28,8 +28,8 @@ static struct order_page *page_for(struct order_book *book, enum order_scope sco
 }
 
 /*
- * Return a member's slot, and create it with the stamp 0 if it is missing. Return NULL if `page` is
- * NULL, or if out of memory.
+ * Return the slot of a group member in `page`. If the member has no slot yet, create one with
+ * `stamp` 0. Return NULL if `page` is NULL, or if out of memory.
  */
 static struct order_slot *slot_for(struct order_page *page, uint32_t member)
 {

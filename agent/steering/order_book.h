@@ -1,11 +1,12 @@
 /*
- * The order book records the orders that the members of a device group have given for real servers
- * and hosts.
+ * The order book records the operators' orders (temporary overrides, such as drains) that were
+ * given on the members of a device group.
  *
- * The book has a page for each target, and each page has a slot for each member, which holds that
- * member's latest order or revocation. A new order or revocation revokes exactly the orders that
- * its member knew of. Books are merged slot by slot, and the result does not depend on the sequence
- * of merges. Among the orders that nobody has revoked, the most recent one wins.
+ * The book has a page for each target, which is a real server or a host. Each page has a slot for
+ * each member, which holds that member's latest order or revocation. A new order or revocation
+ * revokes exactly the orders that its member knew of. Books are merged slot by slot, and the result
+ * does not depend on the sequence of merges. Among the orders that nobody has revoked, the most
+ * recent one wins.
  *
  * The functions are pure. The owner of a book does any locking.
  */
@@ -18,88 +19,115 @@
 #include "base/hash_table.h"
 
 /**
- * The kinds of target, in the sequence in which their orders are applied. The values are part of
- * the group protocol.
+ * What an operator's order, such as a drain, applies to: a whole host or one real server. Orders
+ * are applied in the sequence of this enum. The values are part of the group protocol.
  */
 enum order_scope { ORDER_ON_HOST, ORDER_ON_REAL, ORDER_SCOPES };
 
 /**
- * The state of an order, which can only move to a higher value. The values are part of the group
- * protocol.
+ * The state of an operator's order, such as a drain, in the device group. The state can only move
+ * to a higher value. The values are part of the group protocol.
  */
 enum order_fate {
     ORDER_LIVE,
     /**
-     * On some member, the order has expired, or a commit or a host order has replaced it. A member
-     * that has the order in force will find that out by itself. No other member puts it into force.
+     * On at least one member, the order has ended without being revoked: it has expired, or a
+     * commit or a drain of the host has replaced it. Members that have the order in force keep it
+     * until it ends there too. The other members do not put it into force.
      */
     ORDER_LAPSED,
     ORDER_REVOKED, /**< Somebody has revoked the order, or given another one. */
 };
 
-/** A member's latest order or revocation for a target. */
+/**
+ * The latest operator's order (such as a drain) or revocation that was given on one group member
+ * for one real server or host.
+ */
 struct order_slot {
     uint32_t member;
-    /** Increases with each order or revocation for the target, and is roughly its time. */
+    /**
+     * A version number, which is roughly a timestamp. It increases with each order or revocation
+     * for the same real server or host.
+     */
     int64_t stamp;
     enum order_fate fate;
     struct order order;
 };
 
-/** The slots of all members for one target. */
+/**
+ * The operators' orders, such as drains, for one real server or host, with one slot for each group
+ * member.
+ */
 struct order_page {
     struct hash_link link;
     enum order_scope scope;
     struct order_slot *slots; /**< Owned. */
     size_t count;
-    /** This node has applied what the slots say. Any change of the slots clears the flag. */
+    /** This node has applied the orders in `slots`. Any change of `slots` clears the flag. */
     bool settled;
-    /** The winning order is in force on this node. Any change of the slots clears the flag. */
+    /**
+     * The order that order_page_winner() selects is in force on this node. Any change of `slots`
+     * clears the flag.
+     */
     bool in_force;
     char target[];
 };
 
-/** An order book. {0} is an empty book. */
+/**
+ * The operators' orders, such as drains, of all members of the device group, by real server or
+ * host. {0} is an empty book.
+ */
 struct order_book {
     struct hash_table pages[ORDER_SCOPES];
 };
 
-/** Return the page of a target, or NULL if there is none. */
+/**
+ * Return the page that holds the operators' orders for `target`, which is a real server or a host.
+ * Return NULL if there is no such page.
+ */
 struct order_page *order_book_find(const struct order_book *book, enum order_scope scope,
                                    const char *target);
 
 /**
- * Record a member's order, or a revocation if the order's kind is ORDER_NONE.
- * @return The target's page, or NULL if out of memory.
+ * Record that an operator has given an order, such as a drain, for `target` on the group member
+ * `member`. The kind ORDER_NONE records a revocation.
+ * @return The page with the target's orders, or NULL if out of memory.
  */
 struct order_page *order_book_give(struct order_book *book, enum order_scope scope,
                                    const char *target, uint32_t member, const struct order *order);
 
-/** Return the slot with the most recent order that is not revoked, or NULL if there is none. */
+/**
+ * Among the members' orders for one real server or host, return the most recent one that is not
+ * revoked. Return NULL if there is no such order.
+ */
 struct order_slot *order_page_winner(const struct order_page *page);
 
-/** Return the slot with the highest stamp, or NULL if the page is empty. */
+/** Return the element of page->slots with the highest `stamp`, or NULL if the page has no slots. */
 const struct order_slot *order_page_newest(const struct order_page *page);
 
-/** Append the slots of a page, or of all pages, to a JSON array. Return false if out of memory. */
+/**
+ * Serialise the recorded operators' orders of one page, or of the whole book, and append them to a
+ * JSON array. Return false if out of memory.
+ */
 bool order_page_to_json(const struct order_page *page, json_t *array);
 bool order_book_to_json(const struct order_book *book, json_t *array);
 
 /**
- * Merge a JSON array of slots, as order_book_to_json() writes it, into a book.
- * @return false if a slot was skipped, because it was invalid or memory ran out.
+ * Merge operators' orders from a JSON array, as order_book_to_json() writes it, into `book`.
+ * @return false if an element was skipped, because it was invalid or memory ran out.
  */
 bool order_book_merge(struct order_book *book, json_t *array);
 
 /**
- * Drop the pages that have no live winning order, and whose newest stamp is older than `before`.
+ * Drop the page of each real server or host that has no active operator's order, and whose latest
+ * order or revocation is older than `before`.
  */
 void order_book_prune(struct order_book *book, int64_t before);
 
 /**
- * Prune the oldest pages of a book that has grown large, but none from the last week. Ended orders
- * are kept as long as possible, because a member that is restored from a snapshot would otherwise
- * revive them.
+ * If the book has grown large, drop its oldest records of ended operators' orders, but no record
+ * from the last week. Ended orders are kept as long as possible, because a member that is restored
+ * from a snapshot would otherwise revive them.
  */
 void order_book_trim(struct order_book *book, int64_t now);
 

@@ -1,10 +1,11 @@
 /*
- * When a virtual server or a VRRP instance is renamed, move the orders on its real servers, or its
- * role, to the new name.
+ * Moves run-time state to the new name when a virtual server or a VRRP instance is renamed. For a
+ * virtual server, this state is the operators' orders, such as drains, on its real servers. For a
+ * VRRP instance, it is the role.
  *
- * Both names have the orders and roles while the transaction runs, because the engines plan with
- * the new name while the running datastore still shows the old one. Check results are not moved:
- * the health checks report them again under the new name.
+ * While the transaction runs, the state exists under both names, because the backends already work
+ * with the new name while the running datastore still shows the old one. Check results are not
+ * moved: the health checks report them again under the new name.
  */
 #include <string.h>
 
@@ -12,8 +13,9 @@
 #include "agent/steering/store.h"
 
 /*
- * For each real server of the virtual server 'name' that has an order, call a function with the
- * order's target under the old and under the new name.
+ * Call `function` for each real server of the virtual server `name` that has an order, such as a
+ * drain. `from` and `to` are the real server's identifiers under the old and the new name of the
+ * virtual server.
  */
 static void each_order(struct steering *steering, const char *name, const struct rename *rename,
                        void (*function)(struct steering *steering, const char *from,
@@ -23,7 +25,7 @@ static void each_order(struct steering *steering, const char *name, const struct
     char from[ORDER_TARGET_SIZE], to[ORDER_TARGET_SIZE];
     for (const struct steering_record *record = service ? service->records : NULL, *next; record;
          record = next) {
-        next = record->next_of_service; /* this one may go */
+        next = record->next_of_service; /* `function` may free `record`. */
         if (!record->order)
             continue;
         steering_target_of_key(&(struct steering_key){rename->from, record->address, record->port},
@@ -58,7 +60,11 @@ static void rename_server(struct steering *steering, const struct rename *rename
     if (rename->phase == RENAME_PLANNED) {
         each_order(steering, rename->from, rename, copy_order);
     } else if (rename->phase == RENAME_APPLIES && service) {
-        steering_note(steering, service); /* Start counting drains under the new name. */
+        /*
+         * Notify the backends, so that they count the connections of draining servers under the new
+         * name.
+         */
+        steering_note(steering, service);
     } else if (rename->phase == RENAME_STORED) {
         each_order(steering, rename->from, rename, update_order);
         each_order(steering, rename->to, rename, update_order);

@@ -1,6 +1,7 @@
 /*
- * Replies to orders on real servers and hosts. A reply is delayed until the backends have carried
- * the order out, so that the client may stop the server as soon as it has the reply.
+ * Sends the replies to operators' orders, such as drains, on real servers and hosts. A reply is
+ * delayed until the backends have carried the order out, so that the client may stop the server as
+ * soon as it has the reply.
  */
 #include <stdlib.h>
 
@@ -12,7 +13,10 @@ void replies_add(struct steering *steering, struct backend_call *call)
     struct replies *replies = &steering->replies;
     if (!array_grow(&replies->calls, replies->count, &replies->room,
                     sizeof(struct backend_call *))) {
-        /* The order is in force, so an early reply is better than an error. */
+        /*
+         * Out of memory. The operator's order is already in force, so an early reply is better than
+         * an error.
+         */
         call_done(call, DONE);
         return;
     }

@@ -1,7 +1,7 @@
 /*
- * The orders serve and stand-by on virtual servers. An order is first stored, and then waits. All
- * waiting orders come into force together, and the client gets its reply once the backends have
- * applied them.
+ * Handles the operators' orders "serve" and "stand-by", which override whether this node serves a
+ * virtual server. An order is first stored on disk, and is then pending. All pending orders come
+ * into force together, and the client gets its reply once the backends have applied them.
  */
 #include "agent/steering/serving.h"
 
@@ -24,7 +24,7 @@ static const struct order_kind kinds[] = {[RELEASE] = {.name = "none"},
                                           [STAND_BY] = {.name = "stand-by"},
                                           {0}};
 
-/* A virtual server with an order. */
+/* A virtual server that an operator has ordered to serve or to stand by. */
 struct target {
     struct hash_link link;
     unsigned in_force; /* Written with steering->lock held. */
@@ -32,7 +32,7 @@ struct target {
     char *name; /* Owned. */
 };
 
-/* A call that gives orders, and is waiting for its reply. */
+/* An operator's call of serve, stand-by or release that is waiting for its reply. */
 struct giving {
     struct serving *serving;
     struct backend_call *call;
@@ -53,8 +53,9 @@ struct serving {
     struct steering *steering;
     struct orders *orders;
     struct hash_table targets; /* Changed with steering->lock held. */
-    bool due;                  /* An order may be waiting to come into force. */
-    struct giving *givings;    /* The calls whose orders have been stored. */
+    bool due;                  /* A stored order to serve or stand by might not be in force yet. */
+    /* The operators' calls that have been stored on disk, and wait for their replies. */
+    struct giving *givings;
     struct underway *underway;
     struct serving_follower *followers;
 };
@@ -125,7 +126,7 @@ static bool is_changing(const struct serving *serving, const char *name)
     return false;
 }
 
-/* Putting orders into force. */
+/* Applying operators' orders to serve or stand by. */
 
 static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
 {
@@ -149,8 +150,8 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
 }
 
 /*
- * Put a target's stored order into force. Return the virtual server's entry if this starts or stops
- * serving it, and otherwise NULL.
+ * Put the stored order for a virtual server (serve, stand-by or release) into force. Return the
+ * server's configuration entry if this node thereby starts or stops serving it, and otherwise NULL.
  */
 static const struct entry *enforce(struct serving *serving, struct target *target)
 {
@@ -179,8 +180,8 @@ static bool waits(const struct giving *giving)
 }
 
 /*
- * Reply to the calls whose orders are in force.
- * @param err The error of a backend that failed to apply the orders, or a zeroed error.
+ * Reply to the operators' calls (serve, stand-by or release) that have taken effect.
+ * @param err The error of a backend that failed to apply them, or a zeroed error.
  */
 static void answer(struct serving *serving, const struct error *err)
 {
@@ -228,18 +229,21 @@ void serving_enforce(struct steering *steering)
         error_clear(&own);
     }
     for (size_t i = 0; i < count; i++)
-        /* Real servers that were being removed are gone now. */
+        /*
+         * Starting or stopping the virtual server has also removed its real servers that were
+         * draining before deletion, so drop their state.
+         */
         steering_forget_of(steering, entries[i]);
     answer(serving, &err);
     error_clear(&err);
     free(entries);
 }
 
-/* Giving orders. */
+/* Handling the calls serve, stand-by and release. */
 
 /*
- * In a device group, reject the order if this member is not ready and another node may be serving,
- * unless the request has "force".
+ * In a device group, reject an operator's order to serve if this member is not ready and another
+ * node might be serving. The leaf "force" in the request skips this check.
  */
 static enum outcome ask_readiness(const struct giving *giving, const struct lyd_node *server,
                                   struct error *err)
@@ -252,7 +256,10 @@ static enum outcome ask_readiness(const struct giving *giving, const struct lyd_
     return DONE;
 }
 
-/* Check all virtual servers of a call first, so that either all of its orders are given or none. */
+/*
+ * Validate all virtual servers that an operator's call names, before any is changed. The call thus
+ * applies either to all of them or to none.
+ */
 static enum outcome check(const struct giving *giving, unsigned kind, struct error *err)
 {
     const struct serving *serving = giving->serving;
@@ -361,7 +368,7 @@ enum outcome serving_add_state(struct steering *steering, struct lyd_node *serve
     return order_add_state(&order, kinds[order.kind].name, server, err);
 }
 
-/* Followers. */
+/* Registering the backends' callbacks. */
 
 void serving_follow(struct agent *agent, struct serving_follower *follower)
 {

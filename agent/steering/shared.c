@@ -1,9 +1,9 @@
 /*
- * Shares orders between the members of a device group, with these messages on the channel
- * RING_ORDERS:
+ * Shares operators' orders, such as drains, between the members of a device group. The group
+ * channel RING_ORDERS carries two messages:
  *
- *     {"slots": [...], "serial": N}   pages of the sender's book; without a serial, the whole book
- *     {"stored": N, "for": MEMBER}    pages N are in force here, and stored if the disk allows
+ *     {"slots": [...], "serial": N}   changed orders; without a serial, all that the sender has
+ *     {"stored": N, "for": MEMBER}    the orders of message N are in force, and stored if possible
  */
 #include "agent/steering/shared.h"
 
@@ -18,16 +18,19 @@
 
 #define ANSWER_MS 2000
 
-/* Ended orders are pruned only after all members have been present for this long. */
+/*
+ * Records of ended operators' orders are pruned only after all members have been present for this
+ * long.
+ */
 #define TOGETHER_MS 60000
 #define PRUNE_MS 3600000
 
 static const struct shared_scope *const scopes[ORDER_SCOPES] = {
     [ORDER_ON_HOST] = &shared_hosts, [ORDER_ON_REAL] = &shared_reals};
 
-/* A call that waits for the other members. */
+/* An operator's call, such as a drain, that waits for the other members' acknowledgements. */
 struct sharing {
-    struct state_file_waiter waiter; /* Must be the first member. */
+    struct state_file_waiter waiter; /* Must be the first field. */
     struct sharing *next;
     struct shared_orders *shared;
     struct backend_call *call;
@@ -39,11 +42,11 @@ struct sharing {
 };
 
 /*
- * Pages from another member that are being written to stable storage, and are acknowledged
- * afterwards.
+ * The pending acknowledgement of operators' orders that another member has sent. It is sent once
+ * the orders have been written to stable storage.
  */
 struct receipt {
-    struct state_file_waiter waiter; /* Must be the first member. */
+    struct state_file_waiter waiter; /* Must be the first field. */
     struct shared_orders *shared;
     uint32_t sender;
     json_int_t serial;
@@ -55,9 +58,10 @@ struct shared_orders {
     struct steering *steering;
     struct order_book book;
     struct state_file *file;
-    bool member;  /* The node is in a group, and its own orders are in the book. */
-    bool waiting; /* Some pages could not be applied yet. */
-    bool retry;   /* A transaction has ended since the last attempt to apply them. */
+    /* The node is in a group, and its local operators' orders have been added to `book`. */
+    bool member;
+    bool waiting; /* Some orders in `book` could not be applied on this node yet. */
+    bool retry;   /* A transaction has ended since the last attempt to apply the waiting orders. */
     json_int_t serial;
     struct sharing *sharings; /* The waiting calls, oldest first. */
     struct transactions_follower follower;
@@ -76,7 +80,7 @@ static bool send_json(struct shared_orders *shared, json_t *message)
     return sent;
 }
 
-/* Applying the book to this node. */
+/* Applying the group's operators' orders on this node. */
 
 static void receipt_stored(void *arg, enum outcome outcome, struct error *err)
 {
@@ -113,7 +117,8 @@ static void log_rivals(const struct order_page *page, const struct order_slot *w
 }
 
 /*
- * Bring the order in force on this node into line with a page of the book.
+ * Apply on this node the operator's order, such as a drain, that the group has recorded in `page`
+ * for one real server or host. If no recorded order is valid any more, end the local order.
  * @param receipt The acknowledgement that must wait until the result is stored, or NULL.
  */
 static void settle(struct shared_orders *shared, struct order_page *page, struct receipt *receipt)
@@ -168,7 +173,7 @@ void shared_orders_turn(struct steering *steering)
         settle_all(shared, NULL);
 }
 
-/* Recording this node's orders in the book. */
+/* Adding this node's operators' orders to the group's record of orders. */
 
 void shared_orders_note(struct steering *steering, enum order_scope scope, const char *target,
                         int64_t since)
@@ -200,8 +205,9 @@ struct importing {
 };
 
 /*
- * Add a local order to the book if it is missing there: it was given before the node joined the
- * group, or a crash came before the book was stored.
+ * Add the local operator's order for `target`, such as a drain, to the group's record
+ * (shared->book) if it is missing there. It is missing if it was given before the node joined the
+ * group, or if the agent crashed before the record was stored.
  */
 static void import(void *arg, const char *target)
 {
@@ -218,9 +224,12 @@ static void import(void *arg, const char *target)
 }
 
 /*
- * Record the order that a rename has brought to a target. The page of an earlier virtual server
- * with this name says nothing about that order. But for a member that catches up, a newer page can
- * be the order's end.
+ * After a virtual server has been renamed, record the operator's order on one of its real servers
+ * under the new identifier `target`.
+ *
+ * An existing record for `target` normally stems from an earlier virtual server with the same name,
+ * and is overridden. A member that is catching up on missed commits keeps a newer record, however,
+ * because that record may say that the order has since ended.
  */
 static void adopt(struct shared_orders *shared, const char *target)
 {
@@ -269,7 +278,7 @@ static void follow_membership(struct shared_orders *shared)
     shared->member = member;
 }
 
-/* Calls. */
+/* Operators' calls that wait for the other members. */
 
 static bool is_holder(const struct sharing *sharing, uint32_t member)
 {
@@ -280,8 +289,8 @@ static bool is_holder(const struct sharing *sharing, uint32_t member)
 }
 
 /*
- * Complete the call, unless it must still wait for the book to be stored or for other members.
- * Return whether it was completed.
+ * Complete an operator's call, unless it must still wait for the group's orders to be written to
+ * disk, or for other members' acknowledgements. Return whether the call was completed.
  */
 static bool try_to_answer(struct sharing *sharing)
 {
@@ -324,8 +333,8 @@ static void answer_calls(uv_timer_t *timer)
 }
 
 /*
- * A failure to store the book is ignored. The order itself is stored already, and the next start
- * adds it to the book again.
+ * Called when the group's record of operators' orders has been written. A failure is ignored: the
+ * order itself is already stored in another file, and the next start adds it to the record again.
  */
 static void sharing_stored(struct state_file_waiter *waiter, enum outcome outcome,
                            struct error *err)
@@ -336,8 +345,8 @@ static void sharing_stored(struct state_file_waiter *waiter, enum outcome outcom
 }
 
 /*
- * Record an order for each target in the book, and apply it. Return the pages as JSON, or NULL if
- * out of memory.
+ * For each real server or host in `targets`, add an operator's order, such as a drain, to the
+ * group's record, and apply it. Return the changed records as JSON, or NULL if out of memory.
  */
 static json_t *enter_orders(struct shared_orders *shared, enum order_scope scope,
                             const char *targets, size_t size, const struct order *order)
@@ -364,7 +373,7 @@ void shared_orders_give(struct steering *steering, struct backend_call *call,
     struct shared_orders *shared = steering->shared;
     const char *why =
         orders_why_unstored(scope == ORDER_ON_HOST ? steering->hosts.orders : steering->orders);
-    if (why) /* If there is no memory for this leaf, an alarm still reports the problem. */
+    if (why) /* If there is no memory for this leaf, an alarm still reports the storage problem. */
         lyd_new_term(call->reply, NULL, "not-stored", why, 1, NULL);
     if (!shared || !shared->member || !steering->agent->group || !size) {
         replies_add(steering, call);
@@ -412,7 +421,8 @@ void shared_orders_impose(struct steering *steering, enum order_scope scope, con
 
 static void book_stored(struct state_file_waiter *waiter, enum outcome outcome, struct error *err)
 {
-    receipt_stored(waiter, DONE, err); /* Ignore a failure: the orders are in force anyway. */
+    /* Ignore a failed write: the operators' orders are in force anyway. */
+    receipt_stored(waiter, DONE, err);
 }
 
 static void take_pages(struct shared_orders *shared, uint32_t sender, json_t *message)

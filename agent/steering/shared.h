@@ -1,10 +1,12 @@
 /*
- * Shares orders in a device group, so that orders on real servers and hosts apply on all members.
+ * Shares operators' orders (temporary overrides, such as drains) in a device group, so that orders
+ * on real servers and hosts apply on all members.
  *
- * The member that receives an order applies and stores it as a single node would, records it in its
- * order book (order_book.h), and sends the book's page to the others. They merge the page, apply
- * and store the order, and acknowledge it. When members reconnect, they exchange their whole books.
- * No member can veto an order, and no majority is needed.
+ * The member that receives an order applies and stores it as a single node would. It also records
+ * the order in its order book, its copy of the whole group's orders (order_book.h), and sends the
+ * changed records to the other members. They merge the records, apply and store the order, and
+ * acknowledge it. When members reconnect, they exchange their whole books. No member can veto an
+ * order, and no majority is needed.
  *
  * Core thread.
  */
@@ -17,85 +19,111 @@
 struct backend_call;
 struct steering;
 
-/** The order book, and the state of its exchange with the other members. */
+/**
+ * The device group's record of operators' orders, such as drains, and the state of synchronising it
+ * with the other members.
+ */
 struct shared_orders;
 
 /**
- * Load the order book, and start listening to the group's messages. Call it once agent->group is
- * set.
+ * Load the stored record of the group's operators' orders, such as drains, and start listening to
+ * the group's messages. Call it once agent->group is set.
  * @return false if out of memory.
  */
 bool shared_orders_open(struct steering *steering);
 
 /**
- * Complete the waiting calls, and store the order book. Call it after the orders have been closed.
+ * Complete the waiting calls, and store the record of the group's operators' orders. Call it after
+ * orders_close() for the orders on real servers and hosts.
  */
 void shared_orders_close(struct steering *steering);
 
 /**
- * Apply the orders that were waiting for their real servers to be configured. Call it once per
- * iteration of the event loop.
+ * Apply the other members' orders, such as drains, that were waiting for their real servers to be
+ * configured on this node. Call it once per iteration of the event loop.
  */
 void shared_orders_turn(struct steering *steering);
 
 /**
- * Record which order is now in force for a target.
- * @param since The timestamp of the operator's order in force, or 0 if there is none.
+ * Record which operator's order, such as a drain, is now in force on this node for `target`, a real
+ * server or a host.
+ * @param since The timestamp that identifies the order, or 0 if no order is in force.
  */
 void shared_orders_note(struct steering *steering, enum order_scope scope, const char *target,
                         int64_t since);
 
-/** Record that an order has been dropped together with its real server. */
+/**
+ * Record that an operator's order, such as a drain, has been dropped because its real server is
+ * gone from this node. `is_elsewhere` means that the real server is still configured for other
+ * members.
+ */
 void shared_orders_forget(struct steering *steering, const char *target, bool is_elsewhere);
 
 /**
- * Record in the order book that a rename has moved a real server's order to 'target', and send that
- * record to the other members.
+ * After a virtual server has been renamed, record the operator's order on one of its real servers
+ * under the new identifier `target`, and send that record to the other members.
  */
 void shared_orders_adopt(struct steering *steering, const char *target);
 
 /**
- * Send the order of a call to the other members, and complete the call. The order must already be
- * in force and stored on this node.
+ * Send the operator's order that `call` has given, such as a drain, to the other members, and
+ * complete the call. The order must already be in force and stored on this node.
  *
  * The call completes when the local backends have carried the order out, and either all present
  * members have acknowledged it or two seconds have passed. The call's output names the members that
  * lack the order.
- * @param targets Consecutive NUL-terminated strings, `size` bytes in total.
+ * @param targets The real servers or hosts, as consecutive NUL-terminated strings, `size` bytes in
+ *     total.
  */
 void shared_orders_give(struct steering *steering, struct backend_call *call,
                         enum order_scope scope, const char *targets, size_t size,
                         const struct order *order);
 
-/** Return the order book. The result is borrowed. */
+/**
+ * Return this node's record of the operators' orders, such as drains, in the whole group. The
+ * result is borrowed.
+ */
 const struct order_book *shared_orders_book(const struct steering *steering);
 
 /**
- * Put an order into force, or end one if the kind is ORDER_NONE, and send it to the other members
- * without waiting for them.
+ * Put an operator's order, such as a drain, into force, and send it to the other members without
+ * waiting for them. An order of the kind ORDER_NONE ends the current order.
  */
 void shared_orders_impose(struct steering *steering, enum order_scope scope, const char *target,
                           const struct order *order);
 
-/** The callbacks that compare orders when a member joins or is synchronised (comparison.c). */
+/**
+ * The callbacks that compare operators' orders, such as drains, between two members when a member
+ * joins or is synchronised (comparison.c).
+ */
 extern const struct replica_orders shared_comparison;
 
-/** The result of applying another member's order on this node. */
+/**
+ * The result of applying on this node an operator's order, such as a drain, that was given on
+ * another member.
+ */
 enum shared_result {
     SHARED_HELD,
     SHARED_LATER,     /**< The real server is not configured on this node, or is being removed. */
-    SHARED_OVERRULED, /**< The order has expired, or a later order for its host replaces it. */
+    SHARED_OVERRULED, /**< The order has expired, or a later drain of the whole host replaces it. */
 };
 
-/** The callbacks that read and apply the orders of one scope: hosts or real servers. */
+/**
+ * The callbacks that read and apply operators' orders, such as drains. Hosts and real servers each
+ * have their own set of callbacks.
+ */
 struct shared_scope {
-    /** Get the operator's order that is in force for a target. Return false if there is none. */
+    /**
+     * Get the operator's order that is in force for `target`, a real server or a host. Return false
+     * if there is no such order.
+     */
     bool (*held)(struct steering *steering, const char *target, struct order *order);
-    /** Call a function for each target that may have an order. */
+    /** Call `function` for each real server or host that might have an operator's order. */
     void (*each)(struct steering *steering, void (*function)(void *arg, const char *target),
                  void *arg);
     /**
-     * Put an order into force immediately. The kind ORDER_NONE ends the current order.
+     * Put an operator's order, such as a drain, into force immediately. The kind ORDER_NONE ends
+     * the current order.
      * @param done As in orders_set(). It is called only if the result is SHARED_HELD.
      */
     enum shared_result (*put)(struct steering *steering, const char *target,

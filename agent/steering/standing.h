@@ -13,15 +13,17 @@
 struct agent;
 
 /*
- * The kinds of fact. A kind is a string, so that an engine can add its own. Another engine reads
- * such a fact by using the same string.
+ * The kinds of fact, where a fact is a named value that one backend publishes for others. A kind is
+ * a string, so that a backend can add its own kinds. Another backend reads such a fact by using the
+ * same string.
  */
-#define STANDING_INSTANCE "vrrp-instance" /**< The enum standing_role of the named VRRP instance.  \
-                                           */
+#define STANDING_INSTANCE                                                                          \
+    "vrrp-instance"                /**< The enum standing_role of the named VRRP instance.         \
+                                    */
 #define STANDING_VOLUME "volume"   /**< The enum standing_role of the named replicated resource. */
 #define STANDING_BACKEND "backend" /**< 1 while the named backend is up, and otherwise 0. */
 
-/* The following facts are about the VRRP instance with the fact's name. */
+/* The following values are published per VRRP instance, under the instance's name. */
 /** 1 while another node is VRRP master and this node could be, and otherwise 0. */
 #define STANDING_MASTER_ELSEWHERE "vrrp-master-elsewhere"
 /**
@@ -45,27 +47,36 @@ struct agent;
  */
 enum standing_role {
     STANDING_UNKNOWN, /**< The node does not take part, or no role is reported yet. */
-    STANDING_MASTER,  /**< The node holds the addresses. */
-    STANDING_BACKUP,  /**< The node does not hold the addresses. */
+    STANDING_MASTER,  /**< The node owns the virtual addresses. */
+    STANDING_BACKUP,  /**< The node does not own the virtual addresses. */
 };
 
-/** A subscriber to changes of standing facts. */
+/** A subscriber to changes of the values that standing_set() publishes, such as VRRP roles. */
 struct standing_follower {
     void (*changed)(void *arg, const char *kind, const char *name);
     void *arg;
     struct standing_follower *next; /**< Private to standing.c. */
 };
 
-/** Set a fact. If its value has changed, the followers are notified immediately. */
+/**
+ * Publish a value for other backends, such as the role of a VRRP instance. If the value has
+ * changed, the subscribers are notified immediately.
+ */
 void standing_set(struct agent *agent, const char *kind, const char *name, int value);
 
-/** Return the last value that was set for a fact, or `otherwise` if none was. */
+/**
+ * Return the value that standing_set() last published for `kind` and `name`, or `otherwise` if no
+ * value was published.
+ */
 int standing_get(const struct agent *agent, const char *kind, const char *name, int otherwise);
 
-/** Subscribe to changes of facts. @param follower Borrowed until standing_unfollow(). */
+/**
+ * Subscribe to changes of the values that standing_set() publishes.
+ * @param follower Borrowed until standing_unfollow().
+ */
 void standing_follow(struct agent *agent, struct standing_follower *follower);
 
-/** Unsubscribe from changes of facts. */
+/** Cancel a subscription made with standing_follow(). */
 void standing_unfollow(struct agent *agent, struct standing_follower *follower);
 
 #endif

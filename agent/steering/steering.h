@@ -2,22 +2,22 @@
  * Steering holds the run-time state that, besides the configuration, decides how real servers are
  * used.
  *
- * Health checks supply check results, operators give orders, and the forwarding engine (IPVS) reads
- * the combination of both. These three know only steering, not each other. Check results and orders
- * survive a restart of the agent, so that nothing flaps. An order is written to stable storage
- * before the client gets its reply.
+ * Health checks supply check results. Operators give orders, which are temporary overrides such as
+ * drains. The forwarding engine (IPVS) reads the combination of both. These three know only
+ * steering, not each other. Check results and orders survive a restart of the agent, so that
+ * nothing flaps. An order is written to stable storage before the client gets its reply.
  *
- * Reports about a virtual or real server that is not configured are dropped, and the state of a
+ * Updates about a virtual or real server that is not configured are dropped, and the state of a
  * deleted server is discarded.
  *
- * Only the core thread writes, but any thread may read. Followers are notified of changes once per
- * iteration of the event loop, so that thousands of check results form one batch. A check result
- * that changes the table is stored immediately. Other check results are stored every few seconds,
- * and at shutdown.
+ * Only the core thread writes, but any thread may read. Subscribers are notified of changes once
+ * per iteration of the event loop, so that thousands of check results form one batch. A check
+ * result that changes the IPVS table is stored immediately. Other check results are stored every
+ * few seconds, and at shutdown.
  *
- * A report that arrives during a transaction may be about a server that the transaction creates. It
- * is therefore kept, and dropped at the end of the transaction if the server is not configured by
- * then.
+ * An update that arrives during a transaction may be about a server that the transaction creates.
+ * The update is therefore kept, and dropped at the end of the transaction if the server is not
+ * configured by then.
  */
 #ifndef NORIA_STEERING_STEERING_H
 #define NORIA_STEERING_STEERING_H
@@ -36,7 +36,10 @@ struct steering;
 /** The buffer size for a real server's address, including the terminating NUL. */
 #define STEERING_ADDRESS_SIZE 48
 
-/** The buffer sizes for the name of the user who gave an order, and for the reason. */
+/**
+ * The buffer sizes for the name of the operator who gave an order, such as a drain, and for the
+ * operator's reason.
+ */
 #define STEERING_OWNER_SIZE 64
 #define STEERING_REASON_SIZE 256
 
@@ -56,7 +59,7 @@ struct steering_key {
 
 /** The health of a real server according to its checks. */
 enum steering_health {
-    STEERING_UNCHECKED, /**< The server has no check, so it serves. */
+    STEERING_UNCHECKED, /**< The server has no health check, so it gets traffic. */
     STEERING_UP,
     STEERING_DOWN,
 };
@@ -68,9 +71,15 @@ struct steering_verdict {
     int32_t weight;
     bool inhibit;  /**< While the server is down, keep it in the kernel with weight 0. */
     int64_t since; /**< When `health` last changed, in nanoseconds since 1970 UTC. */
-    /** The result does not come from configured checks, so it stays valid without any. */
+    /**
+     * The result was not produced by a configured health check, and so stays valid even if the
+     * server has no checks.
+     */
     bool otherwise;
-    /** The server is up according to checks that have passed since the agent started. */
+    /**
+     * The server is up, and checks have confirmed this since the agent started. A result that was
+     * only loaded from disk is not fresh.
+     */
     bool fresh;
 };
 
@@ -83,40 +92,54 @@ enum steering_order_kind {
      * Use weight 0 until the server's connections have ended, and then act as STEERING_ORDER_DOWN.
      */
     STEERING_ORDER_DRAIN,
-    /** Serve with the order's weight, unless the checks report the server down. */
+    /**
+     * Serve with the weight that the operator has given, unless the checks report the server down.
+     */
     STEERING_ORDER_WEIGHT,
     /**
-     * The real server has been removed from the configuration, or disabled. While the engine still
-     * has it, it gets weight 0 until its connections have ended. The engine gives this order
-     * itself. The order ends when the real server is configured again, or when its virtual server
-     * is removed.
+     * The real server has been removed from the configuration, or disabled. While it is still in
+     * the IPVS table, it gets weight 0 until its connections have ended. This order comes from the
+     * IPVS backend, not from an operator. It ends when the real server is configured again, or when
+     * its virtual server is removed.
      */
     STEERING_ORDER_LEAVE,
 };
 
-/** An order on a real server. */
+/**
+ * An order on a real server: a temporary override of its configuration and health checks, such as
+ * an operator's drain.
+ */
 struct steering_order {
     enum steering_order_kind kind;
     int32_t weight; /**< The weight for STEERING_ORDER_WEIGHT. */
     bool drained;   /**< The drain has finished. */
     int64_t since;  /**< When the order was given, in nanoseconds since 1970 UTC. */
     /**
-     * When the order expires, or 0 for never. For DRAIN and LEAVE, it is the deadline for waiting
-     * on connections, which the engine that counts them enforces.
+     * When the order expires, or 0 for never. For DRAIN and LEAVE, it is the deadline for the
+     * connections to end. The backend that counts the connections enforces that deadline.
      */
     int64_t until;
     char owner[STEERING_OWNER_SIZE];   /**< The login name of the user who gave the order. */
     char reason[STEERING_REASON_SIZE]; /**< The reason that the user gave. */
-    bool configured; /**< The order comes from the configuration (the node "maintenance"). */
-    bool host;       /**< The order comes from an order for the whole host. */
-    /** When the order was set, or loaded after a restart, from uv_hrtime(). Steering sets it. */
+    /** The order comes from the real server's "maintenance" setting in the configuration. */
+    bool configured;
+    bool host; /**< The order is inherited from a drain of the whole host. */
+    /**
+     * When the order was set, or loaded after a restart, from uv_hrtime(). This module fills it in,
+     * not the caller.
+     */
     uint64_t begun;
-    /** `until` on the clock of uv_hrtime(), or 0 if there is none. Steering sets it. */
+    /**
+     * `until` on the clock of uv_hrtime(), or 0 if there is no deadline. This module fills it in,
+     * not the caller.
+     */
     uint64_t due;
     bool ties; /**< The drain also waits for clients that IPVS persistence ties to the server. */
 };
 
-/** Everything that steering knows about a real server. */
+/**
+ * The run-time state of a real server: its check result, and an operator's order such as a drain.
+ */
 struct steering_server {
     struct steering_verdict verdict;
     struct steering_order order;
@@ -124,32 +147,39 @@ struct steering_server {
     int64_t connections;
 };
 
-/** What the engine is to do with a real server. */
+/** What the forwarding engine (IPVS) must do with a real server. */
 struct steering_sum {
-    bool present;   /**< The server belongs in the engine's table. */
+    bool present;   /**< The server belongs in the IPVS table. */
     int32_t weight; /**< May be STEERING_WEIGHT_CONFIGURED. */
     /** The server is down, but stays in the table with weight 0 for its existing connections. */
     bool inhibited;
 };
 
 /**
- * Combine a real server's check result and order into what the engine must do. The function is
- * pure. Any thread.
+ * Combine a real server's check result and its operator's order, such as a drain, into what the
+ * forwarding engine (IPVS) must do. The function is pure. Any thread.
  */
 struct steering_sum steering_sum(const struct steering_server *server);
 
-/** Return the name of a kind of order in noria-operations, such as "drain", as a static string. */
+/**
+ * Return the name that the YANG module noria-operations uses for `kind`, such as "drain". The
+ * string is static.
+ */
 const char *steering_order_name(enum steering_order_kind kind);
 
-/** Start steering from its stored state, and set agent->steering. Core thread. */
+/** Load the stored check results and operators' orders, and set agent->steering. Core thread. */
 enum outcome steering_start(struct agent *agent, struct error *err);
 
-/** Store pending changes, and stop steering. Call it after all followers have stopped. */
+/**
+ * Store pending changes, and free agent->steering. Call it after all subscribers (struct
+ * steering_follower) have stopped.
+ */
 void steering_stop(struct agent *agent);
 
 /**
- * Get what steering knows about a real server. Any thread.
- * @param[out] server If nothing is known, it says: unchecked, no order, weights as configured.
+ * Get a real server's check result and its operator's order, such as a drain. Any thread.
+ * @param[out] server For an unknown real server, it is set to unchecked, without an order, and with
+ *     the configured weight.
  */
 void steering_read(struct agent *agent, const struct steering_key *key,
                    struct steering_server *server);
@@ -157,10 +187,13 @@ void steering_read(struct agent *agent, const struct steering_key *key,
 /** Return steering_sum() for a real server, without copying its state. Any thread. */
 struct steering_sum steering_sum_of(struct agent *agent, const struct steering_key *key);
 
-/** Whether a virtual server, or one of its real servers, may have a check result or an order. */
+/**
+ * Return whether a virtual server, or one of its real servers, might have a check result or an
+ * operator's order, such as a drain.
+ */
 bool steering_knows(struct agent *agent, const char *virtual_server);
 
-/** A real server with an order. */
+/** A real server that is under an order, such as an operator's drain, with its state. */
 struct steering_row {
     char address[STEERING_ADDRESS_SIZE];
     uint16_t port;
@@ -168,16 +201,17 @@ struct steering_row {
 };
 
 /**
- * List the real servers of a virtual server that have an order. This includes those that are being
- * removed, and so are no longer configured. Any thread.
- * @param[out] rows An array that the caller frees, or NULL if there are none.
+ * List those real servers of a virtual server that are under an order, such as an operator's drain.
+ * The list includes real servers that are no longer configured but still draining. Any thread.
+ * @param[out] rows An array that the caller frees, or NULL if the list is empty.
  * @return false if out of memory. No rows are returned then.
  */
 bool steering_orders(struct agent *agent, const char *virtual_server, struct steering_row **rows,
                      size_t *count);
 
 /**
- * List the virtual servers that have a real server with an order of the given kind. Any thread.
+ * List the virtual servers in which some real server is under an order (an override such as a
+ * drain) of the given kind. Any thread.
  * @param kind STEERING_ORDER_NONE matches every kind.
  * @param[out] names Free them with steering_names_free().
  * @return false if out of memory. No names are returned then.
@@ -185,7 +219,7 @@ bool steering_orders(struct agent *agent, const char *virtual_server, struct ste
 bool steering_ordered(struct agent *agent, enum steering_order_kind kind, char ***names,
                       size_t *count);
 
-/** Free a list of names. It may be NULL. */
+/** Free a list of names. `names` may be NULL. */
 void steering_names_free(char **names, size_t count);
 
 /**
@@ -200,26 +234,27 @@ void steering_set_verdict(struct agent *agent, const struct steering_key *key,
 
 /**
  * Set whether the quorum of a virtual server is lost. Core thread.
- * @param otherwise True if the value does not come from configured checks, as in struct
- *     steering_verdict.
+ * @param otherwise True if `lost` was not determined by configured health checks, like the field of
+ *     the same name in struct steering_verdict.
  */
 void steering_set_quorum_lost(struct agent *agent, const char *virtual_server, bool lost,
                               bool otherwise);
 
 /**
- * Discard the check results from before the restart that no check has claimed since. Call it once
- * all configured checks have been started. Such stale results exist if the agent crashed after a
- * check was removed, but before that was stored.
+ * Discard the check results that were loaded at start-up and that no health check has reported
+ * again. Call it once all configured checks have been started. Such stale results exist if the
+ * agent crashed after a check was removed, but before the file of results was updated.
  */
 void steering_forget_unchecked(struct agent *agent);
 
 /**
- * Give an order, or revoke one with STEERING_ORDER_NONE. If `done` is NULL or the kind is
- * STEERING_ORDER_LEAVE, the order takes effect immediately, and is stored soon. Otherwise it takes
- * effect when its write has ended. An order that cannot be stored takes effect anyway. Orders from
- * one iteration of the event loop are stored together. Core thread.
- * @param done Called from the event loop after the write, or immediately if the order is refused.
- *     It may take over the error. May be NULL.
+ * Give an order (an override such as a drain) for a real server, or revoke the current order with
+ * STEERING_ORDER_NONE. If `done` is NULL or the kind is STEERING_ORDER_LEAVE, the order takes
+ * effect immediately, and is stored soon. Otherwise it takes effect when it has been written to
+ * disk. An order that cannot be stored takes effect anyway. Orders from one iteration of the event
+ * loop are stored together. Core thread.
+ * @param done Called from the event loop after the write, or immediately if the order is rejected.
+ *     It may take ownership of the error. May be NULL.
  */
 void steering_set_order(struct agent *agent, const struct steering_key *key,
                         const struct steering_order *order,
@@ -227,8 +262,9 @@ void steering_set_order(struct agent *agent, const struct steering_key *key,
                         void *arg);
 
 /**
- * Get the order that the running configuration gives for a real server, or else the order of its
- * host, which applies where there is no other. Core thread.
+ * Get the override, such as a drain, that applies to a real server for which no operator has given
+ * an individual order. This is the server's "maintenance" setting in the running configuration, or
+ * else a drain of its whole host. Core thread.
  * @param[out] order Has the kind STEERING_ORDER_NONE if there is neither.
  */
 void steering_configured_order(const struct agent *agent, const struct steering_key *key,
@@ -240,7 +276,10 @@ void steering_configured_order(const struct agent *agent, const struct steering_
  */
 bool steering_waits_for_ties(const struct lyd_node *drain);
 
-/** Return whether a real server is draining, because of an order or because it is being removed. */
+/**
+ * Return whether a real server is draining, either at an operator's request or because it is being
+ * removed.
+ */
 static inline bool steering_drains(const struct steering_order *order)
 {
     return (order->kind == STEERING_ORDER_DRAIN || order->kind == STEERING_ORDER_LEAVE) &&
@@ -255,53 +294,58 @@ void steering_set_connections(struct agent *agent, const struct steering_key *ke
                               uint64_t connections);
 
 /**
- * Report that a drain has finished. A DRAIN order is marked as drained, and a LEAVE order is
- * removed. The forwarding engine calls it. Core thread.
+ * Report that a real server's drain has finished. An operator's drain (STEERING_ORDER_DRAIN) is
+ * marked as drained, and the drain of a removed server (STEERING_ORDER_LEAVE) is deleted. The
+ * forwarding engine calls it. Core thread.
  * @param timed_out True if the drain's deadline has passed, false if all connections have ended.
  */
 void steering_end_drain(struct agent *agent, const struct steering_key *key, bool timed_out);
 
 /**
- * Return a counter that increases with every change that is reported to the followers. Core thread.
+ * Return a counter that increases with every change that is reported to the subscribers
+ * (steering_follow()). Core thread.
  */
 uint64_t steering_generation(const struct agent *agent);
 
 /**
- * The callbacks of an engine that gives work to hosts without virtual servers, such as batch jobs.
- * A host order covers this work too: the host has drained only when none is left.
+ * The callbacks of a backend that gives hosts other work than load-balanced traffic, such as batch
+ * jobs. A drain of a host covers this work too: the host has drained only when no work is left.
  */
 struct steering_workplace {
-    /** Return whether the engine manages the host. Core thread. */
+    /** Return whether the backend manages the host. Core thread. */
     bool (*has)(void *arg, const char *address);
     /** Return whether the host has work left. Any thread. */
     bool (*busy)(void *arg, const char *address);
-    void (*ordered)(void *arg); /**< Called when the orders for hosts have changed. Core thread. */
+    /** Called when a drain of any host has been ordered or has ended. Core thread. */
+    void (*ordered)(void *arg);
     void *arg;
     struct steering_workplace *next; /**< Private to steering. */
 };
 
 /**
- * Register an engine that gives work to hosts. Core thread.
+ * Register a backend that gives work to hosts, such as batch jobs, so that a host's drain waits for
+ * that work. Core thread.
  * @param workplace Borrowed until steering_remove_workplace().
  */
 void steering_add_workplace(struct agent *agent, struct steering_workplace *workplace);
 
-/** Unregister an engine that steering_add_workplace() has registered. Core thread. */
+/** Unregister a backend that steering_add_workplace() has registered. Core thread. */
 void steering_remove_workplace(struct agent *agent, struct steering_workplace *workplace);
 
 /**
- * Report that work on some host has ended, so that steering checks the hosts' drains. Core thread.
+ * Report that work on some host, such as a batch job, has ended. The draining hosts are then
+ * checked for whether they have finished. Core thread.
  */
 void steering_work_ended(struct agent *agent);
 
 /**
- * Return whether a host has an order to drain. Core thread.
- * @param[out] reason The order's reason.
+ * Return whether an operator has ordered a host to drain. Core thread.
+ * @param[out] reason The reason that the operator gave.
  */
 bool steering_host_drains(const struct agent *agent, const char *address,
                           char reason[STEERING_REASON_SIZE]);
 
-/** A subscriber to changes of check results and orders. */
+/** A subscriber to changes of real servers' check results and operators' orders, such as drains. */
 struct steering_follower {
     /**
      * Called with the names of the virtual servers in which anything has changed, each name once.
@@ -309,8 +353,9 @@ struct steering_follower {
      */
     void (*changed)(void *arg, const char *const *names, size_t count);
     /**
-     * Called immediately when a real server's check result becomes `fresh`, even if nothing else
-     * changes. The callback must not call steering. May be NULL.
+     * Called immediately when checks first confirm, since the agent's start, that a real server is
+     * up (steering_verdict.fresh), even if nothing else changes. The callback must not call the
+     * steering_*() functions. May be NULL.
      * @param name The name of the virtual server.
      */
     void (*proven)(void *arg, const char *name);
@@ -318,15 +363,15 @@ struct steering_follower {
     bool (*check_now)(void *arg, const char *name, uint64_t since);
     void *arg;
     /**
-     * A follower sets this flag if it applies changes after changed() has returned. Replies to
-     * orders then wait until the follower calls steering_followed().
+     * The subscriber sets this flag if it is still applying changes after changed() has returned.
+     * Replies to operators' calls, such as drains, then wait until it calls steering_followed().
      */
     bool busy;
     struct steering_follower *next; /**< Private to steering. */
 };
 
 /**
- * Subscribe to steering's changes. Core thread.
+ * Subscribe to changes of check results and operators' orders, such as drains. Core thread.
  * @param follower Borrowed until steering_unfollow().
  */
 void steering_follow(struct agent *agent, struct steering_follower *follower);
@@ -342,10 +387,10 @@ void steering_follow(struct agent *agent, struct steering_follower *follower);
  */
 bool steering_check_now(struct agent *agent, const char *virtual_server, uint64_t since);
 
-/** Report that a busy follower has applied all changes. Core thread. */
+/** Report that a subscriber that had set its `busy` flag has applied all changes. Core thread. */
 void steering_followed(struct agent *agent, struct steering_follower *follower);
 
-/** Unsubscribe from steering's changes. Core thread. */
+/** Cancel a subscription made with steering_follow(). Core thread. */
 void steering_unfollow(struct agent *agent, struct steering_follower *follower);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * The format of steering's files in the state folder: "orders" (agent/orders/orders.h), and
- * "verdicts" for the check results. They consist of these lines:
+ * The format of two files in the state folder: "orders" for operators' overrides such as drains
+ * (agent/orders/orders.h), and "verdicts" for the health check results. They consist of these
+ * lines:
  *
  *     order KIND WEIGHT MARKS SINCE UNTIL TARGET LENGTH OWNER LENGTH REASON
  *     verdict HEALTH WEIGHT MARKS SINCE TARGET
@@ -23,18 +24,24 @@ struct steering_names {
     char service[256];
 };
 
-/** Write a real server's key as the target string of an order. */
+/**
+ * Format a real server's key as the string under which operators' orders for it, such as drains,
+ * are stored.
+ */
 void steering_target_of_key(const struct steering_key *key, char target[ORDER_TARGET_SIZE]);
 
 /**
- * Parse the target string of an order into a real server's key.
+ * Parse a string from steering_target_of_key() back into a real server's key.
  * @param[out] key Its strings point into `names`.
- * @return false if the target is not a real server.
+ * @return false if `target` does not name a real server.
  */
 bool steering_key_of_target(const char *target, struct steering_names *names,
                             struct steering_key *key);
 
-/** Print and parse an order as one line. These are callbacks for struct orders_type. */
+/**
+ * Print and parse an operator's order, such as a drain, as one line of the state file. These are
+ * callbacks for struct orders_type.
+ */
 void steering_print_order(FILE *stream, const char *target, const struct order *order);
 const char *steering_parse_order(const char *line, const char *end, char target[ORDER_TARGET_SIZE],
                                  struct order *order);

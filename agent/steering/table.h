@@ -1,5 +1,6 @@
 /*
- * Steering's state, in two hash tables: one of virtual servers and one of real servers.
+ * The run-time state of the load balancer's servers: check results, and operators' orders such as
+ * drains. It is kept in two hash tables, one of virtual servers and one of real servers.
  *
  * The functions do no locking. The owner of a table must do it.
  */
@@ -11,42 +12,47 @@
 
 struct steering_service;
 
-/** The state of a real server about which steering knows something. */
+/**
+ * The run-time state of a real server: its check result, and an operator's order such as a drain.
+ */
 struct steering_record {
     struct hash_link link;
-    /** The virtual server. With address and port, it forms the key. */
+    /** The virtual server. With `address` and `port`, it forms the key. */
     struct steering_service *service;
     char *address; /**< Owned. */
     uint16_t port;
-    bool unconfirmed; /**< The last report about the server came during a transaction. */
+    bool unconfirmed; /**< `quorum_lost` was last set during a transaction. */
     struct steering_record *next_of_service;
-    /** The pointer to this record in its virtual server's list. */
+    /** Points to the link that points to this record in its virtual server's list. */
     struct steering_record **at_service;
     struct steering_verdict verdict;
     bool recalled;                /**< The check result was loaded from before a restart. */
-    struct steering_order *order; /**< NULL if there is no order. Owned. */
+    struct steering_order *order; /**< An order such as an operator's drain, or NULL. Owned. */
     /** During a drain, the remaining connections; -1 until they are counted. */
     int64_t connections;
     uint64_t told; /**< When the drain's progress was last reported, from uv_hrtime(). */
     bool ended;    /**< The drain has ended, and that has been reported. */
 };
 
-/** A virtual server for which steering has state, of its own or of its real servers. */
+/**
+ * The run-time state of a virtual server: whether its quorum is lost, and the records of its real
+ * servers.
+ */
 struct steering_service {
     struct hash_link link;
     char *name;       /**< Owned. */
-    bool unconfirmed; /**< The last report about the server came during a transaction. */
+    bool unconfirmed; /**< `quorum_lost` was last set during a transaction. */
     bool quorum_lost;
     bool otherwise; /**< `quorum_lost` does not come from configured checks. */
     bool recalled;  /**< `quorum_lost` was loaded from before a restart. */
-    bool changed;   /**< The followers must be notified of a change. */
+    bool changed;   /**< The subscribers must be notified of a change. */
     struct steering_service *next_changed;
     struct steering_record *records;
 };
 
 /**
- * Steering's hash tables. {0} is empty. Iterate with hash_table_next(), but change them only with
- * the functions below.
+ * The run-time state of all virtual and real servers, in two hash tables. {0} is empty. Iterate
+ * with hash_table_next(), but change the tables only with the functions below.
  */
 struct steering_table {
     struct hash_table services; /**< Holds struct steering_service. */
@@ -87,8 +93,8 @@ struct steering_key steering_record_key(const struct steering_record *record);
 void steering_record_read(const struct steering_record *record, struct steering_server *server);
 
 /**
- * Set a record's order, or remove it if the kind is STEERING_ORDER_NONE. Return false if out of
- * memory.
+ * Set the order, such as an operator's drain, in a real server's record. The kind
+ * STEERING_ORDER_NONE removes the order. Return false if out of memory.
  */
 bool steering_record_order(struct steering_record *record, const struct steering_order *order);
 

@@ -1,9 +1,10 @@
 /*
- * The ways (ways.h) are kept in two arrays, one sorted by key and one by firewall mark, and in a
+ * Each struct way (ways.h) holds the firewall mark through which health checks reach one real
+ * server. The structs are kept in two arrays, one sorted by real server and one by mark, and in a
  * file.
  *
  * Each line of the file has a mark and its real server: "268435456 web 10.0.0.1 80". The last line
- * about a real server counts, and the mark 0 means that its way has been removed.
+ * about a real server counts, and the mark 0 means that the server's mark has been removed.
  */
 #include "agent/steering/ways.h"
 
@@ -19,12 +20,17 @@
 #include "base/log.h"
 
 #define FILE_NAME "check-marks"
-/* The file is rewritten when its obsolete lines outnumber the ways by this many. */
+/*
+ * The file is rewritten when its obsolete lines outnumber the firewall marks in use by this many.
+ */
 #define STALE_LINES 1000
 
 struct ways {
     const char *folder;
-    /* Both arrays are owned, and point to the same ways. A way without a mark is only in by_key. */
+    /*
+     * Both arrays are owned, and point to the same structs. A struct without a firewall mark is
+     * only in `by_key`.
+     */
     struct way **by_key, **by_mark;
     size_t count, room, marked, marked_room;
     uint32_t first, last, next; /* The range of marks, and the mark to try next. */
@@ -44,8 +50,8 @@ static int compare(const struct steering_key *key, const struct way *way)
 }
 
 /*
- * Return the index in by_key where a key is or would be inserted. A key without an address gives
- * the virtual server's first way.
+ * Return the index in `by_key` where a key is or would be inserted. For a key without an address,
+ * return the index of the virtual server's first element.
  */
 static size_t place_of(const struct ways *ways, const struct steering_key *key)
 {
@@ -148,7 +154,8 @@ static bool write_all(struct ways *ways)
         fclose(ways->file);
     ways->file = fopen(path, "ae");
     if (ways->file)
-        setlinebuf(ways->file); /* A mark must reach the file before the kernel gets its service. */
+        /* Flush each line, so that a mark is in the file before its IPVS service is created. */
+        setlinebuf(ways->file);
     ways->lines = ways->marked;
     return ways->file;
 }
@@ -187,7 +194,7 @@ static bool set_mark(struct ways *ways, struct way *way, uint32_t mark)
     return true;
 }
 
-/* Return the next mark that no way uses, or 0 if all are taken. */
+/* Return the next unused firewall mark in the range, or 0 if all are taken. */
 static uint32_t free_mark(struct ways *ways)
 {
     uint64_t size = (uint64_t)ways->last - ways->first + 1;
@@ -234,7 +241,7 @@ static void free_way(struct way *way)
     free(way);
 }
 
-/* Add a way that has no firewall mark yet. */
+/* Add a struct way for a real server, without assigning a firewall mark yet. */
 static struct way *add_unmarked(struct ways *ways, const struct steering_key *key)
 {
     struct way *way = calloc(1, sizeof(*way));
@@ -280,8 +287,8 @@ void ways_remove(struct ways *ways, struct way *way)
 }
 
 /*
- * Parse one line of the file. An incomplete line can be ignored, because its way never became
- * ready.
+ * Parse one line of the file. An incomplete line can be ignored, because the IPVS service for a
+ * mark is created only after its line has been written.
  */
 static void read_line(struct ways *ways, const char *line)
 {
@@ -333,14 +340,14 @@ void ways_close(struct ways *ways)
     free(ways);
 }
 
-/* -- The agent's set of ways ------------------------------------------------------------------ */
+/* -- The agent's own set of firewall marks ----------------------------------------------------- */
 
 struct ways *steering_ways(const struct agent *agent)
 {
     return agent->steering ? agent->steering->ways : NULL;
 }
 
-/* Notify the forwarding engine that the ways of a virtual server have changed. */
+/* Notify the IPVS backend that the health-check firewall marks of a virtual server have changed. */
 static void notify_engine(struct agent *agent, const char *name)
 {
     uv_mutex_lock(&agent->steering->lock);
@@ -358,7 +365,7 @@ void steering_want_way(struct agent *agent, const struct steering_key *key)
     struct ways *ways = steering_ways(agent);
     struct way *way = ways ? ways_add(ways, key) : NULL;
     if (!way)
-        return; /* The check will report that it has no way to the server. */
+        return; /* The health check will report that it cannot reach the server. */
     way->wanted = true;
     way->settled = false;
     notify_engine(agent, key->virtual_server);

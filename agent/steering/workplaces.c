@@ -1,5 +1,6 @@
 /*
- * Engines that give work, such as batch jobs, to hosts without using virtual servers.
+ * Keeps the list of backends that give hosts other work than load-balanced traffic, such as batch
+ * jobs. A host's drain waits for that work too.
  */
 #include <string.h>
 

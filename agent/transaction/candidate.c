@@ -11,23 +11,31 @@
 
 struct candidate {
     struct agent *agent;
-    /* Owned by the shared candidate. NULL in a private candidate. */
+    /*
+     * The set of all private candidates, which the shared candidate owns. NULL in a private
+     * candidate.
+     */
     struct private_candidates *privates;
     struct transactions_follower follower;
     uv_mutex_t committing; /* Held throughout a commit. Lock it before the other mutexes. */
-    uv_mutex_t editing;    /* Held throughout an edit. It guards the next four members. */
+    uv_mutex_t editing;    /* Held throughout an edit. It guards the next four fields. */
     bool whole;            /* The current edit replaces the whole configuration. */
     /*
-     * A reference to the edited snapshot that is being committed, or NULL. Until the commit ends,
-     * later edits keep their base, because running may or may not include the commit yet.
+     * A reference to the edited snapshot that is being committed, or NULL. While it is set, new
+     * edits are not rebased onto the running configuration, because it is unknown whether that
+     * configuration includes the commit yet.
      */
     struct snapshot *in_commit;
     struct candidate_edits saved;
     size_t saved_editors;
-    uv_mutex_t lock; /* Guards the remaining members. To change `edits`, hold `editing` too. */
+    uv_mutex_t lock; /* Guards the remaining fields. To change `edits`, hold `editing` too. */
     struct candidate_edits edits;
-    struct snapshot *pin; /* A reference to the snapshot that stands in for running, or NULL. */
-    bool taken_back;      /* See candidate_has_taken_back(). */
+    /*
+     * A reference to the revision of the running configuration that the candidate is pinned to, or
+     * NULL.
+     */
+    struct snapshot *pin;
+    bool taken_back; /* See candidate_has_taken_back(). */
     struct conflict_log log;
     /* The users who have edited the candidate since it last equalled running. */
     struct candidate_editor *editors;
@@ -111,9 +119,12 @@ void candidate_free(struct candidate *candidate)
     free(candidate);
 }
 
-/* The pin. */
+/* Pinning the candidate to a revision of the running configuration. */
 
-/* Replace the pin, taking over the reference. `pin` may be NULL. */
+/*
+ * Pin the candidate to the snapshot `pin`, or unpin it if `pin` is NULL. The function takes over
+ * the reference.
+ */
 static void set_pin(struct candidate *candidate, struct snapshot *pin)
 {
     uv_mutex_lock(&candidate->lock);
@@ -305,7 +316,10 @@ static void replace(struct candidate *candidate, struct candidate_edits edits, c
     struct candidate_edits before = candidate->edits;
     candidate->edits = edits;
     candidate->taken_back = candidate->taken_back && edits.edited;
-    /* The other users' edits have been overwritten. */
+    /*
+     * An edit that replaces the whole configuration overwrites the other users' edits, so forget
+     * those users.
+     */
     if (user && candidate->whole && !candidate->saved.edited)
         keep_editors(candidate, 0);
     if (edits.edited && user)
@@ -330,7 +344,11 @@ void candidate_begin(struct candidate *candidate, bool whole, struct candidate_e
         candidate_move_pin(candidate);
     struct candidate_edits fresh = {.base = running_of(candidate), .rollback = begun->rollback};
     fresh.edited = show(begun, fresh.base, &clean);
-    if (!clean && !whole) { /* Keep the old base, because a new one would hide the conflict. */
+    /*
+     * The edits conflict with the running configuration. Do not rebase them, because that would
+     * hide the conflict.
+     */
+    if (!clean && !whole) {
         candidate_edits_clear(&fresh);
         return;
     }
@@ -345,7 +363,10 @@ void candidate_end(struct candidate *candidate, struct candidate_edits *begun,
     if (changed || (edited && candidate->whole)) {
         struct candidate_edits next = {snapshot_ref(begun->base), snapshot_ref(edited),
                                        origin->rollback};
-        /* An edited rollback must not bypass the safety checks that a pure rollback skips. */
+        /*
+         * A pure rollback skips some safety checks. A rollback that is then edited must pass them,
+         * so mark it as edited.
+         */
         if (!origin->rollback && begun->rollback)
             next.rollback = changed ? ROLLBACK_EDITED : begun->rollback;
         if (!candidate->in_commit && !(changed && begun->edited == begun->base) &&

@@ -2,10 +2,10 @@
  * The candidate datastore: a set of edits, with the running configuration that they started from.
  * Any thread.
  *
- * The candidate follows running in every node that it has not changed itself. If both have changed
- * a node, the candidate shows its own value, and its commit is refused (datastore/merge.h). A
- * pinned candidate keeps showing running as it was at the time of pinning, and only its commit sees
- * the current running.
+ * The candidate follows the running datastore in every node that it has not changed itself. If both
+ * have changed a node, the candidate shows its own value, and its commit is rejected
+ * (datastore/merge.h). A pinned candidate keeps showing the running datastore as it was at the time
+ * of pinning. Only its commit uses the current running configuration.
  */
 #ifndef NORIA_TRANSACTION_CANDIDATE_H
 #define NORIA_TRANSACTION_CANDIDATE_H
@@ -20,7 +20,10 @@ struct candidate_edits {
     struct snapshot *base; /**< A reference to the configuration that the edits started from. */
     /** A reference to the edited configuration, or NULL if there are no edits. */
     struct snapshot *edited;
-    /** Whether `edited` is an old revision, or was derived from one. */
+    /**
+     * Whether `edited` is an old revision of the configuration, loaded for a rollback, or was
+     * derived from such a revision.
+     */
     enum rollback_kind rollback;
 };
 
@@ -62,18 +65,24 @@ bool candidate_is_private(const struct candidate *candidate);
 struct snapshot *candidate_show(struct candidate *candidate);
 
 /**
- * Return whether the candidate's content differs from the running configuration that it follows or
- * is pinned to.
+ * Return whether the candidate's content differs from the running configuration. A pinned candidate
+ * is compared with the revision that it is pinned to.
  */
 bool candidate_differs(struct candidate *candidate);
 
-/** Pin the candidate to the current revision of running, so that it stops following running. */
+/**
+ * Pin the candidate to the current revision of the running configuration, so that the candidate no
+ * longer shows later commits.
+ */
 void candidate_pin(struct candidate *candidate);
 
-/** If the candidate is pinned, move the pin to the current revision of running. */
+/**
+ * If the candidate is pinned to a revision of the running configuration, pin it to the current
+ * revision instead.
+ */
 void candidate_move_pin(struct candidate *candidate);
 
-/** Remove the pin, so that the candidate follows running again. */
+/** Undo candidate_pin(), so that the candidate follows the running configuration again. */
 void candidate_unpin(struct candidate *candidate);
 
 /* The following three functions are for a private candidate. Call them on its session's thread. */
@@ -86,14 +95,16 @@ void candidate_rebase(struct candidate *candidate, const struct snapshot *runnin
                       const struct snapshot *shown);
 
 /**
- * Put the edits of a commit that was rolled back into the candidate again, beneath its newer edits.
- * Pin the candidate to the base of those restored edits.
+ * After a commit has been rolled back, restore its edits (`tried`) in the candidate. The
+ * candidate's newer edits win over them. Pin the candidate to the configuration that the restored
+ * edits started from.
  */
 void candidate_take_back(struct candidate *candidate, const struct candidate_edits *tried,
                          const char *user);
 
 /**
- * Return whether the candidate got edits from candidate_take_back(), and has not been empty since.
+ * Return whether candidate_take_back() has restored the edits of a rolled-back commit, and the
+ * candidate has had edits ever since.
  */
 bool candidate_has_taken_back(const struct candidate *candidate);
 
@@ -101,8 +112,8 @@ bool candidate_has_taken_back(const struct candidate *candidate);
 
 /**
  * Begin an edit. Other edits wait until candidate_end().
- * @param whole The edit replaces the whole configuration. That resolves every conflict of the
- *     shared candidate.
+ * @param whole True if the edit replaces the whole configuration. Such an edit resolves all
+ *     conflicts between the shared candidate and the running configuration.
  * @param[out] begun begun->edited is the snapshot to edit, and is never NULL.
  */
 void candidate_begin(struct candidate *candidate, bool whole, struct candidate_edits *begun);
@@ -123,10 +134,10 @@ void candidate_discard(struct candidate *candidate);
 /** Save the current edits for candidate_revert(). A commit or a discard drops the saved edits. */
 void candidate_save(struct candidate *candidate);
 
-/** Restore the edits that candidate_save() has saved. If there are none, drop all edits. */
+/** Restore the edits that candidate_save() has saved. If nothing was saved, drop all edits. */
 void candidate_revert(struct candidate *candidate);
 
-/** A user whose edits may be in the candidate. */
+/** A user who might have uncommitted edits in the candidate. */
 struct candidate_editor {
     char *user;   /**< Login name. */
     int64_t last; /**< The time of the user's last edit, in nanoseconds since 1970 UTC. */
@@ -165,8 +176,8 @@ void candidate_end_commit(struct candidate *candidate, bool committed);
 /**
  * Merge edits into a newer running configuration.
  * @param[out] merged A new reference to the result, if DONE is returned.
- * @param[out] conflict If there is a conflict, it gets a refusal that names the node and who has
- *     changed it.
+ * @param[out] conflict If there is a conflict, it receives an error that names the conflicting node
+ *     and who has changed that node.
  * @return DONE, even if there is a conflict, or FAILED if out of memory.
  */
 enum outcome candidate_merge(struct candidate *candidate, const struct candidate_edits *edits,

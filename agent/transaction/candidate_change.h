@@ -1,7 +1,7 @@
 /*
- * Edits and commits of the candidate, as a request's thread makes them. Any thread except the core
- * thread. Only agent/transaction uses this header. candidate_change.c also implements
- * datastore_commit() and datastore_update() of operations.h.
+ * Edits and commits of the candidate, which run on the thread of the client's request. Any thread
+ * except the core thread. Only agent/transaction uses this header. candidate_change.c also
+ * implements datastore_commit() and datastore_update() of operations.h.
  */
 #ifndef NORIA_TRANSACTION_CANDIDATE_CHANGE_H
 #define NORIA_TRANSACTION_CANDIDATE_CHANGE_H
@@ -29,7 +29,7 @@ enum outcome candidate_check(struct agent *agent, struct candidate *candidate,
 /**
  * Check that a user may discard the shared candidate. Discarding other users' changes requires the
  * right to make those changes.
- * @return REFUSED with access-denied if the user may not.
+ * @return REFUSED with access-denied if the user lacks that right.
  */
 enum outcome candidate_check_discard(struct agent *agent, const struct origin *origin,
                                      struct error *err);

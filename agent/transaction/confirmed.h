@@ -5,10 +5,10 @@
  * the state folder (stored.h). That file exists from before the commit is durable until the commit
  * is confirmed or rolled back, so no crash can make the commit permanent. configuration_load()
  * checks for the file at start-up. While a confirmed commit is pending, unrelated commits and edits
- * of running are refused, because a rollback would undo them too.
+ * of the running datastore are rejected, because a rollback would undo them too.
  *
- * The state belongs to the core thread. It changes in the hooks of transactions, and so in
- * transaction order.
+ * The state belongs to the core thread. Only the callbacks of transactions change it, so it changes
+ * in the same sequence as the transactions run.
  */
 #ifndef NORIA_TRANSACTION_CONFIRMED_H
 #define NORIA_TRANSACTION_CONFIRMED_H
@@ -24,18 +24,22 @@ struct confirmed;
 struct commit_terms {
     bool confirmed;   /**< A later commit must confirm this one. */
     uint32_t timeout; /**< Seconds until the rollback. */
-    /** A token with which any session may confirm the commit. If NULL, only this session may. */
+    /**
+     * The <persist> token of RFC 6241, with which any session may confirm the commit. If NULL, only
+     * the committing session may confirm it.
+     */
     const char *persist;
-    const char *persist_id; /**< The token of the pending confirmed commit, or NULL. */
-    /* The following members apply in a device group. */
-    bool alone; /**< Commit even with fewer than half of the members. */
+    /** The <persist-id> that identifies the pending confirmed commit, or NULL. */
+    const char *persist_id;
+    /* The following fields apply only in a device group. */
+    bool alone; /**< Commit even if fewer than half of the group's members take part. */
     /** The names of the members to skip. Unused elements are NULL. */
     const char *without[COMMIT_WITHOUT_MAX];
 };
 
 /**
- * How one change of running relates to confirmed commits. The struct has no lock, and belongs to
- * the code that requests the change.
+ * The data that the handling of confirmed commits needs about one request to change the running
+ * datastore. The struct has no lock, and belongs to the code that makes the request.
  */
 struct confirmed_part {
     struct confirmed *confirmed;
@@ -44,10 +48,14 @@ struct confirmed_part {
     uint32_t session;
     /** The change commits a candidate that has no edits by the committing user. */
     bool nothing_new;
-    bool locks; /**< The request changes nothing, and only locks running for the session. */
-    /** The group member that has checked the commit's access rights, or NULL for this member. */
+    /** The request changes nothing, and only locks the running datastore for the session. */
+    bool locks;
+    /**
+     * The group member on which the commit was made, and which has checked its access rights. NULL
+     * if that is this member.
+     */
     const char *member;
-    int role; /**< This member and the next are private to confirmed.c. */
+    int role; /**< This field and the next are private to confirmed.c. */
     char *persist;
 };
 
@@ -64,9 +72,10 @@ void confirmed_close(struct confirmed *confirmed);
 void confirmed_free(struct confirmed *confirmed);
 
 /**
- * Attach the hooks for confirmed commits to a request that changes running. Any thread.
- * @param part The caller fills in the members up to `locks`. It must live as long as the request.
- *     Release it with confirmed_part_clear().
+ * Attach the callbacks for confirmed commits to a request that changes the running datastore. Any
+ * thread.
+ * @param part The caller fills in the fields up to `locks`. The struct must live as long as the
+ *     request. Release it with confirmed_part_clear().
  */
 enum outcome confirmed_govern(struct confirmed_part *part, struct transaction_request *request,
                               struct error *err);
@@ -75,8 +84,8 @@ enum outcome confirmed_govern(struct confirmed_part *part, struct transaction_re
 void confirmed_part_clear(struct confirmed_part *part);
 
 /**
- * Return whether a confirmed commit is pending, in which case a rollback may need everything that
- * the commit has removed. Core thread.
+ * Return whether a confirmed commit is waiting for its confirmation. If so, a rollback might still
+ * need everything that the commit has removed. Core thread.
  */
 bool confirmed_is_pending(const struct confirmed *confirmed);
 
@@ -93,8 +102,8 @@ bool confirmed_needs_session(const struct confirmed *confirmed);
 const struct snapshot *confirmed_original(const struct confirmed *confirmed);
 
 /**
- * Roll back the pending confirmed commit, if there is one, because it has ended on another member.
- * Core thread.
+ * Roll back the pending confirmed commit, if there is one. The device group calls this function
+ * when the commit has ended on another member. Core thread.
  */
 void confirmed_take_back(struct confirmed *confirmed);
 
@@ -123,7 +132,8 @@ struct confirmed_cancel {
     void (*done)(struct confirmed_cancel *cancel, enum outcome outcome, struct error *err);
     void *arg;
     const char *user; /**< The requesting user. */
-    bool force;       /**< Cancel even if neither the session nor the token matches. */
+    /** Cancel even if neither `session` nor `persist_id` matches the pending commit. */
+    bool force;
 };
 
 /** Roll back the pending confirmed commit now. Core thread. */

@@ -50,8 +50,9 @@ void conflict_log_clear(struct conflict_log *log)
 }
 
 /*
- * Return who last changed the conflicting node. If the log has no such change, as when the conflict
- * is with another case of a choice, return who last changed the node's entry.
+ * Return who last changed the conflicting node. The log might have no change of that node, for
+ * example if the conflict is with another case of a YANG choice. In that case, return who last
+ * changed the configuration entry that contains the node.
  */
 static const char *find_author(const struct conflict_log *log,
                                const struct merge_conflict *conflict)

@@ -14,9 +14,9 @@ struct sequence {
 };
 
 /*
- * Find the node of a stored entry that corresponds to `node` of an edit. Return NULL if there is
- * none.
- * @param own The node of the edit that corresponds to the entry's root.
+ * Find the node in a stored configuration entry that corresponds to `node` of an edit tree. Return
+ * NULL if there is no such node.
+ * @param own The node of the edit tree that corresponds to the entry's root.
  */
 static const struct lyd_node *find_twin(const struct entry *entry, const struct lyd_node *own,
                                         const struct lyd_node *node)
@@ -61,8 +61,8 @@ static bool differ(const struct snapshot *a, const struct snapshot *b)
 }
 
 /*
- * Apply all edits in turn. Access is checked for each one, so an edit that a later edit undoes
- * cannot be used to probe for data.
+ * Apply the edits one after another. Access rights are checked for each edit, not only for the end
+ * result. Otherwise a user could probe for data with an edit that a later edit undoes.
  */
 static enum outcome make_all(const struct schema *schema, const struct snapshot *base,
                              const void *arg, struct snapshot **target, struct error *err)
@@ -89,7 +89,8 @@ enum outcome datastore_edit_steps(struct agent *agent, const struct origin *orig
 {
     const struct sequence sequence = {agent, origin, steps};
     const struct change_maker maker = {make_all, &sequence, NULL};
-    steps->made = steps->count; /* If the lock refuses the request, no single edit is to blame. */
+    /* If another session's lock rejects the request, no single edit is to blame. */
+    steps->made = steps->count;
     const enum outcome outcome = locks_check(agent->locks, DATASTORE_RUNNING, origin->session, err);
     return outcome == DONE ? running_change(agent, &maker, origin, NULL, false, err) : outcome;
 }

@@ -1,5 +1,6 @@
 /*
- * Makes several edits of running in one commit, each on the result of the previous one (RFC 8072).
+ * Makes several edits of the running datastore in one commit, each on the result of the previous
+ * one (YANG Patch, RFC 8072).
  *
  * Any thread except the core thread, as in operations.h.
  */
@@ -28,9 +29,15 @@ struct edit_steps {
      */
     enum outcome (*check)(void *arg, const struct snapshot *base, struct error *err);
     void *arg;
-    /** Output: the number of edits made. The next edit, if there is one, was refused. */
+    /**
+     * Output: the number of edits that succeeded. If it is less than `count`, all[made] is the edit
+     * that was rejected.
+     */
     size_t made;
-    /** Output on DONE: the revision of running that has these edits and nothing newer. */
+    /**
+     * Output on DONE: the revision of the running configuration that has these edits and nothing
+     * newer.
+     */
     uint64_t revision;
 };
 

@@ -7,7 +7,10 @@
 #include "agent/transaction/transaction.h"
 #include "base/array.h"
 
-/* Entries of running whose effective form may have changed. */
+/*
+ * The entries of the running configuration that must be recomputed for this node, with its
+ * per-member overrides.
+ */
 struct touched {
     const struct entry **entries;
     size_t count, room;
@@ -25,8 +28,8 @@ static void touch(struct touched *touched, const struct entry *entry)
 }
 
 /*
- * Return whether a change affects the list of nodes that a top-level container is for. Such a
- * change can add or remove the whole container on this node.
+ * Return whether a change affects the list that says which cluster nodes a top-level container
+ * applies to. Such a change can add or remove the whole container on this node.
  */
 static bool names_nodes(const struct effective_view *view, const struct change *change)
 {
@@ -62,8 +65,8 @@ static void find_touched(const struct effective_view *view, const struct change_
 }
 
 /*
- * Create an empty version of a top-level container's entry. Unlike a list entry, a container cannot
- * be left out.
+ * Create an empty copy of a top-level container that does not apply to this node. Unlike a list
+ * instance, a container cannot be left out of the configuration.
  */
 static enum outcome empty_like(const struct entry *entry, struct entry **empty, struct error *err)
 {
@@ -73,12 +76,12 @@ static enum outcome empty_like(const struct entry *entry, struct entry **empty, 
     return entry_new(entry->unit, tree, entry, empty, err);
 }
 
-/* The entries to put into and delete from the effective snapshot. */
+/* The entries to add to and delete from this node's effective configuration. */
 struct overlay {
     struct entry **puts; /* Each holds a reference. */
     const struct entry **dels;
     size_t put_count, del_count;
-    bool differs; /* Some effective entry differs from running's. */
+    bool differs; /* At least one entry differs on this node from the running configuration. */
 };
 
 static enum outcome lay_over(const struct effective_view *view, const struct change_set *changes,

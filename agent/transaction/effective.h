@@ -1,17 +1,21 @@
 /*
- * The effective configuration, which is the part of running that one node's engines get.
+ * The effective configuration, which is the part of the running configuration that one node's
+ * backends apply.
  *
- * It is running with the node's member-specific values applied, and without the entries that are
- * for other members (member_rows.h, sharing.h). An entry that is the same in both configurations is
- * the same object. If all entries are, the two snapshots are the same object too. The functions are
- * pure. Any thread.
+ * It is the running configuration with this node's per-member overrides applied, and without the
+ * entries that are meant for other members (member_rows.h, sharing.h). An entry that is equal in
+ * both configurations is shared, not copied. If all entries are equal, both configurations share
+ * one snapshot. The functions are pure. Any thread.
  */
 #ifndef NORIA_TRANSACTION_EFFECTIVE_H
 #define NORIA_TRANSACTION_EFFECTIVE_H
 
 #include "agent/core/sharing.h"
 
-/** Identifies the node whose effective configuration is computed. All pointers are borrowed. */
+/**
+ * Identifies the cluster node whose effective configuration (the running configuration with that
+ * node's overrides) is computed. All pointers are borrowed.
+ */
 struct effective_view {
     const struct schema *schema;
     const struct sharing *sharing;
@@ -20,10 +24,10 @@ struct effective_view {
 };
 
 /**
- * Compute the effective configuration after a change of running. The cost is proportional to the
- * size of the change.
+ * Compute a node's effective configuration (the running configuration with that node's overrides)
+ * after a change of the running configuration. The cost is proportional to the size of the change.
  * @param effective The effective configuration before the change.
- * @param all Recompute all entries, because the view has changed too.
+ * @param all Recompute all entries, because `view` has changed too.
  * @param[out] result A new reference to the validated result, which has the change's revision.
  */
 enum outcome effective_follow(const struct effective_view *view, const struct change_set *changes,

@@ -16,19 +16,20 @@
 struct transaction;
 
 /**
- * Whether a transaction makes the node join or leave a device group, which changes the
- * configuration that its engines get.
+ * Whether a transaction makes the node join or leave a device group. Either changes which part of
+ * the configuration applies on this node.
  */
 enum membership_change { MEMBERSHIP_STAYS, MEMBERSHIP_BEGINS, MEMBERSHIP_ENDS };
 
 /**
- * The gate callbacks of one request. The owner must keep the struct until the request has finished.
+ * The callbacks by which a device group pauses one transaction between its phases. The owner must
+ * keep the struct until the transaction's request has finished.
  */
 struct transaction_gate {
     /**
-     * Called when all backends have prepared.
-     * @param changes The changes of running, valid until the transaction ends.
-     * @param common A bit for each changed engine whose state is shared between nodes (sharing.h).
+     * Called when all backends have prepared the change.
+     * @param changes The changes of the running configuration, valid until the transaction ends.
+     * @param common A bit for each changed backend whose state is shared between nodes (sharing.h).
      */
     void (*prepared)(struct transaction_gate *gate, struct transaction *transaction,
                      const struct change_set *changes, uint32_t common);
@@ -36,20 +37,25 @@ struct transaction_gate {
     void (*applied)(struct transaction_gate *gate);
     /** Called after transaction_reserve(), when the journal has room for the commit. */
     void (*reserved)(struct transaction_gate *gate);
-    bool late; /**< The change is a catch-up or a merge, and so must not destroy anything. */
+    /**
+     * The change replays commits that this member has missed, or merges diverged configurations. It
+     * must not destroy any data.
+     */
+    bool late;
     enum membership_change membership;
 };
 
 /**
  * Reserve disk space for the commit. Call it after prepared(). Either reserved() is called next, or
  * the request finishes with the disk's error.
- * @param attachment The size of the text that will be passed to transaction_store().
+ * @param attachment The size of the extra journal text that will be passed to transaction_store().
  */
 void transaction_reserve(struct transaction *transaction, size_t attachment);
 
 /**
- * Continue a transaction after prepared(). `before` and `after` are masks of the engines that other
- * members change before and after this member.
+ * Continue a paused transaction after prepared(), by applying it. `before` and `after` are bit
+ * masks of backends, like `common` in prepared(). They name the backends that other group members
+ * change before this member, and after it.
  */
 void transaction_apply(struct transaction *transaction, uint32_t before, uint32_t after);
 
@@ -60,7 +66,10 @@ void transaction_apply(struct transaction *transaction, uint32_t before, uint32_
  */
 void transaction_store(struct transaction *transaction, const char *attachment);
 
-/** Revert what the transaction has applied, and end it as stale. */
+/**
+ * Revert what the transaction has applied, and end it as stale, which tells the requester to build
+ * the change again.
+ */
 void transaction_abandon(struct transaction *transaction);
 
 /**
@@ -76,13 +85,15 @@ void transactions_intercept(struct transactions *queue,
 void transactions_enqueue(struct transactions *queue, struct transaction_request *request);
 
 /**
- * Return the view from which this node's effective configuration is computed. Its member name and
- * sharing rules never change, so any thread may read them.
+ * Return the parameters, such as the member name, from which this node's effective configuration
+ * (effective.h) is computed. The member name and the sharing rules in them never change, so any
+ * thread may read those two fields.
  */
 const struct effective_view *transactions_view(const struct transactions *queue);
 
 /**
- * Compute the agent's effective configuration from running. Call it before the backends start.
+ * Compute the configuration that applies on this node: the running configuration with this node's
+ * per-member overrides. Call it before the backends start.
  * @param grouped Whether the node is in a device group.
  * @param member The node's name in the group, or NULL for the host name. It is copied.
  */
@@ -90,10 +101,10 @@ enum outcome transactions_begin(struct transactions *queue, bool grouped, const 
                                 struct error *err);
 
 /**
- * Install a callback that preserves the journal's attachments when the journal is folded
- * (compacted).
- * @param whole Returns one text that sums up all attachments so far. The caller of `whole` frees
- *     it.
+ * Install a callback that preserves the journal's attachments (the extra texts from
+ * transaction_store()) when the journal is compacted.
+ * @param whole Returns one string that replaces all attachments so far. The caller of `whole` frees
+ *     the string.
  */
 void transactions_fold_with(struct transactions *queue, char *(*whole)(void *arg), void *arg);
 

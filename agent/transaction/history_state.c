@@ -1,5 +1,6 @@
 /*
- * Provides the revision history of running, and the pending confirmed commit, as state data.
+ * Provides the revision history of the running configuration, and the pending confirmed commit, as
+ * state data.
  */
 #include "agent/transaction/history_state.h"
 

@@ -1,5 +1,6 @@
 /*
- * Provides the revision history of running as state data, in the list of noria-history.
+ * Provides the revision history of the running configuration as state data of the YANG module
+ * noria-history.
  */
 #ifndef NORIA_TRANSACTION_HISTORY_STATE_H
 #define NORIA_TRANSACTION_HISTORY_STATE_H

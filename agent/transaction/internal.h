@@ -18,11 +18,15 @@
 #include "agent/transaction/gate.h"
 #include "agent/transaction/renames.h"
 
-/** One backend's part in a transaction. */
+/** The changes and the progress of one backend in a transaction. */
 struct transaction_part {
     struct backend_step step;
     struct change_set changes;
-    uint32_t common; /**< The combined bits of the sharing rules of its changes (sharing.h). */
+    /**
+     * The OR of the `common` bits in the sharing rules of these changes (sharing.h). It is non-zero
+     * if the backend's state is shared between nodes.
+     */
+    uint32_t common;
     bool prepared, applied;
 };
 
@@ -35,23 +39,33 @@ struct transaction {
     struct transaction_request *request;
     struct transaction *next; /**< The next transaction in the same list. */
     struct snapshot *after; /**< A reference to the new running configuration, with its revision. */
-    struct change_set changes; /**< The changes of running. Owned. */
-    /** A reference to the effective configuration for `after`, which the engines get. */
+    struct change_set changes; /**< The changes of the running configuration. Owned. */
+    /**
+     * A reference to `after` with this node's per-member overrides applied. The backends get this
+     * configuration.
+     */
     struct snapshot *effective;
-    struct snapshot *replaced; /**< A reference to the previous effective configuration. */
+    struct snapshot *replaced; /**< A reference to the snapshot that `effective` replaces. */
     struct change_set effects; /**< The changes from `replaced` to `effective`. Owned. */
-    /** 'effects' with each rename as one change (renames_join()). Owned. */
+    /**
+     * Like `effects`, but the deletion and creation that make up a rename are joined into one
+     * change (renames_join()). Owned.
+     */
     struct change_set joined;
     bool applies; /**< The first backend's apply step has begun. */
     /**
-     * One for each backend, in the order of agent->backends. Parts without changes are skipped.
-     * Owned.
+     * One element for each backend, in the order of agent->backends. Backends without changes are
+     * skipped when the transaction runs. Owned.
      */
     struct transaction_part *parts;
-    size_t at;    /**< The index of the part whose step is running. */
-    bool indexed; /**< The indexes include the change. */
-    bool begun;   /**< The request's hooks have been told that it has begun. */
-    bool alone;   /**< No other transaction is stored with this one or runs on top of it. */
+    size_t at;    /**< The index in `parts` of the backend that is working now. */
+    bool indexed; /**< The constraint indexes (struct entry_indexes) include the change. */
+    bool begun;   /**< The request's callbacks have been notified that the transaction has begun. */
+    /**
+     * This transaction gets a journal write of its own, and no other may start until that write has
+     * ended.
+     */
+    bool alone;
     bool journaled;
     /** The change must be built again, because the snapshot that it was based on is obsolete. */
     bool stale;
@@ -66,7 +80,10 @@ struct transaction_list {
     struct transaction *first, *last;
 };
 
-/** The indexes that enforce the constraints between the entries of a snapshot. */
+/**
+ * The indexes that enforce constraints across configuration entries: uniqueness, and valid
+ * references.
+ */
 struct entry_indexes {
     struct unique_index unique;
     struct reference_index references;
@@ -78,13 +95,16 @@ struct transactions {
     struct agent *agent;
     struct transactions_follower *followers;
     struct rename_follower *rename_followers;
-    /** A client holds it from building its new snapshot until that is applied or rejected. */
+    /**
+     * Serialises the clients' commits. A client holds it from when it starts to build its new
+     * snapshot until that snapshot is applied or rejected.
+     */
     uv_sem_t turn;
     struct entry_indexes indexes, effective_indexes;
     struct sharing sharing;
-    char member[65]; /**< The node's member name when the agent started. */
+    char member[65]; /**< The node's name in the device group, as of the agent's start. */
     struct effective_view view;
-    /** A reference to the effective configuration for `newest`. */
+    /** A reference to `newest` with this node's per-member overrides applied. */
     struct snapshot *newest_effective;
     /** Set by transactions_intercept(). */
     bool (*take)(void *arg, struct transaction_request *request);
@@ -96,21 +116,34 @@ struct transactions {
     struct transaction_list applied; /**< Applied, and waiting for the journal. */
     struct transaction_list writing; /**< Being written to the journal. */
     struct transaction_list undoing; /**< To be reverted after a journal failure, last one first. */
-    bool failed;             /**< A journal write has failed, and reverting is not finished. */
-    uv_mutex_t newest_lock;  /**< Guards `notes` and `newest`. */
-    char *notes;             /**< See transactions_notes(). Owned. May be NULL. */
-    struct snapshot *newest; /**< A reference to running with all applied changes, stored or not. */
+    bool failed;            /**< A journal write has failed, and reverting is not finished. */
+    uv_mutex_t newest_lock; /**< Guards `notes` and `newest`. */
+    /** The backends' remarks on the last commit (transactions_notes()). Owned. May be NULL. */
+    char *notes;
+    /**
+     * A reference to the running configuration with all applied changes, even those not yet in the
+     * journal.
+     */
+    struct snapshot *newest;
     uv_work_t store_work;
-    bool flushing;  /**< store_work is writing the journal's deferred data, or reserving room. */
+    /** `store_work` is writing data that the journal had postponed, or reserving disk space. */
+    bool flushing;
     bool reserving; /**< The running transaction waits for room in the journal. */
-    size_t attachment_size; /**< The attachment size of the transaction that waits for room. */
+    /**
+     * The size of the extra journal text (transaction_store()) of the transaction that waits for
+     * disk space.
+     */
+    size_t attachment_size;
     struct {
         uv_timer_t timer;
         unsigned ticks;
         int error; /**< The fault that the alarm reports, from state_folder_fault(). */
         const char *name;
     } watch; /**< The state of storage_watch.c. */
-    /** Input to, and output from, the helper thread that writes the journal. */
+    /**
+     * `may_fold` allows the journal's writer thread to start a new journal for compaction. That
+     * thread sets `rotated` if it has done so.
+     */
     bool may_fold, rotated;
     bool folding;
     uv_work_t fold_work;
@@ -129,18 +162,22 @@ struct transaction *transaction_list_take(struct transaction_list *list);
 void transaction_start_next(struct transactions *queue);
 
 /**
- * Revert what a transaction has applied, release its plans, and end it. The transaction must not be
- * in any list.
+ * Revert what a transaction has applied, release what the backends have prepared for it, and end
+ * it. The transaction must not be in any list.
  */
 void transaction_undo(struct transaction *transaction);
 
 /**
- * End and free a transaction. Release its plans, either publish its changes or remove them from the
- * indexes, and notify the requester.
+ * End and free a transaction. Release what the backends have prepared for it, and notify the
+ * requester. On success its changes are published, and on failure they are removed from the
+ * constraint indexes.
  */
 void transaction_finish(struct transaction *transaction);
 
-/** Replace the newest snapshot and its effective configuration. */
+/**
+ * Set queue->newest and queue->newest_effective, the snapshots on which the next transaction
+ * builds.
+ */
 void transactions_set_newest(struct transactions *queue, struct snapshot *newest,
                              struct snapshot *effective);
 
@@ -169,13 +206,16 @@ enum outcome indexes_change(struct entry_indexes *indexes, const struct schema *
 /** Free what indexes own. */
 void indexes_free(struct entry_indexes *indexes);
 
-/** Find what a transaction changes, index it, and give each backend its part. */
+/**
+ * Compute a transaction's changes, add them to the constraint indexes, and distribute them to the
+ * backends.
+ */
 enum outcome transaction_set_up(struct transaction *transaction, struct error *err);
 
-/** Take a transaction's changes out of the indexes again. */
+/** Remove a transaction's changes from the constraint indexes again. */
 void transaction_unindex(struct transaction *transaction);
 
-/** Assign numbers to the entries that a transaction creates. */
+/** Assign a unique number to each configuration entry that a transaction creates. */
 void transaction_number(struct transaction *transaction);
 
 /* The following functions are in store.c. */
@@ -183,7 +223,10 @@ void transaction_number(struct transaction *transaction);
 /** Return whether any transaction is waiting for the journal or being written. */
 bool store_is_busy(const struct transactions *queue);
 
-/** Return whether a transaction that is being stored forbids others to run on top of it. */
+/**
+ * Return whether the next transaction must wait, because a transaction that is being stored has its
+ * `alone` flag set.
+ */
 bool store_wants_quiet(const struct transactions *queue);
 
 /**
@@ -198,23 +241,23 @@ void store_add(struct transaction *transaction);
  */
 void store_undo_next(struct transactions *queue);
 
-/** Refuse a change before the engines get it, if the state folder is known to be unwritable. */
+/** Reject a change before the backends apply it, if the state folder is known to be unwritable. */
 enum outcome store_admit(const struct transaction *transaction, struct error *err);
 
-/** Write what the journal has deferred, unless the journal is busy. */
+/** Write the data whose writing the journal has postponed, unless the journal is busy. */
 void store_deferred(struct transactions *queue);
 
 /* The following functions are in fold.c. */
 
 /**
- * If the journal has grown long, start a new one after the given revision. Call it on the helper
- * thread.
+ * If the journal has grown long, start a new journal after the given revision, so that the old one
+ * can be compacted. Call it on the helper thread that writes the journal.
  */
 void fold_prepare(struct transactions *queue, uint64_t revision);
 
 /**
- * Fold (compact) the old journal in the background, after fold_prepare(). No transaction may be
- * being stored.
+ * Compact the old journal in the background, if fold_prepare() has started a new one. Do not call
+ * it while a transaction is being stored.
  */
 void fold_if_long(struct transactions *queue);
 

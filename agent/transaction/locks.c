@@ -7,7 +7,7 @@
 
 struct datastore_locks {
     uv_mutex_t changing[DATASTORE_COUNT]; /* Held throughout a change of the datastore. */
-    uv_mutex_t lock;                      /* Guards the remaining members. */
+    uv_mutex_t lock;                      /* Guards the remaining fields. */
     bool held[DATASTORE_COUNT];
     uint32_t holder[DATASTORE_COUNT];
     int64_t since[DATASTORE_COUNT];
@@ -116,8 +116,8 @@ enum outcome locks_take(struct datastore_locks *locks, enum datastore datastore,
 {
     uint32_t holder;
     /*
-     * Check first without the mutex. The lock's holder may be in a long change, and there is no
-     * point in waiting only to be refused.
+     * Check first without the `changing` mutex. The session that holds the lock may be in a long
+     * change, and there is no point in waiting for that only to be rejected.
      */
     enum outcome outcome = locks_check_free(locks, datastore, err);
     if (outcome != DONE)

@@ -55,8 +55,8 @@ bool locks_holder(struct datastore_locks *locks, enum datastore datastore, uint3
 bool locks_held_by(struct datastore_locks *locks, enum datastore datastore, uint32_t session);
 
 /**
- * Set the callback that is called when running is unlocked.
- * @param released May be called on any thread, and must not call the locks_* functions. May be
+ * Set the callback that is called when the running datastore is unlocked.
+ * @param released It can be called on any thread, and must not call the locks_* functions. May be
  *     NULL.
  */
 void locks_follow(struct datastore_locks *locks, void (*released)(void *arg), void *arg);

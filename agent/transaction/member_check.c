@@ -10,7 +10,7 @@
 struct member_check {
     char member[65];
     struct snapshot *running, *effective; /* References to the last valid snapshots. */
-    bool has_rows;                /* `effective` already has the member-specific values applied. */
+    bool has_rows;                /* `effective` already has the member's overrides applied. */
     struct entry_indexes indexes; /* The indexes of `effective`. */
 };
 
@@ -39,8 +39,8 @@ static struct member_check *check_new(const struct effective_view *view,
 }
 
 /*
- * Bring the cache up to a new running configuration, and validate it. The cache stays unchanged if
- * that is refused.
+ * Update the cache for a new running configuration, and validate the member's version of that
+ * configuration. If the validation fails, the cache stays unchanged.
  */
 static enum outcome follow(struct member_check *check, const struct effective_view *view,
                            const struct snapshot *running, struct error *err)
@@ -69,8 +69,9 @@ static enum outcome follow(struct member_check *check, const struct effective_vi
 }
 
 /*
- * Return whether the same fault existed before the change. An earlier version of the agent may have
- * stored it, and it must not block commits of other entries.
+ * Return whether the validation error `fault` already existed before the change. An earlier version
+ * of the agent may have stored the invalid configuration, which must not block commits that change
+ * something else.
  */
 static bool is_old_fault(struct member_check *check, const struct effective_view *view,
                          const struct snapshot *before, const struct error *fault)
@@ -82,7 +83,10 @@ static bool is_old_fault(struct member_check *check, const struct effective_view
     return same;
 }
 
-/* Check the constraints on running itself, so that a fault there is not blamed on one member. */
+/*
+ * Check the constraints on the running configuration without any member's overrides, so that a
+ * violation there is not blamed on one member.
+ */
 static enum outcome check_running(const struct schema *schema, const struct change_set *changes,
                                   struct error *err)
 {

@@ -13,7 +13,8 @@
 #define KNOWN_MAX 16
 
 /*
- * The leaves of the agent's own modules. An engine lists its leaves in backends/NAME/named_files.c.
+ * The leaves that name programs or files in the agent's own YANG modules. A backend lists its
+ * leaves in backends/NAME/named_files.c.
  */
 static const struct named_leaf mail_leaves[] = {
     {NULL, "program", NAMED_PROGRAM},
@@ -57,8 +58,8 @@ static enum named_kind find_kind(const struct named_files *const *lists,
 }
 
 /*
- * Return what a node names. The tables are searched only for strings that start with a slash, which
- * most nodes are not.
+ * Return what kind of program or file a configuration node refers to. To save time, the tables are
+ * searched only for string leaves whose value starts with a slash.
  */
 static enum named_kind kind_of(const struct lyd_node *node)
 {
@@ -78,8 +79,8 @@ static bool is_enabled(const struct lyd_node *node)
 }
 
 /*
- * Return whether an entry has the leaf at `path` enabled, and with the same value as `leaf`. The
- * entry may be NULL.
+ * Return whether a configuration entry has a leaf at `path` with the same value as `leaf`, and not
+ * below a disabled node. `entry` may be NULL.
  */
 static bool has_same(const struct entry *entry, const struct lyd_node *leaf, const char *path)
 {

@@ -9,7 +9,8 @@
 struct agent;
 
 /**
- * What the path in a leaf refers to. Watched files have no kind here, because they may come and go.
+ * What kind of file the path in a configuration leaf refers to. Files that are only watched have no
+ * kind here, because they need not exist.
  */
 enum named_kind {
     NAMED_NOTHING,
@@ -40,13 +41,16 @@ struct named_files {
 extern const struct named_files *const named_files_registry[];
 
 /**
- * Check the programs and files that a change newly names or enables. Others are ignored, so that a
- * file which has disappeared since its commit does not block unrelated changes.
+ * Check the programs and files that a change newly names or enables. Paths that were already
+ * configured are not checked, so that a file which has since disappeared does not block unrelated
+ * changes.
  * @return REFUSED if a program is missing or not executable, or if the agent cannot read a file.
  */
 enum outcome named_files_check(const struct change_set *changes, struct error *err);
 
-/** Clear the alarms of hooks that an applied change has changed or deleted. */
+/**
+ * Clear the hook-failed alarms of the hook commands that an applied change has modified or deleted.
+ */
 void named_files_forget(struct agent *agent, const struct change_set *changes);
 
 #endif

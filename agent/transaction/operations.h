@@ -15,15 +15,18 @@
 struct commit_terms;
 
 /**
- * The datastores that a client can name. Running itself survives every restart, so startup is only
- * a configuration that was saved on purpose.
+ * The datastores that a client can name. The running datastore itself survives every restart, so
+ * the startup datastore is only a copy that a client has saved on purpose.
  */
 enum datastore { DATASTORE_RUNNING, DATASTORE_CANDIDATE, DATASTORE_STARTUP, DATASTORE_COUNT };
 
 /** What an edit does to nodes that carry no operation (RFC 6241, 7.2). */
 enum default_operation { DEFAULT_MERGE, DEFAULT_REPLACE, DEFAULT_NONE };
 
-/** How <update> resolves a node that the candidate and running have changed in different ways. */
+/**
+ * How <update> resolves a node that the candidate and the running datastore have changed in
+ * different ways.
+ */
 enum resolution_mode { REVERT_ON_CONFLICT, PREFER_CANDIDATE, PREFER_RUNNING };
 
 /**
@@ -39,8 +42,8 @@ enum outcome datastore_fetch_visible(struct agent *agent, enum datastore datasto
                                      struct error *err);
 
 /**
- * Convert a datastore's content to the effective configuration of one member of a device group
- * (effective.h).
+ * Convert a datastore's content to the configuration that applies on one member of a device group,
+ * with that member's overrides (effective.h).
  * @param[in,out] snapshot Holds one reference, both before and after the call.
  */
 enum outcome datastore_for_member(struct agent *agent, const char *member,
@@ -67,8 +70,8 @@ enum outcome datastore_edit(struct agent *agent, enum datastore datastore,
                             enum default_operation operation, bool test_only, struct error *err);
 
 /**
- * Refuse an edit of a leaf's shared value if this member of a device group overrides it with a
- * member-specific value.
+ * Reject an edit of a leaf's group-wide value if this member of the device group overrides that
+ * leaf with a value of its own.
  */
 enum outcome datastore_check_shown(struct agent *agent, const struct lyd_node *edit,
                                    struct error *err);
@@ -101,11 +104,11 @@ enum outcome datastore_validate_config(struct agent *agent, const struct lyd_nod
                                        struct error *err);
 
 /**
- * Commit the candidate's edits to running, unless they conflict with later changes of running. The
- * edits are validated, applied by every backend that they affect, and written to stable storage. On
- * failure, running, the engines and the candidate stay as they were.
- * @param terms Whether the commit needs a confirmation, or is one (confirmed.h). A plain commit by
- *     the session that has a confirmed commit pending confirms it.
+ * Commit the candidate's edits to the running datastore, unless they conflict with later changes
+ * there. The edits are validated, applied by every backend that they affect, and written to stable
+ * storage. On failure, the running datastore, the backends and the candidate stay as they were.
+ * @param terms Whether the commit needs a confirmation, or confirms an earlier commit
+ *     (confirmed.h). If the session has a confirmed commit pending, a plain commit confirms it.
  */
 enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
                               const struct commit_terms *terms, struct error *err);
@@ -120,8 +123,8 @@ enum outcome datastore_cancel_commit(struct agent *agent, const struct origin *o
                                      const char *persist_id, bool force, struct error *err);
 
 /**
- * Merge other users' commits into a pinned candidate (<update>). If that is refused, the candidate
- * stays unchanged.
+ * Merge other users' commits into a candidate that is pinned to an older revision of the running
+ * configuration (<update>). If the merge is rejected, the candidate stays unchanged.
  */
 enum outcome datastore_update(struct agent *agent, const struct origin *origin,
                               enum resolution_mode mode, struct error *err);
@@ -132,7 +135,10 @@ enum outcome datastore_update(struct agent *agent, const struct origin *origin,
 enum outcome datastore_delete_candidate(struct agent *agent, const struct origin *origin,
                                         struct error *err);
 
-/** Drop the candidate's edits. A private candidate stays pinned to its revision of running. */
+/**
+ * Drop the candidate's edits. A private candidate stays based on the same revision of the running
+ * configuration.
+ */
 enum outcome datastore_discard(struct agent *agent, const struct origin *origin, struct error *err);
 
 /**
@@ -144,8 +150,8 @@ enum outcome datastore_roll_back(struct agent *agent, enum datastore target, uin
                                  const struct origin *origin, struct error *err);
 
 /**
- * Lock a datastore for a session (RFC 6241, 7.5). Locking the shared candidate also pins it, so
- * that it stops following running.
+ * Lock a datastore for a session (RFC 6241, 7.5). Locking the shared candidate also pins it to the
+ * current running configuration, so that it does not show later commits.
  */
 enum outcome datastore_lock(struct agent *agent, enum datastore datastore,
                             const struct origin *origin, struct error *err);

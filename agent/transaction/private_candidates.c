@@ -16,19 +16,20 @@ struct private_candidate {
     char *user;
     struct candidate *candidate;
     struct datastore_locks *locks;
-    /* The lock of struct private_candidates guards the following members. */
+    /* The lock of struct private_candidates guards the following fields. */
     bool pinned;                  /* The candidate is in use, and counts towards the limits. */
-    struct candidate_edits tried; /* The edits of its unconfirmed commit. */
-    bool taken_back;              /* `tried` was rolled back, and must return to the candidate. */
+    struct candidate_edits tried; /* The edits of this session's unconfirmed commit. */
+    /* The commit was rolled back, so the edits in `tried` must return to the candidate. */
+    bool taken_back;
     bool unaware; /* The session has neither requested the rollback nor been told of it. */
     struct private_candidate *next;
 };
 
 struct private_candidates {
-    uv_mutex_t lock; /* Guards the remaining members. Lock it before any mutex of a candidate. */
+    uv_mutex_t lock; /* Guards the remaining fields. Lock it before any mutex of a candidate. */
     struct private_candidate *first;
     struct private_usage usage;
-    /* Records all changes of running while any private candidate is pinned. */
+    /* Records all changes of the running configuration while any private candidate is in use. */
     struct conflict_log log;
 };
 
@@ -58,8 +59,8 @@ static struct private_candidates *lock_all(struct agent *agent)
 }
 
 /*
- * Return the list pointer that points to a session's private candidate, or to NULL if it has none.
- * Call it with the lock held.
+ * Return the address of the list link that points to a session's private candidate. If the session
+ * has no private candidate, that link is NULL. Call it with all->lock held.
  */
 static struct private_candidate **place_of(struct private_candidates *all, uint32_t session)
 {
@@ -70,8 +71,8 @@ static struct private_candidate **place_of(struct private_candidates *all, uint3
 }
 
 /*
- * Set whether a private candidate counts as pinned, and update the total. Call it with the lock
- * held.
+ * Set whether a private candidate is in use and so counts towards the limits, and update the total.
+ * Call it with all->lock held.
  */
 static void count_pinned(struct private_candidates *all, struct private_candidate *own, bool pinned)
 {
@@ -124,8 +125,8 @@ void private_candidate_close(struct agent *agent, uint32_t session)
 }
 
 /*
- * Return a session's private candidate, or NULL. If its confirmed commit has been rolled back,
- * first put those edits back into it.
+ * Return a session's private candidate, or NULL. If the session's confirmed commit has been rolled
+ * back, first restore that commit's edits in the candidate.
  */
 static struct private_candidate *find(struct agent *agent, uint32_t session)
 {
@@ -236,7 +237,10 @@ void private_candidate_release(struct agent *agent, uint32_t session)
         candidate_unpin(own->candidate);
 }
 
-/* Compute the size of edits: the XML length of all entries that they create or change. */
+/*
+ * Compute the size of a candidate's edits: the XML length of all configuration entries that they
+ * create or change.
+ */
 static enum outcome measure(const struct snapshot *base, const struct snapshot *edited,
                             uint64_t *size, struct error *err)
 {

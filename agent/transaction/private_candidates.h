@@ -3,8 +3,8 @@
  * them.
  *
  * A private candidate is a candidate (candidate.h) that has its own lock, and is pinned to one
- * revision of running from its first use until its commit. Call a function that takes a session on
- * that session's thread, unless its comment says otherwise.
+ * revision of the running configuration from its first use until its commit. A function with a
+ * `session` parameter must be called on that session's thread, unless its comment says otherwise.
  */
 #ifndef NORIA_TRANSACTION_PRIVATE_CANDIDATES_H
 #define NORIA_TRANSACTION_PRIVATE_CANDIDATES_H
@@ -21,7 +21,7 @@ struct transaction_request;
  */
 struct private_candidates *private_candidates_new(void);
 
-/** Free the set, after all sessions have ended. It may be NULL. */
+/** Free the set of private candidates, after all sessions have ended. `all` may be NULL. */
 void private_candidates_free(struct private_candidates *all);
 
 /**
@@ -40,38 +40,39 @@ void private_candidate_close(struct agent *agent, uint32_t session);
 struct candidate *candidate_of(struct agent *agent, uint32_t session);
 
 /**
- * Get a session's candidate for a read or an edit. Unlike candidate_of(), this pins a private
- * candidate.
+ * Get a session's candidate for a read or an edit. Unlike candidate_of(), this function pins a
+ * private candidate to the current running configuration on its first use.
  * @return REFUSED with resource-denied if too many private candidates are in use.
  */
 enum outcome candidate_enter(struct agent *agent, uint32_t session, struct candidate **candidate,
                              struct error *err);
 
 /**
- * Return the locks that apply to a session's use of a datastore: a private candidate has its own.
- * The result is borrowed.
+ * Return the locks that apply to a session's use of a datastore. A private candidate has locks of
+ * its own, and all other datastores use the agent's. The result is borrowed.
  */
 struct datastore_locks *locks_of(struct agent *agent, enum datastore datastore, uint32_t session);
 
 /**
- * Unpin a session's private candidate, if it has one. The candidate has no edits at this point, and
- * its next use pins it to the then current running.
+ * Release a session's private candidate, if it has one, from the revision of the running
+ * configuration that it is pinned to. The candidate has no edits at this point. Its next use pins
+ * it to the revision that is current then.
  */
 void private_candidate_release(struct agent *agent, uint32_t session);
 
 /**
  * Check that an edit keeps a session's private candidate within its size limit. An edit that does
- * not enlarge it always passes.
+ * not enlarge the candidate always passes.
  * @param begun The result of candidate_begin().
- * @return REFUSED with too-big otherwise.
+ * @return REFUSED with too-big if the limit is exceeded.
  */
 enum outcome private_candidate_check_size(struct agent *agent, const struct candidate_edits *begun,
                                           const struct snapshot *edited, struct error *err);
 
 /**
- * Return what running would be if the session committed its candidate. Any thread, even after the
- * session has ended.
- * @param[out] rollback Whether the result is an old revision. May be NULL.
+ * Return the running configuration that would result if the session committed its candidate. Any
+ * thread, even after the session has ended.
+ * @param[out] rollback Whether the result is a rollback to an old revision. May be NULL.
  * @return A new reference, never NULL.
  */
 struct snapshot *candidate_preview(struct agent *agent, uint32_t session,
@@ -79,7 +80,7 @@ struct snapshot *candidate_preview(struct agent *agent, uint32_t session,
 
 /** Usage statistics of the private candidates. */
 struct private_usage {
-    uint32_t count; /**< The number of pinned private candidates. */
+    uint32_t count; /**< The number of private candidates that are in use. */
     /** How often each limit has caused a refusal since the agent started. */
     uint32_t too_many, too_many_of_user, too_big;
 };
@@ -89,22 +90,28 @@ struct private_usage private_candidates_usage(struct agent *agent);
 
 /* Conflicts. */
 
-/** Record who has changed running, so that conflict errors can name the author. Core thread. */
+/**
+ * Record who has changed the running configuration, so that conflict errors can name the author.
+ * Core thread.
+ */
 void private_candidates_note(struct private_candidates *all, const struct change_set *changes);
 
 /**
- * Fill `err` with the refusal of a private candidate's commit or update that has a conflict. Any
- * thread.
+ * Fill `err` with the error for a private candidate's commit or <update> that conflicts with the
+ * running configuration. Any thread.
  */
 void private_candidates_refuse(struct private_candidates *all,
                                const struct merge_conflict *conflict, struct error *err);
 
 /*
- * Confirmed commits. If one is rolled back, its edits return to the private candidate that they
- * came from.
+ * Confirmed commits. If a confirmed commit is rolled back, its edits return to the private
+ * candidate that they came from.
  */
 
-/** Record that a session has made a confirmed commit, which is now unconfirmed. Core thread. */
+/**
+ * Record that a session has made a confirmed commit, which now waits for its confirmation. Core
+ * thread.
+ */
 void private_candidates_on_trial(struct agent *agent, const struct transaction_request *request);
 
 /**
@@ -114,8 +121,9 @@ void private_candidates_on_trial(struct agent *agent, const struct transaction_r
 void private_candidates_trial_ended(struct agent *agent, bool taken_back, uint32_t canceller);
 
 /**
- * Refuse the first commit after a rollback that the session did not request. The session may mean
- * that commit as a confirmation, but it would apply the rolled-back edits again.
+ * Reject a session's first commit after its confirmed commit was rolled back without its request.
+ * The session may intend this commit as the confirmation, but the commit would in fact apply the
+ * rolled-back edits again.
  */
 enum outcome private_candidate_check_aware(struct agent *agent, uint32_t session,
                                            struct error *err);

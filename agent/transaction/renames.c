@@ -11,8 +11,8 @@
 #include "base/text.h"
 
 /*
- * For each list that supports renames, the child nodes that identify an entry's object in its
- * engine. Each array of names ends with NULL.
+ * For each YANG list that supports renames, the child nodes that identify an object regardless of
+ * its name. Each array of names ends with NULL.
  */
 static const struct identity {
     const char *unit;
@@ -24,7 +24,7 @@ static const struct identity {
     {RENAMES_SYNC_GROUP, {"member"}},
 };
 
-/* An entry that a commit deletes. */
+/* A list entry that a commit deletes, and that might be the old half of a rename. */
 struct deleted {
     struct hash_link link;
     char *identity; /* Owned. */
@@ -54,8 +54,9 @@ static const char *new_instance_name(const struct change_set *joined, const char
 }
 
 /*
- * Append the values of a node and its descendants to an identity string. A leaf-list holds the VRRP
- * instances of a sync group; their new names are used, because the same commit may rename them.
+ * Append the values of a node and its descendants to `text`, the string that identifies an object
+ * regardless of its name. A leaf-list here holds the VRRP instances of a sync group. Their new
+ * names are used, because the same commit may rename the instances too.
  */
 static void add_values(struct text *text, const struct lyd_node *node,
                        const struct change_set *joined)
@@ -75,8 +76,8 @@ static int compare_texts(const void *a, const void *b)
 }
 
 /*
- * Build the string that identifies an entry's object in its engine. The parts are sorted, because
- * the order of members is irrelevant.
+ * Build the string that identifies a configured object regardless of its name, such as by address,
+ * port and protocol. The values are sorted, because the sequence of `member` nodes is irrelevant.
  * @return A string that the caller frees, or NULL if out of memory.
  */
 static char *identity_of(const struct identity *identity, const struct entry *entry,
@@ -108,8 +109,9 @@ static char *identity_of(const struct identity *identity, const struct entry *en
 }
 
 /*
- * Pair each deleted entry with a created entry of the same identity. The creation becomes the
- * rename, and the deletion is left empty.
+ * Pair each deleted list entry with a created entry that describes the same object (identity_of()).
+ * The change that creates the entry becomes the rename, and the change that deletes it is left
+ * empty.
  * @return false if out of memory.
  */
 static bool pair(const struct identity *identity, struct change_set *joined, struct change *changes,
@@ -147,7 +149,7 @@ static bool pair(const struct identity *identity, struct change_set *joined, str
 }
 
 /*
- * Detect the renames among the changes of one list (unit), which begin at index 'first'.
+ * Detect the renames among the changes of one YANG list, which begin at index `first`.
  * @return The number of that list's changes, or 0 if out of memory.
  */
 static size_t join_unit(struct change_set *joined, size_t first)
@@ -190,7 +192,7 @@ enum outcome renames_join(const struct change_set *changes, struct change_set *j
     return DONE;
 }
 
-/* Followers. */
+/* Subscribers to renames. */
 
 void renames_follow(struct transactions *queue, struct rename_follower *follower)
 {

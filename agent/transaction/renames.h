@@ -1,10 +1,11 @@
 /*
- * Detect renames. A rename is a commit that deletes one entry and adds another that is the same
- * object in its engine, such as a virtual server with the same address, port and protocol.
+ * Detects renames. A rename is a commit that deletes one list entry and adds another that describes
+ * the same object, such as a virtual server with the same address, port and protocol.
  *
- * There is no "rename" request. So every management protocol, a rollback and a member that catches
- * up all give the same result. Code that stores data under an entry's name subscribes with
- * renames_follow(), and moves the data to the new name.
+ * There is no "rename" request. Because renames are detected from the changes alone, they work
+ * alike for every management protocol, for a rollback, and for a group member that replays missed
+ * commits. Code that stores data under an entry's name subscribes with renames_follow(), and moves
+ * the data to the new name.
  */
 #ifndef NORIA_TRANSACTION_RENAMES_H
 #define NORIA_TRANSACTION_RENAMES_H
@@ -34,10 +35,13 @@ bool change_is_rename(const struct change *change);
  * until RENAME_STORED.
  */
 enum rename_phase {
-    /** Before the first prepare step. RENAME_STORED or RENAME_DROPPED always follows. */
+    /**
+     * Reported before any backend prepares the change. RENAME_STORED or RENAME_DROPPED always
+     * follows.
+     */
     RENAME_PLANNED,
-    RENAME_APPLIES, /**< Before the first apply step. */
-    RENAME_REVERTS, /**< Before the first revert step. */
+    RENAME_APPLIES, /**< Reported before any backend applies the change. */
+    RENAME_REVERTS, /**< Reported before any backend reverts the change. */
     /** The old name is gone. This phase comes before the callbacks of transactions_follow(). */
     RENAME_STORED,
     RENAME_DROPPED, /**< The new name is gone: the transaction has failed, or was only a dry run. */
@@ -50,11 +54,14 @@ struct rename {
     enum rename_phase phase;
 };
 
-/** A subscriber to renames, for code that stores data under the names of entries. */
+/**
+ * A subscriber to renames, for code that stores data under the name of a configured object, such as
+ * a virtual server.
+ */
 struct rename_follower {
     void (*told)(void *arg, const struct rename *rename);
     void *arg;
-    struct rename_follower *next; /**< The queue's. */
+    struct rename_follower *next; /**< Private to the transaction queue. */
 };
 
 /**
@@ -67,8 +74,8 @@ void renames_follow(struct transactions *queue, struct rename_follower *follower
 void renames_unfollow(struct transactions *queue, struct rename_follower *follower);
 
 /**
- * Report a phase of each rename in a set from renames_join() to the subscribers and to the alarm
- * list. It is meant for transaction.c.
+ * Report `phase` to the subscribers and to the alarm list, once for each rename in `joined`.
+ * `joined` is a change set from renames_join(). Only transaction.c should call this function.
  */
 void renames_tell(struct transactions *queue, const struct change_set *joined,
                   enum rename_phase phase);

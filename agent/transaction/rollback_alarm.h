@@ -1,6 +1,6 @@
 /*
- * The alarm rollback-failed, which says that an engine does not match the configuration after a
- * rollback. Core thread.
+ * The alarm rollback-failed, which says that a managed service, such as IPVS, does not match the
+ * configuration after a rollback. Core thread.
  */
 #ifndef NORIA_TRANSACTION_ROLLBACK_ALARM_H
 #define NORIA_TRANSACTION_ROLLBACK_ALARM_H

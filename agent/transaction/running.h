@@ -1,7 +1,7 @@
 /*
- * Changes running from a request's thread: build the new snapshot, submit it, wait, and retry if
- * running has changed meanwhile. Any thread except the core thread. Only agent/transaction uses
- * this header.
+ * Changes the running datastore from the thread of a client's request. It builds the new snapshot,
+ * submits it, waits, and retries if the datastore has changed meanwhile. Any thread except the core
+ * thread. Only agent/transaction uses this header.
  */
 #ifndef NORIA_TRANSACTION_RUNNING_H
 #define NORIA_TRANSACTION_RUNNING_H
@@ -36,29 +36,29 @@ enum outcome make_given(const struct schema *schema, const struct snapshot *base
                         struct snapshot **target, struct error *err);
 
 /**
- * A change_maker callback that leaves running unchanged. It serves the commit of a candidate that
- * has no edits.
+ * A change_maker callback that leaves the running configuration unchanged. It is used to commit a
+ * candidate that has no edits.
  */
 enum outcome make_same(const struct schema *schema, const struct snapshot *base, const void *arg,
                        struct snapshot **target, struct error *err);
 
 /**
- * Change running, and wait for the outcome.
- * @param terms The options of a commit, or NULL for a direct edit of running.
- * @param nothing_new The commit is of a candidate that has no edits by the committing user.
+ * Change the running configuration, and wait for the outcome.
+ * @param terms The options of a commit, or NULL for a direct edit of the running datastore.
+ * @param nothing_new True if the committed candidate has no edits by the committing user.
  */
 enum outcome running_change(struct agent *agent, const struct change_maker *maker,
                             const struct origin *origin, const struct commit_terms *terms,
                             bool nothing_new, struct error *err);
 
 /**
- * Lock running, after all other sessions' changes in progress have ended, so that running stays as
- * the session then finds it. Refuse immediately if running is locked already, or if another
- * session's confirmed commit is pending.
+ * Lock the running datastore. Wait first for other sessions' changes in progress, so that the
+ * content does not change once the session holds the lock. Reject the request immediately if the
+ * datastore is locked already, or if another session's confirmed commit is pending.
  */
 enum outcome running_lock(struct agent *agent, const struct origin *origin, struct error *err);
 
-/** Check that a change of running would succeed, without making it. */
+/** Check that a change of the running configuration would succeed, without making it. */
 enum outcome running_check(struct agent *agent, const struct change_maker *maker,
                            const struct origin *origin, struct error *err);
 

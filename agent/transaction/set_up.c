@@ -1,6 +1,7 @@
 /*
- * Sets up a transaction: computes its changes of running and of the effective configuration, checks
- * the constraints between entries, and gives each backend its part.
+ * Sets up a transaction. It computes the changes of the running configuration, both with and
+ * without this node's per-member overrides. It then checks the constraints between configuration
+ * entries, and gives each backend the changes that concern it.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +12,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 
-/* The indexes that enforce the constraints between entries. */
+/* The indexes that enforce uniqueness and valid references across configuration entries. */
 
 enum outcome indexes_change(struct entry_indexes *indexes, const struct schema *schema,
                             const struct change_set *changes, struct error *err)
@@ -55,8 +56,9 @@ void indexes_free(struct entry_indexes *indexes)
 }
 
 /*
- * Apply a transaction to the indexes of running and of the effective configuration. The latter are
- * built only when that configuration first differs from running.
+ * Apply a transaction to both sets of constraint indexes: those of the running configuration, and
+ * those of the effective configuration, which has this node's overrides. The second set is built
+ * only when the two configurations first differ.
  */
 static enum outcome index_both(struct transaction *transaction, struct error *err)
 {
@@ -102,8 +104,8 @@ enum outcome transactions_begin(struct transactions *queue, bool grouped, const 
     if (outcome != DONE)
         return outcome;
     /*
-     * The member-specific values were validated for the node's previous name. If they are invalid
-     * under a new name, the agent must still start.
+     * The per-member overrides were validated for the node's previous name. The agent must still
+     * start if the node has been renamed and the overrides for the new name are invalid.
      */
     if (effective_follow(&queue->view, &none, agent->configured, true, &agent->running, &cause) !=
         DONE) {
@@ -156,8 +158,8 @@ static enum outcome share_out(struct transaction *transaction, struct error *err
 }
 
 /*
- * Refuse a catch-up or merge that would destroy data, because this member may have written to them
- * while it was cut off from the group.
+ * Reject a change that destroys data if it comes from replaying missed commits or from a merge.
+ * This member may have written to those data while it was cut off from the group.
  */
 static enum outcome refuse_late_loss(const struct transaction *transaction, struct error *err)
 {

@@ -8,8 +8,8 @@
 #define TICKS_PER_PROBE 3
 
 /*
- * Advice for when the mount is read-only but the file system is writable. The systemd unit keeps
- * its own copy of that mount, which a remount does not change.
+ * The alarm's advice if writes fail with EROFS. The systemd unit has its own copy of the mount,
+ * which stays read-only even after the file system has been remounted writable.
  */
 #define RESTART_ADVICE " If this alarm outlasts a remount, run 'systemctl restart noriad'."
 

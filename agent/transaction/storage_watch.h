@@ -1,13 +1,13 @@
 /*
- * Watches the state folder. It probes the folder periodically, raises and clears the alarm
- * storage-failed, and lets the journal write what it has deferred. Core thread.
+ * Watches the state folder. It periodically tests whether the folder is writable, raises and clears
+ * the alarm storage-failed, and triggers the journal writes that were postponed. Core thread.
  */
 #ifndef NORIA_TRANSACTION_STORAGE_WATCH_H
 #define NORIA_TRANSACTION_STORAGE_WATCH_H
 
 struct transactions;
 
-/** Start watching the state folder. Call it after the conditions have been started. */
+/** Start watching the state folder. Call it after conditions_start(). */
 void storage_watch_start(struct transactions *queue);
 
 /** Update the alarm storage-failed immediately. */

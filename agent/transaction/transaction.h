@@ -1,14 +1,15 @@
 /*
- * A transaction changes running from one snapshot to the next, in all backends or in none.
+ * A transaction changes the running configuration from one snapshot to the next, in all backends or
+ * in none.
  *
- *     unique -> prepare in each backend -> apply in each -> journal -> running is the new snapshot
- *                     | refused, failed        | failed        | failed
- *                     v                        v               v
- *                  release all        revert those that applied, in reverse order; release all
+ *     constraints -> prepare in each backend -> apply in each -> journal -> publish the snapshot
+ *                          | refused, failed        | failed        | failed
+ *                          v                        v               v
+ *                     release all      revert those that applied, in reverse order; release all
  *
  * Transactions run on the core thread in the order of submission, and no step blocks that thread.
- * Only one at a time is prepared and applied. The next one runs while the journal stores earlier
- * ones, and all that are waiting for the journal are stored together.
+ * Only one transaction at a time is prepared and applied. The next one runs while the journal
+ * stores earlier ones, and all that are waiting for the journal are stored together.
  */
 #ifndef NORIA_TRANSACTION_TRANSACTION_H
 #define NORIA_TRANSACTION_TRANSACTION_H
@@ -21,38 +22,45 @@ struct transaction_gate;
 struct transaction_request;
 
 /**
- * The error-app-tag of a rollback that has changed running although an engine could not be
- * restored.
+ * The error-app-tag of a rollback that has changed the running configuration although a backend
+ * could not restore its previous state.
  */
 #define TRANSACTION_ENGINE_BEHIND "engine-not-restored"
 
 /**
- * Callbacks that accompany a change of running (confirmed.h). They are called in the order below,
- * even if nothing changes, but not for a request with only_check.
+ * Callbacks that run at the stages of a transaction; confirmed commits use them (confirmed.h). They
+ * are called in the order below, even if nothing changes, but not for a request with `only_check`.
  */
 struct transaction_hooks {
     /**
-     * Return whether the transaction must run alone, so that no other is stored with it or runs on
-     * top of it. If it need not, store, unstore and stored are not called. Core thread.
+     * Return whether the transaction must run alone: it then gets a journal write of its own, and
+     * no other transaction starts until that write has ended. If the result is false, `store`,
+     * `unstore` and `stored` are not called. Core thread.
      */
     bool (*alone)(const struct transaction_request *request);
-    /** Called when the transaction's turn has come. It may refuse the transaction. Core thread. */
+    /**
+     * Called when the transaction reaches the head of the queue. The callback may reject the
+     * transaction. Core thread.
+     */
     enum outcome (*begin)(struct transaction_request *request, struct error *err);
     /**
-     * Called after the engines have applied the change, and before the journal writes it. A failure
-     * reverts the change. Helper thread.
+     * Called after the backends have applied the change, and before the journal writes it. A
+     * failure reverts the change. It runs on the helper thread that writes the journal.
      */
     enum outcome (*store)(struct transaction_request *request, struct error *err);
-    /** Called if the journal write has failed, to undo the work of `store`. Helper thread. */
+    /**
+     * Called if the journal write has failed, to undo the work of `store`. It runs on the helper
+     * thread that writes the journal.
+     */
     void (*unstore)(struct transaction_request *request);
     /**
      * Called after the journal has stored the change. A failure becomes the request's outcome, but
-     * the change stays. Helper thread.
+     * the change stays. It runs on the helper thread that writes the journal.
      */
     enum outcome (*stored)(struct transaction_request *request, struct error *err);
     /**
-     * Called when the transaction has ended and running is published, but only if `begin` returned
-     * DONE. Core thread.
+     * Called when the transaction has ended and readers see its result, but only if `begin`
+     * returned DONE. Core thread.
      */
     void (*ended)(struct transaction_request *request, enum outcome outcome);
 };
@@ -66,7 +74,8 @@ struct transaction_request {
      * on it.
      */
     struct snapshot *target;
-    bool only_check;  /**< Stop after prepare, to check whether the change is possible. */
+    /** Stop after the backends' prepare step, to check whether the change is possible. */
+    bool only_check;
     const char *user; /**< The requesting user, for the log. */
     const char *protocol;
     const struct transaction_hooks *hooks; /**< May be NULL. */
@@ -81,9 +90,9 @@ struct transaction_request {
     struct transaction_gate *gate; /**< Set in a device group (gate.h), and otherwise NULL. */
 
     /**
-     * Called when the engines have applied the change, so that the next target may be built from
-     * transactions_newest(). It is not called if the transaction ends earlier. May be NULL. Core
-     * thread.
+     * Called when the backends have applied the change. From then on, the next request may be built
+     * on transactions_newest(). The callback is not called if the transaction ends earlier. May be
+     * NULL. Core thread.
      */
     void (*applied)(struct transaction_request *request);
 
@@ -102,30 +111,30 @@ enum outcome transactions_new(struct agent *agent, const struct snapshot *runnin
                               struct transactions **transactions, struct error *err);
 
 /**
- * Return the newest snapshot: running plus the changes that are applied but not stored yet. It is
- * the configuration that the engines have or are about to have, and the base for new targets. Any
- * thread.
+ * Return the newest snapshot: the running configuration plus the changes that are applied but not
+ * yet in the journal. It is the configuration that the backends have or are about to have, and the
+ * base for new requests. Any thread.
  * @return A new reference.
  */
 struct snapshot *transactions_newest(struct transactions *transactions);
 
 /**
- * Return the backends' notes on the last change of running, such as what a rollback has left in
- * place. Any thread.
- * @return Lines of text that the caller frees, or NULL if there are none.
+ * Return the backends' remarks on the last change of the running configuration, such as what a
+ * rollback has left in place. Any thread.
+ * @return Lines of text that the caller frees, or NULL if there are no remarks.
  */
 char *transactions_notes(struct transactions *transactions);
 
 /**
- * Wait for the turn to build and submit a target snapshot. Taking turns keeps concurrent clients
- * from making each other's targets stale, and so from having to redo their work. Any thread except
- * the core thread.
+ * Wait for the exclusive right to build and submit a new snapshot. Without this lock, concurrent
+ * clients would make each other's snapshots stale, and would have to redo their work. Any thread
+ * except the core thread.
  */
 void transactions_take_turn(struct transactions *transactions);
 
 /**
- * End the turn, once the target has been applied or has failed. Call it once for each
- * transactions_take_turn(). Any thread.
+ * Release the lock from transactions_take_turn(), once the submitted snapshot has been applied or
+ * has failed. Call it once for each transactions_take_turn(). Any thread.
  */
 void transactions_end_turn(struct transactions *transactions);
 
@@ -136,14 +145,14 @@ void transactions_submit(struct transactions *transactions, struct transaction_r
 struct transactions_follower {
     /**
      * Called at the end of each transaction.
-     * @param changes What has changed for the engines, or NULL if nothing has. The transaction owns
-     *     it.
+     * @param changes What has changed for this node's backends, or NULL if nothing has. The
+     *     transaction owns the change set.
      */
     void (*ended)(void *arg, const struct change_set *changes);
     void *arg;
     /**
-     * Pass the changes of running itself, with their commit note, instead of those of the effective
-     * configuration.
+     * If true, ended() gets the changes of the running configuration itself, with the commit's user
+     * and comment. If false, it gets the changes with this node's per-member overrides applied.
      */
     bool of_running;
     struct transactions_follower *next; /**< Private to the queue. */
@@ -155,25 +164,28 @@ struct transactions_follower {
  */
 void transactions_follow(struct transactions *transactions, struct transactions_follower *follower);
 
-/** Unsubscribe a follower. Do not call it from ended(). Core thread. */
+/**
+ * Cancel a subscription made with transactions_follow(). Do not call this function from ended().
+ * Core thread.
+ */
 void transactions_unfollow(struct transactions *transactions,
                            struct transactions_follower *follower);
 
 /**
- * Return whether a transaction is in progress, so that the engines may have a configuration that
- * running does not show. Core thread.
+ * Return whether a transaction is in progress, in which case the backends may already use a
+ * configuration that the running datastore does not show. Core thread.
  */
 bool transactions_unsettled(const struct transactions *transactions);
 
 /** Return whether no transaction is queued or running. Core thread. */
 bool transactions_idle(const struct transactions *transactions);
 
-/** Free the queue, which must be idle. It may be NULL. */
+/** Free the queue, which must be idle. `transactions` may be NULL. */
 void transactions_free(struct transactions *transactions);
 
 /**
- * Validate all entries of `target`, which may be a candidate's content. The result shares with
- * `base` the entries that turn out to be unchanged. Any thread.
+ * Validate all configuration entries of `target`, which may be a candidate's content. Entries that
+ * turn out to be unchanged are shared with `base`, not copied. Any thread.
  * @param[out] valid A new reference to the validated snapshot.
  */
 enum outcome transaction_validate(const struct schema *schema, const struct snapshot *base,

@@ -14,10 +14,13 @@
 
 /** What the state data show of the unconfirmed commit. Initialise it with unconfirmed_init(). */
 struct unconfirmed {
-    uv_mutex_t lock; /**< Guards the following members. */
+    uv_mutex_t lock; /**< Guards the following fields. */
     bool pending;
     char *user, *host;
-    /** The only session that can confirm it, or 0 if any session with the token can. */
+    /**
+     * The only session that can confirm the commit, or 0 if any session with the <persist> token
+     * can.
+     */
     uint32_t session;
     uint64_t end; /**< The time of the rollback, on the clock of uv_hrtime(). */
 };
@@ -32,7 +35,8 @@ void unconfirmed_clear(struct unconfirmed *unconfirmed);
  * Show an unconfirmed commit in the state data. A string that cannot be copied because memory has
  * run out is omitted.
  * @param host NULL for a client on this node.
- * @param session 0 if a token confirms the commit.
+ * @param session The only session that can confirm the commit, or 0 if any session with the
+ *     <persist> token can.
  */
 void unconfirmed_show(struct unconfirmed *unconfirmed, const char *user, const char *host,
                       uint32_t session, uint32_t seconds);

@@ -26,8 +26,8 @@ struct cluster_state *cluster_take_state(struct cluster *cluster)
 }
 
 /*
- * Report the backend's status. It is down if a cluster engine does not respond, but not if there is
- * no engine at all.
+ * Report the backend's status. The backend is down if pacemaker or Heartbeat does not respond, but
+ * not if neither of them is running.
  */
 static void report(struct cluster *cluster, const struct cluster_state *state)
 {
@@ -164,7 +164,7 @@ static void cluster_stop(struct backend *backend)
 {
     struct cluster *cluster = backend->data;
     cluster->ending = true;
-    cluster->closing += 4; /* the four timers below */
+    cluster->closing += 4; /* The four timers that are closed below. */
     readiness_unfollow(backend->agent, &cluster->maintenance.follower);
     cluster_founding_close(cluster);
     cluster_restoring_close(cluster);
@@ -207,7 +207,11 @@ const struct backend_ops cluster_backend = {
     .tables = cluster_tables,
     .notifications = cluster_notifications,
     .foreign_notifications = cluster_foreign_notifications,
-    .reports_restored = true, /* A restart does not apply the configuration to the cluster. */
+    /*
+     * A restart of the agent does not reapply the configuration to the cluster, so it must not
+     * clear the alarm rollback-failed.
+     */
+    .reports_restored = true,
     .start = cluster_start,
     .prepare = cluster_prepare,
     .apply = cluster_apply,

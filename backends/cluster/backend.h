@@ -6,7 +6,10 @@
 
 #include "agent/core/backend.h"
 
-/** The cluster backend's operations. It claims /noria-cluster:cluster. */
+/**
+ * The cluster backend's operations. The backend owns the configuration below
+ * /noria-cluster:cluster.
+ */
 extern const struct backend_ops cluster_backend;
 
 #endif

@@ -1,9 +1,10 @@
 /*
- * Internal declarations that the files of the cluster backend share.
+ * Internal declarations that the files of the cluster backend share. An engine is pacemaker or
+ * Heartbeat.
  *
  *     engines --states--> watch.c --the active engine's state--> backend.c --> readers (state.c)
  *                                                                    +-------> events (notices.c)
- *                                                                    +-------> judge (observe.c)
+ *                                                                    +-------> alarms (observe.c)
  *
  * Core thread, except for the cluster's state, which has a lock.
  */
@@ -23,36 +24,53 @@
 /** The number of cluster engines: pacemaker and Heartbeat. */
 #define CLUSTER_ENGINES 2
 
-/** A cluster engine, with the last state that it has reported. */
+/** A cluster engine (pacemaker or Heartbeat), with the last state that it has reported. */
 struct cluster_seat {
     struct cluster *cluster;
     struct cluster_host host;
     const struct cluster_engine *engine;
-    void *watcher; /**< The engine's private data, or NULL if it is not being watched. */
+    /** The engine's private data, or NULL if the agent is not monitoring this engine. */
+    void *watcher;
     struct cluster_state *state;
 };
 
 /** The state of drift detection, which compares the cluster with the configuration. */
 struct cluster_drift {
     uv_timer_t due; /**< The timer for the next comparison. */
-    /** The number of commits in progress. During one, the cluster is ahead of the configuration. */
+    /**
+     * The number of commits in progress. During a commit, the cluster may have changes that the
+     * running configuration does not show yet.
+     */
     unsigned commits;
-    bool ready;    /**< The engine can report its configuration. */
-    bool busy;     /**< A comparison is in progress. */
+    bool ready; /**< pacemaker or Heartbeat is in a state in which its configuration can be read. */
+    bool busy;  /**< A comparison is in progress. */
     bool outdated; /**< A commit has begun since the comparison started. */
     bool again;    /**< The cluster has changed since the comparison started. */
     bool differs;
-    struct cluster_gaps gaps; /**< The gaps that the current comparison finds. */
+    /**
+     * The shortcomings of resources, such as a missing monitor operation, that the current
+     * comparison finds.
+     */
+    struct cluster_gaps gaps;
 };
 
 /** The backend's data. */
 struct cluster {
     struct backend *backend;
     struct cluster_seat seats[CLUSTER_ENGINES];
-    const struct cluster_engine *engine; /**< The running engine, or else the first. */
-    void *watcher;     /**< That engine's private data, or NULL if nothing is watched. */
-    const char *rival; /**< The name of a second engine that also runs on this node, or NULL. */
-    unsigned closing;  /**< The number of engines and timers that have not finished closing. */
+    /**
+     * The engine that runs on this node, pacemaker or Heartbeat. If neither runs, it is the first
+     * in `seats`.
+     */
+    const struct cluster_engine *engine;
+    /** The private data of `engine`, or NULL if the agent is not monitoring the cluster. */
+    void *watcher;
+    /**
+     * The name of the other engine, if pacemaker and Heartbeat both run on this node, and otherwise
+     * NULL.
+     */
+    const char *rival;
+    unsigned closing; /**< The number of engines and timers that have not finished closing. */
     bool ending;
     bool configured; /**< The configuration has nodes or resources. */
     bool had_quorum; /**< The cluster has had quorum since the engine started. */
@@ -70,24 +88,28 @@ struct cluster {
     struct cluster_founding founding;
     struct cluster_restoring restoring;
     struct cluster_waiting waiting;
-    struct cluster_waiter preparing; /**< The wait of the transaction that is being prepared. */
-    uv_timer_t due;                  /**< The timer for the next periodic observation. */
-    uv_mutex_t lock;                 /**< Guards the pointer `state`. */
+    /** Used by the transaction that is being prepared, to wait for a fresh cluster state. */
+    struct cluster_waiter preparing;
+    uv_timer_t due;  /**< The timer for the next periodic cluster_observe(). */
+    uv_mutex_t lock; /**< Guards the pointer `state`. */
     struct cluster_state *state;
     uint32_t last_number;          /**< The highest number assigned to a resource so far. */
     struct cluster_state *managed; /**< The last state in which the resource manager was running. */
 };
 
-/** Start or stop watching the cluster, as the configuration's leaf "watch" says. */
+/** Start or stop monitoring the cluster, according to the configuration's leaf "watch". */
 void cluster_watch(struct cluster *cluster, const struct snapshot *running);
 
 /**
- * Make a state the current one, and emit the events for its changes. The function takes over the
- * reference. NULL means that nothing is watched.
+ * Make `state` the current cluster state, and emit the events for its changes. The function takes
+ * over the reference. NULL means that the agent is not monitoring the cluster.
  */
 void cluster_set_state(struct cluster *cluster, struct cluster_state *state);
 
-/** Return a new reference to the current state, or NULL if nothing is watched. Any thread. */
+/**
+ * Return a new reference to the current cluster state, or NULL if the agent is not monitoring the
+ * cluster. Any thread.
+ */
 struct cluster_state *cluster_take_state(struct cluster *cluster);
 
 /**
@@ -96,13 +118,19 @@ struct cluster_state *cluster_take_state(struct cluster *cluster);
  */
 void cluster_free(struct cluster *cluster);
 
-/* Start and stop watching the engines, which are always watched together. Defined in watch.c. */
+/*
+ * Start and stop monitoring pacemaker and Heartbeat. Both are always monitored together. Defined in
+ * watch.c.
+ */
 void cluster_engines_init(struct cluster *cluster);
 bool cluster_engines_open(struct cluster *cluster); /**< @return false if out of memory. */
 void cluster_engines_close(struct cluster *cluster);
 enum outcome cluster_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err);
 
-/** Return the engine that a configuration selects. Defined in watch.c. */
+/**
+ * Return the cluster engine (pacemaker or Heartbeat) that a configuration selects. Defined in
+ * watch.c.
+ */
 const struct cluster_seat *cluster_engine_of(const struct cluster *cluster,
                                              const struct snapshot *snapshot);
 
@@ -121,45 +149,55 @@ void cluster_plan(struct backend_step *step);
 bool cluster_has_nodes(const struct cluster *cluster, const struct snapshot *snapshot);
 
 /**
- * Return whether a step is a rollback that turns watching off, in which case the cluster keeps the
- * change. Defined in plan.c.
+ * Return whether `step` rolls back an unconfirmed commit and thereby turns monitoring of the
+ * cluster off. The agent then cannot undo that commit in the cluster, which keeps its changes.
+ * Defined in plan.c.
  */
 bool cluster_ends_watching(const struct backend_step *step);
 
 /**
- * Return whether a step is a rollback to the default engine, which then has nothing to undo.
- * Defined in plan.c.
+ * Return whether `step` rolls back an unconfirmed commit that had set up Heartbeat. The
+ * configuration then selects the default engine, pacemaker, which has nothing to undo. Defined in
+ * plan.c.
  */
 bool cluster_leaves_engine(const struct backend_step *step);
 
 /**
- * Return whether a change concerns the resource manager, which holds all lists except that of the
- * nodes.
+ * Return whether a change concerns the resource manager's configuration, which consists of all the
+ * cluster's YANG lists except the list of nodes.
  */
 bool cluster_is_for_manager(const struct change_set *changes);
 
-/** Return whether a change concerns the cluster's nodes, or the settings that belong to them. */
+/**
+ * Return whether a change concerns the list of cluster nodes, or the cluster's settings outside any
+ * list.
+ */
 bool cluster_is_for_nodes(const struct change_set *changes);
 
-/* Queries on the last state that the active engine has reported. Defined in waiting.c. */
+/*
+ * Queries on the last state that the running engine (pacemaker or Heartbeat) has reported. Defined
+ * in waiting.c.
+ */
 bool cluster_manager_runs(const struct cluster *cluster);
-bool cluster_is_busy(const struct cluster *cluster); /**< If true, a change has to wait. */
+/** If true, a configuration change must wait. */
+bool cluster_is_busy(const struct cluster *cluster);
 
 /**
- * Determine what the other group members contribute to a step that is being prepared. Defined in
- * peers.c.
+ * Determine how the work of a change that is being prepared is divided between this node and the
+ * other members of the device group. Defined in peers.c.
  */
 struct cluster_peers cluster_peers_find(const struct backend_step *step);
 
 /**
- * Like cluster_peers_find(), but for a plain commit of the configuration `after`, if it were made
- * now.
+ * Predict what cluster_peers_find() would return if the configuration `after` were committed now,
+ * by a commit that needs no confirmation.
  */
 struct cluster_peers cluster_peers_foresee(const struct backend *backend,
                                            const struct snapshot *after);
 
 /**
- * Compute an entry of the running datastore as one member's engines see it. Defined in peers.c.
+ * Compute a configuration entry as it applies on one group member, with that member's overrides.
+ * Defined in peers.c.
  * @param entry May be NULL.
  * @param[out] own A new reference to the result, or NULL if the entry does not apply to that
  *     member.
@@ -169,8 +207,9 @@ enum outcome cluster_entry_of_member(const struct backend *backend, const struct
                                      struct entry **own, struct error *err);
 
 /**
- * Finalise the other members' share of a step when the step is applied. Defined in peers.c.
- * @return FAILED if nothing may be changed.
+ * Just before a change is applied, check again how its work is divided between the group's members,
+ * and update `peers`. Defined in peers.c.
+ * @return FAILED if the change must not be applied, for example because a member has dropped out.
  */
 enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peers *peers);
 
@@ -190,8 +229,8 @@ void cluster_preview(struct backend *backend, struct backend_call *call);
 void cluster_notify(struct cluster *cluster, const struct cluster_state *now);
 
 /**
- * Compare the current state with the configuration, and publish the resulting conditions. Defined
- * in observe.c.
+ * Compare the current cluster state with the configuration, and publish the resulting status
+ * conditions and alarms. Defined in observe.c.
  */
 void cluster_observe(struct cluster *cluster);
 
@@ -204,7 +243,7 @@ void cluster_drift_follow(struct cluster *cluster, const struct cluster_state *s
 void cluster_drift_hold(struct cluster *cluster);   /**< Call it when a commit begins. */
 void cluster_drift_resume(struct cluster *cluster); /**< Call it when the commit ends. */
 
-/** The backend's operational(). Any thread. */
+/** The backend's `operational` callback, which supplies the state data. Any thread. */
 enum outcome cluster_operational(struct backend *backend, const struct state_request *request,
                                  struct error *err);
 

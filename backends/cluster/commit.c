@@ -1,9 +1,9 @@
 /*
  * Applies configuration changes to the cluster.
  *
- * Only what a commit changes is written to the cluster. All nodes of a cluster share one
- * configuration, and this node's stored copy may be older than what was committed through another
- * node's agent since.
+ * Only what a commit changes is written to the cluster, never the whole configuration. The reason
+ * is that all nodes share one cluster configuration, and this node's stored copy may lack changes
+ * that were committed through another node's agent.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -13,8 +13,8 @@
 #include "backends/cluster/shared_storage.h"
 
 /*
- * Return whether a step may start the resource manager. It cannot if it changes only resources, and
- * leaves them to other members of the group.
+ * Return whether applying a change might start the resource manager on this node. It cannot if only
+ * resources change, and this node leaves that work to other members of the group.
  */
 static bool may_start_manager(const struct backend_step *step)
 {
@@ -24,8 +24,8 @@ static bool may_start_manager(const struct backend_step *step)
 }
 
 /*
- * Finish an apply or revert step. If the cluster has rejected the change, it does not take effect
- * in this backend either.
+ * Finish an apply or revert step. If the cluster has rejected the change, the backend too keeps
+ * using the configuration from before the step.
  */
 static void end_change(struct backend_step *step, enum outcome outcome, bool back)
 {
@@ -113,8 +113,8 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
         step->notes = strdup("Noria does not stop a cluster that the commit has started, and "
                              "leaves its files.\n");
     /*
-     * After a crash, only the member that has patched the cluster's shared configuration rolls that
-     * patch back.
+     * Keep an undo record only on the member that patches the cluster's shared configuration. After
+     * a crash, that member alone rolls the patch back.
      */
     const bool follows =
         changes->peers.before && !seat->engine->by_files && cluster_is_for_manager(&changes->set);

@@ -1,7 +1,8 @@
 /*
  * Drift detection compares the cluster with the configuration whenever either has changed.
- * Differences are only reported, not corrected. All nodes share one cluster configuration, and this
- * node's stored copy may be older than what was committed through another node's agent since.
+ * Differences are only reported, not corrected, because the cluster may be right: all nodes share
+ * one cluster configuration, and this node's stored copy may lack changes that were committed
+ * through another node's agent.
  */
 #include "agent/core/agent.h"
 #include "agent/event/conditions.h"
@@ -10,7 +11,10 @@
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/shared_storage.h"
 
-/* Changes of files cause no event, so the files are checked at this interval. */
+/*
+ * The interval of the periodic comparison. It is needed because changes to the cluster's
+ * configuration files cause no event.
+ */
 #define AGAIN_MS 30000
 
 /* Changes within this time are batched into one comparison. */

@@ -14,8 +14,8 @@
 #include "base/state_folder.h"
 
 /*
- * How long to wait for all nodes to come online. pacemaker alone waits 20 s for a coordinator
- * before it elects one.
+ * How long to wait for all nodes to come online. pacemaker itself already waits 20 s for a
+ * coordinator before it elects one.
  */
 #define ONLINE_MS 90000
 
@@ -29,8 +29,8 @@ struct founding {
 };
 
 /*
- * Return whether an earlier founding commit was left half done, because an agent died in it and
- * left its node running.
+ * Return whether an earlier commit that was to create the cluster was left half done, because an
+ * agent crashed during the commit and left the cluster software running on its node.
  */
 static bool is_half_built(const struct cluster *cluster, const struct cluster_changes *plan)
 {
@@ -46,8 +46,8 @@ enum outcome cluster_founding_plan(struct backend_step *step)
     const struct entry_list nodes =
         lookup_list(agent->schema, plan->set.after, CLUSTER_TOP "/node");
     /*
-     * This is not a founding if agent->configured has nodes already, as when this member joins the
-     * group's existing cluster.
+     * The commit does not create a new cluster if agent->configured has nodes already, as when this
+     * member joins the group's existing cluster.
      */
     if (!nodes.count || cluster_has_nodes(cluster, agent->configured) || step->ends_unconfirmed ||
         !cluster_is_for_manager(&plan->set) ||
@@ -149,9 +149,9 @@ static bool is_given_up(const struct founding *founding)
 }
 
 /*
- * Return whether to stop waiting for the nodes. If the commit was given up, still wait for a
- * coordinator: pacemaker exits only after its first election, and may miss a stop request during
- * its start.
+ * Return whether to stop waiting for the new cluster's nodes to come online. Even if the commit has
+ * been aborted, wait until there is a coordinator: pacemaker exits only after its first election,
+ * and may miss a stop request during its start.
  */
 static bool ends_waiting(void *arg)
 {
@@ -241,9 +241,10 @@ void cluster_founding_note(const struct backend_step *step)
 }
 
 /*
- * After a transaction, remove the marker file if the cluster's first commit is over. An interrupted
- * first commit is over when a later commit configures nodes, or when the operator abandons the
- * cluster by stopping it and making another commit.
+ * After a transaction, remove the marker file that records an unfinished first commit of the
+ * cluster, if that commit is over. An interrupted first commit is over when a later commit
+ * configures nodes, or when the operator abandons the cluster by stopping it and making another
+ * commit.
  */
 static void on_transaction(void *arg, const struct change_set *changes)
 {

@@ -27,8 +27,8 @@
     cluster_reply_add((SURVEY)->call, CLUSTER_TAKEN_DOWN, (SURVEY)->err, __VA_ARGS__)
 
 /*
- * The state for examining what a commit interrupts. The commit is examined once for each member,
- * with that member's own values.
+ * The state for examining what a commit interrupts. The commit is examined once for each group
+ * member, with that member's overrides applied.
  */
 struct survey {
     struct backend_call *call;
@@ -45,8 +45,8 @@ struct survey {
 /* Replicated volumes. */
 
 /*
- * Return whether a volume may have to move because it starts to follow a VRRP instance whose master
- * may not be the volume's primary.
+ * Return whether a volume might have to move to another node. That is the case if the change makes
+ * the volume follow a VRRP instance, and the instance's master might not be the volume's primary.
  */
 static bool may_move(const struct agent *agent, const struct lyd_node *before,
                      const struct lyd_node *after, bool primary_here)
@@ -58,8 +58,9 @@ static bool may_move(const struct agent *agent, const struct lyd_node *before,
 }
 
 /*
- * Return whether the current member may be the volume's primary. If another member serves the
- * volume, but none has reported the role yet, each of the other members may be.
+ * Return whether survey->member might be the volume's primary. If some other member is known to
+ * serve the volume, but no member has reported the primary role yet, the result is true for every
+ * member except this node.
  */
 static bool may_be_primary(const struct survey *survey, const char *volume)
 {
@@ -135,8 +136,8 @@ static bool is_mounted(const char *group, const char *volume)
 }
 
 /*
- * Return a logical volume's activation on a node. NULL stands for any node that the volume does not
- * list.
+ * Return the value of a logical volume's "activation" setting for a node. If `node` is NULL, return
+ * the value for nodes without a setting of their own.
  */
 static const char *activation_of(const struct lyd_node *volume, const char *node)
 {
@@ -162,8 +163,8 @@ static bool unmounts(const struct lyd_node *before, const struct lyd_node *after
 }
 
 /*
- * Return whether a change unmounts a logical volume on any node. Other members' mounts are unknown,
- * so the configuration decides.
+ * Return whether a change unmounts a logical volume on any node. The result is derived from the
+ * configuration alone, because other members' actual mounts are unknown.
  */
 static bool unmounts_on_any_node(const struct lyd_node *before, const struct lyd_node *after)
 {
@@ -202,7 +203,7 @@ static enum outcome add_logical_volumes(const struct survey *survey, const struc
     return outcome;
 }
 
-/* Members. */
+/* Examining each member of the device group. */
 
 static enum outcome survey_entry(struct survey *survey, const struct entry *entry,
                                  enum outcome (*add)(const struct survey *survey,

@@ -1,7 +1,7 @@
 /*
- * Find what a commit takes down outside the cluster manager's control: replicated volumes that are
- * in service, and logical volumes that are mounted. Each member is examined with its own values.
- * Core thread.
+ * Finds what a commit takes down outside the cluster manager's control: replicated volumes that are
+ * in service, and logical volumes that are mounted. Each group member is examined with its
+ * per-member overrides applied. Core thread.
  */
 #ifndef NORIA_CLUSTER_INTERRUPTIONS_H
 #define NORIA_CLUSTER_INTERRUPTIONS_H
@@ -18,7 +18,8 @@
  */
 struct cluster_restarts {
     struct cluster_restart {
-        const char *resource; /**< Its name, borrowed from the configuration after the commit. */
+        /** The resource's name, borrowed from the configuration after the commit. */
+        const char *resource;
         char node[GROUP_NAME_SIZE]; /**< Where it restarts; "" means on any node. */
     } *list;
     size_t count, room;
@@ -26,9 +27,10 @@ struct cluster_restarts {
 
 /**
  * Add what a commit takes down to the reply of the RPC preview-changes.
- * @param changes The changes to the running datastore, with the entries of all members.
- * @param restores The commit is a rollback, which removes a volume even where it is primary.
- * @param[out] restarts Receives the resources of the affected volumes that the cluster manages.
+ * @param changes The changes to the running datastore, for all members of the group.
+ * @param restores True if the commit is a rollback. A rollback removes a volume even on a node
+ *     where the volume is primary.
+ * @param[out] restarts Receives the cluster resources that manage the affected volumes.
  */
 enum outcome cluster_interruptions_add(struct backend_call *call, const struct change_set *changes,
                                        bool restores, struct cluster_restarts *restarts,

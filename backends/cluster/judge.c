@@ -146,8 +146,8 @@ static const struct lyd_node *device_of(const struct cluster_facts *facts)
 }
 
 /*
- * Keep the previous conditions of the kinds from first up to, but not including, KIND_DRIFT. The
- * current cluster state says nothing about those kinds.
+ * Leave unchanged the previously reported conditions of the kinds from `first` up to, but not
+ * including, KIND_DRIFT. Call it when the current cluster state says nothing about those kinds.
  */
 static void hold_from(enum cluster_kind first, struct judgement *judgement)
 {
@@ -155,7 +155,7 @@ static void hold_from(enum cluster_kind first, struct judgement *judgement)
         judgement_hold(judgement, kind, CLUSTER_TOP);
 }
 
-/* Judging the nodes. */
+/* Evaluating the health of the nodes. */
 
 static void add_inactive(const struct cluster_facts *facts, const char *name, const char *how,
                          struct judgement *judgement)
@@ -166,8 +166,8 @@ static void add_inactive(const struct cluster_facts *facts, const char *name, co
 }
 
 /*
- * Judge a node that is offline. pacemaker does not distinguish a node that was stopped from a node
- * that has never started.
+ * Add the status conditions for a node that is offline. pacemaker does not distinguish a node that
+ * was stopped from a node that has never started.
  */
 static void judge_offline(const struct cluster_facts *facts, const struct cluster_node *node,
                           struct judgement *judgement)
@@ -293,7 +293,7 @@ static void judge_fencings(const struct cluster_state *state, struct judgement *
     }
 }
 
-/* Judging the cluster as a whole. */
+/* Evaluating the health of the cluster as a whole. */
 
 /*
  * Report that there is no quorum. If there are enough votes, the cause can only be corosync's
@@ -367,8 +367,8 @@ static void judge_running_manager(const struct cluster_facts *facts, struct judg
 }
 
 /*
- * Report that the engine does not reply, and keep the alarms as they are until it replies again. If
- * state->reason is NULL, the query is still pending.
+ * Report that the cluster manager does not reply, and leave the alarms unchanged until it replies
+ * again. If state->reason is NULL, the query is still pending.
  */
 static void judge_silence(const struct cluster_state *state, enum cluster_kind first_held,
                           struct judgement *judgement)

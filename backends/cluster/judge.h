@@ -1,5 +1,6 @@
 /*
- * Derives a cluster's conditions, such as faults, from the configuration and an engine's state.
+ * Derives a cluster's status conditions, such as faults, from the configuration and the state that
+ * pacemaker or Heartbeat reports.
  *
  * The functions are pure. Any thread. The path of a condition about a node or a resource is below
  * /cluster/status, even if the cluster lacks the configured object.
@@ -23,7 +24,7 @@ enum cluster_kind {
     KIND_FILES_DIFFER,
     KIND_QUORUM_LOST,
     KIND_DEVICE_DOWN,
-    /* The kinds from here to KIND_DRIFT can be judged only if the resource manager responds. */
+    /* The kinds from here to KIND_DRIFT can be evaluated only if the resource manager responds. */
     KIND_MANAGER_DOWN,
     KIND_MANAGER_STUCK,
     KIND_NODES_DIFFER,
@@ -65,23 +66,34 @@ enum cluster_kind {
 /** All kinds of conditions of a cluster. */
 extern const struct condition_table cluster_conditions;
 
-/** The lists whose entries cluster_judge() covers. This is the value of backend_ops.objects. */
+/**
+ * The paths of the YANG lists whose instances cluster_judge() evaluates. This is the value of
+ * backend_ops.objects.
+ */
 extern const char *const cluster_objects[];
 
 /** The input of cluster_judge(). All pointers are borrowed. */
 struct cluster_facts {
     const struct schema *schema;
     const struct snapshot *configuration;
-    const struct cluster_state *state; /**< NULL if the cluster is not watched. */
-    const char *rival;                 /**< A second engine that also runs on this node, or NULL. */
+    const struct cluster_state *state; /**< NULL if the agent is not monitoring the cluster. */
+    /**
+     * The name of the other cluster manager, if pacemaker and Heartbeat both run on this node, or
+     * NULL.
+     */
+    const char *rival;
     /** The path of the key file if other users can read it, and otherwise NULL. */
     const char *exposed_key;
-    const char *standby; /**< A node whose standby the engine does not report. */
-    bool elects;         /**< The engine needs a coordinator. */
-    bool had_quorum;     /**< The node has had quorum since the engine's start. */
-    bool is_new;         /**< The agent has just started a new cluster. */
-    bool unfinished;     /**< An agent has exited during the cluster's first commit. */
-    bool committing;     /**< The cluster may be ahead of the configuration. */
+    /** The name of a node in standby, if the cluster manager does not report that itself. */
+    const char *standby;
+    bool elects;     /**< The cluster manager needs an elected coordinator. */
+    bool had_quorum; /**< The node has had quorum since the cluster manager started. */
+    bool is_new;     /**< The agent has just started a new cluster. */
+    bool unfinished; /**< An agent has exited during the cluster's first commit. */
+    /**
+     * A commit is in progress, so the cluster may already have changes that `configuration` lacks.
+     */
+    bool committing;
 };
 
 /**
@@ -90,22 +102,23 @@ struct cluster_facts {
 bool cluster_is_configured(const struct schema *schema, const struct snapshot *configuration);
 
 /**
- * Add the conditions of the whole cluster to a judgement.
- * @param judgement Its table must be cluster_conditions.
+ * Evaluate the cluster's health, and add the resulting status conditions, such as faults, to
+ * `judgement`.
+ * @param judgement Its `table` must be cluster_conditions.
  */
 void cluster_judge(const struct cluster_facts *facts, struct judgement *judgement);
 
 /**
- * Add the conditions for a comparison of the cluster with the configuration, and set the
- * judgement's topic.
+ * Add to `judgement` the status conditions that result from comparing the cluster with the
+ * configuration, and set its `topic` to drift.
  * @param differences The names of what differs, or "" if nothing does.
  * @param failure Why the comparison failed, or NULL.
  */
 void cluster_judge_drift(const char *differences, const char *failure, struct judgement *judgement);
 
 /**
- * Add conditions for the gaps in the resources' settings, such as a missing monitor, to the
- * judgement of a comparison.
+ * Add status conditions for shortcomings in the resources' settings, such as a missing monitor
+ * operation. `judgement` is the one that was passed to cluster_judge_drift().
  */
 void cluster_judge_gaps(const struct cluster_gaps *gaps, struct judgement *judgement);
 

@@ -1,6 +1,7 @@
 /*
  * A resource is healthy if it has the intended number of instances, in the intended roles. Any
- * shortfall is a fault, unless an operator's order or the start of another resource explains it.
+ * shortfall is a fault, unless it is explained by an operator's command, such as stop or standby,
+ * or by another resource that is still starting.
  */
 #include "backends/cluster/judge_resources.h"
 
@@ -20,10 +21,10 @@ struct subject {
     const struct lyd_node *configured; /* NULL if it is not configured here. */
     const struct lyd_node *clone; /* The configured clone that contains the resource, or NULL. */
     /*
-     * Why the resource may not be running. The cause is the resource itself, or a resource that it
-     * depends on.
+     * The following fields give legitimate reasons for the resource not to be running. The cause is
+     * the resource itself, or a resource that it depends on.
      */
-    const struct cluster_resource *disabled; /* A resource that is ordered to stop, or NULL. */
+    const struct cluster_resource *disabled; /* A resource that an operator has stopped, or NULL. */
     const struct cluster_resource *changing; /* A resource that is starting or stopping, or NULL. */
     unsigned transition_s;                   /* The seconds that the changing resource may take. */
 };
@@ -34,7 +35,8 @@ struct look {
     const struct cluster_state *state;
     struct judgement *judgement;
     struct subject *subjects; /* One for each element of state->resources, in the same order. */
-    struct subject **sorted;  /* The subjects, sorted with compare_names(). */
+    /* Pointers to the elements of `subjects`, sorted with compare_names(). */
+    struct subject **sorted;
 };
 
 /*
@@ -194,9 +196,9 @@ static void note_own_causes(struct subject *subject)
 }
 
 /*
- * Copy the reasons for not running (disabled, changing) from a needed resource to the resource that
- * depends on it.
- * @return Whether the subject has changed.
+ * Copy the reasons for not running (the fields `disabled` and `changing`) from the resource
+ * `needed` to `subject`, which depends on it.
+ * @return Whether `subject` has changed.
  */
 static bool inherit(struct subject *subject, const struct subject *needed)
 {
@@ -231,9 +233,10 @@ static bool inherit_by(struct look *look, const char *list, const char *needs, c
 }
 
 /*
- * Find the reasons why each resource may not be running, and propagate them to the resources that
- * depend on it. A member of a group depends on the members before it. The other dependencies come
- * from the configured constraints, because the cluster state has none.
+ * Find the legitimate reasons for each resource not to be running, and propagate them to the
+ * resources that depend on it. A member of a group depends on the members before it. The other
+ * dependencies come from the configured constraints, because the cluster state does not include
+ * constraints.
  */
 static void find_causes(struct look *look)
 {
@@ -254,8 +257,8 @@ static void find_causes(struct look *look)
 /* Finding the nodes where a resource can run. */
 
 /*
- * Return the ban that keeps a resource off a node, or NULL. A ban that does not come from an
- * operator's order takes precedence.
+ * Return the ban that keeps a resource off a node, or NULL. If there are several, prefer a ban that
+ * does not come from an operator's command.
  */
 static const struct cluster_ban *find_ban(const struct look *look,
                                           const struct cluster_resource *resource, const char *node,
@@ -286,8 +289,8 @@ static struct hosts count_hosts(const struct look *look, const struct cluster_re
         const bool resting = node->state == CLUSTER_NODE_STANDBY || node->leaving ||
                              node->state == CLUSTER_NODE_MAINTENANCE;
         /*
-         * A node that was shut down, or has never run, does not count as an order that keeps the
-         * resource stopped.
+         * Skip a node that was shut down or has never run. Unlike a standby, that state does not
+         * count as an operator's wish to keep the resource stopped.
          */
         const bool stopped = node->state == CLUSTER_NODE_OFFLINE && node->planned && !node->fenced;
         if (node->remote || stopped || (ban && !ban->ordered))
@@ -308,9 +311,9 @@ static struct hosts count_hosts(const struct look *look, const struct cluster_re
 }
 
 /*
- * If an order or a pending start explains why a resource is not fully running, add a condition that
- * says so.
- * @param kind The kind of condition to add if an order is the cause.
+ * If an operator's command, such as stop or standby, or a pending start explains why a resource is
+ * not fully running, add a status condition that says so.
+ * @param kind The kind of condition to add if an operator's command is the cause.
  * @return Whether a condition was added.
  */
 static bool explain(struct look *look, const struct subject *subject, enum cluster_kind kind)
@@ -339,7 +342,7 @@ static bool explain(struct look *look, const struct subject *subject, enum clust
     return true;
 }
 
-/* Judging clones. */
+/* Evaluating the health of clones. */
 
 /*
  * Return how many primaries a clone should have (the option promoted-max, which pacemaker 1 calls
@@ -403,7 +406,7 @@ static void judge_instances(struct look *look, const struct subject *subject)
                       running, resource->instances, idle);
 }
 
-/* Judging a single resource. */
+/* Evaluating the health of a single resource. */
 
 static const struct cluster_failure *failure_of(const struct cluster_state *state,
                                                 const char *resource)
@@ -430,8 +433,9 @@ static void add_failed(struct look *look, const char *name, const struct cluster
 }
 
 /*
- * Judge a stopped resource. Orders are checked before failures, because a repaired failure stays in
- * pacemaker's history even while an order stops the resource.
+ * Add the status condition for a stopped resource. An operator's stop takes precedence over a
+ * failure, because a repaired failure stays in pacemaker's history even while an operator keeps the
+ * resource stopped.
  */
 static void judge_stopped(struct look *look, const struct subject *subject)
 {
@@ -499,8 +503,9 @@ static void judge_resource(struct look *look, const struct subject *subject)
 }
 
 /*
- * Return whether the cluster may have a resource for the volume. The cluster state has no resource
- * parameters, so a volume resource that is not configured here could be for any volume.
+ * Return whether the cluster might have a resource for the volume. The cluster state lacks resource
+ * parameters, so a volume resource that is not in this node's configuration could be for any
+ * volume.
  */
 static bool may_have_resource(const struct look *look, const char *volume)
 {

@@ -1,6 +1,6 @@
 /*
- * The part of the cluster's judge (judge.h) that derives conditions from the state of the
- * resources. Pure functions. Any thread.
+ * Derives status conditions, such as faults, from the state of the cluster's resources. This is a
+ * part of cluster_judge() (judge.h). Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_JUDGE_RESOURCES_H
 #define NORIA_CLUSTER_JUDGE_RESOURCES_H
@@ -28,12 +28,15 @@ struct status_path {
 struct status_path cluster_status_path(const char *list, const char *name);
 
 /**
- * Return the seconds after which an order that is still in force, such as a standby, raises an
- * alarm.
+ * Return the seconds after which an operator's override that is still in force, such as a node's
+ * standby, raises an alarm.
  */
 unsigned cluster_inactive_delay(const struct cluster_facts *facts);
 
-/** Judge the configured resources, and the resources that the running resource manager reports. */
+/**
+ * Add the status conditions, such as faults, of the configured resources and of the resources that
+ * the running resource manager reports.
+ */
 void cluster_judge_resources(const struct cluster_facts *facts, struct judgement *judgement);
 
 #endif

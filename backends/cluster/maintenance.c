@@ -9,7 +9,8 @@
 #include "base/milliseconds.h"
 
 /*
- * The owner of the standby order. It cannot clash with a user, since no user name contains a space.
+ * The user name under which the standby for maintenance is stored. It cannot clash with a real
+ * user, since no user name contains a space.
  */
 #define OWNER "device group"
 
@@ -97,7 +98,8 @@ static bool is_any_stopping(const struct cluster_state *state)
 }
 
 /*
- * Report to the readiness module what this node has yet to hand over for its maintenance.
+ * Report to the readiness module what must still move off this node before its maintenance can
+ * begin.
  * @param local This node, or NULL if the resource manager does not list it.
  */
 static void report_remaining(const struct cluster *cluster, const struct cluster_node *local,
@@ -133,7 +135,9 @@ void cluster_maintenance_follow(void *arg)
     }
     report_remaining(cluster, local, has_taker);
     /*
-     * Heartbeat has no persistent standby. Without a coordinator, pacemaker may have a stale CIB.
+     * pacemaker's standby persists, but Heartbeat's does not. With pacemaker, wait for a
+     * coordinator, because the CIB may be stale without one. With Heartbeat, wait for another node
+     * to be online.
      */
     const bool lasts = !cluster->engine->by_files;
     if (!local || (lasts ? !state->coordinator : !has_taker))

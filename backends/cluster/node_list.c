@@ -47,8 +47,9 @@ static enum outcome check_pair(const struct lyd_node *one, const struct lyd_node
 }
 
 /*
- * Reject a new link address of this node that none of its interfaces has. corosync would start
- * despite the wrong address, and the cluster would fence the node as one that it has never seen.
+ * Reject a new link address for this node if none of the node's interfaces has that address.
+ * corosync would start despite the wrong address, and the other nodes would fence this node because
+ * they never see it.
  */
 static enum outcome check_own_addresses(const struct schema *schema,
                                         const struct change_set *changes, struct error *err)

@@ -1,9 +1,10 @@
 /*
- * Gathers the facts that the cluster's judge needs, and publishes the resulting conditions.
+ * Gathers the input for cluster_judge(), which evaluates the cluster's health, and publishes the
+ * resulting status conditions.
  *
- * Engines report changes by themselves. A timer covers two things that cause no event: the
- * permissions of the key file, and a resource manager that hangs. Querying the resource manager
- * costs a process, so only a configured cluster is queried.
+ * pacemaker and Heartbeat report changes by themselves. A timer covers two things that cause no
+ * event: the permissions of the key file, and a resource manager that hangs. Each query of the
+ * resource manager starts a process, so the timer queries it only if a cluster is configured.
  */
 #include <sys/stat.h>
 
@@ -38,8 +39,9 @@ static const char *find_exposed_key(const struct cluster *cluster)
 }
 
 /*
- * Return the Heartbeat node that has a stored standby order, or NULL. Heartbeat moves the resources
- * away, but does not remember the order itself.
+ * Return the name of the Heartbeat node that an operator has put into standby, according to the
+ * agent's stored records, or NULL. Heartbeat moves the resources away, but does not remember the
+ * standby itself.
  */
 static const char *find_standby(const struct cluster *cluster)
 {

@@ -1,6 +1,7 @@
 /*
- * Checks whether an order had the intended effect. A cluster may accept an order and still not obey
- * it, for example because a resource is unmanaged or has no node to run on.
+ * Checks whether an operator's command, such as stop or move, had the intended effect. A cluster
+ * may accept a command and still not obey it, for example because a resource is unmanaged or has no
+ * node to run on.
  */
 #include "backends/cluster/order_result.h"
 
@@ -62,7 +63,10 @@ static void look_at_node(const struct cluster_state *state, const struct cluster
         warn(result, "%s is not online.", node->name);
 }
 
-/* Return the most active state that any resource of the target has on the node. */
+/*
+ * Return the most active state (the highest enum value) that the resource `target`, or any member
+ * of it, has on the node.
+ */
 static enum cluster_resource_state state_on(const struct cluster_state *state, const char *target,
                                             const char *node)
 {

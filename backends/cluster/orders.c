@@ -1,6 +1,7 @@
 /*
- * Orders on nodes and resources. The engine carries them out, and the cluster itself keeps them in
- * force. The agent only stores who gave each order, why, and until when.
+ * Operators' orders on nodes and resources. An order is a temporary override, such as standby, stop
+ * or move. pacemaker or Heartbeat carries it out, and the cluster itself keeps it in force. The
+ * agent only stores who gave each order, why, and until when.
  */
 #include "backends/cluster/orders.h"
 
@@ -20,7 +21,8 @@
 #define RESOURCE CLUSTER_TOP "/status/resource"
 
 /*
- * The kinds of orders on resources. These numbers are stored in files, so add new kinds at the end.
+ * The kinds of operator's override for a resource. These numbers are stored in files, so add new
+ * kinds at the end.
  */
 enum { RESOURCE_STOP = 1, RESOURCE_MOVE, RESOURCE_BAN };
 
@@ -34,19 +36,26 @@ static const struct order_kind resource_kinds[] = {{.name = "none"},
                                                    [RESOURCE_BAN] = {.name = "ban"},
                                                    {0}};
 
-/* Flags in order.marks, for orders that have an expiry time. */
-#define FOUND_SO 1U /* The node was already in the ordered state. */
-/* The cluster has stored the expiry time, which distinguishes this order from others. */
+/* Flags in order.marks, for operators' overrides that have an expiry time. */
+#define FOUND_SO 1U /* The node was already in the requested state when the override was given. */
+/*
+ * The expiry time was also written into the cluster, where it distinguishes this override from
+ * those of other people.
+ */
 #define KNOWS_END 2U
 
 /* The definition of a YANG action, such as "standby". */
 struct verb {
     const char *name;
     enum cluster_verb command;
-    /** The book of the order that the action gives, or of the first order that it cancels. */
+    /**
+     * The collection that stores the override which the action creates, or the first kind of
+     * override that it cancels.
+     */
     enum cluster_book book;
-    unsigned kind; /**< The kind of order that the action gives, or 0. */
-    unsigned ends; /**< A bit mask of the kinds of orders that the action cancels. */
+    /** The kind of override, such as NODE_STANDBY, that the action creates, or 0. */
+    unsigned kind;
+    unsigned ends; /**< A bit mask of the kinds of override that the action cancels. */
 };
 
 static const struct verb verbs[] = {
@@ -63,7 +72,7 @@ static const struct verb verbs[] = {
     {"wait-until-settled", CLUSTER_SETTLE, CLUSTER_BOOK_STANDBY, 0, 0},
 };
 
-/* An action that is in progress. */
+/* A YANG action, such as standby or move, that is in progress. */
 struct action {
     struct cluster *cluster;
     struct backend_call *call;
@@ -71,9 +80,11 @@ struct action {
     struct cluster_command command;
     struct cluster_waiter waiter;
     struct order order;
-    unsigned books;                     /* A bit mask of the books that the action has changed. */
-    struct order before[CLUSTER_BOOKS]; /* The previous order in each book. */
-    char warning[CLUSTER_WARNING_SIZE]; /* A warning about other orders. */
+    /* A bit for each enum cluster_book in which the action has changed a stored override. */
+    unsigned books;
+    /* The target's previous overrides, for restoring them on failure. */
+    struct order before[CLUSTER_BOOKS];
+    char warning[CLUSTER_WARNING_SIZE]; /* A warning about other overrides on the same target. */
 };
 
 static bool is_of_resources(size_t book)
@@ -81,7 +92,7 @@ static bool is_of_resources(size_t book)
     return book >= CLUSTER_BOOK_STOP;
 }
 
-/* The pending cancellation of an order that has expired. */
+/* The pending cancellation of an operator's override, such as a standby, that has expired. */
 
 struct ending {
     struct cluster_order_book *book;
@@ -130,11 +141,11 @@ static bool is_configured_stopped(const struct cluster *cluster, const char *tar
 }
 
 /*
- * Return the engine command that cancels an expired order.
+ * Return the cluster command that cancels an expired operator's override, such as a standby.
  *
- * The order may have been stored by an earlier version of Noria. Those versions kept all node
- * orders in the standby book and all resource orders in the stop book, and did not pass the expiry
- * time to the cluster.
+ * The override may have been stored by an earlier version of Noria. Those versions kept all
+ * overrides of nodes in CLUSTER_BOOK_STANDBY and all overrides of resources in CLUSTER_BOOK_STOP,
+ * and did not pass the expiry time to the cluster.
  */
 static struct cluster_command ending_of(const struct cluster *cluster, size_t book,
                                         const char *target, const struct order *order)
@@ -165,8 +176,9 @@ static bool can_end(void *arg)
 }
 
 /*
- * Have the engine cancel an expired order. If that is impossible now, it is retried later. The
- * expiry is checked again, because a newer order may have replaced the expired one during the wait.
+ * Have the cluster cancel an expired operator's override, such as a standby. If that is impossible
+ * now, it is retried later. The expiry is checked again, because a newer override may have replaced
+ * the expired one while this call was waiting.
  */
 static void begin_ending(void *arg)
 {
@@ -198,8 +210,9 @@ static void end_order(void *arg, const char *target)
 }
 
 /*
- * The hold callback has nothing to do. A new order is carried out by its action, and a stored order
- * is already in force in the cluster.
+ * The `hold` callback of struct orders_type, which normally applies an operator's override. It has
+ * nothing to do here: a new override is applied by its YANG action, and one that was loaded from
+ * disk is already in force in the cluster.
  */
 static bool hold(void *arg, const char *target, const struct order *order, enum order_cause cause)
 {
@@ -242,7 +255,7 @@ void cluster_orders_close(struct cluster *cluster)
     cluster->orders = (struct cluster_orders){0};
 }
 
-/* Following the changes that others make to the cluster. */
+/* Tracking the changes that are made to the cluster outside the agent. */
 
 static bool is_ordered(enum cluster_node_state state)
 {
@@ -250,8 +263,9 @@ static bool is_ordered(enum cluster_node_state state)
 }
 
 /*
- * Return whether an order is in force and has not expired. Only then can others cancel it, since an
- * expired order is ended automatically.
+ * Return whether an operator's override, such as a standby, exists and has not expired. Only such
+ * an override is checked for a cancellation outside the agent, because an expired one is ended
+ * automatically.
  */
 static bool is_held(const struct order *order)
 {
@@ -259,9 +273,9 @@ static bool is_held(const struct order *order)
 }
 
 /*
- * Return whether a Heartbeat node has left standby. Heartbeat has no standby state, so the sign is
- * that the node runs resources again. This does not work for pacemaker, where a resource may still
- * start on the node before the order takes effect.
+ * Return whether a Heartbeat node has left standby. Heartbeat has no standby state, so the only
+ * sign is that the node runs resources again. This test does not work for pacemaker, where a
+ * resource may still start on the node before the standby takes effect.
  */
 static bool is_back(const struct cluster_state *state, const struct cluster_node *before,
                     const struct cluster_node *now)
@@ -292,9 +306,9 @@ static void follow_node(struct orders *orders, const struct cluster_node *old,
 }
 
 /*
- * Remove the stored order on a resource that is gone, or that somebody else has started. A timed
- * stop is kept even if its resource is gone, because a rollback may bring the resource back with
- * the stop still in force.
+ * Remove the stored operator's override for a resource that is gone, or a stored stop for a
+ * resource that somebody else has started. A stop with an expiry time is kept even if its resource
+ * is gone, because a rollback may bring the resource back with the stop still in force.
  */
 static void follow_resource(struct orders *orders, const char *target,
                             const struct cluster_state *before, const struct cluster_state *now)
@@ -377,8 +391,8 @@ static void answer(struct action *action, bool settled)
 }
 
 /*
- * Restore the previous stored orders after an action has failed. If the agent is shutting down, the
- * interrupted order is left as it is.
+ * After an action has failed, restore the stored operators' overrides that it had replaced. If the
+ * agent is shutting down, the interrupted action's override stays stored.
  */
 static void take_back(const struct action *action)
 {
@@ -402,7 +416,10 @@ static void on_done(void *arg, enum outcome outcome, bool settled, struct error 
     call_done(call, outcome);
 }
 
-/* Called once the order is stored. Only then is the order passed to the engine. */
+/*
+ * Called once the operator's override, such as a standby, is on disk. Only then is the command
+ * passed to the cluster.
+ */
 static void on_stored(void *arg, enum outcome outcome, struct error *err)
 {
     struct action *action = arg;
@@ -418,8 +435,8 @@ static void on_stored(void *arg, enum outcome outcome, struct error *err)
 }
 
 /*
- * Return whether a timed order finds its node already in the ordered state because of somebody
- * else's order.
+ * Return whether a standby or maintenance with an expiry time is requested for a node that somebody
+ * else has already put into that state.
  */
 static bool finds_it_so(const struct action *action)
 {
@@ -434,8 +451,9 @@ static bool finds_it_so(const struct action *action)
 }
 
 /*
- * Return whether a timed order must leave a longer order in the cluster in place. It may replace
- * the longer order only if that was also given through this agent.
+ * Return whether a new override with an expiry time, such as a standby, must leave a longer-lasting
+ * one in the cluster in place. It may replace the longer-lasting override only if that was also
+ * given through this agent.
  */
 static bool yields(const struct action *action)
 {
@@ -446,8 +464,8 @@ static bool yields(const struct action *action)
 }
 
 /*
- * Return whether the action cancels a stored order. A new order replaces an order of its own kind,
- * and a move also cancels a ban from the destination node.
+ * Return whether the action cancels the stored operator's override `held`. A new override replaces
+ * one of its own kind, and a move also cancels a ban from the destination node.
  */
 static bool takes_back(const struct action *action, const struct order *held)
 {
@@ -457,7 +475,10 @@ static bool takes_back(const struct action *action, const struct order *held)
                            held->value == action->order.value));
 }
 
-/* Return whether this agent has already stored the same order with a later expiry, or with none. */
+/*
+ * Return whether the stored override `held` is the same as the one that the action requests, but
+ * expires later or never.
+ */
 static bool is_outlasted(const struct action *action, const struct order *held)
 {
     const struct order *order = &action->order;
@@ -466,9 +487,10 @@ static bool is_outlasted(const struct action *action, const struct order *held)
 }
 
 /*
- * If another user has given the same order for a longer time, keep that order and pass the new one
- * to the engine without storing it. Only the owner of an order may shorten it.
- * @return Whether the longer order was kept.
+ * If another user has requested the same override, such as a standby, for a longer time, keep that
+ * record, and pass the new command to the cluster without storing it. Only the user who requested
+ * an override may shorten it.
+ * @return Whether the longer override was kept.
  */
 static bool leave_longer(struct action *action)
 {

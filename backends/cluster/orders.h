@@ -1,5 +1,6 @@
 /*
- * Operators' orders, such as standby, stop and move, on the cluster's nodes and resources.
+ * Operators' orders on the cluster's nodes and resources. An order is a temporary override, such as
+ * standby, stop or move.
  */
 #ifndef NORIA_CLUSTER_ORDERS_H
 #define NORIA_CLUSTER_ORDERS_H
@@ -11,8 +12,8 @@ struct cluster;
 struct cluster_state;
 
 /**
- * Each kind of order is stored in a collection of its own, called a book. A target can have one
- * order in each book at a time.
+ * The collections ("books") in which operators' overrides are stored, one for each kind of
+ * override. A node or resource can have one override in each collection at a time.
  */
 enum cluster_book {
     CLUSTER_BOOK_STANDBY,
@@ -23,10 +24,16 @@ enum cluster_book {
     CLUSTER_BOOKS
 };
 
-/** The kinds of orders on nodes. These numbers are stored in files, so add new kinds at the end. */
+/**
+ * The kinds of operator's override for a node. These numbers are stored in files, so add new kinds
+ * at the end.
+ */
 enum { NODE_STANDBY = 1, NODE_MAINTENANCE };
 
-/** The orders that are in force. */
+/**
+ * The operators' overrides, such as standby or stop, that are in force, with one collection for
+ * each kind.
+ */
 struct cluster_orders {
     struct cluster_order_book {
         struct cluster *cluster;
@@ -37,23 +44,28 @@ struct cluster_orders {
 /** The backend's YANG actions and rpcs. The array ends with an element whose path is NULL. */
 extern const struct backend_operation cluster_operations[];
 
-/** Load the stored orders. @return false if out of memory. */
+/**
+ * Load the stored operators' overrides, such as standby or stop.
+ * @return false if out of memory.
+ */
 bool cluster_orders_open(struct cluster *cluster);
 
-/** Store any unsaved orders, and close all order books. */
+/** Store any unsaved operators' overrides, such as standby or stop, and close their files. */
 void cluster_orders_close(struct cluster *cluster);
 
 /**
- * Update the stored orders after the cluster's state has changed. This removes orders that somebody
- * else has cancelled, and orders whose target is gone.
+ * Update the stored operators' overrides, such as standby or stop, after the cluster's state has
+ * changed. This removes overrides that were cancelled outside the agent, and those whose node or
+ * resource is gone.
  */
 void cluster_orders_follow(struct cluster *cluster, const struct cluster_state *before,
                            const struct cluster_state *now);
 
 /**
- * Add the newest active order on a node or a resource to its YANG node in the operational state.
- * Any thread.
- * @param member_of The container of the resource, whose orders count too. May be NULL.
+ * Add the newest active operator's override on a node or a resource, such as standby or stop, to
+ * `node` in the operational state. Any thread.
+ * @param member_of The group, clone or bundle of the resource, whose overrides count too. May be
+ *     NULL.
  */
 enum outcome cluster_order_add(struct cluster *cluster, bool resource, const char *name,
                                const char *member_of, struct lyd_node *node, struct error *err);

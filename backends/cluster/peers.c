@@ -1,7 +1,8 @@
 /*
- * Divides a change of the cluster between the members of a device group. The first member patches
- * the resource manager's configuration. The other members find the patch already applied, and skip
- * this part if their resource manager is down.
+ * Divides the work of a cluster change among the members of a device group, which apply a commit
+ * one after another. The first to apply it patches the resource manager's configuration. The later
+ * members find the patch already applied, and skip the resource manager if it is down on their
+ * node.
  */
 #include "agent/replica/peers.h"
 
@@ -43,8 +44,8 @@ static bool all_nodes_run(const struct backend *backend, const struct snapshot *
 }
 
 /*
- * Return whether a step removes this member from the cluster's nodes. The member then loses all its
- * cluster entries, but the cluster must keep its resources.
+ * Return whether a commit removes this machine from the cluster's node list. This machine then
+ * loses its whole cluster configuration, but the resources must not be deleted from the cluster.
  */
 static bool stops_being_node(const struct backend_step *step)
 {
@@ -68,8 +69,8 @@ static bool spares_manager(const struct backend_step *step)
 }
 
 /*
- * A confirmed commit never sets .together, because each member rolls it back on its own and at its
- * own time.
+ * `together` (all nodes apply the change at once) is never set for a confirmed commit, because each
+ * member rolls such a commit back independently, at a different time.
  */
 struct cluster_peers cluster_peers_find(const struct backend_step *step)
 {
@@ -123,8 +124,8 @@ enum outcome cluster_peers_settle(struct backend_step *step, struct cluster_peer
                     "The resource manager of the cluster does not answer on this node: start it "
                     "first, or commit on a member where it runs.");
     /*
-     * For a new cluster, it is the last member that writes the CIB, so the earlier members count as
-     * followers.
+     * `before` means that another member writes the CIB. That is normally a member that applies the
+     * commit earlier. In a new cluster, however, the last member writes the CIB.
      */
     peers->before = cluster->followed = peers->founds ? step->peer_after : step->peer_before;
     peers->after = step->peer_after;

@@ -31,7 +31,10 @@ bool cluster_is_for_nodes(const struct change_set *changes)
     return false;
 }
 
-/* Reject changes to a cluster that the agent does not watch. */
+/*
+ * Reject changes to the cluster's nodes and resources if monitoring of the cluster is turned off
+ * (`watch` is false).
+ */
 static enum outcome check_watched(const struct cluster *cluster, const struct change_set *changes,
                                   struct error *err)
 {
@@ -78,9 +81,10 @@ static bool is_disabled(const struct cluster *cluster, const char *name)
 }
 
 /*
- * Return the name of a member of a group or a clone that is running on any node, or NULL.
- * @param may_start Assume that the first member is running, unless it was ordered to stop. This is
- *     for a rollback, before which nobody has checked the cluster, so a resource may be starting.
+ * Return the name of a resource in a resource group or clone that is running on any node, or NULL.
+ * @param may_start Assume that the group's first resource is running, unless an operator has
+ *     stopped it. A rollback sets this: nobody has checked the cluster before it, so a resource may
+ *     be starting.
  */
 static const char *find_running(const struct cluster *cluster, const struct lyd_node *group,
                                 bool may_start)
@@ -99,9 +103,9 @@ static const char *find_running(const struct cluster *cluster, const struct lyd_
 }
 
 /*
- * Return the name of a running resource that is generated from the storage configuration and that
- * the step removes, or NULL. The lock manager is preferred, because stopping it stops the others
- * too.
+ * Return the name of a running storage resource that the commit removes, or NULL. Storage resources
+ * are the cluster resources generated from the storage configuration. If there are several, prefer
+ * the lock manager's, because stopping it stops the others too.
  */
 static const char *find_removed(const struct backend_step *step, const struct change_set *changes)
 {
@@ -119,10 +123,10 @@ static const char *find_removed(const struct backend_step *step, const struct ch
 }
 
 /*
- * Reject a change that removes running resources that are generated from the storage configuration.
- * The resource manager stops removed resources in arbitrary order, so it could stop the locks
- * before the file systems that need them. A rollback leaves these resources in the cluster instead,
- * because stopping them would kill the processes that use their file systems.
+ * Reject a change that removes running cluster resources generated from the storage configuration.
+ * The resource manager stops removed resources in arbitrary order, so it could stop the lock
+ * manager before the file systems that need it. A rollback is not rejected, but leaves these
+ * resources in the cluster: stopping them would kill the processes that use their file systems.
  */
 static enum outcome check_storage(struct backend_step *step, struct cluster_changes *changes)
 {
@@ -140,7 +144,8 @@ static enum outcome check_storage(struct backend_step *step, struct cluster_chan
 
 /*
  * Check the cluster's resources against the replicated volumes, including those of other members.
- * Only new commits are checked, not rollbacks, restores or catch-ups.
+ * Only new commits are checked. Rollbacks, restores and missed commits that this member applies
+ * late are not.
  */
 static enum outcome check_volumes(struct backend_step *step)
 {
@@ -160,8 +165,9 @@ static enum outcome check_volumes(struct backend_step *step)
 }
 
 /*
- * Check the node list, but only for a new commit, not for a rollback, restore or catch-up. In a
- * device group, a node rejects the commit before the other members have applied it.
+ * Check the list of cluster nodes. Only a new commit is checked, not a rollback, a restore or a
+ * missed commit that this member applies late. In a device group, the check rejects a commit before
+ * the other members have applied it.
  */
 static enum outcome check_nodes(struct backend_step *step, const struct cluster_changes *plan)
 {
@@ -215,9 +221,9 @@ bool cluster_leaves_engine(const struct backend_step *step)
 }
 
 /*
- * Finish the prepare step with the review's result. The rollback of an unconfirmed commit must not
- * be blocked, so its review errors are ignored, and the apply step reports what the cluster
- * rejects.
+ * Finish the prepare step with the result of the engine's check of the change. Errors are ignored
+ * for the rollback of an unconfirmed commit, which must not be blocked. The apply step then reports
+ * whatever the cluster rejects.
  */
 static void on_reviewed(void *arg, enum outcome outcome, struct error *err)
 {
@@ -250,8 +256,8 @@ static void review(struct backend_step *step, const struct cluster_changes *plan
 }
 
 /*
- * Create the plan, which is the set of changes to the cluster. It may be empty, since a change of
- * the storage configuration need not affect the cluster.
+ * Compute the set of changes to the cluster, and store it in `step->plan`. The set may be empty,
+ * since a change of the storage configuration need not affect the cluster.
  */
 static enum outcome find_changes(struct backend_step *step)
 {
@@ -319,7 +325,7 @@ void cluster_prepare(struct backend *backend, struct backend_step *step)
     struct cluster *cluster = backend->data;
     enum outcome outcome = check_volumes(step);
     if (outcome != DONE || has_only_volumes(step->changes)) {
-        step_done(step, outcome); /* Without a plan, the later steps do nothing. */
+        step_done(step, outcome); /* step->plan stays NULL, so apply does nothing. */
         return;
     }
     outcome = find_changes(step);

@@ -25,14 +25,17 @@
 struct asked {
     struct backend_call *call;
     bool for_commit;
-    bool restores; /* The candidate comes from an old revision. */
-    /* After the commit, this member is not a node of the cluster that the commit changes. */
+    bool restores; /* The candidate datastore was loaded from an earlier configuration revision. */
+    /* After the commit, this machine is not in the cluster's node list. */
     bool elsewhere;
     const char **joining; /* The new nodes that the commit starts. The struct owns the array. */
     struct cluster_restarts restarts;
-    struct transaction_request validation; /* The dry run of the commit. Its snapshots are owned,
-                                              and have the entries of all members. */
-    struct error failure;                  /* Set if a warning could not be added to the reply. */
+    /*
+     * The dry run of the commit. This struct owns its snapshots, which include the configuration of
+     * all members of the device group.
+     */
+    struct transaction_request validation;
+    struct error failure; /* Set if a warning could not be added to the reply. */
     struct cluster_changes changes;
     struct cluster_waiter waiter;
 };
@@ -91,8 +94,9 @@ static void put_move(struct rows *rows, const struct cluster_move *move)
 }
 
 /*
- * Add a restart to the reply for each node where a volume's resource runs. The engine cannot
- * predict this restart, because the volume backend performs it.
+ * Add a "restart" action to the reply for each node that runs a replicated volume's cluster
+ * resource. The cluster manager cannot predict this restart, because Noria's volume backend
+ * performs it.
  */
 static void put_restart(struct rows *rows, const struct cluster_restart *restart)
 {
@@ -239,9 +243,9 @@ static enum outcome compare(struct asked *asked, struct error *err)
 }
 
 /*
- * Find the nodes on which the commit would start the cluster. A commit of nodes or of corosync's
- * settings starts it on every node that the commit reaches. The reply warns about new nodes that it
- * does not reach.
+ * Find the nodes on which the commit would start the cluster. A commit that changes the node list
+ * or corosync's settings starts the cluster on every node to which the commit is replicated. If a
+ * new node will not receive the commit, add a warning to the reply.
  */
 static enum outcome find_joining(struct asked *asked, struct error *err)
 {
@@ -371,8 +375,8 @@ static void wait_for_cluster(struct asked *asked)
 }
 
 /*
- * Called when the dry run ends. Only a rejection ends the preview, because no other failure is
- * certain to recur in the real commit.
+ * Called when the dry run of the commit ends. Abort the preview only if the dry run rejected the
+ * configuration. Any other failure may be temporary, and need not recur in the real commit.
  */
 static void on_validated(struct transaction_request *request, enum outcome outcome, bool stale,
                          struct error *err)
@@ -384,8 +388,8 @@ static void on_validated(struct transaction_request *request, enum outcome outco
 }
 
 /*
- * Start a dry run of the commit, so that the preview makes no prediction for a commit that any
- * engine of this node would reject.
+ * Start a dry run of the commit. If any backend on this node rejects the commit, the preview
+ * reports that error instead of a prediction.
  */
 static void validate(struct asked *asked)
 {

@@ -20,8 +20,8 @@
 #define FAILURES_MAX 5
 
 /*
- * This file exists in the state folder while a step remains. It holds one digit for the step, and
- * one for catches_up.
+ * This file in the state folder exists while a step of the cluster's rebuild is pending. It holds
+ * one digit for the step, and one for the flag `catches_up`.
  */
 #define FILE_NAME "cluster-build"
 
@@ -132,8 +132,9 @@ void cluster_restoring_follow(struct cluster *cluster)
         return;
     const struct cluster_seat *seat = cluster_engine_of(cluster, agent->running);
     /*
-     * Skip the start if the cluster runs, or if its files are already in place. The machine is then
-     * not new, and its cluster may be stopped on purpose.
+     * Skip the step that starts the cluster if the cluster is running, or if its files already
+     * match the configuration. In both cases the machine is not new, and a stopped cluster may have
+     * been stopped on purpose.
      */
     if (state->engine || !cluster->drift.differs)
         cluster_restoring_plan(cluster, RESTORE_RESOURCES);

@@ -1,11 +1,14 @@
 /*
  * Rebuilds the cluster after a backup has been restored on a new machine.
  *
- * Each machine restores its own backup, so no commit reaches all nodes. The restored agent writes
- * its node's files and starts the cluster. When all nodes are online, it writes the resources,
- * unless the cluster already has some, which are then newer than the backup. A member that receives
- * its group's first nodes while catching up also performs that last step. If the agent restarts, it
- * resumes where it stopped. Core thread.
+ * Each machine restores its own backup, so no single commit configures all nodes. First, the
+ * restored agent writes its node's files and starts the cluster. Second, when all nodes are online,
+ * it writes the resources. It skips this if the cluster already has resources, because those are
+ * newer than the backup.
+ *
+ * The second step also runs on a member of a device group that has missed the commit that created
+ * the cluster, and applies it late. If the agent restarts, it resumes where it stopped. Core
+ * thread.
  */
 #ifndef NORIA_CLUSTER_RESTORING_H
 #define NORIA_CLUSTER_RESTORING_H
@@ -21,9 +24,13 @@ enum cluster_restoring_step { RESTORE_NOTHING, RESTORE_NODE, RESTORE_RESOURCES }
 struct cluster_restoring {
     enum cluster_restoring_step next;
     unsigned failures;
-    bool catches_up; /**< Another member may have written the resources. */
-    bool busy;       /**< The engine is carrying out the next step. */
-    /** While busy, the changes from an empty configuration to running. */
+    /**
+     * This member is applying a missed commit, so another member may have written the resources
+     * already.
+     */
+    bool catches_up;
+    bool busy; /**< The engine is carrying out the next step. */
+    /** The whole running configuration, as changes from an empty one. Valid while `busy` is set. */
     struct cluster_changes changes;
 };
 

@@ -1,7 +1,7 @@
 /*
- * The generated resources are a clone for the lock manager, and for each logical volume a clone
- * that then activates and mounts it. A volume that only one node uses at a time gets a group
- * instead of a clone.
+ * One clone is generated for the lock manager. Each logical volume gets another clone, which starts
+ * after the lock manager, and activates and mounts the volume. A volume that only one node uses at
+ * a time gets a resource group instead of a clone.
  */
 #include "backends/cluster/shared_storage.h"
 
@@ -54,7 +54,10 @@ static void take(struct making *making, struct entry *entry)
     entry_unref(entry);
 }
 
-/* Generate an entry of the named list from its XML content. This function frees the content. */
+/*
+ * Generate an entry of the YANG list `list`, such as "clone", from its XML content. This function
+ * frees `content`.
+ */
 static void make(struct making *making, const char *list, char *content)
 {
     char path[64], *text = NULL;
@@ -101,8 +104,8 @@ static char *format(const char *format, ...)
 }
 
 /*
- * Generate the clone for the lock manager. If the cluster manager does not fence, controld needs
- * allow_stonith_disabled as confirmation.
+ * Generate the clone for the lock manager. If the cluster manager does not fence, the resource
+ * agent controld must be given allow_stonith_disabled=true to run without fencing.
  */
 static void make_locks(struct making *making, bool fences)
 {
@@ -176,7 +179,7 @@ static void make_volume(struct making *making, const char *group, const struct l
     add_name(name, leaf_value(volume, "name"));
     char *mount = make_mount(name, group, volume);
     if (!mount) {
-        make(making, "group", NULL); /* NULL content makes this record "out of memory". */
+        make(making, "group", NULL); /* make() treats NULL content as "out of memory". */
         return;
     }
     make(making, shared ? "clone" : "group",
@@ -198,8 +201,8 @@ static void make_volume(struct making *making, const char *group, const struct l
 }
 
 /*
- * Return the storage container if it hands shared volume groups to the cluster manager, and NULL
- * otherwise.
+ * Return the YANG container 'storage' if it delegates shared volume groups to the cluster manager
+ * ('cluster-resources'), and NULL otherwise.
  */
 static const struct lyd_node *find_container(const struct schema *schema,
                                              const struct snapshot *configuration)
@@ -239,8 +242,8 @@ enum outcome cluster_wanted(const struct schema *schema, const struct snapshot *
 }
 
 /*
- * Return whether a change really alters an entry of the cluster. The content is compared, because
- * the entries for storage are regenerated each time.
+ * Return whether a change really alters the cluster's configuration. The entries are compared by
+ * content, because those generated from the storage configuration are new objects each time.
  */
 static bool is_change(const struct change *change)
 {

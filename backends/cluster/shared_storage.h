@@ -1,8 +1,8 @@
 /*
- * Generates cluster resources for shared LVM volume groups, if the storage configuration hands them
- * to the cluster manager ('cluster-resources'). Pure functions. Any thread.
- *
- *     storage --> entries of noria-cluster, added to the configured ones --> CIB
+ * Generates cluster resources for shared LVM volume groups, if the storage configuration delegates
+ * them to the cluster manager ('cluster-resources'). The generated resources have the format of the
+ * YANG module noria-cluster, and are written to the CIB together with the configured ones. Pure
+ * functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_SHARED_STORAGE_H
 #define NORIA_CLUSTER_SHARED_STORAGE_H
@@ -21,15 +21,15 @@
  * configuration. Zero-initialise it.
  */
 struct cluster_changes {
-    struct change_set set; /**< Contains only the cluster's entries. */
+    struct change_set set; /**< The changes to the cluster's part of the configuration only. */
     struct snapshot *before, *after;
     /** The resources are written later, when all nodes are online (restoring.h). */
     bool defers_resources;
     /** This member's role in the change. The prepare and apply steps set it. */
     struct cluster_peers peers;
     /**
-     * The name of a running resource because of which the storage resources are not removed, or
-     * NULL. The struct owns it.
+     * If a rollback leaves the storage resources in the cluster, the name of the running resource
+     * that prevents their removal. Otherwise NULL. The struct owns the string.
      */
     char *kept;
 };
@@ -52,9 +52,10 @@ enum outcome cluster_changes_begin(const struct schema *schema, const struct sna
                                    struct error *err);
 
 /**
- * Edit a set of changes so that it removes none of the entries generated from storage.
+ * Edit a set of changes so that it does not remove the cluster resources generated from the storage
+ * configuration.
  * @param configured The configuration before the change.
- * @param running The name of the running resource that makes this necessary.
+ * @param running The name of the running resource that prevents the removal.
  */
 enum outcome cluster_changes_keep_storage(const struct snapshot *configured, const char *running,
                                           struct cluster_changes *changes, struct error *err);

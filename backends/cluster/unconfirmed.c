@@ -1,7 +1,7 @@
 /*
- * The file is a single record (base/record.h) of NUL-terminated strings. The first is the base.
- * Each entry then has two: the path of its unit, prefixed with '+' or with '-' if deleted, and its
- * XML.
+ * The file is a single record (base/record.h) of NUL-terminated strings. The first string is the
+ * engine's rollback data (`base`). Two strings follow for each configuration entry. One is '+' (or
+ * '-' if the entry was deleted) followed by the entry's schema path. The other is the entry's XML.
  */
 #include "backends/cluster/unconfirmed.h"
 
@@ -174,8 +174,8 @@ enum outcome cluster_unconfirmed_store(const struct cluster_unconfirmed *older,
 /* Reading the file. */
 
 /*
- * Parse one entry from the file. Its XML is empty if it is a container that has only default
- * values.
+ * Parse one configuration entry from the file. `text` is its XML, which is empty for a container
+ * that has only default values.
  */
 static bool read_entry(struct cluster_unconfirmed *tried, const struct schema *schema,
                        const char *head, const char *text)

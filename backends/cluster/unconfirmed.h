@@ -1,7 +1,8 @@
 /*
- * Records the configuration entries that have been applied to the cluster, but that the stored
- * configuration could still lose, because their commit is in progress or unconfirmed. They are kept
- * in a file in the state folder. Core thread.
+ * Records the configuration changes that have been applied to the cluster, but whose commit is
+ * still in progress or unconfirmed. If the agent restarts, its stored configuration will lack these
+ * changes, so they must be rolled back in the cluster. The record is a file in the state folder.
+ * Core thread.
  */
 #ifndef NORIA_CLUSTER_UNCONFIRMED_H
 #define NORIA_CLUSTER_UNCONFIRMED_H
@@ -12,12 +13,12 @@
 #define CLUSTER_UNCONFIRMED_FILE "cluster-change"
 
 /**
- * A set of entries that are applied to the cluster, but not final yet. A zeroed struct is empty.
- * The struct owns all its contents.
+ * A set of configuration changes that are applied to the cluster, but whose commits may still be
+ * rolled back. A zeroed struct is empty. The struct owns all its contents.
  */
 struct cluster_unconfirmed {
     struct tried_entry {
-        /** The entry after the commit, or before it if the commit deleted it. */
+        /** The configuration entry as the commit left it. If `deleted` is set, its last version. */
         struct entry *entry;
         bool deleted;
     } *entries;
@@ -27,8 +28,10 @@ struct cluster_unconfirmed {
 };
 
 /**
- * Add a commit's changes to the set. They replace earlier changes of the same entries.
- * @param base The engine's rollback data, or NULL. Only the first base is kept.
+ * Add a commit's changes to the set. They replace earlier changes of the same configuration
+ * entries.
+ * @param base The engine's rollback data, or NULL. It is ignored if the set already has rollback
+ *     data.
  * @return false if out of memory.
  */
 bool cluster_unconfirmed_add(struct cluster_unconfirmed *tried, const struct change_set *changes,

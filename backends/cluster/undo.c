@@ -1,6 +1,7 @@
 /*
- * The rollback runs as a backend step outside any transaction. It is the same step that rolls back
- * an unconfirmed commit (commit.c).
+ * Rolls back the unfinished cluster changes of an earlier run of the agent. It calls the backend's
+ * prepare and apply code directly, outside any transaction, in the same way as the rollback of an
+ * unconfirmed commit does (commit.c).
  */
 #include "backends/cluster/undo.h"
 
@@ -32,8 +33,9 @@ static void store(struct cluster *cluster, bool durable)
 }
 
 /*
- * For an ordinary commit that only changes values, the file is not synced to disk. If the machine
- * then crashes, the drift alarm reports those values.
+ * The record is not synced to disk for an ordinary commit that only changes values. If the machine
+ * crashes and loses the record, an alarm reports that the cluster's values differ from the
+ * configuration.
  */
 void cluster_undo_note(struct cluster *cluster, const struct backend_step *step, const char *base,
                        bool matters)
@@ -70,7 +72,8 @@ static void forget_left(struct cluster *cluster)
 }
 
 /*
- * Determine whether the rollback needs the resource manager.
+ * Set `needs_manager` according to whether the rollback has to change the resource manager's
+ * configuration.
  * @return Whether the rollback changes the cluster at all.
  */
 static bool survey(struct cluster *cluster)
@@ -92,7 +95,8 @@ static void on_due(uv_timer_t *timer);
 
 /*
  * Finish a rollback attempt, and schedule a retry if it has failed.
- * @param remains A message about what stays in the cluster permanently, or NULL.
+ * @param remains A message about the changes that cannot be rolled back and stay in the cluster, or
+ *     NULL.
  */
 static void finish(struct cluster *cluster, const char *remains)
 {
@@ -237,8 +241,8 @@ void cluster_undo_open(struct cluster *cluster)
 }
 
 /*
- * The agent waits for transactions before it stops its backends, but a rollback attempt is not a
- * transaction, so it is awaited here.
+ * Wait here for a rollback in progress. At shutdown the agent waits only for transactions, and this
+ * rollback runs outside any transaction.
  */
 void cluster_undo_close(struct cluster *cluster)
 {

@@ -1,7 +1,8 @@
 /*
- * Rolls back what an earlier run of the agent has left in the cluster: a commit that it did not
- * store, or an unconfirmed commit that this start has rolled back in the datastore. A start changes
- * nothing else, because all nodes share the cluster. Core thread.
+ * After a restart of the agent, rolls back the changes that its previous run applied to the cluster
+ * but did not finish. These come from a commit that was never stored, or from an unconfirmed commit
+ * that the restart has rolled back in the datastore. A restart changes nothing else in the cluster,
+ * because all nodes share it. Core thread.
  */
 #ifndef NORIA_CLUSTER_UNDO_H
 #define NORIA_CLUSTER_UNDO_H
@@ -23,7 +24,11 @@ struct cluster_undo {
     bool needs_manager; /**< The rollback has to change the resource manager's configuration. */
     bool failed;        /**< The last attempt has failed. */
     bool busy;          /**< An attempt is in progress, and uses the fields below. */
-    struct backend_step step; /**< Set up like the step that rolls back an unconfirmed commit. */
+    /**
+     * The backend call that does the rollback. It has the same flags as the rollback of an
+     * unconfirmed commit.
+     */
+    struct backend_step step;
     struct change_set changes;
     struct snapshot *before, *after;
 };
@@ -35,11 +40,11 @@ struct cluster_undo {
 void cluster_undo_open(struct cluster *cluster);
 
 /**
- * Record a commit before it is applied to the cluster. A failure is logged, and does not stop the
- * commit.
- * @param base The result of the engine's base(), or NULL.
- * @param matters The commit changes the cluster. If not, it is only kept in memory, to be stored
- *     with later commits that await the same confirmation.
+ * Record a commit before it is applied to the cluster, so that it can be rolled back after a crash.
+ * A failure is logged, and does not stop the commit.
+ * @param base The engine's rollback data, from its base() callback, or NULL.
+ * @param matters The commit changes the cluster. If false, the record stays in memory. It is
+ *     written to the file only with a later commit that awaits the same confirmation.
  */
 void cluster_undo_note(struct cluster *cluster, const struct backend_step *step, const char *base,
                        bool matters);
@@ -48,8 +53,8 @@ void cluster_undo_note(struct cluster *cluster, const struct backend_step *step,
 bool cluster_undo_is_due(const struct cluster *cluster);
 
 /**
- * Run the event loop until the current attempt has finished, and free everything. Changes that are
- * still to be rolled back stay in the file.
+ * Run the event loop until a rollback in progress has finished, and free everything. Changes that
+ * are still to be rolled back stay in the state file, for the next start.
  */
 void cluster_undo_close(struct cluster *cluster);
 

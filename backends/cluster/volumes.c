@@ -106,8 +106,9 @@ static bool has_same_mistake(struct search *search, const struct lyd_node *primi
 }
 
 /*
- * Return whether a volume that is missing here may still exist on other nodes. Outside a device
- * group, a node leaves a volume of three or more nodes by deleting it, while the others keep it.
+ * Return whether a volume that is missing from this configuration may still exist on other nodes.
+ * One such case is a volume with three or more nodes that are not in a device group: one node can
+ * leave it by deleting it locally, while the others keep it.
  */
 static bool may_be_elsewhere(const struct cluster_volumes_change *change, const char *name)
 {
@@ -131,8 +132,8 @@ static bool has_new_mistake(struct search *search, const struct lyd_node *primit
 }
 
 /*
- * Return whether any changed entry involves volumes. This saves other commits a search of the whole
- * configuration.
+ * Return whether any changed configuration entry involves volumes. If none does, the caller can
+ * skip its search of the whole configuration.
  */
 static bool is_concerned(const struct cluster_volumes_change *change, struct search *search)
 {
@@ -178,7 +179,7 @@ enum outcome cluster_volumes_check(const struct cluster_volumes_change *change, 
 /* Predicting interruptions of service. This mirrors use_begin() in the volume backend. */
 
 /*
- * Return whether two nodes differ in any of the given leaves.
+ * Return whether two YANG data nodes differ in any of the given leaves.
  * @param after May be NULL.
  * @param leaves A NULL-terminated array of leaf names.
  */

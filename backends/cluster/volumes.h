@@ -1,6 +1,6 @@
 /*
- * Checks cluster resources of the agent ocf:noria:volume against the replicated volumes that they
- * name. Pure functions. Any thread.
+ * Checks the cluster resources that use the resource agent ocf:noria:volume against the replicated
+ * volumes that they refer to. Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_VOLUMES_H
 #define NORIA_CLUSTER_VOLUMES_H
@@ -15,7 +15,7 @@
 struct cluster_volumes_change {
     const struct schema *schema;
     const struct change_set *changes;
-    /** In a device group, these include the entries of all members. */
+    /** In a device group, these snapshots include the configuration of all members. */
     const struct snapshot *before, *after;
     bool grouped;
     bool partial; /**< The snapshots lack the volumes of other members. */
@@ -43,15 +43,16 @@ const struct lyd_node *cluster_volumes_find_resource(const struct schema *schema
 enum outcome cluster_volumes_check(const struct cluster_volumes_change *change, struct error *err);
 
 /**
- * Return whether a change of a volume's configuration makes its primary unmount a file system, or
- * (the second function) stop a service.
+ * cluster_volume_loses_mount() returns whether a change of a volume's configuration makes the
+ * volume's primary node unmount a file system. cluster_volume_loses_service() returns whether the
+ * change makes it stop a service.
  */
 bool cluster_volume_loses_mount(const struct lyd_node *before, const struct lyd_node *after);
 bool cluster_volume_loses_service(const struct lyd_node *before, const struct lyd_node *after);
 
 /**
- * If a change makes a volume lose a mount or a service, return the primitive that manages the
- * volume. Otherwise return NULL.
+ * If a change to a volume unmounts one of its file systems or stops one of its services, return the
+ * cluster primitive that manages the volume. Otherwise return NULL.
  * @param after The configuration after the change, which owns the result.
  */
 const struct lyd_node *cluster_volumes_find_interrupted(const struct schema *schema,

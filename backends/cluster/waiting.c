@@ -32,8 +32,8 @@ static bool daemon_lives(const char *name)
 }
 
 /*
- * Return whether the state is missing, or misses a running cluster daemon. The engines only poll
- * for their daemons, so they can miss one that has just started.
+ * Return whether there is no cluster state yet, or the state does not show a cluster daemon that is
+ * in fact running. The daemons are found by polling, so one that has just started can be missed.
  */
 static bool is_unseen(const struct cluster_state *state)
 {
@@ -41,8 +41,8 @@ static bool is_unseen(const struct cluster_state *state)
 }
 
 /*
- * Return whether the resource manager is still expected to reply. An unknown state with a reason
- * means that the engine hangs; without a reason, the reply is still pending.
+ * Return whether a reply from the resource manager is still expected. If its state is unknown and
+ * `reason` is set, it is hanging. If `reason` is not set, the query is merely still pending.
  */
 static bool is_coming(const struct cluster *cluster)
 {
@@ -84,7 +84,8 @@ static bool may_proceed(struct cluster *cluster, struct cluster_waiter *waiter)
         return waiter->passes(waiter->arg);
     if (is_unseen(cluster->state) || cluster_undo_is_due(cluster) || cluster->restoring.busy ||
         (waiter->configures && cluster_is_busy(cluster))) {
-        waiter->reading = next_reading(&cluster->waiting); /* The cluster is about to change. */
+        /* The cluster is about to change, so require a newer state query. */
+        waiter->reading = next_reading(&cluster->waiting);
         return false;
     }
     if (waiter->passes(waiter->arg))
@@ -95,8 +96,8 @@ static bool may_proceed(struct cluster *cluster, struct cluster_waiter *waiter)
 }
 
 /*
- * Let the waiters proceed that may do so. The list is scanned from the start after each one,
- * because its proceed() may add another waiter.
+ * Remove each waiter that is ready, and call its proceed(). The scan restarts from the head of the
+ * list after each call, because proceed() may add another waiter.
  */
 static void look(uv_timer_t *timer)
 {

@@ -12,8 +12,8 @@
 struct cluster;
 
 /**
- * A waiting request. It is embedded in its owner's struct, which must stay valid until proceed() is
- * called.
+ * A request that waits for a fresh cluster state. The caller embeds it in a struct of its own,
+ * which must stay valid until proceed() is called.
  */
 struct cluster_waiter {
     /**
@@ -27,7 +27,10 @@ struct cluster_waiter {
      */
     void (*proceed)(void *arg);
     void *arg;
-    bool configures; /**< Also wait while the engine is busy. */
+    /**
+     * The request changes the cluster's configuration, so it also waits while the engine is busy.
+     */
+    bool configures;
     /**
      * If not 0, wait up to this long for passes() to return true, even if a fresh state does not
      * satisfy it.
@@ -45,16 +48,19 @@ struct cluster_waiting {
     uv_timer_t due;    /**< The polling timer. The backend closes it. */
     unsigned readings; /**< The number of state queries that the engine has completed. */
     bool asked;        /**< A state query is pending. */
-    uint64_t starting; /**< The deadline for a resource manager that a commit has started to come
-                          up, on the clock of uv_now(). */
+    /**
+     * After a commit has started the resource manager, requests wait for its first reply until this
+     * time, on the clock of uv_now().
+     */
+    uint64_t starting;
 };
 
 /** Initialise the timer for waiting requests. */
 void cluster_waiting_open(struct cluster *cluster);
 
 /**
- * Call the waiter's proceed() immediately if the request passes, and otherwise later from the event
- * loop.
+ * Call the waiter's proceed() callback: immediately if the current cluster state allows the
+ * request, and otherwise later from the event loop.
  */
 void cluster_wait(struct cluster *cluster, struct cluster_waiter *waiter);
 

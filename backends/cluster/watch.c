@@ -1,6 +1,6 @@
 /*
- * Watches all cluster engines, since a node may have any of them. The engine that is running is the
- * one in charge.
+ * Monitors all supported cluster engines (pacemaker and Heartbeat), since a node may run either.
+ * The backend uses the engine that is found running.
  */
 #include <string.h>
 
@@ -11,8 +11,8 @@
 #include "backends/cluster/pacemaker/engine.h"
 
 /*
- * If both engines run, the one that is already in charge stays in charge. If both appear at once,
- * the first in this list wins.
+ * If both engines are running, the backend keeps using the one that it already uses. If both appear
+ * at once, it uses the first in this list.
  */
 static const struct cluster_engine *const engines[CLUSTER_ENGINES] = {&pacemaker_engine,
                                                                       &heartbeat_engine};
@@ -23,8 +23,9 @@ static bool runs(const struct cluster_seat *seat)
 }
 
 /*
- * Choose the engine that is in charge.
- * @return NULL if no engine is known to run, but one has not reported yet.
+ * Choose the cluster engine that the backend uses, which is normally the one that is running.
+ * @return NULL if no engine is known to be running, and at least one has not reported its state
+ *     yet.
  */
 static struct cluster_seat *choose(struct cluster *cluster)
 {

@@ -19,7 +19,7 @@ struct adoption {
     struct log_area *area;
     struct conf_pool pool;
     struct lyd_node *top;
-    size_t lost; /* The number of effective settings that the YANG module cannot express. */
+    size_t lost; /* The number of settings in effect that the YANG module cannot express. */
 };
 
 static void lose(struct adoption *adoption, struct conf_setting *setting)
@@ -85,8 +85,9 @@ static bool add_parameter(struct lyd_node *parent, const struct conf_setting *se
 }
 
 /*
- * Import the node lines or the partition lines. A setting becomes a generic 'parameter' entry if it
- * has no leaf, or if its leaf cannot hold the value ("MaxTime=0").
+ * Import the NodeName lines or the PartitionName lines of slurm.conf. A setting goes into the
+ * generic YANG list 'parameter' if it has no dedicated leaf, or if that leaf cannot hold the value,
+ * as with "MaxTime=0".
  */
 static void take_entries(struct adoption *adoption, const struct conf_entries *list,
                          const char *kind, const struct conf_leaf *leaves)
@@ -133,7 +134,7 @@ static void take_name(struct adoption *adoption, struct conf_setting *name)
 
 /*
  * Import the power-saving settings, either all together or not at all. If they are not imported,
- * they stay in the file.
+ * they stay in slurm.conf.
  */
 static void take_power_saving(struct adoption *adoption)
 {

@@ -1,5 +1,5 @@
 /*
- * Amending a slurm.conf.
+ * Amends a generated slurm.conf (see amend.h).
  */
 #include "backends/compute/amend.h"
 
@@ -38,8 +38,8 @@ static const char *const of_each[] = {"NodeAddr", "NodeHostname", "BcastAddr", "
 #define OF_EACH 4
 
 /*
- * Expand a NodeName line into one line for each node. If 'kept' is true, write only the nodes that
- * are kept for jobs, and otherwise only the others.
+ * Expand a NodeName line into one line for each node. If `kept` is true, write only the nodes whose
+ * old definition must stay because jobs need it. Otherwise write only the remaining nodes.
  */
 static void write_nodes(struct writer *writer, const struct conf_entry *entry, bool kept)
 {
@@ -48,7 +48,10 @@ static void write_nodes(struct writer *writer, const struct conf_entry *entry, b
     writer->failed |= host_list_expand(entry->head->value, NULL, &names, NULL) != DONE;
     for (size_t i = 0; i < OF_EACH; i++) {
         const char *list = conf_value(entry, of_each[i], "");
-        /* A port range such as "17001-17004" has no brackets. */
+        /*
+         * slurm.conf has a port range such as "17001-17004" without brackets, but
+         * host_list_expand() needs them.
+         */
         bool bare = !strcmp(of_each[i], "Port") && *list && *list != '[';
         snprintf(ports, sizeof(ports), "[%.250s]", list);
         writer->failed |= host_list_expand(bare ? ports : list, NULL, &values[i], NULL) == FAILED;
@@ -81,8 +84,8 @@ static bool has_kept(const struct conf_impact *impact, const struct conf_pool *p
 }
 
 /*
- * The global settings that the agent derives from the nodes. The nodes that are kept for jobs may
- * still need their old values.
+ * The global settings that the agent derives from the node definitions. Their old values are merged
+ * in, because nodes that stay in the file for their jobs may still need them.
  */
 static const char *const derived[] = {"GresTypes", "CommunicationParameters", NULL};
 
@@ -111,8 +114,8 @@ static const char *state_of(const struct conf_entry *entry)
 }
 
 /*
- * Return the state that an operator's order has given a partition, if it should be preserved.
- * Otherwise return NULL.
+ * Return the state that an operator has given a partition at run time, such as "drain", if the new
+ * file should preserve it. Otherwise return NULL.
  */
 static const char *ordered_state(const struct writer *writer, const struct conf_entry *wanted)
 {
@@ -167,8 +170,8 @@ static void write_partition(struct writer *writer, const struct conf_entry *entr
 }
 
 /*
- * Write the line of a removed partition that jobs still need. It finishes its jobs on its remaining
- * nodes, and accepts no new jobs.
+ * Write the line of a partition that was removed from the configuration, but that jobs still need.
+ * The partition finishes those jobs on its remaining nodes, and accepts no new jobs.
  */
 static void write_kept_partition(struct writer *writer, const char *name)
 {
@@ -207,8 +210,8 @@ static void write_kept(struct writer *writer)
 }
 
 /*
- * If the list's next entry begins with the setting 'head', return that entry. Otherwise return
- * NULL.
+ * Return the list's next node or partition entry if its first setting is `head`, and NULL
+ * otherwise.
  * @param next The index of the next entry. It is advanced on a match.
  */
 static const struct conf_entry *entry_at(const struct conf_entries *list, size_t *next,

@@ -1,7 +1,7 @@
 /*
  * Amends a generated slurm.conf with things that must stay although they are not in the
  * configuration: nodes and partitions that jobs still need, the cluster name in Slurm's saved
- * state, and the partition states that operators have ordered.
+ * state, and the partition states that operators have set temporarily, such as "drain".
  *
  * Pure functions. Any thread.
  */
@@ -13,15 +13,21 @@
 
 /** What has to be preserved in the new slurm.conf. All pointers are borrowed. */
 struct conf_amendment {
-    /** The old and the new file, and the nodes and partitions that are kept for jobs. */
+    /**
+     * The old and the new slurm.conf, and the nodes and partitions that must stay because jobs need
+     * them.
+     */
     const struct conf_impact *impact;
     const struct compute_state *live; /**< The partitions as slurmctld reports them, or NULL. */
     const char *name; /**< The cluster name to write, or NULL for the configured name. */
-    /** Partitions keep their current state, unless the change sets a different one. */
+    /**
+     * Preserve the state that an operator has given a partition, such as "drain", unless the change
+     * configures a different state.
+     */
     bool orders;
     /**
-     * The settings that were made with scontrol, or NULL. Those that restrict a partition, and that
-     * the change does not replace, are written into the partition's line.
+     * The settings that were changed with scontrol, or NULL. A setting is written into its
+     * partition's line if it restricts the partition and the change does not replace it.
      */
     const struct compute_overrides *overrides;
 };

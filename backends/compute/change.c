@@ -20,15 +20,15 @@
 #define ERRORS_MAX 8192
 
 /*
- * If the only affected jobs are already terminating, the job survey is repeated up to SURVEYS_MAX
- * times, with this pause in between.
+ * If all jobs that the change would affect are already terminating, wait for them: list the jobs
+ * again up to SURVEYS_MAX times, with SURVEY_PAUSE_MS in between.
  */
 #define SURVEYS_MAX 40
 #define SURVEY_PAUSE_MS 250
 
 /*
- * The maximum number of attempts to delete partitions. Slurm refuses to delete one that has
- * received a job or a reservation since the job survey.
+ * The maximum number of attempts to delete partitions. Slurm refuses to delete a partition that has
+ * received a job or a reservation since the agent listed the jobs.
  */
 #define DELETIONS_MAX 2
 
@@ -38,14 +38,15 @@ struct compute_change {
     struct compute_request request;
     struct compute_result result;
     struct compute_draft draft;
-    struct compute_state *live; /* slurmctld's state from the job survey, or NULL. */
+    struct compute_state *live; /* slurmctld's state, as read before the change, or NULL. */
     /* scontrol's output about the partitions, kept until the nodes have been read too. */
     char *partitions;
     struct compute_overrides overrides; /* The settings in 'live' that were made with scontrol. */
-    char *text;   /* The final text of the file, or NULL if nothing remains to be written. */
-    char *trial;  /* The path of the trial copy of the file, while it exists. */
+    char *text; /* The final text of the file, or NULL if nothing remains to be written. */
+    /* The path of the temporary slurm.conf for scontrol's syntax check, while that file exists. */
+    char *trial;
     bool touched; /* The file or a partition has been changed. */
-    bool started; /* slurmctld was started just for the job survey. */
+    bool started; /* slurmctld was started only to list the jobs. */
     unsigned surveys, deletions;
     /* The change waits for one of these three: a program, a reload or a timer. */
     struct program *program;
@@ -155,15 +156,21 @@ static void reload(struct compute_change *change, enum compute_demand demand,
 {
     struct reloading *reloading =
         compute_reload(change->compute, change->result.name, demand, done, change);
-    if (reloading) /* If NULL, done() has already run, and may have started another reload. */
+    /*
+     * Do not store NULL: it means that done() has already run, and done() may have started and
+     * stored another reload.
+     */
+    if (reloading)
         change->reloading = reloading;
 }
 
 /*
- * Return the text of the amended file, with or without the operators' orders. When slurmctld
- * reloads the file, it forgets the orders on partitions and starts their jobs at once. So it first
- * loads a file that includes the ordered states, which is afterwards replaced with the configured
- * file.
+ * Return the text of the new slurm.conf. With `orders`, the text also has the partition states and
+ * restrictions that operators have set at run time.
+ *
+ * A reload makes slurmctld forget those states, so it would start the partitions' jobs at once. To
+ * prevent that, slurmctld first loads the text with `orders`, and the file is then replaced with
+ * the text without them.
  */
 static char *amend(const struct compute_change *change, const struct conf_impact *impact,
                    bool orders)
@@ -182,8 +189,8 @@ static void on_set_again(void *arg, const struct program_result *result)
 }
 
 /*
- * Set the overrides again with scontrol, since slurmctld has forgotten them in the reload, and then
- * finish the change.
+ * Reapply the settings that had been made with scontrol, since slurmctld has forgotten them in the
+ * reload. Then finish the change.
  */
 static void set_again(struct compute_change *change, enum outcome outcome)
 {
@@ -306,9 +313,10 @@ static void on_deleted(void *arg, const struct program_result *result)
 }
 
 /*
- * Delete the removed partitions with scontrol before the new file is written. Slurm refuses this if
- * a job has arrived since the survey. It also removes the partition from running jobs that were
- * submitted to several partitions, which the new file alone would kill.
+ * Delete the removed partitions with scontrol before the new file is written. This has two
+ * advantages. Slurm refuses the deletion if a job has arrived since the jobs were listed. And a
+ * running job that was submitted to several partitions only loses the deleted partition, whereas
+ * loading the new file would kill that job.
  */
 static void delete_partitions(struct compute_change *change)
 {
@@ -413,9 +421,9 @@ static void fail_survey(struct compute_change *change, const char *fault)
 }
 
 /*
- * Check the result of one of the survey's programs.
- * @return false if the program has failed. The change has then either failed or continued without
- *     the survey.
+ * Check the result of one of the commands that list partitions, reservations and jobs.
+ * @return false if the command has failed. This function has then either failed the change, or
+ *     continued it without the list of jobs.
  */
 static bool has_answered(struct compute_change *change, const char *program,
                          const struct program_result *result)
@@ -515,8 +523,9 @@ static void on_started(void *arg, const char *fault)
 }
 
 /*
- * Start the job survey if it is needed. Jobs outlive a stopped controller, so if the change could
- * kill any, the controller is first started with its current file to list them.
+ * List the jobs that the change would affect, if necessary, and otherwise continue with the change.
+ * Jobs keep running while slurmctld is stopped. If the change could kill any, a stopped slurmctld
+ * is therefore first started with its current file, to list them.
  */
 static void look(struct compute_change *change)
 {
@@ -540,8 +549,8 @@ static void look(struct compute_change *change)
 }
 
 /*
- * Handle the result of the trial, in which scontrol parses the new file and prints a host name,
- * without contacting slurmctld.
+ * Handle the result of the syntax check of the new file. The check runs 'scontrol show hostnames',
+ * which parses the file without contacting slurmctld.
  */
 
 static void on_tried(void *arg, const struct program_result *result)

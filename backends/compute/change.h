@@ -1,13 +1,15 @@
 /*
- * The single code path that changes slurm.conf. It serves a commit, its preview and its revert, a
- * rollback, and the agent's start.
+ * The single code path that changes slurm.conf. It is used for a commit, a preview, a revert, a
+ * rollback, and at the agent's start.
  *
  *     draft --> trial --> survey --> write --> reload --> set the overrides again
  *
- * The trial has scontrol parse the draft, and the survey finds the jobs that the change would
- * affect. No job is ever killed. A user's change is rejected if it removes something that jobs
- * need, and anything else that jobs need is kept in the file. Only one change runs at a time. Core
- * thread.
+ * The draft is the new file's text. The trial has scontrol parse it. The survey finds the jobs that
+ * the change would affect. The overrides are the settings made with scontrol, which a reload
+ * discards.
+ *
+ * No job is ever killed. A user's change is rejected if it removes something that jobs need.
+ * Anything else that jobs need stays in the file. Only one change runs at a time. Core thread.
  */
 #ifndef NORIA_COMPUTE_CHANGE_H
 #define NORIA_COMPUTE_CHANGE_H
@@ -15,12 +17,12 @@
 #include "backends/compute/amend.h"
 #include "backends/compute/compute.h"
 
-/** The buffer size for the message about what is kept in slurm.conf for jobs. */
+/** The buffer size for the message that lists what stays in slurm.conf because jobs need it. */
 #define COMPUTE_KEPT_SIZE 1024
 
 /**
- * The result of a change. done() may take over a field that the struct owns, and must then set it
- * to NULL.
+ * The result of a change of slurm.conf. The done() callback may take ownership of an allocated
+ * field, and must then set that field to NULL.
  */
 struct compute_result {
     enum outcome outcome;
@@ -35,21 +37,20 @@ struct compute_result {
     /** What stays in the file although it is not configured, and why. May be "". */
     char kept[COMPUTE_KEPT_SIZE];
     /**
-     * The settings made with scontrol (overrides.h) that survive the change, and those that are
-     * lost, one on each line. Either may be NULL. The struct owns them.
+     * Lists of the settings that were made with scontrol (overrides.h), with one setting on each
+     * line. `stays` has those that survive the change, and `lost` has the rest. Either may be NULL.
+     * The struct owns both.
      */
     char *stays, *lost;
-    char unsure[2 * COMPUTE_REASON_SIZE]; /**< Why further scontrol settings may be lost, or "". */
+    /** A warning that other settings made with scontrol may be lost too, or "". */
+    char unsure[2 * COMPUTE_REASON_SIZE];
 };
 
 /**
  * A request to change slurm.conf. Everything that it points to is borrowed until done() is called.
  */
 struct compute_request {
-    /**
-     * The configuration to apply. If NULL, restore the file to what it was before the change in
-     * 'earlier'.
-     */
+    /** The configuration to apply. If NULL, revert the change that `earlier` describes. */
     const struct snapshot *running;
     /** For a user's commit, the previous configuration. Otherwise NULL. */
     const struct snapshot *former;
@@ -73,8 +74,8 @@ void compute_change(struct compute *compute, const struct compute_request *reque
 void compute_changes_end(struct compute *compute);
 
 /*
- * The following are defined in plan.c. They generate the file's text, and check it with Slurm's
- * parser.
+ * The following declarations are implemented in plan.c. They generate the text of slurm.conf, and
+ * check it with Slurm's parser.
  */
 
 /**
@@ -111,9 +112,9 @@ bool compute_has_saved_jobs(const struct conf_pool *pool);
 char *compute_amend(struct conf_amendment amendment);
 
 /**
- * Generate the file that slurmctld should load after a failed change. It is the previous file, plus
- * the ordered states and restrictions of partitions, and the partitions that others have created
- * and that have jobs.
+ * Generate the slurm.conf that slurmctld should load after a failed change. It is the previous file
+ * with two additions: the partition states and restrictions that operators have set at run time,
+ * and any partition that was created outside Noria and has jobs.
  * @return A string that the caller frees, or NULL if out of memory.
  */
 char *compute_draft_former(const struct compute_draft *draft, const struct compute_state *live,

@@ -15,13 +15,16 @@
 struct plan {
     struct compute *compute;
     struct backend_step *step; /* The step that is in progress. */
-    /* The result of the apply step. Its 'name' and 'before' are owned here. */
+    /*
+     * The result of the apply step. This struct owns the strings `applied.name` and
+     * `applied.before`.
+     */
     struct compute_result applied;
 };
 
 /*
- * Report that all is well again: slurm.conf matches the configuration, apart from entries kept for
- * jobs, and slurmctld has loaded it.
+ * Clear the backend's failure reports. Call it when slurmctld has loaded slurm.conf, and the file
+ * matches the configuration, apart from nodes and partitions that stay for their jobs.
  */
 static void settle(struct compute *compute)
 {
@@ -38,7 +41,10 @@ static void on_prepared(void *arg, struct compute_result *result)
     step_done(step, result->outcome);
 }
 
-/* A rollback must not be rejected here, so its new file is only checked in the apply step. */
+/*
+ * The prepare step must not reject a rollback. A rollback's slurm.conf is therefore not checked
+ * here, but in the apply step.
+ */
 void compute_prepare(struct backend *backend, struct backend_step *step)
 {
     struct compute *compute = backend->data;
@@ -120,8 +126,9 @@ void compute_apply(struct backend *backend, struct backend_step *step)
     struct plan *plan = step->plan;
     plan->step = step;
     /*
-     * Force a reload if another member has applied the change first. Controllers may share the
-     * file, so it may already be written although this slurmctld has not reloaded it.
+     * Force a reload if another member of the device group has applied the change first. The
+     * controllers may share slurm.conf, so the file may already be up to date although the local
+     * slurmctld has not reloaded it.
      */
     compute_change(plan->compute, &(struct compute_request){
                                       .running = step->changes->after,
@@ -136,7 +143,8 @@ static void on_reverted(void *arg, struct compute_result *result)
 {
     struct plan *plan = arg;
     struct compute *compute = plan->compute;
-    compute->waits = true; /* The next reconciliation determines what is kept for jobs. */
+    /* Request a reconciliation, which works out what must stay in slurm.conf for jobs. */
+    compute->waits = true;
     compute_look(compute);
     if (result->outcome == DONE) {
         step_done(plan->step, DONE);
@@ -246,8 +254,9 @@ static bool add_values(struct lyd_node *reply, const char *leaf, char *lines)
 }
 
 /*
- * List all current overrides under "stays". If slurmctld does not reload its file, everything that
- * the drift alarm reports remains in effect.
+ * List all settings that were made with scontrol in the reply's leaf-list "stays". This is for a
+ * commit that leaves slurm.conf unchanged: slurmctld then does not reload, so they all remain in
+ * effect.
  */
 static bool add_drift(const struct compute *compute, struct lyd_node *reply)
 {

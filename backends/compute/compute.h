@@ -58,11 +58,14 @@ struct compute_view {
 /** The progress of polling slurmctld for the pool's state. */
 struct compute_reading {
     /**
-     * 'busy' is set during a poll, and 'again' if something has changed meanwhile and another is
-     * needed.
+     * `busy` is set while a poll is running. `again` is set if something has changed during that
+     * poll, so that another poll is needed.
      */
     bool busy, again;
-    /** How many of the two queries, for nodes and for partitions, reported no change. */
+    /**
+     * A poll has two queries, one for nodes and one for partitions. This counts those that reported
+     * no change.
+     */
     unsigned unchanged;
     char fault[COMPUTE_REASON_SIZE];
     /** scontrol's output for the nodes and for the partitions, or NULL. The struct owns both. */
@@ -77,17 +80,20 @@ struct compute_reading {
     int64_t ahead;
 };
 
-/** slurm.conf as it was last read, for detecting drift. */
+/** slurm.conf as it was last read, for detecting changes that were made outside Noria (drift). */
 struct compute_drift {
     struct conf_pool pool; /**< The parsed file. It is empty if the file cannot be read. */
-    /** The file after the agent's last change, without later edits by others. */
+    /** The parsed slurm.conf as the agent last wrote it, without later edits by others. */
     struct conf_pool loaded;
     uint64_t stamp; /**< A fingerprint of the file and its includes when 'pool' was read. */
     /** The settings that the agent has written, or NULL. The struct owns the string. */
     char *block;
     bool edited;     /**< Somebody else has changed the agent's settings in the file. */
     bool unreadable; /**< The file could not be read, so each poll tries again. */
-    /** The latest state arrived during a change, and has not been compared with the file. */
+    /**
+     * The latest poll result arrived while slurm.conf was being changed, so it has not been
+     * compared with the file yet.
+     */
     bool postponed;
 };
 
@@ -99,8 +105,8 @@ struct reloading;
 struct compute {
     struct backend *backend;
     /**
-     * Separate scontrol processes for polls and for orders, so that an order never waits for a
-     * poll.
+     * Two scontrol processes: `reader` runs the polls, and `writer` runs commands such as a drain.
+     * They are separate so that a command never waits for a poll.
      */
     struct console *reader, *writer;
     char *file; /**< The path of slurm.conf, or NULL if there is no pool. The struct owns it. */
@@ -108,42 +114,50 @@ struct compute {
     uv_timer_t tick; /**< The timer that starts a poll every second. */
     struct compute_reading reading;
     struct compute_state *last; /**< The most recent known state, or NULL. */
-    /** The queue of changes, with the running one first. NULL if it is empty. */
+    /** The queue of changes to slurm.conf, with the running change first. NULL if it is empty. */
     struct compute_change *change;
     uint64_t changed;             /**< When the last change finished, from uv_hrtime(). */
     struct snapshot *reconciling; /**< The configuration that is being reconciled, or NULL. */
-    /** A reconciliation, a rollback or a revert has failed, and no change has succeeded since. */
+    /**
+     * Bringing slurm.conf in line with the configuration has failed, at start-up, in a rollback or
+     * in a revert. The next successful change clears this.
+     */
     bool reload_failed;
-    bool waits; /**< slurm.conf keeps unconfigured entries because jobs need them. */
+    /** slurm.conf still has nodes or partitions that are not configured, because jobs need them. */
+    bool waits;
     /** The sorted names of the nodes that stay in slurm.conf only because jobs need them. */
     struct host_names leaving;
     struct compute_drift drift;
     unsigned plans;             /**< The number of unfinished transactions. */
     struct program *statistics; /**< The running sdiag, or NULL. */
     struct asking *asking;      /**< The list of pending calls that show or cancel jobs. */
-    /** The controllers that the running ping has reported so far. */
+    /** The controllers that the 'scontrol ping' in progress has listed so far. */
     struct compute_controller asked[COMPUTE_CONTROLLERS];
     size_t asked_count;
-    /** The poll number at which the next ping is due. UINT_MAX during a ping. */
+    /**
+     * The number of the poll at which the next 'scontrol ping' is due. UINT_MAX while a ping runs.
+     */
     unsigned ping_turn;
     struct host_names nodes; /**< The configured nodes, sorted. */
     bool ending;
     /**
-     * Names of virtual servers: those whose health checks drain nodes, and those whose real servers
-     * follow the nodes' state.
+     * Two lists of virtual server names. For a virtual server in `checks`, a failed health check
+     * drains the compute node. For one in `followers`, the real servers are weighted or drained
+     * according to the compute nodes' state.
      */
     struct host_names checks, followers;
     /**
-     * Registers the pool with agent/steering, so that an order to drain a host also drains its
-     * jobs.
+     * Registers the pool with agent/steering, so that when an operator drains a whole host, its
+     * compute node is drained too.
      */
     struct steering_workplace workplace;
     struct readiness_follower follower;
     uv_timer_t jobs_due; /**< The timer that repeats compute_report_jobs(). */
-    /** The number of pending drain and resume orders that the agent has given by itself. */
+    /** The number of pending drain and resume commands that the agent has issued automatically. */
     unsigned automatic;
     /**
-     * When the last automatic order finished, from uv_hrtime(). The next one needs a newer state.
+     * When the last automatic drain or resume finished, from uv_hrtime(). The next such command
+     * waits for a poll that began after this time.
      */
     uint64_t decided;
     atomic_bool wanted; /**< Somebody has asked for slurmctld's statistics. */
@@ -156,7 +170,7 @@ struct compute {
 /** Start watching the pool, or continue with a new configuration. */
 void compute_watch(struct compute *compute, const struct snapshot *running);
 
-/** Poll the pool soon, for example after an order. */
+/** Poll the pool's state soon, for example after a node has been drained. */
 void compute_look(struct compute *compute);
 
 /**
@@ -184,11 +198,14 @@ void compute_notify(struct compute *compute, const struct compute_state *before,
                     const struct compute_state *now);
 
 /**
- * Derive the conditions from the latest state of the pool, and publish them. Defined in observe.c.
+ * Derive the pool's health conditions, such as "node down", from its latest state, and publish
+ * them. Defined in observe.c.
  */
 void compute_observe(struct compute *compute);
 
-/* Drain and resume nodes according to health checks and orders on hosts (health.c). */
+/*
+ * Drain and resume nodes to follow health checks, and operators' drains of whole hosts (health.c).
+ */
 void compute_follow_checks(struct compute *compute);
 void compute_workplace_open(struct compute *compute);
 
@@ -201,7 +218,7 @@ enum outcome compute_may_resume(struct compute *compute, const struct compute_no
                                 struct error *err);
 
 /**
- * While this member is in maintenance, report its remaining jobs every second. Defined in
+ * While this machine is in maintenance, report every second which jobs still run on it. Defined in
  * maintenance.c.
  * @param arg The struct compute.
  */
@@ -214,7 +231,8 @@ void compute_report_jobs(void *arg);
 void compute_lead_servers(struct compute *compute);
 
 /**
- * Cancel the agent's orders on the virtual servers that stop following the pool's nodes.
+ * Remove the weights and drains that this backend has set on real servers, for each virtual server
+ * that is no longer configured to follow the pool's nodes.
  * @param top The container compute-pool of the new configuration.
  */
 void compute_release_servers(struct compute *compute, const struct lyd_node *top);
@@ -243,9 +261,9 @@ void compute_preview(struct backend *backend, struct backend_call *call);
 /* Detecting drift (drift.c). */
 
 /**
- * Record and report what slurm.conf keeps for jobs although it is not configured.
- * @param text A description of what is kept, or "" if nothing is.
- * @param nodes The nodes that are kept.
+ * Record and report what stays in slurm.conf because jobs need it, although it is not configured.
+ * @param text A description of what stays, or "" if nothing does.
+ * @param nodes The nodes that stay.
  */
 void compute_keep(struct compute *compute, const char *text, const struct host_names *nodes,
                   const struct conf_pool *wanted);
@@ -259,7 +277,7 @@ void compute_drift_accept(struct compute *compute, const char *name);
 /** Report drift if somebody has changed the agent's part of the file. */
 void compute_drift_check_file(struct compute *compute);
 
-/** Compare a new state of the controller with the file, and report the result. */
+/** Compare slurmctld's newly polled state with slurm.conf, and report any difference as drift. */
 void compute_drift_check_state(struct compute *compute, const struct compute_state *state);
 
 /** Free the contents of the struct, and reset it to zero. */
@@ -286,7 +304,8 @@ char *compute_add_hidden(const struct compute *compute, char *answer);
 enum compute_demand {
     COMPUTE_READ,
     COMPUTE_RESTART, /**< Restart it, which a change of the nodes requires. */
-    COMPUTE_BEGIN,   /**< Like COMPUTE_RESTART, but no node has a previous slurm.conf. */
+    /** Like COMPUTE_RESTART, but for a new pool, whose nodes have no earlier slurm.conf. */
+    COMPUTE_BEGIN,
     COMPUTE_END,
 };
 

@@ -145,7 +145,8 @@ static bool check_block(struct compute *compute)
 }
 
 /*
- * Report drift if a line outside the agent's block has a setting that the agent manages.
+ * Report drift if a setting that the agent manages appears in slurm.conf outside the block that the
+ * agent writes.
  * @return Whether drift was reported.
  */
 static bool check_others(struct compute *compute)

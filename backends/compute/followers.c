@@ -1,10 +1,10 @@
 /*
- * Makes virtual servers follow the state of the pool's nodes, for example to balance distcc
- * compilers.
+ * Weights or drains the real servers of a virtual server according to the state of the pool's
+ * nodes, for example to balance distcc compilers.
  *
- * The agent gives orders on the real servers as an operator would, but under a special owner. So
- * these orders are visible, and survive a restart of the agent. Orders from other owners are left
- * alone.
+ * The agent uses the same overrides (orders) as an operator who drains or weights a real server,
+ * but records "compute-pool" as their owner. Like an operator's, these overrides are visible, and
+ * survive a restart of the agent. Overrides from other owners are left alone.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,8 +19,9 @@
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 /*
- * Return the order for a real server that has a node's address: a weight from the number of CPUs,
- * or a drain. If node is NULL, the address is not in the pool, and the order is empty.
+ * Return the override for the real server that has a compute node's address. This is a weight equal
+ * to the number of CPUs if the node is in service, and a drain otherwise. If `node` is NULL, the
+ * address is not in the pool, and the override is empty.
  */
 static struct steering_order order_for(const struct compute_node *node)
 {
@@ -54,9 +55,9 @@ static void lead(struct agent *agent, const struct steering_key *key,
 }
 
 /*
- * Update the orders on all real servers of a virtual server.
- * @param state The pool's state, or NULL to cancel the orders because the virtual server stops
- *     following it.
+ * Update the weight or drain overrides on all real servers of a virtual server.
+ * @param state The pool's state. NULL removes the overrides, for a virtual server that stops
+ *     following the pool.
  */
 static void lead_all(struct compute *compute, const char *name, const struct compute_state *state)
 {

@@ -1,9 +1,10 @@
 /*
- * Drains and resumes the pool's nodes according to health checks, orders on hosts, and maintenance.
+ * Drains and resumes the pool's nodes to follow health checks, operators' drains of whole hosts,
+ * and maintenance.
  *
  * A node's drain reason shows who has drained it. The agent's reasons begin with "noria: ", and a
  * node with any other reason is never touched. The node's state is queried again right before each
- * order, because somebody else may have drained it in the meantime.
+ * drain or resume, because somebody else may have drained it in the meantime.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,17 +17,17 @@
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
-/* The maximum number of pending orders. Further orders are given after the next poll. */
+/* The maximum number of pending drain and resume commands. Further ones wait for the next poll. */
 #define ORDERS_MAX 64
 
 #define REASON_SIZE 200
 
-/* A drain or resume order that the agent gives by itself. */
+/* A drain or resume command that the agent issues automatically. */
 struct automatic {
     struct compute *compute;
     char *node;
     char reason[REASON_SIZE]; /* The drain reason, or "" to resume the node. */
-    char *found;              /* scontrol's output about the node just before the order, or NULL. */
+    char *found; /* The output of 'scontrol show node' just before the command, or NULL. */
 };
 
 static void end(struct automatic *automatic)
@@ -118,7 +119,10 @@ static void order(struct compute *compute, const struct compute_node *node, cons
 
 /* Draining nodes by the health checks of real servers. */
 
-/* Get the latest error of a real server's health check, from its condition "real-server-down". */
+/*
+ * Copy the latest error message of a real server's health check into `text`. The message comes from
+ * the published condition "real-server-down".
+ */
 static void error_of(const struct compute *compute, const struct steering_key *key,
                      char text[REASON_SIZE])
 {
@@ -197,7 +201,10 @@ static bool is_over(struct compute *compute, const struct compute_node *node)
         return false;
     if (!strcmp(node->reason, REASON_MAINTENANCE))
         return readiness_member_has_told(compute->backend->agent, member_of(node));
-    /* A running change will determine whether the node still leaves. */
+    /*
+     * The node was drained because it is being removed. Keep it drained during a change of
+     * slurm.conf, since only the change's result shows whether it is still being removed.
+     */
     if (!strcmp(node->reason, REASON_LEAVING))
         return !compute->change && !compute->reload_failed &&
                !host_names_has(&compute->leaving, node->name);
@@ -209,7 +216,10 @@ static bool is_over(struct compute *compute, const struct compute_node *node)
         if (!strncmp(node->reason, name, strlen(name)))
             return !look_at_servers(compute, compute->checks.names[i], address);
     }
-    /* The host's drain has ended, or the virtual server's checks are not used any more. */
+    /*
+     * No cause remains: the operator's drain of the host has ended, or the virtual server's health
+     * checks are no longer configured to drain nodes.
+     */
     return true;
 }
 
@@ -270,7 +280,10 @@ void compute_follow_checks(struct compute *compute)
         look_at_servers(compute, compute->checks.names[i], NULL);
 }
 
-/* The callbacks for orders on whole hosts (struct steering_workplace). */
+/*
+ * The callbacks through which an operator's drain of a whole host reaches the pool (struct
+ * steering_workplace).
+ */
 
 static bool has(void *arg, const char *address)
 {

@@ -7,16 +7,16 @@
 #include "agent/datastore/lookup.h"
 
 /*
- * Delays in seconds. A healthy pool can show a condition for this long, so no alarm is raised
- * earlier.
+ * Alarm delays, in seconds. A healthy pool can appear faulty for this long, so the alarm is raised
+ * only if the fault lasts longer.
  */
-#define PASSING_S 5   /* A daemon is silent while it restarts. */
+#define PASSING_S 5   /* A daemon does not reply while it restarts. */
 #define PING_S 10     /* The controllers are pinged again within this time. */
 #define STARTING_S 30 /* slurmctld restarts, and its nodes register again. */
 
 /*
- * The maximum number of nodes that get their own condition of one kind. Further nodes share one, so
- * that a power cut does not raise thousands of alarms.
+ * The maximum number of nodes that are reported individually for one kind of fault. All further
+ * nodes are summarised in a single report, so that a power cut does not raise thousands of alarms.
  */
 #define NODES_MAX 100
 
@@ -109,8 +109,8 @@ static struct path path_of(const char *list, const char *name)
 }
 
 /*
- * Keep the previous conditions of the kinds from first to last, because the current observation
- * says nothing about them.
+ * Leave the previously reported conditions of the kinds `first` to `last` unchanged, because the
+ * current observation says nothing about them.
  */
 static void hold(enum kind first, enum kind last, const char *path, struct judgement *judgement)
 {
@@ -118,7 +118,7 @@ static void hold(enum kind first, enum kind last, const char *path, struct judge
         judgement_hold(judgement, kind, path);
 }
 
-/* Judging the nodes. */
+/* Evaluating the health of the nodes. */
 
 static const char *const node_texts[] = {
     [KIND_NODE_DOWN] = "is down and runs no jobs",
@@ -145,7 +145,10 @@ static enum kind kind_of_node(const struct compute_facts *facts, const struct co
     const bool starts = strstr(node->state, "+powering-up");
     if (node->base == COMPUTE_DOWN && compute_reason_is_reboot(node))
         return KIND_NODE_REBOOTED;
-    /* Slurm keeps this flag until ResumeTimeout at most. */
+    /*
+     * A reboot that hangs needs no timeout here: Slurm clears this flag after ResumeTimeout at the
+     * latest.
+     */
     if (strstr(node->state, "+reboot-issued"))
         return KIND_REBOOT;
     if ((node->base == COMPUTE_DOWN || flags & COMPUTE_UNFIT) && (failed || !away))
@@ -168,7 +171,8 @@ static enum kind kind_of_node(const struct compute_facts *facts, const struct co
 }
 
 /*
- * Add a condition for one node, unless NODES_MAX nodes already have this kind.
+ * Report a condition, such as "down", for one node. Do nothing if NODES_MAX nodes have already been
+ * reported with this kind.
  * @param detail Extra text for the message. May be NULL.
  * @param counts The number of nodes with each kind so far.
  */
@@ -181,8 +185,8 @@ static void add_node(enum kind kind, const char *name, const char *detail, size_
     judgement_add(judgement, (int)kind, path.text, "Node %s %s%s%s.", name, node_texts[kind],
                   detail ? ": " : "", detail ? detail : "");
     /*
-     * Keep the node's earlier faults, since a controller that has just started has not heard from
-     * the node yet.
+     * An unknown state does not clear the node's earlier faults. The controller may have just
+     * started, and not have heard from the node yet.
      */
     if (kind == KIND_NODE_UNKNOWN)
         hold(KIND_NODE_DOWN, KIND_NODE_REBOOTED, path.text, judgement);
@@ -228,7 +232,7 @@ static void judge_nodes(const struct compute_facts *facts, struct judgement *jud
         judgement_saw(judgement, entry->node);
 }
 
-/* Judging the partitions. */
+/* Evaluating the health of the partitions. */
 
 /* Return whether a name is in a comma-separated list such as "all,fast". The list may be NULL. */
 static bool is_listed(const char *list, const char *name)
@@ -242,8 +246,9 @@ static bool is_listed(const char *list, const char *name)
 
 /*
  * Return the kind of fault that leaves a partition without any node for jobs. Return NULL if it has
- * a usable node, or if all its nodes are out only because of orders. A node that is powered off
- * counts as usable, even if Slurm hides it, because it is powered on for a job.
+ * a usable node, or if all its nodes were taken out of service deliberately, for example by a
+ * drain. A node that is powered off counts as usable, even if Slurm hides it, because Slurm powers
+ * it on for a job.
  * @param partition The partition, or NULL for the whole pool.
  */
 static const struct condition_kind *find_outage(const struct compute_facts *facts,
@@ -266,8 +271,8 @@ static const struct condition_kind *find_outage(const struct compute_facts *fact
 }
 
 /*
- * Add the conditions of one partition.
- * @param pool_is_out The pool already has the condition that no node takes jobs.
+ * Evaluate the health of one partition.
+ * @param pool_is_out It has already been reported that no node of the whole pool takes jobs.
  */
 static void judge_partition(const struct compute_facts *facts,
                             const struct compute_partition *partition, bool pool_is_out,
@@ -307,8 +312,8 @@ static void judge_partitions(const struct compute_facts *facts, struct judgement
 }
 
 /*
- * Judge the controllers. The configured and the reported ones are matched by position, because
- * Slurm replaces the name "localhost".
+ * Evaluate the health of the controllers. The configured controllers are matched with those from
+ * 'scontrol ping' by position, not by name, because Slurm replaces the name "localhost".
  */
 
 static void judge_controllers(const struct compute_facts *facts, struct judgement *judgement)
@@ -317,7 +322,11 @@ static void judge_controllers(const struct compute_facts *facts, struct judgemen
     size_t count = facts->view->controller_count, active = 0, place = 0;
     while (active < count && !all[active].answers)
         active++;
-    if (active == count) { /* The ping has failed, or is older than the pool's state. */
+    /*
+     * No controller replied to the last ping, although the pool's state could be read. The ping has
+     * failed, or its result is outdated.
+     */
+    if (active == count) {
         count = 0;
         hold(KIND_FAILED_OVER, KIND_BACKUP_MISSING, COMPUTE_TOP, judgement);
     } else if (active) {
@@ -337,7 +346,7 @@ static void judge_controllers(const struct compute_facts *facts, struct judgemen
     }
 }
 
-/* Judging the pool as a whole. */
+/* Evaluating the health of the pool as a whole. */
 
 static void judge_key(const struct compute_facts *facts, struct judgement *judgement)
 {
@@ -364,7 +373,10 @@ void compute_judge(const struct compute_facts *facts, struct judgement *judgemen
         judgement_add(judgement, KIND_NO_ANSWER, COMPUTE_TOP, "The state of the pool is unknown.");
         hold(KIND_NODE_DOWN, KIND_CONTROLLER_MISSING, COMPUTE_TOP, judgement);
     }
-    /* Allow more time during a change, since the controllers may restart. */
+    /*
+     * Delay the alarms for longer while slurm.conf is being changed, since the controllers may
+     * restart.
+     */
     for (size_t i = 0; facts->changing && i < judgement->count; i++)
         judgement->conditions[i].delay = STARTING_S;
     judge_key(facts, judgement);

@@ -1,5 +1,6 @@
 /*
- * The judge of a compute pool, which derives conditions from the configuration and Slurm's state.
+ * Evaluates the health of a compute pool. It derives conditions, such as "node down", from the
+ * configuration and Slurm's state.
  *
  * Pure functions. Any thread. The conditions of controllers, nodes and partitions have paths under
  * /compute-pool/status, even if Slurm does not know the configured object.
@@ -11,12 +12,12 @@
 #include "backends/compute/compute.h"
 
 /**
- * The table of all kinds of conditions of a pool. Every judgement that is passed to the functions
- * below must use it.
+ * The table of all kinds of health condition that a pool can have. Every struct judgement that is
+ * passed to the functions below must have this as its `table`.
  */
 extern const struct condition_table compute_conditions;
 
-/** The paths of the lists whose entries compute_judge() covers, for backend_ops.objects. */
+/** The paths of the YANG lists whose objects compute_judge() evaluates, for backend_ops.objects. */
 extern const char *const compute_objects[];
 
 /** The input of compute_judge(). All pointers are borrowed. */
@@ -29,10 +30,10 @@ struct compute_facts {
     const char *key;        /**< The path of munge's key file. */
     int key_error;          /**< The errno from stat(2) on the key file, or 0. */
     unsigned key_mode;
-    bool changing; /**< A change is in progress, or has finished after 'view' was read. */
+    bool changing; /**< slurm.conf is being changed, or was changed after `view` was read. */
 };
 
-/** Add the conditions of the whole pool to a judgement. */
+/** Evaluate the health of the whole pool, and add the resulting conditions to `judgement`. */
 void compute_judge(const struct compute_facts *facts, struct judgement *judgement);
 
 /**
@@ -44,8 +45,9 @@ void compute_judge(const struct compute_facts *facts, struct judgement *judgemen
 void compute_judge_drift(const char *difference, bool unreadable, struct judgement *judgement);
 
 /**
- * Add the condition about what slurm.conf keeps for jobs. This also sets judgement->topic.
- * @param kept A description of what is kept, or "" if nothing is.
+ * Add a condition if slurm.conf still has things that are not configured, because jobs need them.
+ * This also sets judgement->topic.
+ * @param kept A description of those things, or "" if there are none.
  */
 void compute_judge_kept(const char *kept, struct judgement *judgement);
 

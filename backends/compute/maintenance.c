@@ -1,9 +1,9 @@
 /*
- * Reports which jobs are still running on a member of the device group that is in maintenance.
+ * Reports which jobs are still running on this machine while it is in maintenance.
  *
- * The controller drains the node (health.c). A member that is not a controller has no pool
- * configured, so it finds its jobs through the sockets of slurmstepd, which are named
- * SPOOL/NODE_JOB.STEP.
+ * The Slurm controller drains the node (health.c). Only controllers have the pool in their
+ * configuration, so other machines cannot query Slurm through it. The jobs are therefore found
+ * through the sockets of slurmstepd, which are named SPOOL/NODE_JOB.STEP.
  */
 #include <fnmatch.h>
 #include <stdio.h>

@@ -7,7 +7,10 @@
 #include "agent/event/builder.h"
 #include "backends/compute/compute.h"
 
-/* If more nodes than this change at once, only the first get events, and the total is logged. */
+/*
+ * If more nodes than this change state at once, only the first EVENTS_MAX get events, and the total
+ * is logged.
+ */
 #define EVENTS_MAX 200
 
 static void notify_node(const struct compute *compute, const struct compute_node *before,
@@ -25,8 +28,9 @@ static void notify_node(const struct compute *compute, const struct compute_node
 }
 
 /*
- * Return a node's state for comparison. All states of a serving node without flags give "", since
- * jobs that start and end only change how much of the node is allocated.
+ * Return a node's state as a string for detecting changes. A node that is in service and has no
+ * flags gives "", whether it is idle or allocated, so that jobs that start and end do not cause
+ * events.
  */
 static const char *kind(const struct compute_node *node)
 {

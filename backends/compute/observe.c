@@ -1,6 +1,6 @@
 /*
- * Gathers the facts about the compute pool, has compute_judge() turn them into conditions, and
- * publishes these.
+ * Gathers the facts about the compute pool, has compute_judge() turn them into health conditions,
+ * such as "node down", and publishes those conditions.
  */
 #include <errno.h>
 #include <sys/stat.h>
@@ -10,7 +10,7 @@
 #include "backends/compute/judge.h"
 #include "base/path_probe.h"
 
-/* How long a reading stays valid. scontrol may take 25 s to reply, and a ping may run first. */
+/* How long a poll result stays valid. scontrol may take 25 s to reply, and a ping may run first. */
 #define FRESH_MS 45000
 
 void compute_observe(struct compute *compute)

@@ -1,5 +1,6 @@
 /*
- * Operators' orders on Slurm nodes, partitions and jobs, such as drain and hold.
+ * Carries out operators' requests (orders) on Slurm nodes, partitions and jobs, such as drain and
+ * hold.
  *
  * An order first queries its target, and does nothing if the target is already in the wanted state.
  * Otherwise it sends a command to scontrol and queries the target again, because Slurm accepts some
@@ -16,23 +17,26 @@
 #define PARTITION COMPUTE_TOP "/status/partition"
 #define NAME "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-+:@"
 
-/* The observed state of a target. */
+/* The observed state of the node, partition or job that an operation acts on. */
 struct sight {
     const struct compute_node *node;
-    const char *state; /* for any kind of target; NULL if Slurm does not show the target */
+    const char *state; /* The state's name, or NULL if Slurm does not show the object. */
     /* Only for a job: how many of its tasks are in each state. A job array has several tasks. */
     unsigned waiting, held, running;
 };
 
 struct action;
 
-/* The scontrol commands of an operation. The first %s is the target, and a second is the reason. */
+/*
+ * An operation, such as "drain", and its scontrol commands. In each command's format, the first %s
+ * is the name of the node, partition or job. A second %s, if present, is the reason.
+ */
 struct verb {
     const char *list, *name;
     bool (*holds)(const struct action *action, const struct sight *sight);
     const char *format;
     const char *then; /* a second command to send after the first, or NULL */
-    const char *need; /* a prerequisite to add to Slurm's error, which omits it, or NULL */
+    const char *need; /* A hint about a prerequisite, appended to Slurm's error message, or NULL. */
 };
 
 struct action {
@@ -45,7 +49,10 @@ struct action {
     char error_text[COMPUTE_REASON_SIZE];
 };
 
-/* Predicates that return whether the target is in the state that an order wants. */
+/*
+ * Predicates that return whether a node, partition or job is already in the state that the operator
+ * has requested.
+ */
 
 static bool is_drained(const struct action *action, const struct sight *sight)
 {
@@ -170,8 +177,8 @@ static void send_command(struct action *action, const char *format, bool looks,
 }
 
 /*
- * Return whether the order can continue. If scontrol failed or Slurm rejected the command, end the
- * order with an error and return false.
+ * Return whether the operator's request can continue. If scontrol failed or Slurm rejected the
+ * command, end the request with an error and return false.
  */
 static bool goes_on(struct action *action, const struct command_fault *fault, const char *need)
 {
@@ -246,7 +253,10 @@ static void see_jobs(char *answer, struct sight *sight)
     }
 }
 
-/* Fill `sight` from scontrol's output. Return the parsed state that it points into, or NULL. */
+/*
+ * Parse scontrol's output into `sight`. Return the parsed state, which owns the data that `sight`
+ * points to, or NULL.
+ */
 static struct compute_state *see(struct action *action, struct sight *sight)
 {
     char *answer = action->answer, *none = NULL;
@@ -271,7 +281,10 @@ static void judge(struct action *action, const struct sight *sight)
 {
     const struct verb *verb = action->verb;
     struct error *err = &action->call->error;
-    /* Slurm does not show a hidden node, so the node may also be drained or down. */
+    /*
+     * Slurm hides cloud nodes that are powered off, so it cannot be seen whether such a node is
+     * drained or down.
+     */
     bool hidden = sight->node == &compute_hidden_node;
     bool blind = hidden && (verb->holds == is_drained || verb->holds == is_resumed);
     if (!sight->state)
@@ -307,7 +320,7 @@ static void on_looked(void *arg, const struct command_fault *fault)
     compute_state_unref(state);
 }
 
-/* Starting an order. */
+/* Starting an operator's request. */
 
 static const struct verb *verb_of(const struct lyd_node *request)
 {
@@ -318,7 +331,10 @@ static const struct verb *verb_of(const struct lyd_node *request)
     return &verbs[i];
 }
 
-/* Return the order's reason with the user's name appended, since Slurm only sees root. */
+/*
+ * Return the operator's reason, such as for a drain, with the user's name appended. Slurm itself
+ * would record only root as the user.
+ */
 static char *reason_of(const struct backend_call *call)
 {
     const char *reason = leaf_value(call->request, "reason"), *user = call->origin->user;
@@ -331,9 +347,10 @@ static char *reason_of(const struct backend_call *call)
 }
 
 /*
- * Return whether to query the target before the order. A query is costly, since slurmctld sends all
- * nodes. Slurm never ignores a drain, so a drain needs no query if the last poll shows the node and
- * it is not yet drained with this reason.
+ * Return whether to query the node, partition or job before sending the command. A query is costly,
+ * since slurmctld replies with all nodes. Only a drain can skip it, because Slurm never ignores a
+ * drain. The query is skipped if the last poll shows the node, and the node is not yet drained with
+ * this reason.
  */
 static bool needs_look(const struct action *action)
 {
@@ -358,8 +375,8 @@ static void run(struct backend *backend, struct backend_call *call)
     action->target = is_for(action, "job") ? leaf_value(call->request, "job")
                                            : leaf_value(lyd_parent(call->request), "name");
     /*
-     * Start a new scontrol: slurmctld does not always count a node's power-off as a change, so the
-     * running scontrol may have stale data.
+     * Restart the scontrol process, which may have cached a stale node state: slurmctld does not
+     * always count a node's power-off as a change.
      */
     if (action->verb->holds == is_on || action->verb->holds == is_off)
         console_renew(compute->writer);
@@ -368,7 +385,8 @@ static void run(struct backend *backend, struct backend_call *call)
     else if (!compute->file)
         end(action, refuse(&call->error, TAG_DATA_MISSING, NULL,
                            "No compute pool is configured: set " COMPUTE_TOP "/cluster-name."));
-    else if (!*action->target || action->target[strspn(action->target, NAME)]) /* not one word */
+    /* Treat an invalid name as not found. */
+    else if (!*action->target || action->target[strspn(action->target, NAME)])
         judge(action, &(struct sight){0});
     else if (needs_look(action))
         look(action);

@@ -1,5 +1,6 @@
 /*
- * Comparing what scontrol prints with what slurm.conf says.
+ * Finds the settings that were changed with scontrol, by comparing scontrol's output with
+ * slurm.conf.
  */
 #include "backends/compute/overrides.h"
 
@@ -23,7 +24,7 @@ struct rule {
     const char *rival;    /* an alternative setting that supersedes this setting, or NULL */
     enum form form;
     bool restricts;
-    bool inherits; /* the default is the global setting of the same name */
+    bool inherits; /* If unset, the value is that of the global setting of the same name. */
 };
 
 static const struct rule of_partitions[COMPUTE_RULES] = {
@@ -142,7 +143,7 @@ static const char *plain(enum form form, const char *value, char buffer[CONF_VAL
         return read ? read : value;
     return form == MEMORY  ? "unlimited"
            : form == LEAST ? "1"
-                           : read; /* a job has at least one node */
+                           : read; /* A minimum of 0 nodes means 1. */
 }
 
 static bool is_same(const struct rule *rule, const char *a, const char *b)
@@ -240,7 +241,7 @@ static const char *default_partition(const struct conf_pool *pool)
     return "";
 }
 
-/* Return whether the next version of slurm.conf changes a setting. */
+/* Return whether the new slurm.conf changes a setting. */
 static bool is_changed(const struct subject *subject, const struct rule *rule)
 {
     const struct line *present = &subject->present, *next = &subject->next;
@@ -256,8 +257,9 @@ static bool is_changed(const struct subject *subject, const struct rule *rule)
 }
 
 /*
- * Record an override if `value`, which slurmctld reports, matches no version of slurm.conf. `value`
- * is NULL if slurmctld does not report the setting.
+ * Record the setting as changed with scontrol if its value in slurmctld matches no version of
+ * slurm.conf.
+ * @param value The value that slurmctld reports, or NULL if it does not report the setting.
  */
 static void compare(const struct subject *subject, const struct rule *rule, const char *value)
 {
@@ -275,7 +277,10 @@ static bool has_members(const struct line *line, const struct compute_partition 
 {
     if (!line->entry)
         return false;
-    /* Nodes can join a partition without being listed in its line. */
+    /*
+     * Skip the comparison: with node sets or dynamic nodes, a partition can have nodes that its
+     * line does not list.
+     */
     if (line->pool->sets.count || conf_top(line->pool, "MaxNodeCount"))
         return true;
     return strcasecmp(conf_value(line->entry, "Nodes", ""), "ALL")
@@ -300,8 +305,9 @@ static void compare_members(const struct subject *subject, const struct compute_
 }
 
 /*
- * Record an override if a partition of an included file is not in its configured state. Other
- * partitions need none: their state is written into the file that slurmctld reads (amend.h).
+ * Record a difference if a partition that an included file defines is not in its configured state.
+ * Other partitions need no record, because the agent writes their current state into the slurm.conf
+ * that slurmctld loads (amend.h).
  */
 static void compare_state(const struct subject *subject, const struct compute_partition *live)
 {
@@ -365,7 +371,10 @@ static void compare_resources(const struct subject *subject, const struct comput
 {
     const char *value = live->resources ? live->resources : "";
     const char *present = resources_of(&subject->present), *next = resources_of(&subject->next);
-    /* An unfit node shows the resources that its slurmd has found, so they are no override. */
+    /*
+     * Skip a node that is flagged as unfit. It shows the resources that its slurmd has detected, so
+     * a difference does not come from scontrol.
+     */
     if (!strcmp(value, present) || live->flags & COMPUTE_UNFIT)
         return;
     const char *kinds = conf_top_value(subject->present.pool, "GresTypes");
@@ -379,9 +388,9 @@ static void compare_resources(const struct subject *subject, const struct comput
 }
 
 /*
- * Record the overrides of one node.
+ * Record the settings of one node that were changed with scontrol.
  * @param plugins NodeFeaturesPlugins is set, so the nodes report their own features.
- * @return Whether the present file defines the node.
+ * @return Whether the current slurm.conf defines the node.
  */
 static bool compare_node(const struct compute_files *files, const struct compute_node *live,
                          bool plugins, struct compute_overrides *overrides)
@@ -448,7 +457,7 @@ void compute_overrides_free(struct compute_overrides *overrides)
     *overrides = (struct compute_overrides){0};
 }
 
-/* Formatting overrides as text. */
+/* Formatting the settings that were changed with scontrol as text. */
 
 static void add_all(struct text *text, const char *const *words)
 {

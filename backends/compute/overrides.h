@@ -12,20 +12,23 @@
 #include "base/text.h"
 
 /**
- * One difference between slurmctld and slurm.conf. Its strings are borrowed from the polled state
- * and from the present file.
+ * One difference between slurmctld and slurm.conf. Its strings are borrowed from slurmctld's polled
+ * state and from the parsed slurm.conf.
  */
 struct compute_override {
     enum {
         COMPUTE_SET,     /**< A setting has a different value. */
-        COMPUTE_ORDERED, /**< A partition of an included file is in a different state. */
+        COMPUTE_ORDERED, /**< A partition that an included file defines is in a different state. */
         COMPUTE_CREATED, /**< The file lacks the node or partition. */
         COMPUTE_DELETED, /**< slurmctld lacks the node or partition. */
     } kind;
     const char *list, *name;     /**< "node" or "partition", and its name. */
     const char *setting, *value; /**< Both are NULL for COMPUTE_CREATED and COMPUTE_DELETED. */
-    bool restricts; /**< The setting keeps jobs out, so it must not lapse even briefly. */
-    bool lost;      /**< The next slurm.conf replaces this override. */
+    /**
+     * The setting keeps jobs out of a partition, so it must stay in effect even during a reload.
+     */
+    bool restricts;
+    bool lost; /**< The new slurm.conf replaces this setting, so it will not be restored. */
 };
 
 /** A list of overrides. Zero-initialise it, and free it with compute_overrides_free(). */
@@ -39,25 +42,34 @@ struct compute_overrides {
 struct compute_files {
     const struct conf_pool *present;
     /**
-     * The file before somebody else edited it, or NULL. slurmctld may still run with this version.
+     * slurm.conf as it was before somebody edited it outside Noria, or NULL. slurmctld may still be
+     * running with this version.
      */
     const struct conf_pool *loaded;
     /**
-     * The file that slurmctld is about to read. NULL means that no change is planned, and that the
-     * state contains all nodes.
+     * The slurm.conf that slurmctld is about to read, or NULL if no change is planned. If it is
+     * NULL, the polled state that is compared must include all nodes.
      */
     const struct conf_pool *next;
 };
 
-/** Replace the list's contents with the differences between a state and the present file. */
+/**
+ * Replace the contents of `overrides` with the differences between slurmctld's state and the
+ * current slurm.conf.
+ */
 void compute_overrides_find(const struct compute_files *files, const struct compute_state *state,
                             struct compute_overrides *overrides);
 
-/** Append a description: "the node n1 has Weight=7", or "Weight=7 of the node n1" if it is lost. */
+/**
+ * Append a description of a setting made with scontrol. It reads "the node n1 has Weight=7", or
+ * "Weight=7 of the node n1" if the `lost` flag is set.
+ */
 void compute_override_describe(const struct compute_override *override, struct text *text);
 
 /**
- * Describe the overrides that are lost (if `lost`) or else those that are kept, one per line.
+ * Describe settings that were made with scontrol, one per line.
+ * @param lost If true, describe those that the new slurm.conf replaces. Otherwise describe those
+ *     that survive.
  * @return The text, which the caller frees, or NULL if out of memory.
  */
 char *compute_overrides_lines(const struct compute_overrides *overrides, bool lost);

@@ -237,8 +237,8 @@ void compute_note_unsure(struct compute_result *result, const char *verb,
 /* The trial: a dry run of Slurm's parser on the new file. */
 
 /*
- * Find the line on disk that Slurm's error is about. Return NULL if the error is in the agent's own
- * block.
+ * Find the line of the current slurm.conf that an error from Slurm's parser is about. Return NULL
+ * if the error is in the block that the agent generates.
  * @param rest The part of the line that Slurm quotes, or "" if it quotes nothing.
  */
 static const struct conf_statement *find_line(const struct conf_pool *disk, const char *error_text,
@@ -254,10 +254,14 @@ static const struct conf_statement *find_line(const struct conf_pool *disk, cons
 }
 
 /*
- * Turn the output of Slurm's parser into an error for the client. Slurm prints "error:
- * _parse_next_key: Parsing error at unrecognized key: Nonsense", and for some lines also: Parse
- * error in file PATH line 4: " the rest of the line". That number refers to the trial file, so the
- * line on disk is found by its text.
+ * Turn the output of Slurm's parser into an error for the client. Slurm prints the first of these
+ * messages, and for some errors also the second:
+ *
+ *     error: _parse_next_key: Parsing error at unrecognized key: Nonsense
+ *     Parse error in file PATH line 4: " the rest of the line"
+ *
+ * The line number refers to the temporary file that was checked, so the line in the real slurm.conf
+ * is found by its text instead.
  */
 static enum outcome explain(const struct conf_pool *disk, const char *errors, struct error *err)
 {

@@ -1,13 +1,14 @@
 /*
- * Reloading slurmctld after a change of slurm.conf.
+ * Reloads slurmctld after a change of slurm.conf.
  *
  * slurmctld rereads most of the file on request, but exits if the set of nodes has changed. In that
- * case it is restarted, which does not affect jobs: through systemd if that runs, otherwise with
- * its former command line. A restart does not inform the nodes, so "scontrol reconfigure" follows.
+ * case it is restarted, which does not affect jobs. The restart uses systemd if that is running,
+ * and otherwise slurmctld's previous command line. A restart does not inform the nodes, so
+ * "scontrol reconfigure" follows.
  *
- * In a device group, only the member whose slurmctld is in charge requests the reconfiguration.
- * That slurmctld reads its own member's file, and would lose the operators' orders on partitions if
- * another member made the request.
+ * In a device group, only the machine that runs the active slurmctld requests the reconfiguration.
+ * slurmctld reads the slurm.conf of its own machine. If another machine made the request, that file
+ * would lack the partition states that operators have set, and they would be lost.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -30,11 +31,15 @@
 #define LIMIT_MS 30000
 #define PING_MS 100
 
-/* With less than this left of LIMIT_MS, a slurmctld without a process has failed to start. */
+/*
+ * If no slurmctld process exists once less than LAST_MS of the LIMIT_MS timeout remains, its start
+ * has failed.
+ */
 #define LAST_MS 25000
 #define MILLISECOND UINT64_C(1000000)
 #define OUTPUT_MAX 4096
-#define COMMAND_LINE_MAX ((size_t)1 << 24) /* above the kernel's limit */
+/* Larger than the kernel's limit for a command line. */
+#define COMMAND_LINE_MAX ((size_t)1 << 24)
 
 /* One reload in progress. */
 struct reloading {
@@ -97,7 +102,10 @@ static bool process_has(long pid, const char *file, const char *what)
     return has;
 }
 
-/* Return whether a process has a second PID, in a PID namespace below the agent's. */
+/*
+ * Return whether a process runs in a container, that is, in a PID namespace below the agent's. Such
+ * a process has more than one PID in its NSpid line.
+ */
 static bool is_in_container(long pid)
 {
     char numbers[48];
@@ -123,7 +131,10 @@ static pid_t find_in_unit(void)
     return (pid_t)found;
 }
 
-/* Copy a setting of the slurm.conf `name` to `value`, which keeps its default if there is none. */
+/*
+ * Copy the value of `setting` from the slurm.conf at the path `name` into `value`. If the file
+ * lacks the setting, leave `value` unchanged.
+ */
 static void read_setting(const char *name, const char *setting, char value[PATH_MAX])
 {
     struct conf_file file = {0};
@@ -230,10 +241,12 @@ static void on_ping_due(uv_timer_t *timer)
 }
 
 /*
- * Return whether the output of "scontrol ping" shows this machine's slurmctld as up:
- * "Slurmctld(primary) at head is UP". Other controllers may be up without it, so its line is found
- * by the host name. If no line has that name, because an alias is used, any controller counts.
- * @param[out] standby Whether a controller earlier in the list is up, and therefore in charge.
+ * Return whether the output of "scontrol ping" shows this machine's slurmctld as up, as in
+ * "Slurmctld(primary) at head is UP". The output has a line for each controller, and the local one
+ * is found by the host name. If no line has that name, because an alias is used, return whether any
+ * controller is up.
+ * @param[out] standby Whether a controller earlier in the list is up, so that the local one is only
+ *     a standby.
  */
 static bool is_up(const char *text, bool *standby)
 {
@@ -255,7 +268,8 @@ static bool is_up(const char *text, bool *standby)
 }
 
 /*
- * End the reload because slurmctld runs but is unreachable, which its log does not show.
+ * Fail the reload because slurmctld is running but unreachable. slurmctld logs nothing in this
+ * case, so the message is built from the ping's output.
  * @param answer The output of "scontrol ping".
  */
 static void end_unreached(struct reloading *reloading, const char *answer)
@@ -285,7 +299,8 @@ static void on_pinged(void *arg, const struct program_result *result)
     reloading->program = NULL;
     bool standby = false, up = is_up(result->output.text, &standby);
     /*
-     * Do not reconfigure from a standby: the active controller exits if its set of nodes changes.
+     * A standby controller must not request the reconfiguration, because that would make the active
+     * controller exit if the set of nodes has changed.
      */
     if (up && (standby || reloading->demand == COMPUTE_BEGIN))
         end(reloading, NULL);
@@ -372,7 +387,8 @@ static void restart(struct reloading *reloading)
         return;
     }
     program_signal(reloading->program, SIGTERM);
-    program_hasten(reloading->program, LIMIT_MS); /* slurmctld may be stuck on a disk that hangs */
+    /* Kill slurmctld after a timeout, since it may be blocked on a hung disk. */
+    program_hasten(reloading->program, LIMIT_MS);
 }
 
 /* Return whether slurmctld asks for a restart, or has exited while rereading slurm.conf. */
@@ -392,8 +408,8 @@ static void on_reconfigured(void *arg, const struct program_result *result)
         end(reloading, NULL);
     } else if (strstr(result->output.text, "Socket timed out") && uv_hrtime() < reloading->until) {
         /*
-         * slurmctld is still reading, and waits for a name server. It replies to this query when it
-         * has finished.
+         * slurmctld is still reading its configuration, blocked on a DNS lookup. Wait for it by
+         * sending a query, to which it replies when it has finished.
          */
         run(reloading, (char *[]){"scontrol", "show", "config", NULL}, on_reconfigured);
     } else if (!reloading->restarted && !result->late &&
@@ -437,7 +453,10 @@ struct reloading *compute_reload(struct compute *compute, const char *file,
         ping(reloading);
     else
         reconfigure(reloading);
-    /* The event loop frees an ended reload later, so it can still be read here. */
+    /*
+     * `reloading` is still valid even if the reload has ended, because the event loop frees it
+     * later.
+     */
     return reloading->ended ? NULL : reloading;
 }
 

@@ -21,13 +21,17 @@ void compute_survey_job(struct conf_impact *impact, const char *line);
  */
 void compute_survey_reservation(struct conf_impact *impact, const char *line);
 
-/** Return REFUSED, with advice in `err`, if the change would end jobs or reservations. */
+/**
+ * Return REFUSED if the change would kill jobs or delete reservations. `err` then says what the
+ * user can do.
+ */
 enum outcome compute_survey_judge(const struct conf_impact *impact, struct error *err);
 
 /**
- * Write a message about the parts of a change that slurm.conf must hold back, or "" if there are
- * none.
- * @param saved_name The name in Slurm's saved state, if the cluster must keep it. Otherwise "".
+ * Write a message about the parts of a change that are postponed, such as the removal of a node
+ * that still has jobs. Write "" if there are none.
+ * @param saved_name The cluster name in Slurm's saved state, if the cluster must keep that name.
+ *     Otherwise "".
  */
 void compute_survey_kept(const struct conf_impact *impact, const char *saved_name, char *text,
                          size_t size);

@@ -1,6 +1,6 @@
 /*
- * Watches the pool. A poll each second asks slurmctld whether anything has changed, and only a
- * change causes a full reading.
+ * Monitors the pool. Once a second, a cheap poll asks slurmctld whether anything has changed. The
+ * full state is read only after a change.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,10 +13,10 @@
 #include "base/milliseconds.h"
 
 /*
- * Polls run every LOOK_MS, at BEGINNING_MS after the start of a second. slurmctld records changes
- * with a resolution of one second, and resends everything that has changed since the second before
- * its last reply. With this timing, data sent for a poll need not be sent again for the full
- * reading.
+ * Polls run every LOOK_MS, BEGINNING_MS after the start of a wall-clock second. slurmctld's change
+ * time stamps have a resolution of one second, so it resends data that has changed in the second
+ * before its last reply. Polling early in the second avoids that the data from a poll is sent again
+ * for the full read that follows.
  */
 #define SECOND INT64_C(1000000000)
 #define LOOK_MS 1000
@@ -28,19 +28,21 @@
 /* The number of polls between retries of a failed reload. */
 #define RETRY_TURN 30
 
-/* The number of polls between checks of the jobs that a change waits for. */
+/*
+ * While a change of the pool waits for jobs to end, those jobs are checked once in this many polls.
+ */
 #define WAIT_TURN 5
 
 /*
- * slurmctld does not always count it as a change when a node is powering down, is off, or begins to
- * power up. While a power change is pending, one poll in this many therefore fetches everything.
+ * slurmctld does not always report a change when a node is powering down, is off, or begins to
+ * power up. So while a power change is pending, every LEAVING_TURN-th poll reads the full state.
  */
 #define LEAVING_TURN 5
 
 /*
- * After a full reading, pause for SHARE times its duration, because among 10,000 nodes something
- * changes all the time. REST_MOST limits the pause, since even a small reading is slow on a busy
- * machine.
+ * After reading the full state, pause for SHARE times as long as the read took. Without the pause,
+ * a pool of 10,000 nodes, where something is always changing, would be read continuously. REST_MOST
+ * caps the pause, since on a busy machine even a small pool is slow to read.
  */
 #define SHARE 20
 #define REST_MOST (UINT64_C(5) * 1000000000)
@@ -117,7 +119,10 @@ static void note_answer(struct compute_reading *reading)
     reading->answered = milliseconds_now();
 }
 
-/* Finish a poll that found no change. Pings refresh the conditions, and so does a slow reply. */
+/*
+ * Finish a poll that found no change. The health conditions are normally republished by the
+ * periodic pings. If this poll took over a second, republish them here too.
+ */
 static void end_look(struct compute *compute)
 {
     note_answer(&compute->reading);
@@ -234,9 +239,9 @@ static uint64_t until_next_second(void)
 }
 
 /*
- * Restart scontrol if the clock was set back. slurmctld compares time stamps, so it would report no
- * changes until the clock reaches the time of its last reply again. A new scontrol has no such
- * time.
+ * Restart scontrol if the clock was set back. slurmctld detects changes by comparing them with the
+ * time stamp of its last reply to this scontrol, so it would report none until the clock has caught
+ * up. A new scontrol has no such time stamp.
  */
 static void look_at_clock(struct compute *compute)
 {

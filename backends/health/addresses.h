@@ -34,8 +34,8 @@ bool address_watch_has(const struct address_watch *watch, const struct address_r
 struct address_range address_range_of_prefix(const union check_address *address, unsigned length);
 
 /**
- * Get the address range of a virtual server, or of one of its "member" entries.
- * @return false if the node has no address.
+ * Get the address range of a virtual server, or of an entry in its YANG list "member".
+ * @return false if the YANG node `service` has no address.
  */
 bool address_range_of_service(const struct lyd_node *service, struct address_range *range);
 

@@ -1,6 +1,7 @@
 /*
- * Announcements are the queued reports (log, alarm, event, command) of changed check results and
- * quorums. They wait until the kernel has been updated.
+ * A queue of reports (announcements) about changed health check results and service quorums. Each
+ * report may involve a log line, an alarm, an event and a command. It is held back until the kernel
+ * has been updated.
  *
  * When thousands of real servers fail at once, reporting a failure takes longer than acting on it.
  * So the event loop iteration that detects the changes only updates the forwarding. The reports
@@ -17,7 +18,9 @@ struct announcements;
 /** Create the queue of announcements. Return NULL if out of memory. */
 struct announcements *announcements_new(uv_loop_t *loop);
 
-/** Report all that is pending, and have the event loop free the queue. NULL is allowed. */
+/**
+ * Send all pending reports, and have the event loop free the queue. `announcements` may be NULL.
+ */
 void announcements_free(struct announcements *announcements);
 
 /** Queue a report of a real server's current check result. */

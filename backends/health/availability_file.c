@@ -37,7 +37,11 @@ struct availability_file {
     uint64_t ahead; /* The offset of health_time() from uv_hrtime(). Constant after start-up. */
     char boot[BOOT_SIZE];
     struct availability_pauses pauses;
-    struct hash_table stored; /* The services read from the file, until all have started. */
+    /*
+     * The records that were read from the file. They are kept until all configured services have
+     * started.
+     */
+    struct hash_table stored;
 };
 
 static uint64_t uptime(void)
@@ -214,7 +218,11 @@ static void read_boot(struct availability_file *kept)
     free(boot);
 }
 
-/* After a reboot, continue the clock from the file's time, or from the current time if later. */
+/*
+ * Set the offset of health_time(), unless the stored offset is still valid. After a reboot, the
+ * clock continues from the wall-clock time, but never from earlier than the time stored in the
+ * file.
+ */
 static void set_clock(struct availability_file *kept)
 {
     uint64_t now = (uint64_t)clock_now() / MILLISECOND;
@@ -278,7 +286,7 @@ void availability_file_begin(struct availability_file *kept)
     uv_timer_start(&kept->again, on_again, AGAIN_MS, AGAIN_MS);
 }
 
-/* A node that has never had checked services gets no file. */
+/* Do not create the file on a node that has never had a service with health checks. */
 void availability_file_changed(struct availability_file *kept)
 {
     if (kept->found || kept->engine->services.count)

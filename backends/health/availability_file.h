@@ -31,7 +31,10 @@ uint64_t health_time(const struct health_engine *engine);
 /** Return the periods when the node was off. They are constant after start-up. Any thread. */
 const struct availability_pauses *health_pauses(const struct health_engine *engine);
 
-/** Restore the stored availability of a service that is starting. The caller holds the lock. */
+/**
+ * Restore a service's availability statistics from the file, when the service's checks start. The
+ * caller holds the health engine's lock.
+ */
 void availability_file_recall(struct availability_file *file, struct health_service *service);
 
 /**

@@ -1,6 +1,6 @@
 /*
- * The backend for health checks of real servers. It follows the configuration of virtual servers.
- * Core thread.
+ * The backend for health checks of real servers. It takes its checks from the configuration of the
+ * virtual servers. Core thread.
  */
 #ifndef NORIA_HEALTH_BACKEND_H
 #define NORIA_HEALTH_BACKEND_H

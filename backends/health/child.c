@@ -21,7 +21,7 @@
 /* A queued message that has not been sent to the child process yet. */
 struct waiting {
     struct waiting *next;
-    struct ipc_message message; /* Allocated only up to the end of its texts. */
+    struct ipc_message message; /* Only as much of `message.texts` is allocated as is in use. */
 };
 
 struct health_child {
@@ -30,17 +30,21 @@ struct health_child {
     int socket;                /* Non-blocking, and owned by `process`. */
     uv_poll_t poll;
     int events;        /* The events that `poll` watches for. */
-    uv_prepare_t turn; /* Sends the started runs at the end of each event loop iteration. */
+    uv_prepare_t turn; /* Sends the batch `runs` at the end of each event loop iteration. */
     unsigned handles;  /* The number of libuv handles that are still open. */
     uint32_t life;     /* The number of child processes that have exited. */
     struct child_check **checks;
     size_t count, room; /* All check numbers are below `count`, and 0 is unused. */
-    /* The last run number. It counts across all checks, because check numbers are reused. */
+    /*
+     * The last run ID that was assigned. Run IDs are unique across all checks, because check
+     * numbers are reused.
+     */
     uint32_t run;
     uint32_t *given_back;
     size_t back_count, back_room;
     struct waiting *first, **last; /* The queue of unsent messages. */
-    struct ipc_message runs;       /* The runs started in this event loop iteration. */
+    /* The batch of checks to start, collected during this event loop iteration. */
+    struct ipc_message runs;
     /* The receive buffer. It is separate, since handling a result may send messages. */
     struct ipc_message results;
     struct ipc_message message; /* The buffer for all other messages. */
@@ -58,7 +62,10 @@ static void watch(struct health_child *child)
     child->events = events;
 }
 
-/* Queue a message. If out of memory, it is dropped, and health_child_lost() later ends its runs. */
+/*
+ * Queue a message for the child process. If out of memory, the message is dropped; the checks in it
+ * then time out through health_child_lost().
+ */
 static void keep(struct health_child *child, const struct ipc_message *message)
 {
     size_t size = offsetof(struct ipc_message, texts) + message->length;
@@ -101,7 +108,10 @@ static void on_turn(uv_prepare_t *turn)
     send_runs(turn->data);
 }
 
-/* Send a message about one check. Pending runs are sent first, to keep the order. */
+/*
+ * Send the child process a message about one check. The pending batch of check starts is sent
+ * first, so that the messages stay in order.
+ */
 static void send_number(struct health_child *child, enum child_message kind, uint32_t number)
 {
     send_runs(child);
@@ -135,7 +145,7 @@ static bool write_check(struct health_child *child, const struct child_check *ch
     return whole;
 }
 
-/* Results. */
+/* Receiving results from the child process. */
 
 /*
  * Deliver a run's result. The child parses data from servers and may be compromised, so its error
@@ -209,9 +219,12 @@ static void on_ready(uv_poll_t *poll, int status, int events)
     watch(child);
 }
 
-/* The child process. */
+/* Starting and stopping the child process. */
 
-/* End the runs of a child that has exited as lost, since they say nothing about their servers. */
+/*
+ * Called when the child process has exited. End its running checks as "lost" rather than failed,
+ * because the exit says nothing about their servers.
+ */
 static void on_process_ended(void *arg)
 {
     struct health_child *child = arg;
@@ -281,7 +294,7 @@ void health_child_free(struct health_child *child)
     companion_end(child->process);
 }
 
-/* Checks. */
+/* Adding, starting and removing checks. */
 
 static bool names_file(const struct lyd_node *config)
 {
@@ -297,7 +310,10 @@ static bool names_file(const struct lyd_node *config)
     return false;
 }
 
-/* Return whether a check parses data from the server. A TCP check does so only if it has steps. */
+/*
+ * Return whether a check parses data from the server. A TCP check does so only if it is configured
+ * with a dialogue (the list "step").
+ */
 static bool reads(const struct probe_wish *wish)
 {
     return wish->checker->reads || child_node(wish->config, "step");

@@ -23,7 +23,9 @@ struct probe_wish;
 /** How much longer than a check's time-out the agent waits for its result, in nanoseconds. */
 #define CHILD_PATIENCE HEALTH_SECOND
 
-/** After a run was lost with the child process, the next run starts within this time. */
+/**
+ * If a check is lost because the child process has exited or hangs, it runs again within this time.
+ */
 #define CHILD_AGAIN HEALTH_SECOND
 
 /**
@@ -33,17 +35,25 @@ struct probe_wish;
 #define CHILD_LATE_MAX (50 * HEALTH_MS)
 #define CHILD_LATE_PART 20
 
-/** The part of a probe that tracks its check in the child. All zero if it runs in the agent. */
+/**
+ * The agent's record of a health check that runs in the child process. It is all zero if the check
+ * runs in the agent itself.
+ */
 struct child_check {
     uint32_t number; /**< Identifies the check to the child. 0 means not added. */
     uint32_t run;    /**< The serial number of the last run. */
-    uint32_t known;  /**< The generation of the child process that has been sent this check. */
+    /** The generation (restart count plus 1) of the child process that was last sent this check. */
+    uint32_t known;
     bool running;
     /**
-     * Set by the probe if even a pass may change a check result, so the child must reply at once.
+     * Even a successful run may change the real server's check result, so the child must report it
+     * at once instead of batching it. The scheduling code (probe.h) sets this.
      */
     bool awaited;
-    bool lost; /**< The last run was lost with the child process, so its result means nothing. */
+    /**
+     * The child process exited or hung during the last run, so that run's result is meaningless.
+     */
+    bool lost;
     uint64_t latency; /**< The duration in nanoseconds of the run being reported, otherwise 0. */
     struct health_child *child;
     struct check_job *job;
@@ -57,7 +67,10 @@ struct health_child *health_child_new(struct backend *backend);
 /** Stop the process, and free `child`, which may be NULL. All checks must have been removed. */
 void health_child_free(struct health_child *child);
 
-/** Return whether a check belongs in the child: it parses replies, and needs no rights or files. */
+/**
+ * Return whether a check should run in the child process. That is the case if it parses the
+ * server's replies, and needs no privileges or local files.
+ */
 bool health_child_may_run(const struct probe_wish *wish);
 
 /**
@@ -79,7 +92,9 @@ void health_child_start(struct child_check *check);
 /** Cancel a run. No result is delivered. */
 void health_child_cancel(struct child_check *check);
 
-/** End a run as lost, because the child has not delivered its result in time. */
+/**
+ * End a running check without a valid result, because the child process has not replied in time.
+ */
 void health_child_lost(struct child_check *check);
 
 #endif

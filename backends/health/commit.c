@@ -15,14 +15,19 @@
 
 /* The old and the new health service of one virtual server in a transaction. */
 struct exchange {
-    struct health_service *before; /* active until the plan is applied, then owned by the plan */
-    struct health_service *after;  /* owned by the plan until it is applied, then active */
+    /* The old service. Once the change is applied, struct plan owns it. */
+    struct health_service *before;
+    /* The new service. struct plan owns it until the change is applied. */
+    struct health_service *after;
 };
 
 struct plan {
     size_t count;
     bool applied;
-    /* The new FIFOs, or the old ones once the plan is applied. NULL if they do not change. */
+    /*
+     * The new notification FIFOs. Applying the change swaps them with the old ones. NULL if the
+     * FIFOs do not change.
+     */
     struct health_fifos *fifos;
     struct exchange exchanges[];
 };
@@ -41,7 +46,11 @@ static bool is_virtual_server(const struct change *change)
     return !strcmp(change->unit->path, UNIT);
 }
 
-/* Build a virtual server's service. One on standby gets none, but its checks are validated. */
+/*
+ * Build the health checks (the service) of a virtual server. If this node does not currently serve
+ * the virtual server, because it is on standby, the checks are only validated, and *service is
+ * NULL.
+ */
 static enum outcome service_of(struct health_engine *engine, const struct entry *entry,
                                struct health_service **service, struct error *err)
 {

@@ -15,12 +15,16 @@ void health_apply(struct backend *backend, struct backend_step *step);
 /** Reactivate the old services. Cannot fail. */
 void health_revert(struct backend *backend, struct backend_step *step);
 
-/** Free a plan, together with its inactive services. The plan may be NULL. */
+/**
+ * Free a transaction's data from health_prepare(), including the services that are not active.
+ * `data` may be NULL.
+ */
 void health_release(struct backend *backend, void *data);
 
 /**
  * Pass the range of firewall marks that checks may use to agent/steering.
- * @param entry The configuration entry of health-engine, or NULL for the default range.
+ * @param entry The configuration of the YANG container health-engine, or NULL for the default
+ *     range.
  */
 void health_set_marks(const struct backend *backend, const struct entry *entry);
 

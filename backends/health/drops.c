@@ -10,8 +10,8 @@
 #define SHARED (20 * HEALTH_MS)
 
 /*
- * A table that was full at the last reading still explains new drops if that reading is this
- * recent.
+ * If a kernel table was full at its previous reading, new drops are still attributed to it for this
+ * long after that reading.
  */
 #define RECENT (30 * HEALTH_SECOND)
 
@@ -44,9 +44,9 @@ static struct health_drops *find_table(struct health_drops **at, int family, con
 }
 
 /*
- * Read a table, and note a drop only if the table is nearly full and its drop counter has risen.
- * Neither is enough alone: during a SYN flood a full conntrack evicts entries and drops nothing,
- * and its drop counter also counts other causes.
+ * Read a kernel table's statistics. Record that it has dropped packets only if it is nearly full
+ * and its drop counter has risen. Neither is enough alone: during a SYN flood a full conntrack
+ * table evicts entries and drops nothing, and its drop counter also counts other causes.
  */
 static void read_table(struct health_drops *table, uint64_t now)
 {
@@ -84,8 +84,9 @@ static const char *find_cause(struct health_drops **drops, const struct check_ta
 }
 
 /*
- * Return whether dropped packets could explain a result. A UDP check may pass because no reply
- * came. A command does not say why it has failed, so any of its failures counts.
+ * Return whether packets dropped by this node could explain a check's result. Even a pass can be
+ * explained, since a UDP check may pass when no reply comes. An external command does not say why
+ * it has failed, so any failure of a command check counts.
  */
 static bool may_have_lost_packets(const struct check_job *job, const struct probe_result *result)
 {

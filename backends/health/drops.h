@@ -10,13 +10,16 @@
 
 #include "backends/health/probe.h"
 
-/** The last readings of the kernel's tables. A NULL pointer means that there are none yet. */
+/**
+ * The last readings of the kernel's conntrack and neighbour tables. A NULL pointer means that there
+ * are no readings yet.
+ */
 struct health_drops;
 
 /**
- * Change a result to CHECK_UNABLE if a full kernel table dropped packets during the run, and the
- * drops can explain the result.
- * @param started When the run began, in uv_hrtime() time.
+ * Change a check's result to CHECK_UNABLE if this node's conntrack or neighbour table was full and
+ * dropped packets while the check ran, and the drops can explain the result.
+ * @param started When the check began, in uv_hrtime() time.
  */
 void health_drops_excuse(struct health_drops **drops, const struct check_job *job, uint64_t started,
                          struct probe_result *result);

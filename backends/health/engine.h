@@ -5,12 +5,14 @@
  *     virtual server -- real server -- check --+-- probe -- checker (tcp, http, ...)
  *       (service.h)      (server.h)                (probe.h)   (check.h)
  *
- * A probe runs a check and passes the result to its subscribers, each of which counts its own
- * retries (verdict.h). The combined check result of a real server goes to agent/steering and to
- * event listeners. The real servers that serve add up to the quorum.
+ * Identical checks share one probe, which runs the test and passes the result to each of them. Each
+ * check counts its own retries (verdict.h). The combined check result of a real server goes to
+ * agent/steering and to event listeners. The real servers that are in service count towards their
+ * virtual server's quorum.
  *
  * A commit builds new services beside the old ones (prepare), swaps them (apply), or swaps them
- * back (revert). Whatever is unchanged is carried over, so a probe that both use keeps running.
+ * back (revert). Whatever is unchanged is carried over, so a probe that both the old and the new
+ * service use keeps running.
  *
  * The core thread does all the work and never blocks. There is no thread or process per check.
  * Readers (state.c) access services, servers and results under the lock, on any thread. The core
@@ -30,7 +32,7 @@
 #include "backends/health/io/timers.h"
 #include "base/hash_table.h"
 
-/** The time window for the statistics on how late runs start, in nanoseconds. */
+/** The time window for the statistics on how far behind schedule checks start, in nanoseconds. */
 #define HEALTH_LATENESS_WINDOW (10 * HEALTH_SECOND)
 
 /**
@@ -43,7 +45,10 @@
 /** The statistics of the health check engine. */
 struct health_figures {
     uint64_t runs, failures, unable;
-    /** Histograms of how late runs started, for the current time window and the previous one. */
+    /**
+     * Histograms of how far behind schedule checks started, for the current time window and the
+     * previous one.
+     */
     uint64_t late[2][HEALTH_LATENESS_CLASSES];
     uint64_t window;   /**< When the current window began, in uv_hrtime() time. */
     uint64_t late_max; /**< The greatest lateness, in microseconds. */
@@ -65,31 +70,43 @@ struct health_engine {
     struct health_poller *poller;
     struct health_timers *timers;
     struct silences *silences;
-    struct health_drops *drops; /**< See drops.h. Owned. */
-    /** Which real servers have each source address (source.h). Owned. */
+    struct health_drops *drops; /**< The readings of full kernel tables (drops.h). Owned. */
+    /**
+     * A cache of which real servers also have a check's source address, as a virtual address
+     * (source.h). Owned.
+     */
     struct health_sources *sources;
     struct health_child *child; /**< The unprivileged process that runs checks (child.h). */
     struct hooks *hooks;
     struct announcements *announcements;
     struct health_fifos *fifos; /**< Owned. NULL until the backend has started. */
-    struct hash_table probes;   /**< Keyed by the text that describes a probe's check. */
+    /** The running checks (probes), keyed by a text that describes the check. */
+    struct hash_table probes;
     struct hash_table services; /**< Keyed by name. Guarded by `lock`. */
-    bool begun; /**< The stored configuration is active, so further changes come from commits. */
+    /** The start-up configuration has been loaded, so further changes come from commits. */
+    bool begun;
     uv_mutex_t lock;
     struct health_figures figures; /**< Guarded by lock. */
-    unsigned running_max; /**< The limit on concurrent runs, set by the available descriptors. */
+    /** The limit on concurrently running checks, derived from the available file descriptors. */
+    unsigned running_max;
     struct health_queue queue;
     struct availability_file *availability_file; /**< How long services were available. */
     uint64_t spread;                             /**< Staggers the first runs of new probes. */
     struct health_shares shares;
-    /** When a run last failed to start, in uv_hrtime() time. 0 if none has failed lately. */
+    /**
+     * When a check last could not start for lack of resources, in uv_hrtime() time. 0 if that has
+     * not happened recently.
+     */
     uint64_t lacked;
-    unsigned unable;                 /**< The number of probes whose last run could not start. */
-    struct health_timer relief;      /**< Armed while runs have recently lacked resources. */
+    unsigned unable; /**< The number of probes whose last run could not start. */
+    /** The timer that clears the alarm about checks that lacked resources. */
+    struct health_timer relief;
     struct address_watch *addresses; /**< NULL until a service needs the node's addresses. */
     bool addresses_unknown; /**< Watching the addresses has failed, which is reported once. */
-    struct steering_follower follower; /**< Is notified of operators' orders. */
-    struct serving_follower serving;   /**< Is notified of orders on virtual servers. */
+    /** Subscribes to operators' overrides of real servers, such as a drain. */
+    struct steering_follower follower;
+    /** Subscribes to operators' overrides of whole virtual servers. */
+    struct serving_follower serving;
 };
 
 /** Create the engine. Return NULL if out of memory or descriptors. */
@@ -98,10 +115,16 @@ struct health_engine *health_engine_new(struct backend *backend);
 /** Free the engine, which may be NULL. All services and probes must have been freed. */
 void health_engine_free(struct health_engine *engine);
 
-/** Lower the limit on concurrent runs for a while, because they have used up the descriptors. */
+/**
+ * Lower the limit on concurrently running checks for a while, because they have used up the file
+ * descriptors.
+ */
 void health_engine_crowded(struct health_engine *engine);
 
-/** Raise the alarm that a run could not start. It clears some time after the last failure. */
+/**
+ * Raise the alarm that a check could not start for lack of resources. The alarm clears some time
+ * after the last such failure.
+ */
 void health_engine_lacks(struct health_engine *engine, const char *error);
 
 #endif

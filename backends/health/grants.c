@@ -1,5 +1,5 @@
 /*
- * What health checks may do as root.
+ * What the health check backend may do as root: it may start noria-checks.
  */
 #include "privilege/grants.h"
 

@@ -7,8 +7,8 @@
 #define SERVER "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
 
 /*
- * The seconds that the quorum alarm waits for the first checks if servers start as down (alpha). By
- * default, the first checks are spread over 10 seconds.
+ * If real servers start as down until their first check (the option alpha), the quorum alarm is
+ * delayed by this many seconds. By default, the first checks are spread over 10 seconds.
  */
 #define FIRST_CHECKS 15
 
@@ -64,8 +64,8 @@ static const char *explain_down(const struct health_real_observation *real)
 }
 
 /*
- * Judge a real server. While its checks are suspended, as on a standby, it is not reported as down:
- * the result may be stale, and no client depends on it.
+ * Derive the conditions of a real server. While its checks are suspended, as on a standby director,
+ * it is not reported as down: the result may be stale, and no client depends on it.
  */
 static void judge_state(const struct health_observation *observation, struct judgement *judgement)
 {

@@ -1,6 +1,6 @@
 /*
- * The judge of health checks: it derives conditions (faults, pending and unknown states) from what
- * the checks have found. The functions are pure. Any thread.
+ * Derives status conditions (faults, pending and unknown states) from the results of health checks.
+ * The functions are pure. Any thread.
  */
 #ifndef NORIA_HEALTH_JUDGE_H
 #define NORIA_HEALTH_JUDGE_H
@@ -31,12 +31,13 @@ enum health_topic {
 /** What is known of a real server. */
 struct health_real_observation {
     enum steering_health health;
-    bool checked;      /**< The server has checks. */
-    bool untried;      /**< `health` is not yet based on a result of the current checks. */
-    bool overdue;      /**< The result of one of the server's checks is long overdue. */
-    bool flapping;     /**< The server is kept down because it flaps. */
-    bool alarmed;      /**< The server is `untried`, and an earlier alarm is still active. */
-    bool inherited;    /**< `health` has not changed since the agent started. */
+    bool checked; /**< The server has checks. */
+    /** `health` is only an initial value: the current checks have not produced a result yet. */
+    bool untried;
+    bool overdue;   /**< The result of one of the server's checks is long overdue. */
+    bool flapping;  /**< The server is kept down because it flaps. */
+    bool alarmed;   /**< `untried` is set, and an earlier alarm for this server is still active. */
+    bool inherited; /**< `health` has not changed since the agent started. */
     const char *error; /**< The error of the check that took the server down, or NULL. */
 };
 
@@ -51,15 +52,18 @@ struct health_quorum_observation {
 };
 
 /**
- * The input of the judge. The strings are borrowed. An observation with only a topic and names
- * clears all conditions of that topic.
+ * The input of health_judge(). The strings are borrowed. Publishing an observation in which only
+ * the topic and the names are set clears all conditions of that topic.
  */
 struct health_observation {
     enum health_topic topic;
     const char *virtual_server; /**< NULL for HEALTH_TOPIC_ENGINE. */
     const char *address;        /**< The real server's address, or NULL. */
     uint16_t port;
-    /** The checks are paused, because the node holds no address of the virtual server. */
+    /**
+     * The checks are paused, because this node currently has none of the virtual server's IP
+     * addresses.
+     */
     bool suspended;
     union {
         struct health_real_observation real;
@@ -78,7 +82,10 @@ extern const struct condition_table health_conditions;
 const char *health_resource(const struct health_observation *observation,
                             char resource[HEALTH_RESOURCE_SIZE]);
 
-/** Add the conditions of an observation to a judgement. */
+/**
+ * Derive the conditions, such as "real server down", from an observation, and add them to
+ * `judgement`.
+ */
 void health_judge(const struct health_observation *observation, struct judgement *judgement);
 
 #endif

@@ -12,7 +12,10 @@
 
 typedef void (*add_fn)(struct metric_table *table, const struct health_service *service);
 
-/* The lock is held for one service at a time, so that checks do not wait for a long reading. */
+/*
+ * Add the metrics of all services to the table. The lock is released after each service, so that
+ * health checks are not blocked for the whole loop.
+ */
 static enum outcome read_services(struct backend *backend, const struct snapshot *running,
                                   struct metric_table *table, add_fn add)
 {
@@ -42,7 +45,10 @@ static void add_virtual(struct metric_table *table, const struct health_service 
         row[3 + i] = service_availability(service, (enum availability_window)i);
 }
 
-/* Set a server's median and 99th percentile latency. Of several checks, the slowest counts. */
+/*
+ * Set a real server's median and 99th percentile check latency. If it has several checks, the
+ * slowest one's values are used.
+ */
 static void set_latencies(double *row, const struct health_server *server)
 {
     static const unsigned shares[] = {50, 99};

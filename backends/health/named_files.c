@@ -1,5 +1,6 @@
 /*
- * The leaves of noria-health that name programs and files of the node.
+ * The leaves of the YANG module noria-health whose values are paths of programs or files on this
+ * node.
  */
 #include "agent/transaction/named_files.h"
 

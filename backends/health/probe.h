@@ -19,7 +19,10 @@ struct health_probe;
 struct probe_timing {
     uint64_t interval;
     uint64_t timeout;
-    /** Replaces `interval` while a subscriber's check result is about to change. */
+    /**
+     * The interval that is used instead of `interval` while a check is being retried, before its
+     * result changes.
+     */
     uint64_t retry;
 };
 
@@ -44,10 +47,10 @@ struct probe_result {
 struct probe_subscriber {
     struct health_probe *probe; /**< From probe_acquire(), or NULL. */
     struct probe_subscriber *next, **link;
-    uint64_t warmup; /**< The first runs of probes are staggered over this time. */
+    uint64_t warmup; /**< The period over which the first runs of new probes are spread out. */
     /**
-     * Called with each result except CHECK_UNABLE. Must neither subscribe nor unsubscribe.
-     * @return Whether the next run should come early, after timing.retry.
+     * Called with each result except CHECK_UNABLE. It must neither subscribe nor unsubscribe.
+     * @return Whether the next run should come early, after the probe's retry interval.
      */
     bool (*noted)(struct probe_subscriber *subscriber, const struct probe_result *result);
 };
@@ -67,13 +70,16 @@ struct probe_status {
     _Atomic uint64_t overdue;
 };
 
-/** The specification of a probe, for probe_acquire(). */
+/**
+ * The description of a check, from which probe_acquire() finds or creates the probe that runs it.
+ */
 struct probe_wish {
     const struct checker *checker;
     struct check_target target;
     struct probe_timing timing;
-    bool tunnel; /**< The check goes through a virtual address (target.toward), in a tunnel. */
-    const struct lyd_node *config; /**< The checker's container. */
+    /** The check is addressed to a virtual address, and is tunnelled to target.toward. */
+    bool tunnel;
+    const struct lyd_node *config; /**< The check's YANG container, such as "http". */
     /* The configured names and addresses, as in struct check_job. */
     const char *server, *server_port, *virtual_name, *virtual_address, *virtual_port;
 };
@@ -95,9 +101,9 @@ void probe_subscribe(struct probe_subscriber *subscriber);
 void probe_unsubscribe(struct probe_subscriber *subscriber);
 
 /**
- * Run a probe at once, unless it is running or its last result is recent enough.
+ * Run a probe's check at once, unless it is already running or its last result is recent enough.
  * @param since The earliest time that counts as recent, in uv_hrtime() time.
- * @return Whether the last result already shows the real server's state after `since`.
+ * @return Whether the last result is recent enough.
  */
 bool probe_refresh(struct health_probe *probe, uint64_t since);
 

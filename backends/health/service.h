@@ -34,7 +34,7 @@ struct health_check {
     int64_t since;
     bool alpha;        /**< The check counts as failed until it has passed once. */
     bool log_failures; /**< Log each failed run while the check does not yet count as failed. */
-    bool by_way;       /**< The check goes through the virtual address. */
+    bool by_way;       /**< The check is addressed to the virtual IP address. */
     int32_t weight;    /**< The weight that the check requests, or CHECK_WEIGHT_NONE. */
     int32_t adjust;    /**< The amount that the check adds to the weight. */
 };
@@ -80,7 +80,7 @@ struct health_server {
     uint16_t port;
     uint32_t weight; /**< As configured. */
     bool inhibit;    /**< The server stays in the IPVS table while it is down. */
-    bool by_way;     /**< One of its checks goes through the virtual address. */
+    bool by_way;     /**< One of its checks is addressed to the virtual IP address. */
     /** The server's own hook commands, or NULL to use those of the service. Owned. */
     char *notify_up, *notify_down;
     size_t check_count;
@@ -88,8 +88,8 @@ struct health_server {
     enum steering_health raw;    /**< The combined result of the checks, before flap damping. */
     /** The effective check result, which is down while the server flaps. */
     enum steering_health health;
-    enum steering_order_kind order; /**< What an operator has ordered. */
-    int32_t order_weight;           /**< The ordered weight, if the order sets a weight. */
+    enum steering_order_kind order; /**< An operator's override, such as a drain. */
+    int32_t order_weight;           /**< The weight from the operator's override, if it sets one. */
     int64_t since; /**< When `health` last changed, in nanoseconds since 1970 UTC. */
     /** When the server came up, in uv_hrtime() time, for the slow start. 0 means long ago. */
     uint64_t up_at;
@@ -98,7 +98,7 @@ struct health_server {
     bool timer_reserved;
     /** The last HEALTH_HISTORY changes, newest first, or NULL if there are none. Owned. */
     struct health_change *history;
-    struct steering_verdict told; /**< What was last passed to agent/steering. */
+    struct steering_verdict told; /**< The check result that was last passed to agent/steering. */
     bool told_once;
 };
 
@@ -108,7 +108,11 @@ struct health_service {
     struct health_engine *engine;
     char *name; /**< Owned. */
     bool inhibit, alpha, omega;
-    bool group; /**< The virtual server is a group, and has the address of its first member. */
+    /**
+     * The virtual server is a group of several addresses. The address fields below hold those of
+     * the first entry in its list "member".
+     */
+    bool group;
     /** Run the checks only while this node holds one of the service's addresses. */
     bool ha_suspend;
     bool suspended; /**< The checks are paused, because this node holds none of the addresses. */
@@ -120,7 +124,10 @@ struct health_service {
     /** Commands that are run when something has changed, or NULL. Owned. */
     char *notify_up, *notify_down, *quorum_up, *quorum_down, *fallback_command;
     char *hook_user; /**< The user that runs the commands, or NULL. Owned. */
-    /** The agent appends no arguments to the commands, except to fallback_command. */
+    /**
+     * Run the commands without the arguments that the agent normally appends. fallback_command
+     * still gets them.
+     */
     bool hooks_bare;
     bool hook_at_start; /**< Also run the quorum command when the service starts. */
     unsigned needed;    /**< How many checks must pass. 0 means all. */
@@ -157,11 +164,13 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
 void service_free(struct health_service *service);
 
 /**
- * Start a virtual server's new service in place of its former service; service_settle() completes
- * the switch. State that both have in common is carried over. A check without a result adopts the
- * result that another service has for the same check, so call this for all services of a commit
- * before settling any. It cannot fail, and a call with 'from' and 'to' swapped undoes it. Defined
- * in service.c.
+ * Start a virtual server's new service (its set of health checks) in place of the old one.
+ * service_settle() completes the switch. State that both have in common is carried over.
+ *
+ * A check without a result takes over the result that another service has for an identical check.
+ * For that to work, call this for all services of a commit before calling service_settle() for any.
+ *
+ * It cannot fail, and a call with `from` and `to` swapped undoes it. Defined in service.c.
  * @param from The active service, which becomes inactive. NULL if there was none.
  * @param to The new service. NULL if the virtual server is no longer checked.
  */
@@ -172,10 +181,16 @@ void service_begin(struct health_engine *engine, struct health_service *from,
 void service_settle(struct health_engine *engine, struct health_service *from,
                     struct health_service *to);
 
-/** Do steering_check_now() for one service, and end its slow starts. In service.c. */
+/**
+ * Run a service's checks at once unless their results are newer than `since`, and end its slow
+ * starts. This implements steering_check_now() for one service. In service.c.
+ */
 bool service_check_now(struct health_service *service, uint64_t since);
 
-/** Stop a service's checks at shutdown. agent/steering keeps its results. In service.c. */
+/**
+ * Stop a service's checks at shutdown. Their last results stay in effect in agent/steering. In
+ * service.c.
+ */
 void service_rest(struct health_service *service);
 
 /** Find a real server, or return NULL. Needs the lock, except on the core thread. In quorum.c. */
@@ -219,12 +234,15 @@ uint32_t server_weight_up(const struct health_server *server);
 void service_count_servers(struct health_service *service);
 
 /**
- * Fetch the operators' orders on a service's real servers. In quorum.c.
- * @return Whether there are any orders, or were any before.
+ * Fetch the operators' overrides, such as drains, for a service's real servers. In quorum.c.
+ * @return Whether there are any overrides, or were any before.
  */
 bool service_read_orders(struct health_service *service);
 
-/** Update a service after the orders on its real servers may have changed. In quorum.c. */
+/**
+ * Update a service after the operators' overrides of its real servers, such as drains, may have
+ * changed. In quorum.c.
+ */
 void service_note_orders(struct health_service *service);
 
 /** Suspend or resume a service's checks after the node's addresses changed. In suspension.c. */
@@ -263,7 +281,10 @@ void hook_quorum(const struct health_service *service, const struct health_quoru
 
 /* Events and log lines, in notices.c. */
 
-/** Return the static noria-health name of a check result, or of a cause. In names.c. */
+/**
+ * Return the name that the YANG module noria-health uses for a check result, or for the cause of a
+ * change. The strings are static. In names.c.
+ */
 const char *health_state_name(enum steering_health health);
 const char *health_cause_name(enum health_cause cause);
 

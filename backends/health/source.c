@@ -12,14 +12,15 @@
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 
 /*
- * Minimum interval between look-ups of the source address of a check that gets replies. Each
- * look-up costs a socket.
+ * The minimum interval between look-ups of a check's source address while the check gets replies.
+ * Each look-up has to open a socket.
  */
 #define NOTE_AGAIN (60 * HEALTH_SECOND)
 
 /*
- * One item of a linked list that caches, for each source address, the real servers that have it
- * too. The cache lets thousands of failing checks share one pass over the virtual servers.
+ * One item of a linked list. It caches, for one source address of health checks, the real servers
+ * that have the same address as a virtual IP address. The cache lets thousands of failing checks
+ * share one pass over the virtual servers.
  */
 struct health_sources {
     struct health_sources *next;
@@ -51,8 +52,9 @@ static bool is_placed_by_vrrp(const struct schema *schema, const struct snapshot
 }
 
 /*
- * Return whether a virtual server, or one of its "member" entries, serves an address.
- * @param marked Whether a firewall mark, which names no address, counts as a match.
+ * Return whether a virtual server, or an entry of its YANG list "member", serves an address.
+ * @param marked Whether a virtual server that is defined by a firewall mark, and so has no address,
+ *     counts as a match.
  */
 static bool serves(const struct lyd_node *server, const union check_address *address, bool marked)
 {
@@ -65,7 +67,9 @@ static bool serves(const struct lyd_node *server, const union check_address *add
     return marked && leaf_value(server, "firewall-mark");
 }
 
-/* @return false for want of memory. */
+/*
+ * Add a virtual server's dr and tun real servers to source->holders. Return false if out of memory.
+ */
 static bool add_holders(struct health_sources *source, const struct lyd_node *server)
 {
     CHILDREN(server, "real-server", real) {
@@ -80,7 +84,7 @@ static bool add_holders(struct health_sources *source, const struct lyd_node *se
     return true;
 }
 
-/* @return NULL for want of memory. */
+/* Build the cache item for one source address. Return NULL if out of memory. */
 static struct health_sources *read_source(const struct schema *schema,
                                           const struct snapshot *running,
                                           const union check_address *address)
@@ -154,8 +158,8 @@ static void note_answer(const struct check_job *job, struct answered_source *ans
 }
 
 /*
- * Return advice for the operator on how to get another source address. With IPv4, adding an address
- * is not enough: the first address in a subnet remains the source.
+ * Return advice for the operator on how to make the check use another source address. With IPv4,
+ * adding an address is not enough, because the first address in a subnet remains the source.
  */
 static const char *advise(const struct check_target *target, const union check_address *source)
 {

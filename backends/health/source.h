@@ -1,8 +1,9 @@
 /*
- * Detect health checks that get no reply because their source is a virtual address. Linux picks a
- * virtual address as the source if the node has no other address towards a real server. With the
- * forwarding methods dr and tun, the real server has that address too, so its reply never leaves
- * the server. With nat, the real server lacks the address, which may even be its gateway.
+ * Detects health checks that get no reply because their source address is a virtual IP address.
+ * Linux picks a virtual address as the source if the node has no other address towards a real
+ * server. With the forwarding methods dr and tun, the real server has that address too, so its
+ * reply never leaves the server. With nat this does not happen, because the real server does not
+ * have the address; it may even use it as its gateway.
  *
  * Core thread.
  */
@@ -12,25 +13,26 @@
 #include "backends/health/probe.h"
 
 /**
- * A cache of the real servers that have each source address too, according to the configuration. A
- * NULL pointer is an empty cache.
+ * A cache that lists, for each source address of health checks, the real servers that have the same
+ * address as a virtual IP address. It is derived from the configuration. A NULL pointer is an empty
+ * cache.
  */
 struct health_sources;
 
 /**
- * The source address to which a health check's real server last replied; all zero at first. It is
- * recorded because a real server that redirects the virtual address with its packet filter does
- * reply to that address.
+ * The source address that a health check used when it last got a reply. It is all zero at first. If
+ * the real server has replied to a virtual address before, for example because it redirects that
+ * address with its packet filter, a later failure is not blamed on the source address.
  */
 struct answered_source {
     union check_address address;
-    uint64_t noted_at; /**< By uv_hrtime(). */
+    uint64_t noted_at; /**< When the address was recorded, from uv_hrtime(). */
 };
 
 /**
- * Change a check result to CHECK_UNABLE if no reply came and the check's source address explains
- * why.
- * @param error Buffer for the result's new error message.
+ * Change a check result to CHECK_UNABLE if no reply came because the check's source is a virtual IP
+ * address that the real server has too.
+ * @param error A buffer for the result's new error message.
  */
 void health_source_excuse(struct health_engine *engine, const struct check_job *job,
                           struct answered_source *answered, struct probe_result *result,

@@ -9,7 +9,10 @@
 #include "backends/health/engine.h"
 #include "backends/health/io/return_path.h"
 
-/* How long a run waits for the IPVS service of its firewall mark, which a commit has just added. */
+/*
+ * How long a check waits for the IPVS service that forwards its firewall mark. That service may not
+ * be ready yet right after the commit that adds it.
+ */
 #define PATIENCE (5 * HEALTH_SECOND)
 
 /* The result of checking the real server's own address. */
@@ -17,13 +20,14 @@ enum own_answer { OWN_UNKNOWN, OWN_ANSWERS, OWN_FAILS };
 
 struct virtual_way {
     struct agent *agent;
-    char *virtual_server, *server; /* With `port`, these identify the way. Owned. */
+    char *virtual_server, *server; /* With `port`, these identify the real server. Owned. */
     uint16_t port;
     bool tunnel;
     /* When waiting for IPVS began, in uv_hrtime() time, or 0 if it is ready. */
     uint64_t waits_since;
     /*
-     * Subscribed to the probe of the server's own address while the virtual address gives no reply.
+     * The subscription to a second check, of the real server's own address. It is active while the
+     * check through the virtual address gets no reply.
      */
     struct probe_subscriber own;
     enum own_answer answer;

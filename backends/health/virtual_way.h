@@ -1,11 +1,10 @@
 /*
- * The extra state of a probe whose packets are addressed to a virtual address and routed through
- * one real server (a "way", see agent/steering/ways.h). It supplies the firewall mark for the
- * packets, and a diagnosis of failures.
+ * The extra state of a health check whose packets are addressed to a virtual IP address and routed
+ * through one particular real server (a "way", see agent/steering/ways.h). It supplies the firewall
+ * mark for the packets, and a diagnosis of failures.
  *
- * While the probe gets no reply, a second probe runs the same check against the real server's own
- * address. A real server that replies there is healthy, and only lacks the virtual address. Core
- * thread.
+ * While the check gets no reply, a second probe runs it against the real server's own address. A
+ * real server that replies there is healthy, and only lacks the virtual address. Core thread.
  */
 #ifndef NORIA_HEALTH_VIRTUAL_WAY_H
 #define NORIA_HEALTH_VIRTUAL_WAY_H

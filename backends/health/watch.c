@@ -27,11 +27,11 @@ static struct health_observation name_observation(enum health_topic topic,
                                        .suspended = service->suspended};
 }
 
-/* Real servers. */
+/* Publishing the conditions of real servers. */
 
 /*
- * Return whether a real server still awaits its first result. With alpha, it starts as down, but
- * has no time of change.
+ * Return whether a real server still awaits its first check result. With the option alpha, such a
+ * server is marked as down, but its `since` time stamp is still 0.
  */
 static bool is_untried(const struct health_server *server)
 {
@@ -77,11 +77,11 @@ void watch_server(const struct health_server *server)
     publish(engine, &observation);
 }
 
-/* Virtual servers. */
+/* Publishing the conditions of virtual servers. */
 
 /*
  * Return whether the quorum would be met if the servers that await their first check passed it.
- * Once there are none, service->tried skips the search.
+ * Once no such server is left, service->tried is set, and later calls skip the loop.
  */
 static bool waits_for_quorum(struct health_service *service)
 {
@@ -128,7 +128,7 @@ void watch_end(const struct health_service *service, const struct health_server 
     publish(service->engine, &observation);
 }
 
-/* The engine. */
+/* Publishing the conditions of the health check engine. */
 
 void watch_engine(struct health_engine *engine, const char *lack)
 {
@@ -141,7 +141,7 @@ void watch_begin(struct health_engine *engine)
     conditions_settle(engine->backend->agent, &health_conditions, SERVERS);
 }
 
-/* The age of results. */
+/* Finding real servers whose check results are missing or overdue. */
 
 static void judge_service(const struct health_service *service, uint64_t now,
                           struct judgement *judgement)
@@ -160,7 +160,10 @@ static void judge_service(const struct health_service *service, uint64_t now,
     }
 }
 
-/* The lock is held for one virtual server at a time, so that checks do not wait. */
+/*
+ * The lock is released after each virtual server, so that health checks are not blocked for the
+ * whole loop.
+ */
 void health_judge_results(struct backend *backend, const struct snapshot *running,
                           struct judgement *judgement)
 {

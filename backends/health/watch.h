@@ -1,7 +1,7 @@
 /*
- * Passes observations of the health checks to their judge (judge.h), and publishes the resulting
- * conditions. Each real server and each quorum is published separately. Core thread, except for
- * health_judge_results().
+ * Passes the state of the health checks to health_judge() (judge.h), and publishes the resulting
+ * conditions, such as "real server down". Each real server and each quorum is published separately.
+ * Core thread, except for health_judge_results().
  */
 #ifndef NORIA_HEALTH_WATCH_H
 #define NORIA_HEALTH_WATCH_H
@@ -26,12 +26,15 @@ void watch_end(const struct health_service *service, const struct health_server 
 /** Publish whether checks can be run. `lack` says why they cannot, and is NULL if they can. */
 void watch_engine(struct health_engine *engine, const char *lack);
 
-/** Clear old alarms of objects that are not checked. Call it once all services have started. */
+/**
+ * Clear the alarms that an earlier run of the agent has left for objects that are no longer
+ * checked. Call it once all services have started.
+ */
 void watch_begin(struct health_engine *engine);
 
 /**
- * Implements backend_ops.judge: report the real servers that lack fresh results. It runs on the
- * reader's thread, so it also detects a stalled core thread.
+ * Report the real servers that lack fresh check results. This implements backend_ops.judge. It runs
+ * on the thread that reads the status, so it works even if the core thread is stalled.
  */
 void health_judge_results(struct backend *backend, const struct snapshot *running,
                           struct judgement *judgement);

@@ -20,7 +20,10 @@ void ipvs_apply(struct backend *backend, struct backend_step *step);
 /** Roll back an applied plan. */
 void ipvs_revert(struct backend *backend, struct backend_step *step);
 
-/** Free a plan, and shut down the directors that it has left unused. */
+/**
+ * Free a transaction's plan, and shut down the directors that are no longer in use after the
+ * transaction.
+ */
 void ipvs_release(struct backend *backend, void *plan);
 
 #endif

@@ -14,7 +14,7 @@ struct ipvs_drains;
 
 /**
  * Start watching drains, both new ones and those that were in progress when the agent stopped.
- * @return To be ended with ipvs_drains_end(). NULL if out of memory.
+ * @return The watcher, which must be freed with ipvs_drains_end(), or NULL if out of memory.
  */
 struct ipvs_drains *ipvs_drains_begin(struct ipvs_directors *directors);
 

@@ -9,12 +9,15 @@
 #include "backends/ipvs/judge_kinds.h"
 #include "backends/ipvs/model/explain.h"
 
-/* How long an offer may wait for the first checks and the device group before it is a fault. */
+/*
+ * How long a route may wait for the first health check results and for the device group before it
+ * is offered to the routing daemon. A longer wait is a fault.
+ */
 #define OFFER_PATIENCE_MS 30000
 
 /*
- * Judging a virtual server's entry in the kernel's table. A function that returns bool returns true
- * if no client is served.
+ * Finding faults in a virtual server's service in the kernel's IPVS table. The functions that
+ * return bool return true if no client is served.
  */
 
 static bool judge_capacity(const struct ipvs_server_observation *server,
@@ -70,7 +73,7 @@ static bool judge_table(const struct ipvs_observation *observation, struct judge
     return false;
 }
 
-/* Judging the path of a virtual server's packets. */
+/* Finding faults on the path of a virtual server's packets. */
 
 static void set_outage(struct condition *condition, bool outage)
 {
@@ -132,9 +135,10 @@ static struct condition *add_forwarding(const struct ipvs_observation *observati
 }
 
 /*
- * Judge the routes to the real servers. Two faults are only warnings: a router may pass the packets
- * of dr on to the real server, and a standby may get its routes together with the address. A
- * standby whose checks are paused need not reach the real servers at all.
+ * Report faults in the routes to the real servers. Two cases are only warnings. With direct
+ * routing, a route through a router may still work, if the router passes the packets on. On a
+ * standby node, a missing route may appear together with the virtual address. A standby whose
+ * health checks are paused need not reach the real servers at all.
  */
 static void judge_routes(const struct ipvs_observation *observation, struct judgement *judgement)
 {
@@ -172,7 +176,10 @@ static void judge_routes(const struct ipvs_observation *observation, struct judg
                    all && !server->standby);
 }
 
-/* Judge a server's route offer. A drain or a failed route is reported on the director instead. */
+/*
+ * Report if a virtual server's route is not offered to the routing daemon, or not exported by it. A
+ * drain or a route that the kernel rejects is reported on the director instead.
+ */
 static void judge_offer(const struct ipvs_server_observation *server, struct judgement *judgement)
 {
     const enum ipvs_offer_status offer = server->offer;
@@ -190,7 +197,7 @@ static void judge_offer(const struct ipvs_server_observation *server, struct jud
                       server->offer_reason);
 }
 
-/* Report what would keep a virtual server on standby from serving. */
+/* For a virtual server on standby, report anything that would prevent it from serving. */
 static void judge_stand_by(const struct ipvs_server_observation *server,
                            struct judgement *judgement)
 {
@@ -245,7 +252,7 @@ static void judge_server(const struct ipvs_observation *observation, struct judg
                           "Clients begin connections, and none of these is established.");
 }
 
-/* Judging a director. */
+/* Finding the conditions of a director. */
 
 static void judge_order(const struct ipvs_observation *observation, const char *director,
                         struct judgement *judgement)
@@ -376,8 +383,9 @@ static void judge_rules(const struct ipvs_observation *observation, const char *
 }
 
 /*
- * The messages for shortages. The limit is printed between `subject` and `effect`. The current
- * count is left out, since each change of it would be sent to the managers.
+ * The alarm texts for resource shortages. The limit is printed between `subject` and `effect`. The
+ * current usage is left out, since each change of it would send an alarm update to the management
+ * stations.
  */
 static const struct {
     enum kind kind;
@@ -443,8 +451,8 @@ static void judge_daemon_down(const struct ipvs_observation *observation, const 
 }
 
 /*
- * Judge the routing daemon, even while no routes are offered: without a daemon the member is not
- * ready, and so would never offer any.
+ * Report faults of the routing daemon. Do so even while the agent offers it no routes: without a
+ * daemon this member is not ready to serve, and so would never offer any.
  */
 static void judge_routing(const struct ipvs_observation *observation, const char *resource,
                           struct judgement *judgement)

@@ -1,6 +1,6 @@
 /*
- * The judge of directors and virtual servers: it derives conditions (faults, pending and unknown
- * states) from an observation. The functions are pure. Any thread.
+ * Derives conditions (faults, pending and unknown states) from what was observed of directors and
+ * virtual servers. The functions are pure. Any thread.
  */
 #ifndef NORIA_IPVS_JUDGE_H
 #define NORIA_IPVS_JUDGE_H
@@ -13,14 +13,20 @@
 
 /** The state of a real server in the kernel's table. */
 enum ipvs_holding {
-    /** The table is too large to read for every status query, so only the drift checks watch it. */
+    /**
+     * The state is unknown, because the table is too large to read for every status query. Only the
+     * periodic drift check verifies this real server.
+     */
     IPVS_HOLDING_UNREAD,
     IPVS_HOLDING_ACTIVE,
     IPVS_HOLDING_QUIET, /**< The real server has weight 0. */
     IPVS_HOLDING_ABSENT,
 };
 
-/** A real server that should take new connections, given its configuration, checks and orders. */
+/**
+ * What was observed of a real server that should take new connections, according to its
+ * configuration, its health checks and any operator's order such as a drain.
+ */
 struct ipvs_real_observation {
     const struct lyd_node *node;
     const char *address, *method;
@@ -31,28 +37,44 @@ struct ipvs_real_observation {
 /** What was observed of a virtual server that should be served. All pointers are borrowed. */
 struct ipvs_server_observation {
     const struct lyd_node *node;
-    bool elsewhere;     /**< Its director has a network namespace of its own. */
+    bool elsewhere;     /**< The virtual server's director has its own network namespace. */
     bool director_down; /**< The director is down, so nothing else is known. */
-    bool suspended; /**< The node is a standby whose checks are paused. The table was not read. */
-    bool standby;   /**< The server has addresses, but none of them is local. */
-    /** An order has put the server on standby. Only the real servers and their routes are known. */
+    /**
+     * This node lacks the virtual address, and ha-suspend has paused the health checks. The IPVS
+     * table was not read.
+     */
+    bool suspended;
+    bool standby; /**< The virtual server has addresses, but none of them is local. */
+    /**
+     * An operator has put the virtual server on standby. Of the other fields, only those about real
+     * servers and their routes are filled in.
+     */
     bool stands_by;
     /**
-     * The server has a route or a bound address, and connection synchronisation has only just
-     * begun.
+     * The director is still receiving the open connections from the other members, since connection
+     * synchronisation has only just begun. Set only for a virtual server with an announced route or
+     * a bound address.
      */
     bool learning;
-    /** Another member holds the address, and its interface here has no carrier. */
+    /**
+     * Another member holds the virtual address, and this node's interface for that address has no
+     * carrier.
+     */
     bool no_carrier;
-    bool changing; /**< The table differs, but the agent is changing it right now. */
+    /** The IPVS table differs from the configuration, but the agent is changing it right now. */
+    bool changing;
 
     int table_error; /**< The errno of reading the table, or 0. */
     enum ipvs_capacity capacity;
     bool quorum_lost; /**< The health checks report the quorum as lost. */
-    bool silent;      /**< All of its real servers are silent (director/silence.h). */
+    /** Clients start connections, but no real server seems to answer (director/silence.h). */
+    bool silent;
     bool lacks_rules; /**< The server's nftables rules are not as configured. */
 
-    /* Each of these is the server's first address with that problem, or NULL. */
+    /*
+     * Each of the next four fields is the virtual server's first address with that problem, or
+     * NULL.
+     */
     const char *absent;   /**< The address is not local, not floating, and not managed by VRRP. */
     const char *cut_off;  /**< The address's interface is down, or has no carrier. */
     const char *unlinked; /**< Like `cut_off`, but packets may arrive on other interfaces. */
@@ -63,13 +85,21 @@ struct ipvs_server_observation {
     int route_error;        /**< The errno of looking up the real servers' routes, or 0. */
     bool some_forward_ipv4; /**< At least one interface forwards IPv4. */
 
-    /** NULL if the server announces no route. The fields below are then unset. */
+    /**
+     * The virtual server's `announce` configuration, or NULL if it announces no route. With NULL,
+     * the fields below are unset.
+     */
     const struct lyd_node *announce;
     enum ipvs_offer_status offer;
-    const char *offer_reason; /**< Why the route is not offered, as a clause. */
-    int64_t offer_waited;     /**< How long the offer has waited, in milliseconds. */
-    bool unexported;          /**< The routing daemon exports one of its routes to no neighbour. */
-    bool offer_floats;        /**< The absent address may legitimately be on another node. */
+    /** Why the route is not offered to the routing daemon, as a clause for a message. */
+    const char *offer_reason;
+    /** How long the route has been waiting to be offered to the routing daemon, in milliseconds. */
+    int64_t offer_waited;
+    /**
+     * One of the virtual server's routes is not exported to any neighbour by the routing daemon.
+     */
+    bool unexported;
+    bool offer_floats; /**< The absent address may legitimately be on another node. */
 };
 
 /** The buffer size for ipvs_resource(). */
@@ -91,7 +121,7 @@ const struct condition_kind *ipvs_shortage_alarm(enum shortage_kind kind, const 
 const char *ipvs_resource(const struct ipvs_observation *observation,
                           char resource[IPVS_RESOURCE_SIZE]);
 
-/** Add the conditions of an observation to a judgement. */
+/** Derive the conditions, such as faults, from `observation`, and add them to `judgement`. */
 void ipvs_judge(const struct ipvs_observation *observation, struct judgement *judgement);
 
 #endif

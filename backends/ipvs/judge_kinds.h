@@ -1,5 +1,5 @@
 /*
- * The indexes into ipvs_conditions. Only the files of the judge include this header.
+ * The indexes into the table ipvs_conditions. Only judge.c and judge_kinds.c include this header.
  */
 #ifndef NORIA_IPVS_JUDGE_KINDS_H
 #define NORIA_IPVS_JUDGE_KINDS_H

@@ -1,5 +1,5 @@
 /*
- * All values come from the cached reading of the kernel's table, which readers of the operational
+ * All metrics come from the cached copy of the kernel's IPVS table, which requests for operational
  * state also use.
  */
 #include "backends/ipvs/metrics.h"
@@ -105,8 +105,9 @@ static bool add_group(struct metric_table *table, const struct lyd_node *node,
 }
 
 /*
- * Return the cached reading of a director's table, or NULL if it cannot be read.
- * @param since The oldest acceptable reading (metric_table.since), or 0 to follow the policy.
+ * Return the cached copy of a director's IPVS table, or NULL if the table cannot be read.
+ * @param since A copy that was read before this time is too old (metric_table.since). With 0, the
+ *     director's configured cache age applies.
  */
 static struct ipvs_reading *read_engine(struct ipvs_engine *engine, const struct snapshot *running,
                                         uint64_t since)
@@ -124,7 +125,7 @@ static struct ipvs_reading *read_engine(struct ipvs_engine *engine, const struct
     return NULL;
 }
 
-/* Add the rows for all virtual servers of a director. */
+/* Add the metric rows for all virtual servers of a director. */
 static bool add_servers(struct metric_table *table, const struct snapshot *running,
                         const struct ipvs_engine *engine, const struct ipvs_reading *reading,
                         add_fn add)
@@ -175,7 +176,10 @@ static enum outcome read_real(struct backend *backend, const struct snapshot *ru
     return read_servers(backend, running, table, add_reals, err);
 }
 
-/* Set a director's numbers of services and destinations, and sum the destinations' connections. */
+/*
+ * Fill in a director's metrics for the number of services, the number of destinations, and the
+ * total connections of the destinations.
+ */
 static void set_sizes(double *row, const struct ipvs_table *held)
 {
     uint64_t destinations = 0, active = 0, inactive = 0;

@@ -24,10 +24,11 @@
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 
 /*
- * The kernel's table is read for at most this many virtual servers, and as many further members of
- * groups. A larger configuration is judged by its check results and orders alone, unless its real
- * servers can fill up or another reader has just read the table. The alarm 'drift' still reports
- * changes by other programs.
+ * A status query reads the kernel's table for at most this many virtual servers, plus this many
+ * further members of virtual server groups. In a larger configuration, a virtual server's status
+ * comes only from its check results and from operators' orders such as drains. The exceptions are
+ * servers whose real servers can reach a connection limit, and the case that a fresh copy of the
+ * table is cached. The alarm 'drift' still reports changes by other programs.
  */
 #define READ_MOST 200
 
@@ -40,7 +41,7 @@
 /* The addresses of the enabled VRRP instances, sorted. */
 struct moving {
     struct ipvs_prefixes all;
-    struct ipvs_prefixes dropped; /* those whose packets keepalived's packet filter drops */
+    struct ipvs_prefixes dropped; /* the addresses whose packets keepalived's packet filter drops */
 };
 
 /* What is known of one director while its virtual servers are observed. */
@@ -50,14 +51,14 @@ struct survey {
     const struct moving *moving;
     struct ipvs_reach reach;
     struct ipvs_lease lease;
-    bool grouped;                 /* the node is a member of a device group */
-    bool learning;                /* the director is learning open connections from other members */
-    bool down;                    /* the director cannot be read at all */
-    size_t reads_left;            /* how many more single services may be read */
-    size_t members_left;          /* how many more group members may be read */
-    bool reads_all;               /* if false, only services that can fill up are read */
-    struct ipvs_reading *reading; /* a reading of the whole table, or NULL */
-    int error;                    /* the errno of the last read of the table */
+    bool grouped;        /* the node is a member of a device group */
+    bool learning;       /* the director is learning open connections from other members */
+    bool down;           /* the director cannot be read at all */
+    size_t reads_left;   /* how many more services may be read one by one */
+    size_t members_left; /* how many more members of virtual server groups may be read */
+    bool reads_all;      /* If false, only services that can reach a connection limit are read. */
+    struct ipvs_reading *reading;        /* a reading of the whole table, or NULL */
+    int error;                           /* the errno of the last read of the table */
     struct ipvs_real_observation *reals; /* the real servers of the current virtual server */
     size_t real_room;
 };
@@ -79,7 +80,10 @@ static bool takes_clients(const struct survey *survey, const struct steering_key
                                                      : sum.weight > 0);
 }
 
-/* Observe the real servers that take clients. Return how many have an upper threshold. */
+/*
+ * Record the state of the real servers that should take new clients. Return how many of them have
+ * an upper threshold.
+ */
 static size_t observe_reals(struct survey *survey, const char *name,
                             struct ipvs_server_observation *server)
 {
@@ -111,8 +115,9 @@ static size_t observe_reals(struct survey *survey, const char *name,
 /* The kernel's table. */
 
 /*
- * Read one service, singly or from the cached table. Return NULL if it is missing, or on error.
- * @param own An empty table, which holds the service if that is read singly.
+ * Read one service, either directly from the kernel or from the cached table. Return NULL if it is
+ * missing, or on error.
+ * @param own An empty table, which stores the service if it is read directly.
  */
 static const struct ipvs_service *read_service(struct survey *survey, size_t *reads_left,
                                                const struct ipvs_service_id *id,
@@ -131,7 +136,10 @@ static const struct ipvs_service *read_service(struct survey *survey, size_t *re
     return own->services;
 }
 
-/* Return whether the service can fill up, so that the kernel's connection counts must be read. */
+/*
+ * Return whether the service can reach a connection limit. If so, its connection counts must be
+ * read from the kernel.
+ */
 static bool can_fill_up(const struct ipvs_server_observation *server, size_t limited)
 {
     if (server->real_count && limited == server->real_count)
@@ -159,8 +167,8 @@ static bool find_reals(struct survey *survey, const struct ipvs_service *service
 }
 
 /*
- * Return the worst capacity of the group members after the first. Of a range, only the first
- * service is read.
+ * Return the worst capacity among the members of a virtual server group, skipping the first member.
+ * For a member that is an address range, only the first service is read.
  */
 static enum ipvs_capacity read_members(struct survey *survey, const struct lyd_node *server)
 {
@@ -196,8 +204,9 @@ static bool is_changing(const struct survey *survey, const struct entry *entry,
 }
 
 /*
- * Return whether a service has an outage by silent real servers. The counters of `service`, which
- * is NULL if it was not read, may show that the outage is over.
+ * Return whether a service is down because none of its real servers answers clients
+ * (director/silence.h). `service` is NULL if it was not read. Otherwise its counters may show that
+ * the outage is over.
  */
 static bool is_silent(struct ipvs_engine *engine, const struct ipvs_service_id *id,
                       const struct ipvs_service *service)
@@ -267,7 +276,8 @@ static bool is_elsewhere(const struct survey *survey, const struct ipvs_prefix *
 }
 
 /*
- * Return whether an address is neither local nor VRRP's. VRRP runs only in the agent's namespace.
+ * Return whether an address is neither local nor managed by VRRP. VRRP addresses count only for a
+ * director in the agent's own namespace, since VRRP runs only there.
  */
 static bool is_absent(const struct survey *survey, const struct ipvs_prefix *address)
 {
@@ -286,7 +296,10 @@ static bool is_dropped(const struct survey *survey, const struct ipvs_prefix *ad
     return !survey->engine->path && ipvs_prefixes_have(&survey->moving->dropped, address);
 }
 
-/* An address on a dummy interface is not cut off when that is down: packets come by other ones. */
+/*
+ * Return whether an address is unreachable because its interface is down. A dummy interface does
+ * not count, since packets for its addresses arrive on other interfaces.
+ */
 static bool is_cut_off(const struct survey *survey, const struct ipvs_prefix *address)
 {
     return is_unlinked(survey, address) && !ipvs_prefixes_have(&survey->reach.parked, address);
@@ -302,7 +315,10 @@ static void observe_addresses(const struct survey *survey, struct ipvs_server_ob
     if (server->absent && leaf_is(node, "floating-address", "true"))
         server->absent = NULL;
     if (server->absent && child_node(node, "bind-address")) {
-        /* The address may have been added since the kernel was read, or be about to be. */
+        /*
+         * The agent may have added the address since the kernel was read, or may be about to add
+         * it.
+         */
         const enum ipvs_placed placed = ipvs_placement_state(survey->engine->placement, node);
         server->no_carrier = placed == IPVS_UNLINKED;
         server->offer_floats = placed == IPVS_ELSEWHERE || placed == IPVS_UNLINKED ||
@@ -319,7 +335,10 @@ static void observe_addresses(const struct survey *survey, struct ipvs_server_ob
     server->some_forward_ipv4 = survey->reach.some_forward_ipv4;
 }
 
-/* Observe a server's route offer. `reason` is a buffer for a text that the observation borrows. */
+/*
+ * Record whether a virtual server's route is offered to the routing daemon, and if not, why.
+ * `reason` is a buffer for the explanation, which `server` then points to.
+ */
 static void observe_offer(const struct survey *survey, const char *name,
                           struct ipvs_server_observation *server, char reason[IPVS_DRAIN_TEXT_SIZE])
 {
@@ -371,7 +390,10 @@ static void observe_server(struct survey *survey, const struct entry *entry, boo
                survey->judgement);
 }
 
-/* A director that is down is not queried, since each query would try to load the module. */
+/*
+ * Prepare to read a director's state. A director that is down is not queried, since each query
+ * would try to load the module ip_vs.
+ */
 static void begin_survey(struct survey *survey, size_t servers)
 {
     struct ipvs_engine *engine = survey->engine;
@@ -412,8 +434,9 @@ static void observe_servers(struct survey *survey, const struct entry_list *serv
 }
 
 /*
- * While the director "main" is down it is not marked as seen, so the core reports it as unknown,
- * with the backend's reason.
+ * Report a director's drain, and mark the director as examined. The director "main" is not marked
+ * while it is down. The agent's core then reports it as unknown, with the reason why the backend is
+ * down.
  */
 static void observe_director(struct ipvs_engine *engine, const struct snapshot *running,
                              struct judgement *judgement)

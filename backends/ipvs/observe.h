@@ -8,7 +8,8 @@
 #include "agent/core/backend.h"
 
 /**
- * Implements backend_ops.judge: observe each director and virtual server, and pass it to judge.h.
+ * Read the state of each director and virtual server, and add the resulting conditions, such as
+ * faults, to `judgement`. Implements backend_ops.judge.
  */
 void ipvs_observe(struct backend *backend, const struct snapshot *running,
                   struct judgement *judgement);

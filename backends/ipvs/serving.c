@@ -1,5 +1,5 @@
 /*
- * Puts virtual servers into service, or takes them out of it, when an order says so.
+ * Puts virtual servers into service, or takes them out of service, on an operator's command.
  */
 #include "backends/ipvs/serving.h"
 
@@ -20,8 +20,8 @@ static bool is_on(const struct ipvs_engine *engine, const struct entry *entry)
 }
 
 /*
- * Validate virtual servers before an order puts them into service. A commit checks only little of a
- * virtual server that is not enabled.
+ * Validate virtual servers before an operator's command puts them into service. This is needed
+ * because a commit skips most checks for a disabled virtual server.
  */
 static enum outcome check(void *arg, const struct entry *const *entries, size_t count,
                           struct error *err)
@@ -73,8 +73,8 @@ static enum outcome follow_on(struct ipvs_engine *engine, const struct entry *co
 }
 
 /*
- * Apply the orders. The IPVS services are added before their addresses, so that no client is
- * refused.
+ * Carry out the operators' commands "serve" and "stand-by". The IPVS services are added before
+ * their addresses, so that no client is refused.
  */
 static enum outcome follow(void *arg, const struct entry *const *entries, size_t count,
                            struct error *err)

@@ -10,8 +10,9 @@
 #include "backends/ipvs/director/part.h"
 
 /**
- * Check that no other virtual server needs an IPVS service that the planned part wants. The check
- * costs nothing if there is no group, and scans all virtual servers if the change touches a group.
+ * Check that no other virtual server needs an IPVS service that `part`, one director's share of a
+ * change, wants. The check costs nothing if no virtual server is a group, and scans all virtual
+ * servers if the change touches a group.
  * @return REFUSED (data-not-unique) on a conflict, with the path of the changed virtual server.
  */
 enum outcome ipvs_rivals_check(const struct ipvs_directors *directors, const struct snapshot *after,

@@ -21,7 +21,10 @@
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define LOOK_MS 3000
 #define FRESH_MS 30000
-/* The number of directors read in one poll: main, and the others in rotation. */
+/*
+ * The most directors that one poll reads. The director "main" is always read, and the others take
+ * turns.
+ */
 #define GAUGED_MOST 4
 
 struct ipvs_watch {
@@ -29,12 +32,13 @@ struct ipvs_watch {
     uv_timer_t timer;
     struct readiness_follower follower;
     struct offload *gauging; /* The running read of resource usage, or NULL. */
-    size_t turn;             /* The index of the last director read, other than main. */
+    /* The index of the director that was read last, not counting the director "main". */
+    size_t turn;
 };
 
 /*
- * The kernel resource usage that a helper thread reads. For directors other than main, it reads
- * only the conntrack table, because all other resources are shared with main.
+ * The kernel resource usage that a helper thread reads. For directors other than "main", only the
+ * conntrack table is read, because they share all other resources with "main".
  */
 struct gauging {
     size_t count;
@@ -79,8 +83,9 @@ static void gauge(const char *subject, void *data)
 }
 
 /*
- * Publish a director's resource shortages. The result for the director main expires after FRESH_MS,
- * so it also shows that the core thread still manages the IPVS tables.
+ * Publish a director's resource shortages. The result for the director "main" expires after
+ * FRESH_MS unless it is published again. It thus doubles as a sign that the core thread still
+ * manages the IPVS tables.
  */
 static void publish_shortages(struct agent *agent, const struct gauged *director)
 {

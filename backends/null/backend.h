@@ -1,6 +1,6 @@
 /*
- * The null backend keeps its configuration in memory, and refuses, fails or delays a step on
- * request. It lets tests run the whole agent without root or kernel support.
+ * The null backend keeps its configuration in memory. On request, it refuses, fails or delays a
+ * phase of a commit. It lets tests run the whole agent without root or kernel support.
  */
 #ifndef NORIA_NULL_BACKEND_H
 #define NORIA_NULL_BACKEND_H

@@ -17,9 +17,10 @@ struct null_call;
 
 /** The private state of the null backend. */
 struct null_backend {
-    uv_mutex_t lock; /**< Guards items, which readers access from their own threads. */
+    uv_mutex_t lock; /**< Guards `items`, which other threads read. */
     struct held *items;
-    struct null_call *calls; /**< The calls that are being delayed. Core thread. */
+    /** The rpcs and actions whose replies are being delayed. Core thread. */
+    struct null_call *calls;
 };
 
 #endif

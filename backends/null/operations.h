@@ -1,6 +1,6 @@
 /*
- * The operations of the null backend. Each call is refused, fails or is delayed as its input
- * requests.
+ * The rpcs and actions of the null backend. The input of each call says whether the call is to be
+ * refused, to fail or to be delayed.
  */
 #ifndef NORIA_NULL_OPERATIONS_H
 #define NORIA_NULL_OPERATIONS_H
@@ -18,7 +18,7 @@ extern const struct backend_operation null_operations[];
 void null_judge(struct backend *backend, struct backend_call *call);
 void null_sum(struct backend *backend, struct backend_call *call);
 
-/** End the calls that are being delayed. Core thread. */
+/** End the rpcs and actions whose replies are being delayed. Core thread. */
 void null_operations_stop(struct null_backend *null);
 
 #endif

@@ -51,8 +51,8 @@ static void make_path(char path[STORAGE_PATH_SIZE], const char *folder, const ch
 }
 
 /*
- * Return whether name, a tag such as UUID=... or any path from fstab(5), refers to the device of an
- * active volume.
+ * Return whether `name` refers to the device of an active volume. `name` is a path, or an fstab(5)
+ * tag such as UUID=....
  */
 static bool is_device(const char *name, const struct kernel_device *device)
 {
@@ -144,7 +144,7 @@ static bool has_system(const struct kernel_view *view, const struct lvm_group *g
     return false;
 }
 
-/* Whether a resource of the cluster activates a group or mounts one of its volumes. */
+/* Return whether a pacemaker resource activates the volume group, or mounts one of its volumes. */
 static bool is_of_cluster(const struct adoption *adoption, const struct lvm_group *group)
 {
     static const char mark[] = "value=\"";

@@ -71,7 +71,7 @@ static void stop(struct backend *backend)
     transactions_unfollow(backend->agent->transactions, &storage->follower);
     storage_worker_end(storage);
     storage_watch_end(storage);
-    /* While this flag is set, the tools of storage_leave() would be cut short. */
+    /* Clear the flag `ending`, since it would abort the programs that storage_leave() runs. */
     atomic_store(&storage->ending, false);
     storage_leave(storage);
     orders_close(storage->orders);

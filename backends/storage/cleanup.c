@@ -1,11 +1,12 @@
 /*
- * A cleanup is a former configuration of a volume group whose volumes may still be mounted or
- * active. A rollback or an undo leaves a cleanup when a file system is busy. The agent retries
- * until the node matches its configuration, and then clears the alarm rollback-failed.
+ * A "cleanup" records a former configuration of a volume group whose volumes may still be mounted
+ * or active. One is added when a busy file system keeps a rollback from finishing. The agent
+ * retries the unmounts until the node matches its configuration, and then clears the alarm
+ * rollback-failed.
  *
- * A commit that is being applied, or is unconfirmed, has a dormant cleanup. A restart of the agent
- * rolls such a commit back without a transaction, and the cleanup then names the volumes to
- * unmount.
+ * A commit that is being applied, or is unconfirmed, also has a cleanup, which is dormant. If the
+ * agent restarts, that commit is rolled back without a transaction. The cleanup then tells the
+ * agent which volumes to unmount.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -35,7 +36,10 @@ static void note_change(struct storage *storage)
         state_file_changed(storage->cleanups_file);
 }
 
-/* Add a cleanup, which takes ownership of group. Return NULL if out of memory. */
+/*
+ * Add a record of volumes that may have to be unmounted. The record takes ownership of `group`.
+ * Return NULL if out of memory.
+ */
 static struct storage_cleanup *add(struct storage *storage, struct storage_group *group)
 {
     struct storage_cleanup *cleanup = group ? calloc(1, sizeof(*cleanup)) : NULL;
@@ -103,7 +107,7 @@ void storage_cleanups_report(struct storage *storage)
         backend_report_restored(storage->backend);
 }
 
-/* Retrying cleanups. */
+/* Retrying the unmounts that a rollback could not finish. */
 
 struct attempt {
     struct storage_job job; /* Must be first, for the cast from a job. */
@@ -174,7 +178,7 @@ void storage_cleanups_retry(struct storage *storage)
     }
 }
 
-/* Storing the cleanups in a state file. */
+/* The state file that lists the volumes that are still to be unmounted. */
 
 /*
  * Write one line for each group, followed by one for each of its disks and volumes. "-" stands for
@@ -268,8 +272,8 @@ bool storage_cleanups_open(struct storage *storage)
     struct state_file *file = state_file_open(&type, storage->backend->loop,
                                               storage->backend->agent->options.state_dir, storage);
     /*
-     * Count the cleanups before cleanups_file is set, so that the unchanged file is not written
-     * again.
+     * Call note_change(), which counts the loaded records, before `cleanups_file` is set. Otherwise
+     * it would write the unchanged file again.
      */
     note_change(storage);
     storage->cleanups_file = file;

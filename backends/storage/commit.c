@@ -21,13 +21,18 @@ struct plan {
     struct storage_part *parts;
     size_t count;
     enum outcome outcome;
-    unsigned turn; /* The worker's job count when the plan was made. */
+    /* The number of jobs that the worker thread had started when the plan was made. */
+    unsigned turn;
     /*
-     * The plan must be made again, because another member of the device group takes part in the
-     * change.
+     * The plan must be made again before it runs, because another member of the device group
+     * applies the same change to the shared storage.
      */
     bool outdated;
-    bool mounts_noted; /* Dormant cleanups (cleanup.c) have been added for this plan's mounts. */
+    /*
+     * The volumes that this plan mounts have been recorded, to be unmounted after a crash
+     * (cleanup.c).
+     */
+    bool mounts_noted;
     bool applied;
 };
 
@@ -64,9 +69,9 @@ static void free_plan(struct storage *storage, struct plan *plan)
     free(plan);
 }
 
-/* Prepare. */
+/* The prepare phase of a transaction. */
 
-/* Refuse to destroy a logical volume on which something that stays configured is built. */
+/* Refuse to destroy a logical volume that a configured DRBD resource or volume group still uses. */
 static enum outcome check_users(struct storage *storage, const struct storage_part *part,
                                 struct backend_step *step)
 {
@@ -92,8 +97,8 @@ static enum outcome plan_part(struct storage *storage, struct storage_part *part
     if (outcome == DONE || !step->rollback)
         return outcome == DONE ? check_users(storage, part, step) : outcome;
     /*
-     * A rollback must restore the configuration even if this group cannot be changed now, so only
-     * record the fault.
+     * A rollback must restore the configuration even if this volume group cannot be changed now. So
+     * record the fault, and do not fail.
      */
     storage_plan_free(&part->plan);
     snprintf(part->fault, sizeof(part->fault), "%s", error_message(&step->error));
@@ -203,7 +208,7 @@ void storage_prepare(struct backend *backend, struct backend_step *step)
         step_done(step, plan->outcome);
 }
 
-/* Apply and revert. */
+/* The apply and revert phases of a transaction. */
 
 static void undo_parts(struct storage *storage, struct plan *plan, size_t count)
 {
@@ -212,8 +217,8 @@ static void undo_parts(struct storage *storage, struct plan *plan, size_t count)
 }
 
 /*
- * Describe what a failed undo has left behind, for all parts. Return a string that the caller
- * frees, or NULL if nothing is left.
+ * Describe the changes that could not be undone, in all volume groups of the plan. Return a string
+ * that the caller frees, or NULL if everything was undone.
  */
 static char *describe_left(const struct plan *plan)
 {
@@ -237,8 +242,8 @@ static void fail_part(struct plan *plan, const struct storage_part *part, const 
 }
 
 /*
- * Add a cleanup for whatever a failed undo has left mounted, so that the agent keeps trying to
- * unmount it. Core thread.
+ * Record the volumes that a failed undo has left mounted (cleanup.c), so that the agent keeps
+ * trying to unmount them. Core thread.
  */
 static void keep_cleanups(struct storage *storage, const struct plan *plan)
 {
@@ -251,8 +256,8 @@ static void keep_cleanups(struct storage *storage, const struct plan *plan)
 }
 
 /*
- * Make the plan again if another job or another member may have changed the storage since the
- * planning. Return whether the plan can run.
+ * Make the plan again if another job, or another member of the device group, may have changed the
+ * storage since the planning. Return whether the plan can run.
  */
 static bool renew(struct storage_job *job)
 {
@@ -323,8 +328,8 @@ static void on_applied(struct storage_job *job)
 }
 
 /*
- * Add a dormant cleanup (cleanup.c) for each group in which the plan mounts a volume. Return
- * whether any was added.
+ * Record each volume group in which the plan mounts a volume, so that the mounts can be undone if
+ * the agent crashes during the commit (cleanup.c). Return whether any group was recorded.
  */
 static bool note_mounts(struct storage *storage, struct plan *plan)
 {
@@ -338,8 +343,9 @@ static bool note_mounts(struct storage *storage, struct plan *plan)
 }
 
 /*
- * Store the pending removals, then store the cleanups, and only then run the steps, so that the
- * agent can recover from a crash. on_noted() calls this function again after each store.
+ * Write the pending removals to disk, then the list of planned mounts, and only then run the plan,
+ * so that the agent can recover from a crash. on_noted() calls this function again after each
+ * write.
  */
 static void store_or_run(struct storage *storage, struct plan *plan)
 {
@@ -435,7 +441,7 @@ void storage_revert(struct backend *backend, struct backend_step *step)
     step_done(step, DONE);
 }
 
-/* Release. */
+/* Releasing the plan when a transaction has ended. */
 
 static void tidy_up(void *arg)
 {
@@ -470,8 +476,9 @@ void storage_release(struct backend *backend, void *data)
 }
 
 /*
- * Handle the end of a confirmed commit. Its confirmation or rollback need not change storage, so
- * the backend may get no step for it.
+ * Handle the confirmation or the rollback of a confirmed commit. This callback is needed because
+ * that transaction may change no storage, in which case the backend's other callbacks are not
+ * called.
  */
 void storage_transaction_ended(void *arg, const struct change_set *changes)
 {

@@ -44,8 +44,9 @@ bool storage_may_take_disk(const struct storage_terms *terms, const struct stora
 }
 
 /*
- * Ignore the prefix "dos-" in the content's name: a boot sector in front of a file system looks
- * like a partition table.
+ * Return whether the volume holds its configured file system. The prefix "dos-" of the detected
+ * type is ignored, because a boot sector in front of a file system looks like a DOS partition
+ * table.
  */
 bool storage_has_file_system(const struct storage_volume *volume,
                              const struct disk_content *content)

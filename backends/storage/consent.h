@@ -1,6 +1,6 @@
 /*
- * Decides whether the content of a device may be overwritten. All plans and steps use these checks.
- * Any thread.
+ * Decides whether the content of a device may be overwritten. Both the planning and the execution
+ * of a storage change use these checks. Any thread.
  */
 #ifndef NORIA_STORAGE_CONSENT_H
 #define NORIA_STORAGE_CONSENT_H
@@ -19,8 +19,8 @@ struct storage_terms {
 };
 
 /**
- * Return whether a disk may be added to a volume group.
- * @param[out] text The reason if it may not.
+ * Return whether a disk may be added to a volume group, which overwrites its content.
+ * @param[out] text The reason for a refusal.
  */
 bool storage_may_take_disk(const struct storage_terms *terms, const struct storage_disk *disk,
                            const struct disk_content *content, char text[512]);
@@ -31,13 +31,13 @@ bool storage_may_take_disk(const struct storage_terms *terms, const struct stora
  */
 bool storage_is_held(const char *group, const char *volume, char text[512]);
 
-/** Whether a volume holds the file system that it is configured to have. */
+/** Return whether a volume holds the file system that it is configured to have. */
 bool storage_has_file_system(const struct storage_volume *volume,
                              const struct disk_content *content);
 
 /**
  * Return whether a volume that lacks its configured file system may be formatted.
- * @param[out] text The reason if it may not.
+ * @param[out] text The reason for a refusal.
  */
 bool storage_may_format(const struct storage_terms *terms, const char *group,
                         const struct storage_volume *volume, const struct disk_content *content,

@@ -32,7 +32,7 @@ static const char *read_fencing(const struct schema *schema, const struct snapsh
     return node ? leaf_value(node, "fencing") : NULL;
 }
 
-/* Whether the configuration of the cluster turns its fencing off. */
+/* Return whether the cluster's configuration turns pacemaker's fencing off. */
 static bool is_fencing_off(const struct schema *schema, const struct snapshot *running)
 {
     const struct lyd_node *option =
@@ -74,7 +74,8 @@ enum outcome storage_check_fencing(const struct schema *schema, const struct sna
 
 /*
  * Build the text of dlm.conf. enable_helper lets lvextend refresh a volume's device on all nodes.
- * Startup fencing is off, because the first node to share a group would fence all the others.
+ * Startup fencing is off, because the first node to start a shared volume group would otherwise
+ * fence all the others.
  */
 static char *make_conf(const struct lyd_node *node)
 {
@@ -129,7 +130,10 @@ static char *copy_conf(struct storage *storage)
     return conf;
 }
 
-/* Record that dlm.conf is up to date, unless the wanted text has changed since conf was copied. */
+/*
+ * Record that dlm.conf is up to date, unless the wanted text has changed since the caller made the
+ * copy `conf`.
+ */
 static void note_written(struct storage *storage, const char *conf)
 {
     uv_mutex_lock(&storage->lock);
@@ -181,7 +185,7 @@ bool storage_fencing_is_in_force(struct storage *storage)
     return same;
 }
 
-/* A dlm.conf that Noria has not written is left unchanged. */
+/* Write dlm.conf. An existing file that Noria has not written is left unchanged. */
 bool storage_fencing_write(struct storage *storage, char text[512])
 {
     char *wanted = copy_conf(storage);

@@ -51,9 +51,9 @@ static bool make(struct storage *storage, const struct storage_part *part,
 
 /*
  * Decide whether to create the file system, which requires a volume that is empty or may be
- * overwritten. A volume that this plan has created counts as empty, even if it still shows old
- * data.
- * @return 1 to create it, 0 if it exists already, or -1 if refused, with the reason in text.
+ * overwritten. A volume that the same commit has just created counts as empty, even if it still
+ * shows old data.
+ * @return 1 to create it, 0 if it exists already, or -1 if refused, with the reason in `text`.
  */
 static int is_to_make(struct storage *storage, const struct storage_part *part,
                       const struct storage_step *step, struct disk_content *content, char text[512])
@@ -75,8 +75,8 @@ static int is_to_make(struct storage *storage, const struct storage_part *part,
 }
 
 /*
- * Return whether the device needs no wiping before mkfs. mkfs replaces these signatures itself,
- * after it has checked that the new file system fits.
+ * Return whether the device needs no wiping before mkfs. mkfs itself replaces the signatures of
+ * ext4, XFS and GFS2, and does so only after it has checked that the new file system fits.
  */
 static bool is_left_to_mkfs(const struct disk_content *content)
 {
@@ -157,8 +157,8 @@ bool storage_is_mounted_at(const char *device, const char *point)
 }
 
 /*
- * Return whether a file system of another device is mounted on the folder. mount would hide that
- * file system, and umount would remove it.
+ * Return whether another device's file system is mounted on the folder. Mounting there would hide
+ * that file system, and unmounting the folder would unmount the wrong one.
  */
 static bool is_taken(const char *device, const char *point, char text[512])
 {

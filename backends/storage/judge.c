@@ -14,7 +14,10 @@
 #define START_SECONDS 20
 #define SANLOCK_START_SECONDS 50
 
-/* LVM suspends a volume for a moment to change it, and GFS2 recovers when a node mounts it. */
+/*
+ * How long blocked I/O is tolerated before it counts as a fault. Short pauses are normal: LVM
+ * suspends a volume to change it, and GFS2 runs a recovery when a node mounts it.
+ */
 #define PAUSE_SECONDS 5
 
 enum {
@@ -65,8 +68,8 @@ static const struct condition_kind kinds[] = {
 const struct condition_table storage_conditions = CONDITION_TABLE(kinds);
 
 /*
- * Report that a group differs from its configuration. All differences share one condition of the
- * group, which keeps the text of the first.
+ * Report that a volume group differs from its configuration. The group has only one such condition,
+ * so if there are several differences, the text of the first is shown.
  */
 
 __attribute__((format(printf, 3, 4))) static void
@@ -127,7 +130,10 @@ static void compare_volumes(const struct storage_group_seen *seen, struct judgem
             differs(seen, judgement,
                     "%s has only %" PRIu64 " MiB. The action create of the group enlarges it.",
                     volume->name, there->size / MEBIBYTE);
-        /* The cluster backend judges a group that the cluster manager runs. */
+        /*
+         * If pacemaker runs the volume group, the cluster backend checks its activation and its
+         * mounts.
+         */
         else if (wrong && !seen->group->lent)
             differs(seen, judgement, "%s %s.", volume->name, wrong);
     }
@@ -222,8 +228,8 @@ static void judge_volume(const struct storage_group_seen *of, const struct stora
 }
 
 /*
- * Judge whether the group is starting, stopping, or differs from its configuration. Return false if
- * the observation cannot show whether the group matches its configuration.
+ * Report if the volume group is starting, is stopping, or differs from its configuration. Return
+ * false if the observation cannot show whether the group matches its configuration.
  */
 static bool judge_progress(const struct storage_group_seen *seen, struct judgement *judgement)
 {
@@ -287,8 +293,8 @@ static void judge_daemons(const struct storage_locks_seen *seen, struct judgemen
 {
     const char *manager = seen->sanlock ? "sanlock" : "dlm_controld";
     /*
-     * Leave this case to the cluster backend's judge: it knows whether an order or a failure has
-     * stopped the daemons' cluster resources.
+     * If pacemaker runs the lock daemons and they are stopped, let the cluster backend report it.
+     * That backend knows whether an operator or a failure has stopped them.
      */
     if (seen->lent && !seen->sanlock && !seen->has_lockspaces &&
         seen->lvmlockd == KERNEL_DAEMON_GONE)
@@ -329,7 +335,8 @@ void storage_judge_locks(const struct storage_locks_seen *seen, struct judgement
     if (!seen->asked || *seen->silence)
         judgement_hold(judgement, seen->sanlock ? NO_FENCING : RECOVERY_WAITS, LOCK_MANAGER);
     /*
-     * If there are no locks, the agent restarts dlm_controld itself, so the alarm is then delayed.
+     * dlm_controld needs a restart to use the new fencing settings. If there are no lockspaces, the
+     * agent restarts the daemon itself, so delay the alarm in that case.
      */
     if (seen->fencing_outdated)
         judgement_add(judgement, FENCING_OUTDATED, LOCK_MANAGER,

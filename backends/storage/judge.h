@@ -1,7 +1,7 @@
 /*
- * The storage judge turns observations into conditions: it checks that each volume group, its
- * disks, its volumes and the lock manager match the configuration. The functions are pure. Any
- * thread. An observation borrows everything that it points to.
+ * Checks that each volume group, its disks, its volumes and the lock manager match the
+ * configuration, and reports each deviation as a condition, such as a fault. The functions are
+ * pure. Any thread. The input structs (storage_*_seen) borrow everything that they point to.
  */
 #ifndef NORIA_STORAGE_JUDGE_H
 #define NORIA_STORAGE_JUDGE_H
@@ -10,7 +10,10 @@
 #include "backends/storage/sanlock.h"
 #include "backends/storage/storage.h"
 
-/** The topics on which the storage judge publishes conditions. The scope of both is STORAGE_TOP. */
+/**
+ * The two sets of conditions that the storage backend publishes independently: the state of the
+ * volume groups, and pending removals of data. Both are published for the path STORAGE_TOP.
+ */
 enum storage_topic { STORAGE_TOPIC_STATE, STORAGE_TOPIC_REMOVALS };
 
 /**
@@ -39,9 +42,10 @@ struct storage_group_seen {
     struct storage_runtime runtime;
     const char *silence; /**< Why the query of LVM has failed, or "". */
     bool outdated;       /**< LVM's metadata have changed since its last report. */
-    bool changing;       /**< A commit or an order has run during the observation. */
-    bool usage_silent;   /**< statfs(2) of some file system has not returned. */
-    bool locking;        /**< The kernel shows that this node has joined the group's lockspace. */
+    /** A commit, or an operator's start or stop of a group, has run during the observation. */
+    bool changing;
+    bool usage_silent; /**< statfs(2) of some file system has not returned. */
+    bool locking;      /**< The kernel shows that this node has joined the group's lockspace. */
     /** The state of the sanlock lease. It is SANLOCK_RENEWED unless sanlock reports otherwise. */
     enum sanlock_lease lease;
     unsigned nodes; /**< The number of nodes in the cluster, according to dlm. */
@@ -53,11 +57,11 @@ struct storage_locks_seen {
     bool needed;   /**< A shared group is configured, and is not stopped. */
     bool starting; /**< The agent is starting a shared group. */
     bool sanlock;  /**< True for sanlock, false for dlm_controld. */
-    bool lent;     /**< The cluster manager starts the daemons. */
+    bool lent;     /**< pacemaker starts the lock daemons, instead of the agent. */
     enum kernel_daemon manager, lvmlockd;
-    bool asked;                      /**< The manager has been queried since the agent's start. */
-    const char *silence;             /**< Why the last query has failed, or "". */
-    bool has_lockspaces;             /**< The kernel has dlm lockspaces. */
+    bool asked;          /**< The lock manager has been queried since the agent's start. */
+    const char *silence; /**< Why the last query has failed, or "". */
+    bool has_lockspaces; /**< The kernel has dlm lockspaces. */
     const struct storage_wait *wait; /**< The lockspace that has been blocked longest, or NULL. */
     bool unfenced, fencing_outdated;
 };
@@ -65,14 +69,18 @@ struct storage_locks_seen {
 /** The kinds of conditions that the storage backend reports. */
 extern const struct condition_table storage_conditions;
 
-/** Judge a group with its disks and volumes. */
+/**
+ * Check a volume group with its disks and volumes, and add any faults or other conditions to
+ * `judgement`.
+ */
 void storage_judge_group(const struct storage_group_seen *seen, struct judgement *judgement);
 
-/** Judge the lock manager. */
+/** Check the lock manager, and add any faults or other conditions to `judgement`. */
 void storage_judge_locks(const struct storage_locks_seen *seen, struct judgement *judgement);
 
 /**
- * Judge a pending removal of data, for STORAGE_TOPIC_REMOVALS.
+ * Add a fault to `judgement` if a pending removal of data has failed. It belongs to
+ * STORAGE_TOPIC_REMOVALS.
  * @param names The names of the objects that are to be removed.
  * @param fault Why the last attempt has failed, or "" if it has not. NULL means unknown, because an
  *     earlier run of the agent made the attempt.

@@ -66,7 +66,10 @@ static bool add_device(struct kernel_view *view, const char *name)
     return true;
 }
 
-/* Device-mapper's name of a volume is "group-volume", with hyphens doubled. */
+/*
+ * Return whether `name` is the device-mapper name of a volume. That name is "group-volume", with
+ * each hyphen inside the two parts doubled.
+ */
 static bool is_volume(const char *name, const char *group, const char *volume)
 {
     const char *const parts[] = {group, volume};

@@ -1,6 +1,7 @@
 /*
  * The kernel's view of storage, from /proc, /sys and configfs. Reading starts no program, takes no
- * lock and touches no disk, so it never blocks. Any thread; a view belongs to its reader.
+ * lock and touches no disk, so it never blocks. Any thread. Each struct kernel_view belongs to the
+ * thread that has read it.
  */
 #ifndef NORIA_STORAGE_KERNEL_H
 #define NORIA_STORAGE_KERNEL_H
@@ -66,13 +67,13 @@ uint64_t kernel_sectors_written(const char *path);
 bool kernel_mount_is_of(const struct kernel_mount *mount, const struct kernel_device *device);
 
 /**
- * Return the first mount of a device's whole file system (not of a subfolder), or NULL. device may
- * be NULL.
+ * Return the first mount of a device's whole file system (not of a subfolder), or NULL. `device`
+ * may be NULL.
  */
 const struct kernel_mount *kernel_mount_find(const struct kernel_view *view,
                                              const struct kernel_device *device);
 
-/** The topmost mount on a folder, or NULL. */
+/** Return the topmost mount on a folder, or NULL. */
 const struct kernel_mount *kernel_mount_at(const struct kernel_view *view, const char *point);
 
 /**
@@ -92,7 +93,7 @@ struct kernel_gfs2 {
 /**
  * Read the state of a mounted GFS2 file system.
  * @param mount May be NULL.
- * @return false if mount is not a GFS2 mount.
+ * @return false if `mount` is not a GFS2 mount.
  */
 bool kernel_gfs2_read(const struct kernel_mount *mount, struct kernel_gfs2 *state);
 
@@ -111,12 +112,13 @@ bool kernel_members_read(const char *lockspace, struct kernel_members *members);
  */
 char *kernel_lockspaces(void);
 
-/** Whether this node has joined any lockspace of dlm. */
+/** Return whether this node has joined any dlm lockspace. */
 bool kernel_has_lockspaces(void);
 
 /**
- * Return whether this node takes part in a shared group's locking. For dlm, it has joined the
- * lockspace; for sanlock, the lock volume "lvmlock" is active.
+ * Return whether this node takes part in a shared volume group's locking. With dlm, that means that
+ * the node has joined the lockspace. With sanlock, it means that the lock volume "lvmlock" is
+ * active.
  */
 bool kernel_has_locks(const struct storage_group *group);
 
@@ -126,7 +128,7 @@ uint32_t kernel_own_node(void);
 /** Return the current number of nodes in the cluster, or 0 if dlm does not know it. */
 unsigned kernel_count_nodes(void);
 
-/** Name of the cluster that dlm belongs to, or "". */
+/** Write the name of the cluster that dlm belongs to into `name`, or "" if it is unknown. */
 void kernel_cluster_name(char name[64]);
 
 /** The state of a daemon's process. */
@@ -136,7 +138,8 @@ enum kernel_daemon { KERNEL_DAEMON_GONE, KERNEL_DAEMON_STOPPED, KERNEL_DAEMON_RU
 enum kernel_daemon kernel_daemon_state(char letter);
 
 /**
- * Return the state of the process in a PID file. A process with a different name counts as gone.
+ * Return the state of the process that a PID file names. If the process is not called `name`, the
+ * daemon counts as gone.
  */
 enum kernel_daemon kernel_daemon_read(const char *file, const char *name);
 

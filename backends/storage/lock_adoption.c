@@ -11,8 +11,8 @@
 #include "backends/storage/storage.h"
 
 /*
- * Some versions of lvmlockd hang forever with '--adopt 1'. For those, pass "0", and let LVM
- * commands adopt the locks instead.
+ * Return the value for lvmlockd's option '--adopt'. Some versions hang for ever with "1". For those
+ * versions, return "0", and let LVM commands adopt the locks instead.
  */
 const char *storage_adopt_option(struct storage *storage)
 {
@@ -47,9 +47,9 @@ static bool adopt_lock(struct storage *storage, const struct storage_group *grou
 }
 
 /*
- * Leave the group's sanlock lockspace if it holds no lock. 'lvmlockd --adopt 1' adopts only the
- * lockspaces in which volumes were locked, and cannot start any other lockspace while sanlock is
- * still in it.
+ * Make sanlock leave the volume group's lockspace if no lock is held in it. 'lvmlockd --adopt 1'
+ * adopts only the lockspaces in which volumes were locked. It cannot start any other lockspace
+ * while sanlock is still joined to that lockspace.
  */
 static bool leave_idle_lockspace(struct storage *storage, const struct storage_group *group,
                                  char text[512])

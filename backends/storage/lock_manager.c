@@ -16,7 +16,7 @@
 #define SANLOCK_PID "/run/sanlock/sanlock.pid"
 #define LVMLOCKD_PID "/run/lvmlockd.pid"
 
-/* How long a daemon may take to start. */
+/* A starting daemon is polled up to TRIES times, every TRY_MS milliseconds. */
 #define TRIES 150
 #define TRY_MS 200
 
@@ -153,8 +153,9 @@ bool storage_can_renew_dlm(void)
 }
 
 /*
- * Write dlm.conf, and restart dlm_controld if it runs with an older version and has no locks. The
- * package may have started the daemon before the file was written.
+ * Write dlm.conf. Restart dlm_controld if it has read an older version of the file and holds no
+ * locks. That happens if the distribution's package has started the daemon before the file was
+ * written.
  */
 static bool configure_dlm(struct storage *storage, char text[512])
 {
@@ -199,7 +200,10 @@ bool storage_daemons_start(struct storage *storage, bool with_sanlock, char text
                  "the cluster first.");
         return false;
     }
-    /* dlm_controld refuses to start beside the lockspaces of a predecessor that has died. */
+    /*
+     * dlm_controld refuses to start while the kernel still has the lockspaces of a dlm_controld
+     * that has died.
+     */
     if (!storage_runs_dlm() && kernel_has_lockspaces()) {
         snprintf(text, 512, "dlm_controld has ended while there were locks. Restart this node.");
         return false;

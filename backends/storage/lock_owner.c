@@ -65,8 +65,9 @@ static bool look_at_host(struct storage *storage, const char *group, unsigned id
 }
 
 /*
- * Get sanlock's record of another node, and retry if waits is set. sanlock learns of other nodes
- * when it renews its lease, so a node that has just joined may not know any yet.
+ * Get sanlock's record of another node. With `waits`, retry for one lease renewal period: sanlock
+ * learns of other nodes only when it renews its lease, so a node that has just joined may not know
+ * any yet.
  */
 static bool find_host(struct storage *storage, const char *group, unsigned id, bool waits,
                       struct sanlock_host *host)
@@ -80,8 +81,8 @@ static bool find_host(struct storage *storage, const char *group, unsigned id, b
 }
 
 /*
- * Wait until the other node renews its lease, or until the renewal is overdue. If this node has
- * just joined, it has not seen a renewal yet.
+ * Wait until the other node renews its lease, or until the renewal is overdue. This shows whether
+ * the other node is alive, which this node cannot know if it has only just joined.
  */
 static void wait_for_renewal(struct storage *storage, const char *group, unsigned id,
                              struct sanlock_host *host)

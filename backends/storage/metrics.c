@@ -13,7 +13,7 @@ typedef void (*add_fn)(struct storage *storage, struct metric_table *table,
                        const struct storage_group *group, const struct lvm_group *there,
                        const struct kernel_view *view);
 
-/* Add rows for each volume group that is both configured and found by LVM. */
+/* Add the metric rows for each volume group that is both configured and found by LVM. */
 static enum outcome read_groups(struct backend *backend, const struct snapshot *running,
                                 struct metric_table *table, add_fn add)
 {

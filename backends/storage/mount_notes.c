@@ -14,7 +14,10 @@
 /* Stands for unknown mount options. It differs from all options that can be configured. */
 #define NOT_KNOWN "\n"
 
-/* Open the folder of a group's notes. Return its descriptor, or -1 with errno set. */
+/*
+ * Open the folder in which a volume group's mount options are recorded. Return its descriptor, or
+ * -1 with errno set.
+ */
 static int open_folder(const struct storage *storage, const char *group, bool create)
 {
     char path[PATH_MAX];

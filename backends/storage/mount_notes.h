@@ -1,10 +1,10 @@
 /*
  * Records the options with which the agent has mounted each volume.
  *
- * The kernel rewrites mount options, so the kernel's cannot be compared with the configured ones.
- * Without these notes, an agent that is killed during a commit would leave options in force that
- * were never stored. The notes are in the run folder, so like the mounts they outlive the agent and
- * vanish at a reboot. Only the worker thread uses them.
+ * The kernel rewrites mount options, so the options that it shows cannot be compared with the
+ * configured ones. Without these records, an agent that is killed during a commit would leave
+ * options in force that were never stored. The records are files in the run folder, so like the
+ * mounts they outlive the agent and vanish at a reboot. Only the worker thread uses them.
  */
 #ifndef NORIA_STORAGE_MOUNT_NOTES_H
 #define NORIA_STORAGE_MOUNT_NOTES_H

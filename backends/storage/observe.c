@@ -1,7 +1,7 @@
 /*
- * Gathers the observations for the storage judge, and publishes its judgement. Runs on the watcher
- * thread. Only that thread changes storage->usages and storage->waits, so it reads them without the
- * lock.
+ * Gathers the state of all volume groups and of the lock manager, has judge.c derive conditions
+ * such as faults from it, and publishes these. Runs on the watcher thread. Only that thread changes
+ * storage->usages and storage->waits, so it reads them without the lock.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -13,18 +13,18 @@
 #include "base/mount_line.h"
 
 /*
- * How long a judgement stays valid. The watcher thread judges after each query, so a judgement
- * expires only if a query exceeds its timeout.
+ * How long the published conditions stay valid. The watcher thread publishes them again after each
+ * query, so they expire only if a query exceeds its timeout.
  */
 #define FRESH_MS (TOOL_READS_MS + 10000)
 
-/* The sources of one observation. */
+/* The data from which the state of the storage is evaluated once. */
 struct sources {
     struct storage *storage;
     struct snapshot *running;
     struct lvm_report *report;
     struct kernel_view *view;
-    unsigned changes; /* storage->changes before the oldest source was read */
+    unsigned changes; /* the value of storage->changes before the oldest of these data were read */
 };
 
 static void observe_volume(const struct sources *from, const struct lvm_group *group,
@@ -54,8 +54,9 @@ static void observe_volume(const struct sources *from, const struct lvm_group *g
 }
 
 /*
- * Observe and judge one volume group.
- * @param seen The caller has filled in the group's node and the fields that all groups share.
+ * Read the state of one volume group, and add its faults and other conditions to `judgement`.
+ * @param seen The caller has filled in the group's configuration node, and the fields that are the
+ *     same for all groups.
  */
 static void observe_group(const struct sources *from, struct storage_group_seen seen,
                           struct storage_locks_seen *locks, struct judgement *judgement)

@@ -1,5 +1,6 @@
 /*
- * Operators' orders for volume groups, and the actions "stop", "start" and "create".
+ * The actions "stop", "start" and "create" of a volume group. "stop" is stored as an operator's
+ * order, which stays in force until "start" cancels it.
  */
 #include <string.h>
 
@@ -13,7 +14,11 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
         return false;
     if (cause == ORDER_ENDED)
         storage_reconcile(storage, name, false, NULL, NULL);
-    return true; /* For the other causes, the backend's start or the action reconciles the group. */
+    /*
+     * For any other `cause`, the group is reconciled elsewhere: when the backend starts, or by the
+     * action itself.
+     */
+    return true;
 }
 
 static const struct order_kind kinds[] = {
@@ -62,9 +67,9 @@ static void on_given(void *arg, enum outcome outcome, struct error *err)
 }
 
 /*
- * Refuse an order for a group that the cluster manager runs, because that would mount the volumes
- * again. Also refuse a stop if another device is built on a volume, because the volume cannot be
- * deactivated.
+ * Refuse the actions "stop" and "start" for a volume group that pacemaker runs, because pacemaker
+ * would mount the volumes again. Also refuse "stop" if another device is built on a volume, because
+ * that volume cannot be deactivated.
  */
 static enum outcome check_order(struct storage *storage, struct backend_call *call, bool stops)
 {

@@ -15,7 +15,7 @@ static const char *parameter_of(const struct lyd_node *resource, const char *nam
     return leaf_value(lookup_child(resource, "parameter", name), "value");
 }
 
-/* Whether a resource activates a group, or mounts one of its volumes. */
+/* Return whether a cluster resource activates the volume group, or mounts one of its volumes. */
 static bool has_group(const struct lyd_node *resource, const char *group)
 {
     const char *type = leaf_value(resource, "type");
@@ -25,7 +25,7 @@ static bool has_group(const struct lyd_node *resource, const char *group)
     return type && !strcmp(type, "Filesystem") && device && storage_is_volume(device, group, NULL);
 }
 
-/* Whether a resource starts the lock manager of shared groups. */
+/* Return whether a cluster resource starts lvmlockd, the lock manager of shared volume groups. */
 static bool has_locks(const struct lyd_node *resource, const char *group)
 {
     const char *type = leaf_value(resource, "type");
@@ -89,8 +89,10 @@ enum outcome storage_check_owners(const struct schema *schema, const struct snap
 }
 
 /*
- * The resource agent of lvmlockd sets use_lvmlockd only when it starts the daemon. Without the
- * setting, LVM-activate leaves a volume active, the stop of lvmlockd fails, and the node is fenced.
+ * Refuse the handover to pacemaker if lvmlockd is already running and lvm.conf lacks use_lvmlockd.
+ * The resource agent of lvmlockd sets that option only when it starts the daemon itself. Without
+ * the option, LVM-activate leaves a volume active, the stop of lvmlockd fails, and the node is
+ * fenced.
  */
 enum outcome storage_check_lvm_conf(struct storage *storage, struct error *err)
 {

@@ -12,8 +12,8 @@
 #include "base/mount_line.h"
 
 /*
- * The sizes of LVM's header on each disk, of the space for sanlock's locks, and of LVM's default
- * extent.
+ * HEADER is the size of LVM's header on each disk. LOCKS is the space for sanlock's locks. EXTENT
+ * is LVM's default extent size.
  */
 #define HEADER MEBIBYTE
 #define LOCKS (256 * MEBIBYTE)
@@ -76,7 +76,7 @@ static void look_at_disks(struct storage_group *group)
     }
 }
 
-/* Examine the content of the disks that join the group. */
+/* Examine the content of the disks that are being added to the volume group. */
 static void judge_disks(struct storage *storage, const struct storage_case *of,
                         struct storage_group *group)
 {
@@ -113,8 +113,9 @@ static void judge_volumes(struct storage *storage, const struct storage_case *of
 }
 
 /*
- * Resolve the mount points to the paths that the kernel reports. A point that is already mounted is
- * not resolved, because its path may lead through a file system that hangs.
+ * Resolve the configured mount points to the canonical paths that the kernel reports. A mount point
+ * that is already mounted is not resolved, because its path may lead through a file system that
+ * hangs.
  */
 static void resolve_points(struct storage_group *group, const struct kernel_view *view)
 {
@@ -153,8 +154,8 @@ static bool add_strays(struct storage_group *wide, const struct lvm_group *there
 }
 
 /*
- * Search all disks that LVM sees for a volume group with this name. Set device to one of its disks,
- * or to "".
+ * Search all disks that LVM sees for a volume group with this name. Set `device` to one of the
+ * group's disks, or to "" if there is no such group.
  */
 static void find_anywhere(struct storage *storage, const char *name, char device[STORAGE_PATH_SIZE])
 {
@@ -219,8 +220,8 @@ static struct storage_case look(struct storage *storage, const struct storage_pa
 }
 
 /*
- * Return whether the kernel confirms the cached report of a volume, as far as this change depends
- * on it.
+ * Return whether the kernel's state shows that the cached LVM report is still correct for a volume,
+ * in the respects that matter for this change.
  */
 static bool is_confirmed(const struct lvm_group *group, const struct kernel_view *view,
                          const struct storage_volume *before, const struct storage_volume *after)
@@ -236,8 +237,8 @@ static bool is_confirmed(const struct lvm_group *group, const struct kernel_view
 }
 
 /*
- * Return whether the cached LVM report is good enough for a change: only settings such as sizes
- * change, and the kernel agrees with the report.
+ * Return whether a change can be planned from the cached LVM report. That requires that only
+ * settings such as sizes change, and that the kernel agrees with the report.
  */
 static bool is_current(const struct lvm_report *report, const struct storage_part *part)
 {
@@ -257,8 +258,8 @@ static bool is_current(const struct lvm_report *report, const struct storage_par
 }
 
 /*
- * Return the cached LVM report if it is still usable, or else query LVM. A query takes as long as
- * enlarging a volume.
+ * Return the cached LVM report if it is still usable, or else query LVM. Avoiding the query is
+ * worthwhile, since it takes as long as enlarging a volume.
  */
 static struct lvm_report *take_report(struct storage *storage, const struct storage_part *part)
 {
@@ -405,7 +406,9 @@ static bool is_late(const struct storage_step *step)
     return step->verb >= STORAGE_DESTROY_VOLUME;
 }
 
-/* Return whether an earlier step has failed for the volume of the step at index. */
+/*
+ * Return whether an earlier step of the plan has failed for the same volume as step number `index`.
+ */
 static bool is_given_up(const struct storage_plan *plan, size_t index)
 {
     const struct storage_volume *volume = plan->steps[index].volume, *former;
@@ -425,8 +428,8 @@ static bool has_joined(const struct storage_plan *plan)
 }
 
 /*
- * Handle a failed step. Return whether the plan continues, without the step's volume or disk unless
- * the step was optional.
+ * Handle a failed step of the plan, and return whether the plan continues. If it does, the
+ * remaining steps for that volume or disk are skipped, unless the failed step was optional.
  */
 static bool give_up(struct storage *storage, struct storage_part *part, struct storage_step *step,
                     char text[512])
@@ -462,8 +465,8 @@ bool storage_part_run(struct storage *storage, struct storage_part *part, char t
 }
 
 /*
- * Return whether a later commit has configured the volume or group again that this step would
- * destroy.
+ * Return whether the volume or group that `step` would destroy has been configured again by a later
+ * commit.
  */
 static bool is_back(struct storage *storage, const struct storage_part *part,
                     const struct storage_step *step)

@@ -53,8 +53,10 @@ struct way {
     const struct storage_volume *before, *after;
     const struct lvm_volume *there;
     const struct kernel_device *device;
-    const struct kernel_mount *mount; /* The agent's mount after the steps planned so far. */
-    const struct kernel_mount *first; /* The agent's mount before the first step. */
+    /* The mount that the agent manages, as it will be after the steps planned so far. */
+    const struct kernel_mount *mount;
+    /* The mount that the agent manages, as it is before the first step. */
+    const struct kernel_mount *first;
     bool unmounted;               /* The steps planned so far remove all mounts of the volume. */
     enum storage_activation mode; /* The activation after the steps planned so far. */
     bool is_new, is_extended;
@@ -71,8 +73,8 @@ static const struct kernel_mount *find_mount(const struct way *way, const char *
 }
 
 /*
- * Find the current state of a volume, as the starting point for its steps.
- * @param known The volume's old configuration, or the new one if it had none.
+ * Find the current state of a volume, as the starting point for planning its steps.
+ * @param known The volume's old configuration, or its new configuration if the volume is new.
  */
 static struct way begin(const struct storage_case *of, struct storage_plan *plan,
                         const struct storage_volume *known)
@@ -106,8 +108,8 @@ void storage_keep(const struct storage_case *of, struct storage_group *group)
 }
 
 /*
- * Return whether the volume will already have the wanted activation. In a group that is not shared,
- * exclusive and shared activation are the same.
+ * Return whether the volume has the wanted activation after the steps planned so far. In a volume
+ * group that is not shared, exclusive and shared activation are the same.
  */
 static bool is_as(const struct way *way, enum storage_activation wanted)
 {
@@ -162,8 +164,8 @@ static void plan_activation(struct way *way, const struct storage_volume *volume
 }
 
 /*
- * Plan the steps that create or enlarge the volume. Return false if it is missing and may not be
- * created.
+ * Plan the steps that create or enlarge the volume. Return false if the volume is missing and this
+ * change must not create it.
  */
 static bool plan_size(struct way *way)
 {
@@ -238,7 +240,7 @@ static void leave_other_point(struct way *way)
     way->mount = wanted;
 }
 
-/* Plan the file system, which needs an active volume. */
+/* Plan the steps that create, mount and grow the file system. These steps need an active volume. */
 static void plan_file_system(struct way *way, char fault[512])
 {
     const struct storage_volume *after = way->after, *before = way->before;
@@ -260,8 +262,9 @@ static void plan_file_system(struct way *way, char fault[512])
     else if (before && strcmp(before->options, after->options) != 0)
         add(way->plan, STORAGE_REMOUNT, after);
     /*
-     * An earlier commit may have enlarged the volume and then failed before it grew the file
-     * system.
+     * Grow the file system whenever the configured size has changed, even if the volume is large
+     * enough. An earlier commit may have enlarged the volume and then failed before it grew the
+     * file system.
      */
     const bool resized = before && !way->of->terms.rollback &&
                          (before->size != after->size || before->share != after->share);
@@ -275,7 +278,10 @@ static void plan_file_system(struct way *way, char fault[512])
 
 static void plan_volume(struct way *way, char fault[512])
 {
-    /* A new volume stays exclusively active until its file system is made. */
+    /*
+     * Only an existing volume gets its configured activation here. A new volume stays exclusively
+     * active until its file system is made.
+     */
     if (way->there)
         plan_activation(way, way->after, way->after->activation);
     if (!plan_size(way)) {
@@ -292,8 +298,9 @@ static void plan_volume(struct way *way, char fault[512])
 }
 
 /*
- * Plan the release of a volume in a rollback. Only the mount and the activation that the
- * configuration has caused are undone. Return whether the volume stays active.
+ * Plan to unmount and deactivate a volume that a rollback removes from the configuration. A mount
+ * or an activation that existed before the volume was configured is left alone. Return whether the
+ * volume stays active.
  */
 static bool plan_release(struct way *way, const struct storage_volume *volume)
 {
@@ -332,7 +339,10 @@ static bool plan_removals(const struct storage_case *of, struct storage_plan *pl
     return active;
 }
 
-/* A missing disk has the device number 0, both here and in LVM's report. */
+/*
+ * A missing disk has the device number 0, both in the configured group and in LVM's report, so the
+ * two still match.
+ */
 const struct lvm_disk *storage_disk_leaving(const struct storage_case *of,
                                             const struct storage_disk *disk)
 {
@@ -368,8 +378,8 @@ static void plan_disks(const struct storage_case *of, struct storage_plan *plan,
 }
 
 /*
- * Move the steps that grow something to the end. Growth cannot be undone, and this way a failure of
- * an earlier step leaves the old sizes.
+ * Move the steps that enlarge a volume or a file system to the end of the plan. They cannot be
+ * undone, so they should run only after all other steps have succeeded.
  */
 static void put_growth_last(struct storage_plan *plan)
 {
@@ -417,7 +427,10 @@ void storage_plan_make(const struct storage_case *of, struct storage_plan *plan,
         way.after = volume;
         plan_volume(&way, fault);
     }
-    /* mkfs on an existing volume may need the new size, so the order then stays. */
+    /*
+     * Do not postpone the growth if an existing volume is formatted, since mkfs may need the new
+     * size.
+     */
     if (of->change && !formats_old_volume(plan))
         put_growth_last(plan);
     bool destroyed = !of->after && of->before->removal != STORAGE_KEEP && !of->terms.keeps_data;

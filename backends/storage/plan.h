@@ -44,16 +44,20 @@ struct storage_step {
     enum storage_verb verb;
     const struct storage_volume *volume; /**< NULL for a step that concerns the group. */
     const struct storage_disk *disk;
-    uint64_t extents; /**< The volume's size in extents. 0 means that its share gives the size. */
+    /**
+     * The volume's size in extents. 0 means that the volume's configured percentage of the group
+     * gives the size.
+     */
+    uint64_t extents;
     /** The activation mode: the wanted one for STORAGE_ACTIVATE, otherwise the current one. */
     enum storage_activation mode;
     char mount_point[STORAGE_PATH_SIZE];
     char bound[2 * STORAGE_PATH_SIZE]; /**< The source folder of a bind mount, or "". */
-    bool is_new;                       /**< The volume is created by this plan. */
+    bool is_new;                       /**< The same plan creates the volume. */
     bool optional;                     /**< A failure of this step is not a fault. */
 
     /* The following fields hold the result of the step. */
-    bool overwrote; /**< Data were destroyed, as 'overwrite' permitted. */
+    bool overwrote; /**< Data were destroyed, as the leaf 'overwrite' permitted. */
     bool in_use;    /**< The newly created volume contains files. */
     /** The count of sectors written to the newly created volume, taken after this step. */
     uint64_t sectors_written;
@@ -78,7 +82,10 @@ struct storage_case {
     const struct lvm_report *report;
     const struct kernel_view *view;
     struct storage_terms terms;
-    /** True for a commit, which may create things. Otherwise anything missing is a fault. */
+    /**
+     * True for a commit, which may create volumes and groups. If false, anything that is missing is
+     * reported as a fault.
+     */
     bool change;
     bool resting; /**< An operator has ordered the group to stop. */
     bool locking; /**< This node takes part in the group's locks. */
@@ -102,7 +109,10 @@ uint64_t storage_extents(const struct storage_volume *volume, uint64_t extent, u
 const struct lvm_disk *storage_disk_leaving(const struct storage_case *of,
                                             const struct storage_disk *disk);
 
-/** Whether a commit has to check a volume's file system: its type or 'overwrite' is new. */
+/**
+ * Return whether a commit must check a volume's file system, because the configured type or the
+ * leaf 'overwrite' has changed.
+ */
 bool storage_wants_file_system(const struct storage_volume *before,
                                const struct storage_volume *after);
 
@@ -119,18 +129,18 @@ enum outcome storage_check(const struct storage_case *of, struct error *err);
 void storage_keep(const struct storage_case *of, struct storage_group *group);
 
 /**
- * Append the steps of a change to plan.
- * @param[out] fault Names a missing object that may not be created, or is "".
+ * Append the steps of a change to `plan`.
+ * @param[out] fault Names an object that is missing and that this change must not create, or is "".
  */
 void storage_plan_make(const struct storage_case *of, struct storage_plan *plan, char fault[512]);
 
 /**
- * Describe the data that a rollback keeps or recreates empty, one item per line. Return a string
- * that the caller frees, or NULL.
+ * Describe the data that a rollback leaves on the disks, and the volumes that it recreates empty,
+ * one item per line. Return a string that the caller frees, or NULL.
  */
 char *storage_plan_notes(const struct storage_case *of, const struct storage_plan *plan);
 
-/** Whether a plan has a step with this verb. */
+/** Return whether a plan contains a step of the kind `verb`. */
 bool storage_plan_has(const struct storage_plan *plan, enum storage_verb verb);
 
 /** Free what a plan owns, and empty it. */

@@ -1,6 +1,7 @@
 /*
- * Reconciles a volume group with its configuration and orders outside a commit. This happens after
- * the agent starts, when an order changes, and repeatedly while something is missing.
+ * Reconciles a volume group with its configuration outside a commit, or keeps it inactive if an
+ * operator has stopped it. This happens after the agent starts, when an operator stops or starts
+ * the group, and repeatedly while something is missing.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,7 +22,9 @@ struct reconcile {
     void *arg;
 };
 
-/* Use the newest configuration, which may have changed since the job was queued. */
+/*
+ * Prepare the job from the newest configuration, which may have changed since the job was queued.
+ */
 static bool begin(struct storage *storage, struct reconcile *reconcile)
 {
     struct snapshot *applied = storage_applied(storage);
@@ -50,8 +53,8 @@ static void run(struct storage_job *job)
         return;
     *reconcile->fault = 0;
     /*
-     * Do not undo the steps after a failure: sanlock must keep running for a while before it
-     * expires the locks of a lost node.
+     * Do not undo the completed steps after a failure, since that would stop the locking again.
+     * sanlock must keep running for a while before it expires the locks of a lost node.
      */
     reconcile->part.keeps = !reconcile->resting && !reconcile->creates;
     reconcile->part.terms.creates = reconcile->creates;
@@ -72,7 +75,8 @@ static void on_done(struct storage_job *job)
     struct reconcile *reconcile = (struct reconcile *)job;
     job->storage->background_jobs--;
     storage_runtime_set_fault(job->storage, reconcile->name, reconcile->fault);
-    uv_cond_broadcast(&job->storage->wake); /* Wake the watcher thread to judge the result. */
+    /* Wake the watcher thread, so that it updates the alarms. */
+    uv_cond_broadcast(&job->storage->wake);
     if (reconcile->done)
         reconcile->done(reconcile->arg, *reconcile->fault ? reconcile->fault : NULL);
     storage_part_end(&reconcile->part);
@@ -108,7 +112,7 @@ void storage_reconcile(struct storage *storage, const char *name, bool creates,
 
 /* Shutdown of the node. */
 
-/* Whether the node is being shut down, as systemd says. */
+/* Return whether systemd reports that the node is shutting down. */
 static bool is_ending(void)
 {
     struct command tool = {0};

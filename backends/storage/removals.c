@@ -18,7 +18,8 @@
 #define FILE_MAX ((size_t)1 << 24)
 
 /*
- * Identifies a group or volume by name and UUID, because another one may get the same name later.
+ * Identifies a volume group or a volume. The UUID is needed besides the name, because a different
+ * group or volume may get the same name later.
  */
 struct mark {
     char name[LVM_NAME_SIZE], uuid[LVM_UUID_SIZE];
@@ -30,7 +31,9 @@ struct storage_pending_removal {
     bool whole;       /* The whole group is removed, with all the listed volumes. */
     bool held;        /* A transaction or a worker job is using this removal. */
     bool unconfirmed; /* The removal's commit is not confirmed yet. */
-    /* It was loaded from an earlier run of the agent, and has not been tried since. */
+    /*
+     * The removal was recorded by an earlier run of the agent, and this run has not tried it yet.
+     */
     bool inherited;
     char fault[512]; /* why the last attempt has failed, or "" */
     bool shared, sanlock;
@@ -131,7 +134,7 @@ bool storage_removals_store(struct storage *storage, struct state_file_waiter *w
     return true;
 }
 
-/* Results. */
+/* Reporting the results of removals. */
 
 /* Write the names of what is removed: "vg" for a whole group, or "vg/one, vg/two" for volumes. */
 static void describe(const struct storage_pending_removal *removal, char text[256])
@@ -143,8 +146,8 @@ static void describe(const struct storage_pending_removal *removal, char text[25
 }
 
 /*
- * Publish the conditions of the pending removals, and count the idle ones, for which the watcher
- * thread triggers retries.
+ * Publish the faults of the pending removals. Also count the removals that no transaction or job is
+ * using, so that the watcher thread can trigger their retry.
  */
 static void publish(struct storage *storage)
 {
@@ -245,8 +248,8 @@ struct attempt {
 };
 
 /*
- * Build a group configuration from a removal, as input for the planner. It includes the volumes to
- * remove only if volumes is set.
+ * Build a volume group configuration from a pending removal, as input for the planner. The volumes
+ * that are to be removed are included only if `volumes` is true.
  */
 static struct storage_group *make_group(const struct storage_pending_removal *removal,
                                         unsigned host_id, bool volumes)
@@ -285,8 +288,8 @@ static bool has_mark(const struct storage_pending_removal *removal, const char *
 }
 
 /*
- * Drop from before the volumes that must not be destroyed: those that are configured again, are
- * already gone, or have the same name but another UUID.
+ * Drop from the configuration `before` the volumes that must not be destroyed: those that are
+ * configured again, are already gone, or have the same name but another UUID.
  */
 static void leave_out(const struct storage_pending_removal *removal,
                       const struct storage_group *configured, const struct lvm_group *there,
@@ -302,7 +305,10 @@ static void leave_out(const struct storage_pending_removal *removal,
     before->volume_count = count;
 }
 
-/* 'cmp' exits with 2 if it cannot read a file. */
+/*
+ * Return whether the start of a device can be read. 'cmp' exits with 0 or 1 if it can read both
+ * files, and with 2 otherwise.
+ */
 static bool is_readable(struct storage *storage, const char *device)
 {
     struct command tool = {0};
@@ -313,8 +319,8 @@ static bool is_readable(struct storage *storage, const char *device)
 }
 
 /*
- * Return whether the removal may run: all disks are readable, and no new volume has appeared in a
- * group that is to be removed.
+ * Return whether the removal can go ahead: all disks are readable, and no new volume has appeared
+ * in a group that is to be removed.
  */
 static bool can_remove(struct storage *storage, const struct storage_pending_removal *removal,
                        const struct lvm_group *there, char fault[512])
@@ -336,8 +342,8 @@ static bool can_remove(struct storage *storage, const struct storage_pending_rem
 }
 
 /*
- * Return whether the volumes to remove are unused. The commit has unmounted them, so any use has
- * begun since then.
+ * Return whether the volumes that are to be removed are unused. The removing commit has unmounted
+ * them, but somebody may have started to use them since.
  */
 static bool is_unused(struct storage *storage, const struct storage_group *removed, char fault[512])
 {
@@ -458,8 +464,9 @@ static bool write_removals(FILE *stream, const void *arg)
 }
 
 /*
- * Parse a group's line, and add a removal for it.
- * @param lines An upper bound for the number of its disks and of its volumes.
+ * Parse a volume group's line of the state file, and add a pending removal for the group.
+ * @param lines An upper bound for the number of the group's disks, and for the number of its
+ *     volumes.
  */
 static struct storage_pending_removal *read_group(struct storage *storage, const char *line,
                                                   size_t lines)
@@ -478,8 +485,8 @@ static struct storage_pending_removal *read_group(struct storage *storage, const
     removal->sanlock = !strcmp(lock, "sanlock");
     removal->shared = strcmp(lock, "none") != 0;
     /*
-     * This also marks the file as changed, so it is stored again before a later commit can remove
-     * the same volumes in a different way.
+     * add() also marks the state file as changed. The file is thus written again before the next
+     * commit is applied, since that commit may remove the same volumes in a different way.
      */
     add(storage, removal);
     return removal;

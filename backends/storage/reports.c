@@ -35,7 +35,10 @@ static void list_device(void *arg, const char *device)
 static char *list_devices(struct storage *storage, const struct storage_part *part)
 {
     const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
-    /* Use the applied snapshot, because a commit becomes running only later. */
+    /*
+     * Use the applied configuration, not the running one: the disks of a commit in progress are not
+     * in the running configuration yet.
+     */
     struct snapshot *running = storage_applied(storage);
     size_t size, count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
     struct device_list list = {0};
@@ -59,7 +62,9 @@ static char *list_devices(struct storage *storage, const struct storage_part *pa
     return list.text;
 }
 
-/* Run 'lvm fullreport' and parse its output. On failure, return NULL with the reason in silence. */
+/*
+ * Run 'lvm fullreport' and parse its output. On failure, return NULL with the reason in `silence`.
+ */
 static struct lvm_report *ask(struct storage *storage, const struct storage_part *part,
                               char silence[512])
 {
@@ -83,8 +88,8 @@ static struct lvm_report *ask(struct storage *storage, const struct storage_part
 }
 
 /*
- * Search for the disks that the report lists as missing; they may just not be configured. Return
- * whether any was found.
+ * Search for the disks that LVM reports as missing. Such a disk may exist, and only be absent from
+ * the configuration, so that the query has not covered it. Return whether any was found.
  */
 static bool find_strays(struct storage *storage, const struct storage_part *part,
                         const struct lvm_report *report)
@@ -126,7 +131,7 @@ struct lvm_report *storage_report_read(struct storage *storage, const struct sto
     memcpy(storage->silence, silence, sizeof(silence));
     lvm_report_unref(storage->report);
     storage->report = lvm_report_ref(report);
-    /* Steps that ran during the query may be missing from the report. */
+    /* The report is stale if the worker thread has changed LVM's metadata during the query. */
     storage->stale = steps != storage->steps;
     uv_mutex_unlock(&storage->lock);
     if (news && *silence)
@@ -147,6 +152,7 @@ void storage_report_put(struct storage *storage, struct lvm_report *report)
     uv_mutex_lock(&storage->lock);
     lvm_report_unref(storage->report);
     storage->report = report;
-    storage->steps++; /* A running query may lack this change, so its report will count as stale. */
+    /* Make any query that is running now count as stale, since its report may lack this change. */
+    storage->steps++;
     uv_mutex_unlock(&storage->lock);
 }

@@ -1,5 +1,5 @@
 /*
- * Builds the notes that tell the user of a rollback which data stay on the disks.
+ * Builds the messages that tell the user which data a rollback leaves on the disks.
  */
 #include <inttypes.h>
 #include <stdio.h>

@@ -37,7 +37,7 @@ bool sanlock_is_unwatched(const char *status)
     return strstr(status, " use_watchdog=0\n");
 }
 
-/* Return whether the first occurrence of key in text is followed by value. */
+/* Return whether the first occurrence of `key` in `text` is followed by `value`. */
 static bool has_value(const char *text, const char *key, const char *value)
 {
     const char *line = strstr(text, key);

@@ -16,8 +16,8 @@
 struct sanlock_host {
     uint64_t renewal; /**< When this node saw the other node's last renewal (monotonic clock). */
     uint64_t silence; /**< The time from that renewal to this node's last check of the disks. */
-    unsigned fails;   /**< The silence after which the node counts as lost. */
-    unsigned dead;    /**< The silence after which other nodes can take its locks. */
+    unsigned fails;   /**< The value of `silence` above which the node counts as lost. */
+    unsigned dead; /**< The value of `silence` above which other nodes can take the node's locks. */
 };
 
 /**

@@ -14,8 +14,8 @@ static bool is_destroyed(const struct lyd_node *removed)
 }
 
 /*
- * Return whether an entry of the list gives new consent to overwrite data: the given leaf has a
- * value that it did not have before.
+ * Return whether a change gives new permission to overwrite data: in some instance of `list`,
+ * `leaf` has a value that it did not have before.
  */
 static bool overwrites(const struct lyd_node *before, const struct lyd_node *after,
                        const char *list, const char *leaf)

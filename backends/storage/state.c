@@ -78,8 +78,8 @@ static const char *lock_of(const struct reading *reading, const struct storage_v
 }
 
 /*
- * Return whether the node named in a volume's holder tag is still in the group's lockspace. A lost
- * node leaves its tag behind.
+ * Return whether the node that a volume's LVM tag names as its exclusive user is still in the
+ * group's lockspace. The tag alone proves nothing, since a lost node leaves it behind.
  */
 static bool still_holds(const struct storage_group *group, const struct lvm_volume *there)
 {

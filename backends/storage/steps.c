@@ -22,8 +22,8 @@ static bool do_it(struct storage *storage, struct command *tool, char text[512])
 /* Groups. */
 
 /*
- * Run an LVM command that starts the group's locking. sanlock needs the long timeout, because it
- * waits to see that no other node uses this node's host id.
+ * Run an LVM command that starts the volume group's locking. sanlock needs the long timeout,
+ * because it first waits to make sure that no other node uses this node's host id.
  */
 static bool lock_it(struct storage *storage, const struct storage_part *part, struct command *tool,
                     char text[512])
@@ -42,9 +42,9 @@ static bool change_group(struct storage *storage, const struct storage_part *par
 }
 
 /*
- * Check that a disk is empty or may be overwritten, and wipe it if necessary, because LVM's own
- * confirmation prompts are turned off. An LVM label is not wiped: LVM itself refuses a disk of
- * another group.
+ * Check that a disk is empty or may be overwritten, and wipe it if necessary. The check is ours to
+ * make, because LVM's confirmation prompts are turned off. An LVM label is not wiped, so that LVM
+ * can still refuse a disk that belongs to another volume group.
  */
 static bool prepare_disk(struct storage *storage, const struct storage_part *part,
                          struct storage_step *step, const struct storage_disk *disk, char text[512])
@@ -111,7 +111,10 @@ static bool remove_label(struct storage *storage, const struct storage_part *par
     return do_it(storage, &tool, text);
 }
 
-/* Remove LVM's label from a disk and wipe the disk, so that a later use needs no 'overwrite'. */
+/*
+ * Remove LVM's label from a disk and wipe the disk, so that it can be reused without the leaf
+ * 'overwrite'.
+ */
 static bool free_disk(struct storage *storage, const struct storage_part *part, const char *disk,
                       char text[512])
 {
@@ -143,10 +146,12 @@ static bool remove_disk(struct storage *storage, const struct storage_part *part
 }
 
 /*
- * Destroy a group. vgremove of a shared group succeeds only on the last node, because other nodes
- * hold its locks until then; an earlier node just stops its locking. In a device group this node is
- * the last one, so a failure is returned and retried: sanlock is slow to notice that the others
- * have left.
+ * Destroy a volume group. For a shared group, vgremove fails while other nodes still hold its
+ * locks, so it succeeds only on the last node to remove the group. Any earlier node just stops its
+ * locking, and reports success.
+ *
+ * In a device group, only the last member gets here. There a failure is returned and retried, since
+ * sanlock is slow to notice that the other members have left.
  */
 static bool destroy_group(struct storage *storage, const struct storage_part *part, char text[512])
 {
@@ -193,8 +198,8 @@ static bool set_mode(struct storage *storage, const struct storage_part *part,
 }
 
 /*
- * Wipe a new volume that gets no file system. It would otherwise show the old data on the disks,
- * and its user must find it empty.
+ * Wipe a new volume that gets no file system. It would otherwise expose old data from the disks,
+ * and whatever is built on it must find it empty.
  */
 static void clear_volume(struct storage *storage, const struct storage_part *part,
                          struct storage_step *step)
@@ -282,8 +287,8 @@ void storage_volume_mark_formatted(struct storage *storage, const struct storage
 }
 
 /*
- * Destroy a volume. In a shared group, the last node to remove the volume destroys it, so it is not
- * an error if another node has it locked or it is gone.
+ * Destroy a volume. In a shared group, the last node to remove the volume destroys it. So it is not
+ * an error if another node still has the volume locked, or if the volume is already gone.
  */
 static bool destroy_volume(struct storage *storage, const struct storage_part *part,
                            const struct storage_volume *volume, char text[512])

@@ -22,7 +22,7 @@
 #include "backends/storage/plan.h"
 #include "base/state_file.h"
 
-/** The kinds of operators' orders for a volume group. */
+/** The kinds of temporary override ("order") that an operator can put on a volume group. */
 enum storage_order {
     STORAGE_ORDER_NONE = ORDER_NONE,
     STORAGE_ORDER_STOP,
@@ -35,7 +35,7 @@ struct storage_runtime {
     char name[STORAGE_NAME_SIZE];
     struct order order;
     char fault[512]; /**< Why the group differs from its configuration, or "". */
-    bool known;      /**< The worker has reconciled the group, or has tried. */
+    bool known;      /**< The worker thread has reconciled the group, or has tried to. */
     int64_t since;   /**< When the group began to wait for reconciliation, by milliseconds_now(). */
 };
 
@@ -91,19 +91,28 @@ struct storage {
     atomic_bool wanted; /**< A client has read the state or the metrics. */
     /** Incremented whenever a commit, or the start or stop of a group, ends. */
     atomic_uint changes;
-    /** The number of commits in progress. The watcher starts no tool while there is one. */
+    /**
+     * The number of commits in progress. While it is not 0, the watcher thread starts no program.
+     */
     atomic_uint commits;
     unsigned background_jobs; /**< The number of pending jobs outside commits. Core thread. */
-    struct storage_pending_removal *removals; /**< Data that are to be removed. Core thread. */
+    /** The volumes and groups that are still to be destroyed. Core thread. */
+    struct storage_pending_removal *removals;
     struct state_file *removals_file;
-    bool removals_changed; /**< removals_file must be stored before the next commit is applied. */
+    /** `removals_file` must be written before the next commit is applied. */
+    bool removals_changed;
     atomic_uint removals_idle; /**< The number of removals that no transaction or job is using. */
-    struct storage_cleanup *cleanups; /**< Volumes that may still be mounted. Core thread. */
+    /** The volumes that a rollback may have left mounted. Core thread. */
+    struct storage_cleanup *cleanups;
     struct state_file *cleanups_file;
-    atomic_uint cleanups_due; /**< The number of cleanups that must be retried. */
+    /** The number of records in `cleanups` whose unmounts must be retried. */
+    atomic_uint cleanups_due;
     struct transactions_follower follower;
     bool unconfirmed; /**< An unconfirmed commit has changed storage. Core thread. */
-    /** The finished jobs whose done() has not been called yet. Only the worker uses it. */
+    /**
+     * The finished jobs whose done() has not been called yet. Only the worker thread uses this
+     * list.
+     */
     struct storage_job *left;
     unsigned turn; /**< The number of jobs that the worker has started. Only the worker uses it. */
     struct storage_answers answers; /**< Only the watcher thread uses it. */
@@ -114,10 +123,10 @@ struct storage {
     /** The configuration of the newest applied commit, even if it is not stored yet. */
     struct snapshot *applied;
     char *dlm_conf; /**< The wanted text of dlm.conf(5). Owned. */
-    /** dlm.conf contains dlm_conf, or is not Noria's file and is left alone. */
+    /** The file dlm.conf contains the text `dlm_conf`, or is not Noria's file and is left alone. */
     bool dlm_conf_written;
-    bool stale;                /**< LVM's metadata have changed since report was read. */
-    unsigned steps;            /**< Counts the steps that have changed LVM's metadata. */
+    bool stale;                /**< LVM's metadata have changed since `report` was read. */
+    unsigned steps;            /**< Counts the agent's changes of LVM's metadata. */
     struct lvm_report *report; /**< LVM's last report, or NULL if the query has failed. */
     char silence[512];         /**< Why the query of LVM has failed, or "". */
     struct storage_runtime *runtimes;
@@ -135,21 +144,22 @@ struct storage_part {
     /** The old and the new configuration. Owned; either may be NULL. */
     struct storage_group *before, *after;
     /**
-     * The group as LVM commands need it, with the disks of both before and after. It owns its array
-     * of disks.
+     * The volume group to pass to LVM commands. It lists the disks of both `before` and `after`,
+     * and owns that array of disks.
      */
     struct storage_group wide;
     struct storage_terms terms;
-    /** The LVM report on which the plan is based, or NULL. The part holds a reference. */
+    /** The LVM report on which the plan is based, or NULL. This struct holds a reference. */
     struct lvm_report *report;
     struct storage_plan plan;
-    char *notes; /**< The result of storage_plan_notes(), or NULL. Owned. */
+    /** The messages about data that a rollback leaves on the disks, or NULL. Owned. */
+    char *notes;
     bool undo_failed;
     char *left; /**< Sentences that describe what a failed undo has left behind, or NULL. Owned. */
     bool keeps; /**< If a step fails, undo nothing, and continue with the other volumes. */
     /** How the group still differs from its configuration after the steps, or "". */
     char fault[512];
-    /** The pending removal of the data that this part destroys, or NULL. */
+    /** The pending removal of the data that this change destroys, or NULL. */
     struct storage_pending_removal *removal;
 };
 
@@ -169,15 +179,18 @@ void storage_worker_submit(struct storage *storage, struct storage_job *job);
 
 /* parts.c: all functions except the first two run on the worker thread. */
 
-/** Initialise a part, which takes ownership of both groups. Return false if out of memory. */
+/**
+ * Initialise the work on one volume group. `part` takes ownership of `before` and `after`. Return
+ * false if out of memory.
+ */
 bool storage_part_begin(struct storage_part *part, struct storage_group *before,
                         struct storage_group *after);
 
-/** Free a part's content. */
+/** Free everything that `part` owns. */
 void storage_part_end(struct storage_part *part);
 
 /**
- * Examine the node, check the change, and plan its steps.
+ * Examine the node, validate the change of one volume group, and plan its steps.
  * @param change True for a commit. Otherwise nothing is created, and a missing object is reported
  *     in part->fault.
  * @param resting An operator has ordered the group to stop.
@@ -186,9 +199,10 @@ enum outcome storage_part_plan(struct storage *storage, struct storage_part *par
                                bool resting, struct error *err);
 
 /**
- * Run the planned steps. If one fails, the earlier ones are undone, unless part->keeps is set. A
- * volume that a lost node has locked only sets part->fault, because it will be activated later.
- * @return false on failure, with the error in text.
+ * Run the planned steps. If one fails, the earlier steps are undone, unless part->keeps is set. If
+ * a volume cannot be activated because a lost node still holds its lock, that only sets
+ * part->fault, since the volume will be activated later.
+ * @return false on failure, with the error in `text`.
  */
 bool storage_part_run(struct storage *storage, struct storage_part *part, char text[512]);
 
@@ -200,15 +214,15 @@ void storage_note_step(struct storage *storage, const struct storage_step *step)
 
 /**
  * Run the steps that cannot be undone, which remove volumes and groups with their data.
- * @return false on failure, with the error in text.
+ * @return false on failure, with the error in `text`.
  */
 bool storage_part_finish(struct storage *storage, struct storage_part *part, char text[512]);
 
 /* undo.c */
 
 /**
- * Undo a part's steps in reverse order. Afterwards, part->left describes what could not be undone.
- * Worker thread.
+ * Undo the completed steps for one volume group, in reverse order. Afterwards, part->left describes
+ * what could not be undone. Worker thread.
  */
 void storage_part_undo(struct storage *storage, struct storage_part *part);
 
@@ -219,18 +233,18 @@ void storage_part_undo(struct storage *storage, struct storage_part *part);
 bool storage_part_can_recover(const struct storage_part *part);
 
 /**
- * Append joint and more to the allocated string *text. If *text is NULL, joint is omitted. If out
- * of memory, *text stays unchanged. Any thread.
+ * Append the separator `joint` and then `more` to the allocated string `*text`. If `*text` is NULL,
+ * the separator is omitted. If out of memory, `*text` stays unchanged. Any thread.
  */
 void storage_text_append(char **text, const char *joint, const char *more);
 
 /* steps.c: these functions run on the worker thread. */
 
-/** Run a step. On failure, return false with the error in text. */
+/** Run one step of a plan. On failure, return false with the error in `text`. */
 bool storage_step_run(struct storage *storage, const struct storage_part *part,
                       struct storage_step *step, char text[512]);
 
-/** Remove a volume with its data. On failure, return false with the error in text. */
+/** Remove a volume with its data. On failure, return false with the error in `text`. */
 bool storage_volume_remove(struct storage *storage, const struct storage_part *part,
                            const struct storage_volume *volume, char text[512]);
 
@@ -238,22 +252,22 @@ bool storage_volume_remove(struct storage *storage, const struct storage_part *p
 void storage_volume_mark_formatted(struct storage *storage, const struct storage_part *part,
                                    const struct storage_volume *volume);
 
-/** Remove LVM's label from a part's disks, except from those that a volume group uses. */
+/** Remove LVM's label from the disks in part->wide, except from those that a volume group uses. */
 void storage_disks_free(struct storage *storage, const struct storage_part *part);
 
-/** Path of a volume's device. */
+/** Write the path of a volume's device, /dev/GROUP/VOLUME, into `path`. */
 void storage_device_path(const struct storage_group *group, const struct storage_volume *volume,
                          char path[STORAGE_PATH_SIZE]);
 
 /* lock_owner.c: these functions run on the worker thread. */
 
-/** Add the options to an LVM command that tag this node as a volume's exclusive user. */
+/** Extend an LVM command with options that tag this node as the volume's exclusive user. */
 void storage_lock_owner_add(const struct storage *storage, const struct storage_part *part,
                             struct command *tool);
 
 /**
- * Set (if holds) or remove the tag that names this node as a volume's exclusive user. Any other
- * node's tag is removed.
+ * Set the LVM tag that names this node as a volume's exclusive user, or remove the tag if `holds`
+ * is false. Any other node's tag is removed.
  */
 void storage_lock_owner_note(struct storage *storage, const struct storage_part *part,
                              const struct storage_volume *volume, bool holds);
@@ -273,14 +287,17 @@ bool storage_lock_owner_explain(struct storage *storage, const struct storage_pa
 /** Return whether a device is the topmost mount on a folder. */
 bool storage_is_mounted_at(const char *device, const char *point);
 
-/** Bind-mount a folder. On failure, return false with the error in text. */
+/** Bind-mount a folder. On failure, return false with the error in `text`. */
 bool storage_bind(struct storage *storage, const char *folder, const char *point, char text[512]);
 
 /** Create a volume's file system, unless it exists. The volume must be active. */
 bool storage_make(struct storage *storage, const struct storage_part *part,
                   struct storage_step *step, char text[512]);
 
-/** Create a volume's mount point and mount the volume. If again is set, remount it instead. */
+/**
+ * Create a volume's mount point and mount the volume. If `again` is set, remount the volume
+ * instead.
+ */
 bool storage_mount(struct storage *storage, const struct storage_part *part,
                    const struct storage_volume *volume, bool again, char text[512]);
 
@@ -303,7 +320,7 @@ bool storage_add_journals(struct storage *storage, const struct storage_part *pa
 
 /**
  * Query LVM, and cache the new report.
- * @param part If not NULL, its disks are included in the query.
+ * @param part A change in progress, whose disks the query also covers. May be NULL.
  * @return A report that the caller must unref, or NULL on failure.
  */
 struct lvm_report *storage_report_read(struct storage *storage, const struct storage_part *part);
@@ -319,7 +336,10 @@ void storage_report_put(struct storage *storage, struct lvm_report *report);
 
 /* stray_disks.c: these functions run on the worker and watcher threads. */
 
-/** Call a function for each stray disk that is known. */
+/**
+ * Call `add` for each known stray disk, which is a disk that belongs to a configured volume group
+ * but is not listed in the configuration.
+ */
 void storage_strays_list(struct storage *storage, void (*add)(void *arg, const char *device),
                          void *arg);
 
@@ -331,14 +351,14 @@ bool storage_strays_find(struct storage *storage, const struct lvm_group *there,
                          const struct storage_group *group);
 
 /**
- * Forget the stray disks that belong to no group in the report.
+ * Forget the known unconfigured ("stray") disks that belong to no volume group in the report.
  * @param asked When the report's query began, by uv_hrtime(). Disks found since then are kept.
  */
 void storage_strays_prune(struct storage *storage, const struct lvm_report *report, uint64_t asked);
 
 /**
- * Query LVM for all disks whose field has the given value. Return one disk per line, in a string
- * that the caller frees, or NULL on failure.
+ * Query LVM for all disks whose report field `field`, such as vg_name, equals `value`. Return one
+ * disk per line, in a string that the caller frees, or NULL on failure.
  */
 char *storage_find_disks(struct storage *storage, const char *field, const char *value);
 
@@ -346,7 +366,7 @@ char *storage_find_disks(struct storage *storage, const char *field, const char 
 
 /**
  * Configure fencing, start dlm_controld or sanlock, and then start lvmlockd. Worker thread.
- * @return false on failure, with the error in text.
+ * @return false on failure, with the error in `text`.
  */
 bool storage_daemons_start(struct storage *storage, bool sanlock, char text[512]);
 
@@ -356,12 +376,15 @@ bool storage_has_quorum(struct storage *storage);
 /** The PID file that dlm_controld writes when it starts. */
 #define STORAGE_DLM_PID "/run/dlm_controld/dlm_controld.pid"
 
-/** Return whether the daemon in the function's name is running. */
+/** Return whether dlm_controld, sanlock or lvmlockd, respectively, is running. */
 bool storage_runs_dlm(void);
 bool storage_runs_sanlock(void);
 bool storage_runs_lvmlockd(void);
 
-/** Read the states of sanlock or dlm_controld, and of lvmlockd. */
+/**
+ * Read the process states of the lock manager and of lvmlockd. The lock manager is sanlock if
+ * `sanlock` is true, and otherwise dlm_controld.
+ */
 void storage_daemons_read(bool sanlock, enum kernel_daemon *manager, enum kernel_daemon *lvmlockd);
 
 /**
@@ -377,7 +400,7 @@ bool storage_can_renew_dlm(void);
 bool storage_is_shared(const struct schema *schema, const struct snapshot *running);
 bool storage_has_sanlock(const struct schema *schema, const struct snapshot *running);
 
-/** The container 'lock-manager', or NULL. */
+/** Return the configuration container 'lock-manager', or NULL. */
 const struct lyd_node *storage_lock_manager(const struct schema *schema,
                                             const struct snapshot *running);
 
@@ -409,11 +432,11 @@ void storage_fencing_set(struct storage *storage, const struct snapshot *running
 
 /**
  * Write dlm.conf, which dlm_controld reads when it starts. Worker thread.
- * @return false on failure, with the error in text.
+ * @return false on failure, with the error in `text`.
  */
 bool storage_fencing_write(struct storage *storage, char text[512]);
 
-/** Whether dlm.conf is up to date. */
+/** Return whether the file dlm.conf is up to date. */
 bool storage_fencing_is_written(struct storage *storage);
 
 /**
@@ -429,8 +452,8 @@ enum outcome storage_check_owners(const struct schema *schema, const struct snap
                                   struct error *err);
 
 /**
- * Refuse to hand groups that are in use over to the cluster manager if lvm.conf lacks
- * use_lvmlockd=1, because its resource agents could not see them. Runs LVM, and blocks.
+ * Refuse to hand volume groups that are in use over to pacemaker if lvm.conf lacks use_lvmlockd=1.
+ * Without that setting, pacemaker's resource agents cannot see the groups. Runs LVM, and blocks.
  */
 enum outcome storage_check_lvm_conf(struct storage *storage, struct error *err);
 
@@ -447,7 +470,10 @@ bool storage_find_user(const struct storage *storage, const struct snapshot *run
  */
 bool storage_is_lent(const struct schema *schema, const struct snapshot *running);
 
-/** Read a group like storage_group_new(), and also fill in lent and host_id from the snapshot. */
+/**
+ * Read a volume group's configuration like storage_group_new(), and also fill in the fields `lent`
+ * and `host_id` from `running`.
+ */
 struct storage_group *storage_group_read(const struct storage *storage,
                                          const struct snapshot *running,
                                          const struct lyd_node *node);
@@ -455,7 +481,8 @@ struct storage_group *storage_group_read(const struct storage *storage,
 /* removals.c: on the core thread */
 
 /**
- * Load the stored removals, and cancel those of volumes that are in the configuration.
+ * Load the pending removals of data from their state file. Cancel the removal of any volume that is
+ * in the configuration.
  * @return false if out of memory.
  */
 bool storage_removals_open(struct storage *storage, const struct snapshot *running);
@@ -463,7 +490,9 @@ bool storage_removals_open(struct storage *storage, const struct snapshot *runni
 /** Store the pending removals and free them. The backend's other threads must have ended. */
 void storage_removals_close(struct storage *storage);
 
-/** Record the data that a part will destroy, in part->removal. */
+/**
+ * Record the volumes or the group that `part` will destroy as a pending removal, in part->removal.
+ */
 enum outcome storage_removal_note(struct storage *storage, struct storage_part *part,
                                   struct error *err);
 
@@ -471,21 +500,21 @@ enum outcome storage_removal_note(struct storage *storage, struct storage_part *
 void storage_removals_spare(struct storage *storage, const struct snapshot *running);
 
 /**
- * Store the removals, and then call the waiter. If nothing has changed, return false without
- * calling the waiter.
+ * Write the pending removals to their state file, and then call `waiter`. If nothing has changed,
+ * return false without calling `waiter`.
  */
 bool storage_removals_store(struct storage *storage, struct state_file_waiter *waiter);
 
 /**
- * Allow a removal to run. Call it when the removal's commit is stored.
+ * Allow a pending removal of data to run. Call it when the commit that removes the data is stored.
  * @param removal May be NULL.
  */
 void storage_removal_leave(struct storage *storage, struct storage_pending_removal *removal);
 
 /**
- * End an attempt at a removal.
- * @param fault "" if the removal is done or cancelled, which frees it. Otherwise the error; the
- *     removal is then retried later.
+ * Record the result of an attempt to remove data.
+ * @param fault "" if the removal is done or cancelled; `removal` is then freed. Otherwise the
+ *     error; the removal is then retried later.
  */
 void storage_removal_end(struct storage *storage, struct storage_pending_removal *removal,
                          const char *fault);
@@ -494,57 +523,72 @@ void storage_removal_end(struct storage *storage, struct storage_pending_removal
 void storage_removals_retry(struct storage *storage);
 
 /**
- * Handle the end of a confirmed commit. Its removals become due if it was confirmed, and are
- * cancelled if not.
+ * Handle the end of a confirmed commit. If `confirmed` is true, the commit's removals of data may
+ * run. Otherwise they are cancelled.
  */
 void storage_removals_end_unconfirmed(struct storage *storage, bool confirmed);
 
 /* cleanup.c: on the core thread */
 
 /**
- * Whether a cleanup (see cleanup.c) is due or dormant. After a restart of the agent, all cleanups
- * are due.
+ * The state of a "cleanup", which records volumes that a rollback must unmount (cleanup.c). A
+ * cleanup is either due, or dormant while its commit is still open. After a restart of the agent,
+ * all cleanups are due.
  */
 enum storage_cleanup_state {
     STORAGE_CLEANUP_DUE,
-    STORAGE_CLEANUP_APPLYING,    /**< Dormant, because its commit is not stored yet. */
-    STORAGE_CLEANUP_UNCONFIRMED, /**< Dormant, because its commit is unconfirmed. */
+    STORAGE_CLEANUP_APPLYING,    /**< Dormant: the commit is not stored yet. */
+    STORAGE_CLEANUP_UNCONFIRMED, /**< Dormant: the commit is not confirmed yet. */
 };
 
-/** Load the stored cleanups. Return false if out of memory. */
+/** Load the records of volumes that are still to be unmounted. Return false if out of memory. */
 bool storage_cleanups_open(struct storage *storage);
 
-/** Store the cleanups and free them. The backend's other threads must have ended. */
+/**
+ * Store the records of volumes that are still to be unmounted, and free them. The backend's other
+ * threads must have ended.
+ */
 void storage_cleanups_close(struct storage *storage);
 
 /**
- * Add a cleanup for a group configuration that was rolled back, or may yet be.
- * @param group It is copied, and may be NULL.
+ * Record a volume group configuration that was rolled back, or may yet be, so that its volumes can
+ * be unmounted later.
+ * @param group Is copied. May be NULL.
  */
 void storage_cleanup_add(struct storage *storage, const struct storage_group *group,
                          enum storage_cleanup_state state);
 
-/** Put the cleanups on stable storage, and then call the waiter. */
+/**
+ * Write the records of volumes that may have to be unmounted to stable storage, and then call
+ * `waiter`.
+ */
 void storage_cleanups_store(struct storage *storage, struct state_file_waiter *waiter);
 
 /**
- * Restore found_active and found_mounted of a group's volumes from the cleanups. These flags mark
- * the volumes that were in use before a commit adopted them. group may be NULL.
+ * Restore the fields `found_active` and `found_mounted` of a group's volumes from the records in
+ * storage->cleanups. These flags mark the volumes that were in use before a commit adopted them.
+ * `group` may be NULL.
  */
 void storage_cleanups_recall(const struct storage *storage, struct storage_group *group);
 
-/** Forget the dormant cleanups of a commit that has ended. */
+/**
+ * Drop the unmount records that have the given `state`. Call it when the commit that added them has
+ * ended.
+ */
 void storage_cleanups_forget(struct storage *storage, enum storage_cleanup_state state);
 
-/** Clear the alarm rollback-failed unless a cleanup is due. */
+/** Clear the alarm rollback-failed, unless some volume is still to be unmounted. */
 void storage_cleanups_report(struct storage *storage);
 
-/** Try again to unmount and deactivate the volumes of all cleanups. */
+/** Try again to unmount and deactivate the volumes that a rollback has left in use. */
 void storage_cleanups_retry(struct storage *storage);
 
 /* runtime.c: any thread */
 
-/** Record the applied configuration: that of a commit, or the previous one after a revert. */
+/**
+ * Record which configuration is in force on the node: the new one after a commit is applied, or the
+ * previous one after a revert.
+ */
 void storage_applied_set(struct storage *storage, const struct snapshot *applied);
 
 /** Return the applied configuration. The caller must unref it. */
@@ -560,7 +604,10 @@ void storage_runtime_read(struct storage *storage, const char *name,
 /** Record why a group differs from its configuration. "" means that it does not differ. */
 void storage_runtime_set_fault(struct storage *storage, const char *name, const char *fault);
 
-/** Set a group's order. Return false if the group is not configured. */
+/**
+ * Record an operator's order for a volume group, such as "stop". Return false if the group is not
+ * configured.
+ */
 bool storage_runtime_set_order(struct storage *storage, const char *name,
                                const struct order *order);
 
@@ -571,25 +618,30 @@ void storage_apply(struct backend *backend, struct backend_step *step);
 void storage_revert(struct backend *backend, struct backend_step *step);
 void storage_release(struct backend *backend, void *plan);
 
-/** The callback for struct transactions_follower. arg is the struct storage. */
+/**
+ * The callback for the end of a transaction (struct transactions_follower). `arg` is the struct
+ * storage.
+ */
 void storage_transaction_ended(void *arg, const struct change_set *changes);
 
 /* reconcile.c */
 
-/** The configuration of a group, or NULL. Any thread. */
+/** Return the configuration of the named volume group, or NULL. Any thread. */
 const struct lyd_node *storage_group_find(const struct storage *storage,
                                           const struct snapshot *running, const char *name);
 
 /**
- * Reconcile a group with its configuration and order, outside a commit. Core thread.
+ * Reconcile a volume group with its configuration outside a commit, or deactivate it if an operator
+ * has stopped it. Core thread.
  * @param creates Also create what is missing, on empty disks. Set it only at an operator's request.
  */
 void storage_reconcile(struct storage *storage, const char *name, bool creates,
                        void (*done)(void *arg, const char *fault), void *arg);
 
 /**
- * If the node is shutting down, release the shared groups, because the lock manager waits for that.
- * Blocks on tools. The backend's other threads must have ended.
+ * If the node is shutting down, unmount the shared volume groups and release their locks, because
+ * the lock manager cannot stop before that. Blocks while the tools run. The backend's other threads
+ * must have ended.
  */
 void storage_leave(struct storage *storage);
 
@@ -598,7 +650,10 @@ void storage_reconcile_daemons(struct storage *storage);
 
 /* orders.c */
 
-/** Open the store of the operators' orders. Return false if out of memory. */
+/**
+ * Load the stored record of which volume groups operators have stopped. Return false if out of
+ * memory.
+ */
 bool storage_orders_open(struct storage *storage);
 
 extern const struct backend_operation storage_operations[];
@@ -611,12 +666,15 @@ bool storage_watch_begin(struct storage *storage);
 /** Stop the watcher thread. */
 void storage_watch_end(struct storage *storage);
 
-/** Whether a file system has stopped after an error. Any thread. @param mount May be NULL. */
+/** Return whether a file system has shut down after an error. `mount` may be NULL. Any thread. */
 bool storage_has_stopped(struct storage *storage, const struct kernel_mount *mount);
 
 /* observe.c: this function runs on the watcher thread. */
 
-/** Judge all groups and the lock manager, and publish the judgement. Starts no program. */
+/**
+ * Check all volume groups and the lock manager, and publish the resulting faults and other
+ * conditions. Starts no program.
+ */
 void storage_observe(struct storage *storage);
 
 /* state.c */

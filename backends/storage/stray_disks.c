@@ -20,8 +20,8 @@ void storage_strays_list(struct storage *storage, void (*add)(void *arg, const c
 }
 
 /*
- * Return whether LVM finds all configured disks in the group. If one is missing, a disk that LVM
- * finds elsewhere may be a stale copy.
+ * Return whether LVM lists all configured disks as part of the volume group. If a configured disk
+ * is missing, a disk that LVM finds elsewhere may be a stale copy of it.
  */
 static bool has_all_disks(const struct lvm_group *there, const struct storage_group *group)
 {

@@ -35,7 +35,10 @@ static bool leads_to_mount_point(const struct storage_group *group, const char *
     return false;
 }
 
-/* Whether a new file system is proven to have no files. */
+/*
+ * Return whether a new file system is known to contain no files. Return false if that cannot be
+ * checked.
+ */
 static bool has_no_files(struct storage *storage, const struct storage_part *part,
                          const struct storage_volume *volume)
 {
@@ -76,8 +79,9 @@ static bool undo_mount(struct storage *storage, const struct storage_part *part,
 }
 
 /*
- * Return whether data may have been written to a new volume without a file system. The volume was
- * wiped when it was created. disk_judge() also flushes the cache, so the sector count is current.
+ * Return whether data may have been written to a new volume that has no file system. The volume was
+ * wiped when it was created, so any content is new. disk_judge() also flushes the cache, so the
+ * count of written sectors is current.
  */
 static bool is_written(struct storage *storage, const struct storage_part *part,
                        const struct storage_step *step)
@@ -130,8 +134,8 @@ static bool mount_back(struct storage *storage, const struct storage_part *part,
 }
 
 /*
- * Add a removed disk to its group again, without consent to overwrite it. The disk was wiped when
- * it left the group, so any data on it are new.
+ * Add a removed disk back to its volume group, but only if the disk is still empty. The disk was
+ * wiped when it left the group, so any data on it are new and must not be overwritten.
  */
 static bool add_back(struct storage *storage, const struct storage_part *part,
                      const struct storage_step *step, char text[512])

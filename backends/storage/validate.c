@@ -13,7 +13,10 @@
 /* LVM's default extent. */
 #define EXTENT (4 * MEBIBYTE)
 
-/* Refuse the change, with the path of the volume, or of the group if volume is NULL. */
+/*
+ * Refuse the change. The error has the path of `volume`, or of the volume group if `volume` is
+ * NULL.
+ */
 static enum outcome refuse_at(struct error *err, const struct storage_case *of,
                               const struct storage_volume *volume, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
@@ -52,7 +55,8 @@ static void describe(const struct storage_case *of, const struct storage_volume 
     "Set its when-removed to keep-data or to destroy-data first, in a commit before this one."
 
 /*
- * Refuse to destroy a group that contains a volume that is set to keep-data or is not configured.
+ * Refuse to destroy a volume group if any of its volumes is set to keep-data, or is missing from
+ * the configuration.
  */
 static enum outcome check_destroyed_group(const struct storage_case *of, struct error *err)
 {
@@ -331,8 +335,8 @@ static bool asks_more(const struct storage_volume *before, const struct storage_
 }
 
 /*
- * Refuse a change that demands more of a volume that has been lost. A commit creates only the
- * volumes that it adds.
+ * Refuse a change that demands more of a configured volume that no longer exists on the disks, such
+ * as more space. A commit creates only the volumes that it adds, and never recreates a lost one.
  */
 static enum outcome check_missing(const struct storage_case *of, struct error *err)
 {

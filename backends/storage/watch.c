@@ -1,6 +1,6 @@
 /*
- * The watcher thread polls the state of storage and passes it to the judge. Its tools take no lock,
- * and do not run during a commit.
+ * The watcher thread polls the state of storage, from which faults and other conditions are
+ * derived. The programs that it runs take no lock, and do not run during a commit.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -16,8 +16,8 @@
 #define SECOND INT64_C(1000000000)
 
 /*
- * The polling intervals: REST while no client reads the state, READ while one does, and LOCKS for
- * the lock manager.
+ * The polling intervals. LVM and the file systems are polled every REST while no client reads the
+ * state, and every READ while a client does. The lock manager is polled every LOCKS.
  */
 #define REST (30 * SECOND)
 #define READ (5 * SECOND)
@@ -34,8 +34,8 @@ struct looks {
 /* Usage of file systems. */
 
 /*
- * The mounts of the configured volumes, found by their devices. The pointers in list point into
- * view.
+ * The mounts of the configured volumes, found by their devices. The pointers in `list` point into
+ * `view`.
  */
 struct mounts {
     struct kernel_view *view;
@@ -114,8 +114,8 @@ static void note_usage(struct storage *storage, const struct mounts *mounts, cha
 }
 
 /*
- * Run stat on each XFS mount point. An XFS that has shut down can be detected only by its errors,
- * and stat(2) fails on it too.
+ * Run stat(1) on each XFS mount point, to find the file systems that have shut down. The only sign
+ * of such a shutdown is that calls fail, including stat(2).
  */
 static void ask_xfs(struct storage *storage, const struct mounts *mounts, struct command *tool)
 {
@@ -131,7 +131,10 @@ static void ask_xfs(struct storage *storage, const struct mounts *mounts, struct
         tool_run(tool, TOOL_READS_MS, &storage->ending);
 }
 
-/* statfs(2) runs in a child process, since a file system that hangs would block the caller. */
+/*
+ * Read the usage of the file systems. A child process calls statfs(2), since a file system that
+ * hangs would block this thread.
+ */
 static void look_at_usage(struct storage *storage, const struct mounts *mounts)
 {
     struct command tool = {.outside = true}, xfs = {.outside = true};
@@ -186,7 +189,10 @@ static int64_t since_when(const struct storage_wait *waits, size_t count, const 
     return clock_now();
 }
 
-/* Return the first node id in members that remaining lacks, or 0. Both are lists of numbers. */
+/*
+ * Return the first node id that is in `members` but not in `remaining`, or 0. Both are strings of
+ * numbers, separated by spaces.
+ */
 static unsigned long find_lost(const char *members, const char *remaining)
 {
     char *end;
@@ -269,9 +275,15 @@ static void reconcile_all(void *arg)
     struct storage *storage = backend->data;
     if (!storage || storage->background_jobs)
         return;
-    /* Cleanups come first, because they may free mount points that are needed. */
+    /*
+     * First retry the unmounts that a rollback has left undone, because they may free mount points
+     * that are needed.
+     */
     storage_cleanups_retry(storage);
-    /* No lock is needed: only the core thread changes the names. */
+    /*
+     * The names of the groups can be read without the lock, since only the core thread changes
+     * them.
+     */
     for (size_t i = 0; i < storage->runtime_count; i++)
         if (!storage->runtimes[i].known || *storage->runtimes[i].fault)
             storage_reconcile(storage, storage->runtimes[i].name, false, NULL, NULL);
@@ -300,8 +312,8 @@ static bool lacks_lvmlockd(const struct storage *storage, const struct snapshot 
 }
 
 /*
- * Return whether dlm.conf must be written, or dlm_controld restarted to read it. Nothing else does
- * this after a commit that changes only fencing, or after the agent's start.
+ * Return whether dlm.conf must be written, or dlm_controld must be restarted to read it. This poll
+ * is what triggers that work after a commit that changes only fencing, and after the agent's start.
  */
 static bool lacks_fencing(struct storage *storage, const struct snapshot *running)
 {

@@ -152,8 +152,8 @@ void action_reconcile(struct action *action)
 #define POLL_MS 100
 
 /*
- * The state of action_await(). The pause between two polls runs as a job, so that the agent's
- * shutdown waits until the action has ended.
+ * The state of action_await(). The sleep between two polls runs as a worker job, not as a timer.
+ * The agent's shutdown waits for such jobs, and thus for the action to end.
  */
 struct wait {
     struct volume_job job; /* Must be first, for the cast from a job. */
@@ -196,7 +196,7 @@ void action_await(struct action *action, unsigned seconds, bool (*shown)(struct 
     volume_job_start(action->volume, &wait->job);
 }
 
-/* Orders. */
+/* Giving and cancelling operators' orders, such as "down" or "disconnect". */
 
 static void on_given(void *arg, enum outcome outcome, struct error *err)
 {

@@ -1,10 +1,10 @@
 /*
- * The YANG actions on DRBD resources and volumes. An action waits for its resource's turn (a lock,
- * see turn.h), decides from the agent's table of DRBD's state, and replies once that table shows
- * its effect.
+ * The YANG actions on DRBD resources and volumes. An action first takes the lock of its resource
+ * (turn.h). It decides what to do from the agent's copy of DRBD's state, and replies once that copy
+ * shows the action's effect.
  *
- * An action that could lose data needs the input "confirm". Without it, the refusal says which data
- * would be lost, and where. Core thread.
+ * An action that could lose data needs the input "confirm". Without that input, the action is
+ * refused, and the error says which data would be lost, and where. Core thread.
  */
 #ifndef NORIA_VOLUME_ACTION_H
 #define NORIA_VOLUME_ACTION_H
@@ -41,23 +41,25 @@ struct action {
     const struct lyd_node *winner;
 
     /*
-     * The following pointers are valid only until the action waits. action_look() refreshes them.
+     * The following pointers become invalid whenever the action returns to the event loop.
+     * action_look() refreshes them.
      */
     struct volume_runtime *runtime;
-    struct drbd_resource *resource; /**< The resource in the state table, or NULL if it is down. */
-    struct drbd_device *device;     /**< The device in the state table, or NULL if there is none. */
+    /** The resource's state in the kernel, or NULL if it is down. */
+    struct drbd_resource *resource;
+    struct drbd_device *device; /**< The volume's device in the kernel, or NULL if there is none. */
 };
 
 /* action.c */
 
 /**
- * Start an action for a call.
- * @param run Called once the action holds the resource's turn (its lock) and DRBD's state is known.
+ * Start an action for a client's call.
+ * @param run Called once the action holds the resource's lock and DRBD's state is known.
  */
 void action_begin(struct backend *backend, struct backend_call *call,
                   void (*run)(struct action *action));
 
-/** Refresh the action's pointers runtime, resource and device. */
+/** Refresh the action's fields `runtime`, `resource` and `device`. */
 void action_look(struct action *action);
 
 /** Answer the call, and free the action. */
@@ -74,12 +76,12 @@ void action_refuse(struct action *action, enum error_tag tag, const char *format
 bool action_is_up(struct action *action);
 
 /**
- * Return the current size of a volume in bytes, or 0. Use it because the size in the state table
- * may be outdated.
+ * Return the current size of a DRBD volume in bytes, or 0. This reads the device itself, because
+ * the size in the agent's copy of DRBD's state may be outdated.
  */
 uint64_t action_read_size(const struct lyd_node *place);
 
-/** A leaf of the action's input, or NULL. */
+/** Return the value of a leaf of the action's input, or NULL. */
 const char *action_input(const struct action *action, const char *leaf);
 
 /**
@@ -99,20 +101,25 @@ void action_run(struct action *action, struct command_queue *commands,
                 void (*then)(struct action *action));
 
 /**
- * End an action once DRBD's state shows its effect, or fail it after the given number of seconds.
- * @param shown Polled after each action_look(). When it returns false, it writes the reason to
- *     action->fault. If that is empty at the timeout, the action succeeds.
+ * End an action once DRBD's state shows its effect, or after `seconds` at the latest.
+ * @param shown Polled, each time after action_look(), to see whether the effect is visible. When it
+ *     returns false, it may write a reason to action->fault. At the timeout, the action fails if
+ *     there is such a reason, and succeeds otherwise.
  */
 void action_await(struct action *action, unsigned seconds, bool (*shown)(struct action *action));
 
 /**
- * Cancel the resource's order if it is of this kind, and reconcile the resource.
- * @param otherwise Called instead if there is no such order.
+ * Cancel an operator's order of this `kind` on the resource, such as "disconnect", and reconcile
+ * the resource.
+ * @param otherwise Called instead if the resource has no such order.
  */
 void action_take_back(struct action *action, enum volume_order kind,
                       void (*otherwise)(struct action *action));
 
-/** Give the resource an order of this kind, and reconcile the resource. */
+/**
+ * Put an operator's order of this `kind` on the resource, such as "down" or "disconnect", and
+ * reconcile the resource.
+ */
 void action_give(struct action *action, enum volume_order kind);
 
 /* action_peers.c */
@@ -133,7 +140,8 @@ void action_resume_io(struct action *action);
  * Return how many bitmap slots the new metadata of a volume should get, so that nodes can be added
  * later.
  * @param node The configuration of the volume.
- * @param is_new The volume has no size yet, so its disk need not leave room for one.
+ * @param is_new The volume does not exist on any node yet, so the metadata need not leave room for
+ *     a given amount of data.
  * @return 0 if there is no room for spare slots. DRBD then makes one slot for each peer.
  */
 unsigned action_spare_slots(const struct action *action, const struct lyd_node *node, bool is_new);

@@ -1,8 +1,9 @@
 /*
  * The actions that give a volume its disk: create-metadata, convert-metadata and attach.
  *
- * A confirmation erases only the disk that the preceding refusal has named. Each refusal names one
- * disk: the meta-disk if it holds foreign data, otherwise the data disk.
+ * Called without the input "confirm", an action that would erase a disk is refused, and the error
+ * names one disk: the meta-disk if it holds foreign data, otherwise the data disk. Repeating the
+ * call with "confirm" erases only that disk.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -26,8 +27,8 @@
 #define SPARE_PEERS 3
 
 /*
- * The size from which drbdmeta misjudges an ext4, because it reads only the lower 32 bits of the
- * block count.
+ * The size from which on drbdmeta miscalculates the size of an ext4 file system, because it reads
+ * only the lower 32 bits of the block count.
  */
 #define EXT_MOST (UINT64_C(1) << 44)
 
@@ -38,14 +39,15 @@ struct creation {
     struct volume_job job; /* Must be first, for the cast from a job. */
     struct action *action;
     struct drbd_place place;
-    struct volume_disk disk; /* A copy for the job's thread. */
+    struct volume_disk disk; /* A copy of the disk's state, for the job's thread. */
     struct volume_owners *owners;
     enum word word;
     unsigned peers;
     unsigned slots; /* The number of bitmap slots. 0 means one for each peer. */
-    bool spare;     /* The agent has chosen spare slots, and may fall back to fewer. */
-    bool ours;      /* The meta-disk is the same device that the volume used before. */
-    bool shared;    /* Another volume has its metadata on the same meta-disk. */
+    /* `slots` includes spare slots that the agent has chosen, so it may retry with fewer. */
+    bool spare;
+    bool ours;   /* The meta-disk is the same device that the volume used before. */
+    bool shared; /* Another volume has its metadata on the same meta-disk. */
     /* A connected peer has data of the volume, and would refuse different data. */
     bool peer_has_data;
     bool up;    /* The DRBD device exists in the kernel. */
@@ -59,7 +61,7 @@ struct creation {
     char fault[VOLUME_FAULT_SIZE];
 };
 
-/* The part that runs on the job's thread. */
+/* The code that runs on the job's thread. */
 
 static bool look(struct creation *creation, const char *device, struct disk_content *content)
 {
@@ -81,9 +83,9 @@ static bool clear(struct creation *creation, const char *device)
 }
 
 /*
- * Return whether the meta-disk holds data other than DRBD metadata. External metadata have no
- * signature, so those of other volumes on a shared meta-disk look like unknown data and do not
- * count.
+ * Return whether the meta-disk holds data other than DRBD metadata. A meta-disk that other volumes
+ * share never counts as holding such data: their external metadata have no signature, and so would
+ * look like unknown data.
  */
 static bool has_foreign_meta(const struct creation *creation)
 {
@@ -120,8 +122,8 @@ static bool has_room(struct creation *creation)
     for (size_t i = 0; i < sizeof(sized) / sizeof(*sized); i++)
         if (!strcmp(creation->data.name, sized[i]) && (size < EXT_MOST || *sized[i] != 'e'))
             /*
-             * drbdmeta finds the end of this kind of content, and refuses if it overlaps the
-             * metadata.
+             * drbdmeta can determine the size of this kind of content, and itself refuses to write
+             * metadata over it.
              */
             return true;
     return volume_fail(creation->fault,
@@ -161,8 +163,8 @@ static bool settle_meta(struct creation *creation)
 }
 
 /*
- * Decide from the disks' content and the input "confirm" whether to proceed, and erase the disk
- * that was confirmed.
+ * Decide from the disks' content and the input "confirm" whether to proceed. Erase a disk if the
+ * operator has confirmed that.
  */
 static bool settle(struct creation *creation)
 {
@@ -187,9 +189,9 @@ static bool settle(struct creation *creation)
 }
 
 /*
- * Delete the DRBD device, so that it is created again. A device that has connected to a smaller
- * peer would attach with that peer's size, and cut off the data that are kept. A new device instead
- * refuses a peer that is too small.
+ * Delete the DRBD device, so that the next reconciliation creates it again. A device that has
+ * connected to a smaller peer would attach the disk with that peer's size, and so cut off existing
+ * data on the disk. A new device instead refuses a peer that is too small.
  */
 static bool renew_device(struct creation *creation)
 {
@@ -209,8 +211,8 @@ static bool create_md(const struct creation *creation, unsigned slots, struct co
 }
 
 /*
- * Write the new metadata. If existing data are kept, retry without spare slots after a failure:
- * only drbdmeta knows whether the data leave room for them.
+ * Write the new metadata. If that fails on a disk whose existing data are kept, retry without spare
+ * bitmap slots: only drbdmeta knows whether the data leave room for them.
  */
 static bool write_metadata(struct creation *creation)
 {
@@ -250,8 +252,8 @@ static void run(struct volume_job *job)
                     volume_disk_version_advice(place),
                     has_foreign_meta(creation) ? place->meta : place->disk);
     /*
-     * Wipe metadata of the other DRBD version first. create-md would convert them, though their
-     * data are erased.
+     * Wipe any metadata of the other DRBD version first. create-md would otherwise convert those
+     * metadata, although the data that they describe have been erased.
      */
     else if (settle(creation))
         creation->outcome =
@@ -282,7 +284,7 @@ static void convert(struct volume_job *job)
                                 : FAILED;
 }
 
-/* The part that runs on the core thread. */
+/* The code that runs on the core thread. */
 
 static void on_reconciled(void *arg, const char *name, const char *fault)
 {
@@ -305,8 +307,9 @@ static void reconcile(struct action *action)
 }
 
 /*
- * Reset the stored state of a volume that has new metadata. If a new resource keeps existing data,
- * they are its first data, so no peer can have newer ones.
+ * Reset the stored state of a volume that has new metadata. If a new resource keeps the existing
+ * data of its disk, this node counts as ahead of its peers: those are the resource's first data, so
+ * no peer can have newer ones.
  */
 static void note_new_life(const struct action *action, const struct creation *creation)
 {
@@ -343,8 +346,8 @@ static void on_created(struct volume_job *job)
 }
 
 /*
- * Return whether another volume has used its slot on this meta-disk. If so, the meta-disk must not
- * be erased.
+ * Return whether another volume has stored its metadata in a slot of this meta-disk. If so, the
+ * meta-disk must not be erased.
  */
 static bool shares_meta_disk(const struct action *action, const char *meta)
 {
@@ -397,8 +400,8 @@ static bool can_attach(struct action *action, const struct drbd_place *place, co
 }
 
 /*
- * Return whether the metadata can have spare bitmap slots. They must not leave the disk too small
- * for a volume that already exists.
+ * Return whether the metadata can have spare bitmap slots. The extra slots must not leave too
+ * little of the disk for a volume that already has a size.
  */
 static bool has_room_to_spare(const struct drbd_place *place, uint64_t size, bool is_new)
 {
@@ -427,9 +430,9 @@ static void choose_slots(struct creation *creation)
 }
 
 /*
- * Return whether to attach the disk while the peers are disconnected. An attach while connected may
- * stall for seconds (negotiation.c). A secondary that is new to a volume and has no other data can
- * avoid that, because it can do without its peers for a moment.
+ * Return whether to disconnect the peers while the disk is attached. Attaching while connected may
+ * stall for seconds (negotiation.c). Disconnecting is safe only for a secondary that is new to the
+ * volume and has no other valid data, since it can do without its peers for a moment.
  */
 static bool attaches_apart(const struct action *action, const struct volume_disk *disk)
 {
@@ -511,7 +514,10 @@ void action_attach(struct action *action)
     if (!action_is_up(action) || !can_attach(action, &place, " already"))
         return;
     disk->state = VOLUME_DISK_FINE;
-    /* Accept the disk as the volume's own. monitor.c checks again whether it holds data. */
+    /*
+     * With "confirm", accept whichever disk is there as this volume's disk. monitor.c then checks
+     * again whether the disk holds data.
+     */
     if (action_input(action, "confirm")) {
         disk->identity = drbd_disk_identity(place.disk);
         disk->meta_identity = place.meta ? drbd_disk_identity(place.meta) : 0;

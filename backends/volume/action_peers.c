@@ -22,8 +22,8 @@ struct peer {
 };
 
 /*
- * Advance to the next peer that the action applies to: only the one that its input names, or else
- * every peer. Return false at the end.
+ * Advance to the next peer that the action applies to. If the action's input names a peer, that is
+ * the only one; otherwise the action applies to every peer. Return false at the end.
  */
 static bool next_peer(const struct action *action, struct peer *peer)
 {
@@ -84,8 +84,8 @@ static void add(const struct action *action, struct command_queue *commands, con
 }
 
 /*
- * Queue a disconnect and a connect. The disconnect may fail, because only some versions accept it
- * for a StandAlone connection.
+ * Queue a disconnect and a connect. A failure of the disconnect is ignored, because only some DRBD
+ * versions accept it for a StandAlone connection.
  */
 static void add_reconnect(const struct action *action, struct command_queue *commands,
                           const struct peer *peer, const char *option)
@@ -96,8 +96,9 @@ static void add_reconnect(const struct action *action, struct command_queue *com
 }
 
 /*
- * Return whether the chosen peers replicate. A peer that DRBD has refused sets action->fault. A
- * peer that does not answer is not a fault, because it may need the action connect too.
+ * Return whether all peers that the action applies to are replicating. If DRBD has refused a peer,
+ * set action->fault. A peer that does not answer is not a fault, because the operator may still
+ * have to call the action connect on that peer too.
  */
 static bool peers_replicate(struct action *action)
 {
@@ -136,7 +137,10 @@ void action_connect(struct action *action)
 
 /* Resolving a split brain or unrelated data. */
 
-/* Find the disconnected peer whose data replace the local data. Return the number of candidates. */
+/*
+ * Find the disconnected peer whose data are to replace the local data. Return the number of peers
+ * that qualify.
+ */
 static size_t find_winner(const struct action *action, struct peer *winner)
 {
     size_t count = 0;
@@ -224,8 +228,8 @@ static bool has_its_devices(struct action *action)
 }
 
 /*
- * Queue the commands that recreate the metadata of the attached volumes. Unrelated data share no
- * history from which DRBD could resynchronise.
+ * Queue the commands that recreate the metadata of the attached volumes. This is needed if the
+ * nodes have unrelated data, which share no history from which DRBD could resynchronise.
  */
 static void add_new_metadata(const struct action *action, struct command_queue *commands)
 {
@@ -314,8 +318,9 @@ void action_verify(struct action *action)
 }
 
 /*
- * Queue the commands that replace the local data with those of source. To copy only the differing
- * blocks with DRBD 8.4, reconnect: it then copies them from the primary.
+ * Queue the commands that replace the local data with those of the peer `source`. With `differing`,
+ * only the differing blocks are copied. DRBD 8.4 needs a reconnect for that, and then copies the
+ * blocks from the primary.
  */
 static void add_invalidate(const struct action *action, struct command_queue *commands,
                            const struct peer *source, bool differing)

@@ -1,17 +1,17 @@
 /*
- * The table of all DRBD actions, and the actions on a whole resource, which give orders and change
- * roles.
+ * The table of all DRBD actions, and the actions on a whole resource. These change the resource's
+ * role, or put an operator's order on it, such as "down" or "disconnect".
  */
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
 #include "backends/volume/action.h"
 
-/* Orders. */
+/* Actions that give or cancel an operator's order, such as "down". */
 
 /*
- * Return a volume whose primary, local or remote, has no current disk and depends on the other
- * node's data. Return NULL if there is none.
+ * Return a volume whose primary has no up-to-date disk, and so depends on the other node's data.
+ * The primary may be this node or a peer. Return NULL if there is no such volume.
  */
 static const struct drbd_device *find_dependence(const struct drbd_resource *resource)
 {
@@ -109,8 +109,8 @@ static bool has_file_system(const struct lyd_node *node)
 }
 
 /*
- * The action "primary". With the input "confirm" it is allowed even if VRRP decides the role,
- * because an operator has to confirm a resource's first data.
+ * The action "primary". With the input "confirm", it is allowed even if VRRP decides the role. The
+ * reason is that only an operator can declare which node holds a new resource's first data.
  */
 static void primary(struct action *action)
 {
@@ -184,7 +184,10 @@ static void secondary(struct action *action)
 
 /* The table of actions. */
 
-/* Define begin_FUNCTION(), the table's entry point that starts an action with action_begin(). */
+/*
+ * Define begin_FUNCTION(), the callback for volume_operations[] that starts an action with
+ * action_begin().
+ */
 #define BEGIN(function)                                                                            \
     static void begin_##function(struct backend *backend, struct backend_call *call)               \
     {                                                                                              \

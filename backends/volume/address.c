@@ -14,9 +14,9 @@
 #define ELECTION_MS 1000
 
 /*
- * Update runtime->electing. Every VRRP instance starts as backup. A primary whose instance has not
- * been master yet keeps its role until VRRP has had time for an election, so that it goes on
- * serving when an instance is added.
+ * Update runtime->electing, which keeps a primary in its role while a VRRP election may still be
+ * running. Every VRRP instance starts as backup. Without this grace period, a primary would stop
+ * serving as soon as a VRRP instance is configured for it.
  */
 static void look_for_election(struct volume_runtime *runtime, const struct volume_facts *facts)
 {

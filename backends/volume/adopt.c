@@ -55,7 +55,10 @@ static void on_imported(void *arg, const struct program_result *result)
 {
     struct adoption *adoption = arg;
     struct program_result whole = *result;
-    /* Only warn, so that the other engines are still adopted. */
+    /*
+     * A missing noria-import is only a warning, so that the configuration of the other backends is
+     * still adopted.
+     */
     if (result->fault == PROGRAM_NO_FILE) {
         fprintf(stderr,
                 "volumes: %zu resources run and are left out, as noria-import is missing. Install "
@@ -63,7 +66,8 @@ static void on_imported(void *arg, const struct program_result *result)
                 adoption->table.count);
         return;
     }
-    fputs(result->errors.text, stderr); /* Pass on what was left out, and why. */
+    /* Pass on noria-import's report of what it has left out, and why. */
+    fputs(result->errors.text, stderr);
     if (result->status == SOME_LEFT)
         whole.status = 0;
     if (is_fine(adoption, "noria-import drbd", &whole) &&

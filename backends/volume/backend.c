@@ -133,8 +133,9 @@ struct log_area volume_area = {.name = "volume"};
 static const struct yang_module modules[] = {{.name = "noria-volume"}, {.name = NULL}};
 
 /*
- * Treat the removal of a resource as destructive, although no commit destroys DRBD data. A member
- * that is unreachable may be primary, and would have no chance to refuse.
+ * Tell the device group to treat the removal of a resource as destructive, although no commit
+ * destroys DRBD data. An unreachable member may be primary for the resource, and would have no
+ * chance to refuse the removal.
  */
 static bool is_removal(const struct change *change)
 {

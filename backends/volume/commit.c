@@ -1,10 +1,10 @@
 /*
- * Applies a transaction, and undoes it. Both directions take the same steps:
+ * Applies a transaction, or undoes it. Both directions take the same steps:
  *
  *     lock (turn.h) -> drbd.conf -> reconcile -> file systems and services of primaries -> reply
  *
  * A commit stops at its first fault and is undone. An undo or a rollback continues after any
- * failure, and reports what is left; the agent then retries by itself.
+ * failure, and reports what it could not restore. The agent then retries by itself.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -15,8 +15,8 @@
 #include "base/text.h"
 
 /*
- * Warn about a DRBD port in the kernel's ephemeral range. An outgoing connection may take it before
- * DRBD binds it at boot.
+ * Warn about a DRBD port in the kernel's ephemeral range. At boot, an outgoing connection may take
+ * the port before DRBD binds it.
  */
 static void warn_of_ports(const struct change_set *changes)
 {
@@ -43,8 +43,9 @@ static void warn_of_ports(const struct change_set *changes)
 }
 
 /*
- * Return the configuration of a changed resource that the plan leads to (if target is set) or away
- * from. Return NULL if there is none.
+ * Return the configuration that a changed resource has after the plan has run, or without `target`
+ * the one that it has before. For an undo, the two sides of `change` are swapped. Return NULL if
+ * the resource is not configured on that side.
  */
 static const struct lyd_node *side_of(const struct volume_plan *plan, const struct change *change,
                                       bool target)
@@ -124,8 +125,8 @@ static char *describe_use(const struct lyd_node *node)
 }
 
 /*
- * Return whether a change affects the mounts or services of a resource that is primary.
- * volume_roles_follow() applies all other changes after the commit.
+ * Return whether a change affects the mounts or services of a resource that is primary. Only such
+ * changes are applied within the commit; volume_roles_follow() applies all others afterwards.
  */
 static bool is_to_adapt(const struct volume_plan *plan, const struct change *change)
 {
@@ -207,7 +208,10 @@ static void mark_disks(const struct volume_plan *plan, const struct change *chan
         const struct drbd_place where = volume_disk_place(volume, place);
         if (!where.disk || !volume_disks_differ(former, place, volume->node))
             continue;
-        /* A running volume that is adopted keeps its disk. */
+        /*
+         * Do not mark the disk as changed if the commit merely adopts a volume that is already
+         * running.
+         */
         disk->changed = former || !resource || !drbd_device_find(resource, disk->number);
         disk->fresh = disk->fresh || (!former && disk->changed && !goes_back(plan));
         disk->required = !goes_back(plan) &&
@@ -275,7 +279,7 @@ static void apply_snapshot(struct volume_plan *plan)
 }
 
 /*
- * Build the notes for a rollback, which list the resources that it takes down. Return a string that
+ * Build the messages that tell the user which resources a rollback takes down. Return a string that
  * the caller frees, or NULL.
  */
 static char *describe_removals(const struct volume_plan *plan)
@@ -298,8 +302,8 @@ static char *describe_removals(const struct volume_plan *plan)
 }
 
 /*
- * Start the step once the resources are locked. Check their use again, because a role may have
- * changed since the transaction was prepared.
+ * Start applying or undoing the transaction, once its resources are locked. Check again that no
+ * resource in use is affected, because a role may have changed since the transaction was prepared.
  */
 static void begin(void *arg)
 {

@@ -1,7 +1,7 @@
 /*
- * Writes and reads drbd.conf in the run folder. After a restart, the agent relies on this file: the
- * kernel matches it, except for the resources that are marked as pending. A reboot removes the
- * file.
+ * Writes and reads drbd.conf in the run folder. After a restart, the agent assumes that the
+ * kernel's DRBD configuration matches this file, except for the resources that the file marks as
+ * pending. A reboot removes the file.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -70,8 +70,9 @@ static char *read_file(const struct volume *volume)
 }
 
 /*
- * A resource that is in the file but not in the configuration comes from a commit that was not
- * stored, or was rolled back. The parser also accepts unquoted names, which earlier versions wrote.
+ * Read the drbd.conf that the previous run of the agent has left. A resource that is in the file
+ * but not in the configuration comes from a commit that was not stored, or was rolled back. The
+ * parser also accepts unquoted names, which earlier versions wrote.
  */
 void volume_file_recall(struct volume *volume)
 {
@@ -92,8 +93,8 @@ void volume_file_recall(struct volume *volume)
 }
 
 /*
- * Return whether text, the drbd.conf of the previous agent run, has an identical section for a
- * resource.
+ * Return whether `text`, the drbd.conf of the previous agent run, contains exactly the section that
+ * would now be written for a resource.
  */
 static bool is_written(const struct volume *volume, const char *text, const struct lyd_node *node)
 {
@@ -108,8 +109,9 @@ static bool is_written(const struct volume *volume, const char *text, const stru
 }
 
 /*
- * Classify the disks that are detached when the agent starts. A diskless device that has a size has
- * lost its disk. The other detached disks are examined again.
+ * Classify the disks that are detached when the agent starts. If a diskless DRBD device has a size,
+ * it must have had a disk, so that disk is marked as lost. The other detached disks are examined
+ * again.
  */
 static void look_at_disks(struct volume *volume, struct volume_runtime *runtime,
                           const struct lyd_node *node, const struct drbd_resource *resource)

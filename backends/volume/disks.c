@@ -59,8 +59,9 @@ struct drbd_place volume_disk_place(struct volume *volume, const struct lyd_node
 /* Checks before a disk is attached. */
 
 /*
- * Return whether the device with this identity is the one that a volume had (former), and that
- * volume's configured path (name) no longer leads to it.
+ * Return whether a device is a disk that some volume has lost through renaming: the device's
+ * `identity` equals that volume's `former` identity, but the volume's configured path `name` leads
+ * elsewhere.
  */
 static bool is_missed(uint64_t identity, uint64_t former, const char *name)
 {
@@ -95,9 +96,9 @@ bool volume_disk_check_owner(struct volume *volume, const struct drbd_place *pla
 }
 
 /*
- * Return whether the metadata differ from those that the volume had. Prefer the UUID, which also
- * distinguishes disks without a serial number. Fall back to the device's identity, because earlier
- * releases stored no UUID.
+ * Return whether the disk has other DRBD metadata than the volume had before. Compare the UUID in
+ * the metadata if possible, since it also distinguishes disks without a serial number. Otherwise
+ * compare the device's identity, because earlier releases stored no UUID.
  */
 static bool has_other_metadata(const struct drbd_place *place, const struct volume_disk *disk)
 {
@@ -120,8 +121,8 @@ static const char *find_doubt(const struct drbd_place *place, const struct volum
     if (disk->identity && drbd_disk_identity(place->disk) != disk->identity)
         return "it is another device";
     /*
-     * An empty disk is plausible only if the record says that it never held data. Without a record,
-     * as on a reinstalled node, an empty disk is doubtful.
+     * An empty disk is plausible only if the stored state says that it never held data. Without
+     * stored state, as on a reinstalled node, an empty disk is doubtful.
      */
     if (disk->identity && !disk->used)
         return NULL;
@@ -177,7 +178,10 @@ bool volume_disk_survey(const struct volume_owners *owners, const struct drbd_pl
     disk->state = VOLUME_DISK_FINE;
     if (!missing)
         return survey_metadata(owners, place, disk);
-    /* If the disk is required, let DRBD refuse it, which fails the commit. */
+    /*
+     * If the current commit requires the missing disk, let the attach go ahead, so that DRBD's
+     * refusal fails the commit.
+     */
     if (!disk->required) {
         disk->state = VOLUME_DISK_MISSING;
         snprintf(disk->why, sizeof(disk->why),
@@ -205,7 +209,7 @@ static bool is_attached(const struct drbd_device *device)
 }
 
 /*
- * Return whether a disk may have been written to: it is no longer Inconsistent, or a peer has
+ * Return whether a disk may have been written to: its state is not Inconsistent, or a peer has
  * current data to send to it.
  */
 static bool is_written(const struct drbd_resource *resource, const struct drbd_device *device)
@@ -230,18 +234,22 @@ static void note_attached(struct volume *volume, struct volume_runtime *runtime,
     const struct drbd_place place = volume_disk_place(volume, volume_place_of(node, disk->number));
     disk->fresh = false;
     disk->noted = disk->probe = true;
-    /* Keep the stored identities: they belong to the attached devices. */
+    /*
+     * The configured path leads to another device than DRBD has attached. Keep the stored
+     * identities, which belong to the attached devices.
+     */
     if (is_renamed(&place) && disk->identity) {
         disk->state = VOLUME_DISK_FINE;
         return;
     }
     const uint64_t identity = place.disk ? drbd_disk_identity(place.disk) : 0;
-    /* The newest data were on the previous disk. */
+    /* A different disk is attached, so this node cannot claim to have the newest data any more. */
     if (disk->identity && disk->identity != identity)
         runtime->ahead = false;
     /*
-     * found_uuid is 0 if the disk was not examined before the attach. Then keep the stored UUID if
-     * the agent has merely restarted, and forget it if somebody has attached a disk by hand.
+     * Update the stored UUID. `found_uuid` is 0 if the agent has not examined the disk before the
+     * attach. In that case, keep the stored UUID if the agent has merely restarted, and forget it
+     * if somebody has attached a disk by hand.
      */
     if (disk->found_uuid || disk->identity != identity || disk->state != VOLUME_DISK_FINE)
         disk->uuid = disk->found_uuid;

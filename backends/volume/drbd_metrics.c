@@ -23,7 +23,8 @@ static const char *number_of(unsigned number, char text[NUMBER_SIZE])
 }
 
 /*
- * Add one row for each possible state, with the value 1 for the current state and 0 for the others.
+ * Add one metric row for each possible state, with the value 1 for the current state and 0 for the
+ * others.
  */
 static void add_state_rows(struct metric_table *table, const char **labels, size_t last,
                            const char *const *words, const char *state)
@@ -145,7 +146,7 @@ static void add_disks(struct metric_table *table, const struct drbd_resource *re
     }
 }
 
-/* The sources. */
+/* The metric sources. */
 
 #define SOURCE(NAME, RESOURCE, ADD, METRICS, ...)                                                  \
     static enum outcome read_##NAME(struct backend *backend, const struct snapshot *running,       \
@@ -225,8 +226,8 @@ SOURCE(drbd_disk_source, "drbd-device", add_disks, state_metrics, "name", "volum
        "drbd-device-state")
 
 /*
- * Add one row while the DRBD module is loaded. Two sources share this function, and each uses only
- * as many labels as it declares.
+ * Add one metric row if the DRBD module is loaded. Two metric sources share this function; each
+ * takes only as many of the label values as it declares labels.
  */
 static enum outcome read_module(struct backend *backend, const struct snapshot *running,
                                 struct metric_table *table, struct error *err)
@@ -255,7 +256,7 @@ const struct metric_source drbd_version_source = {
     .read = read_module,
 };
 
-/* Alert rules test whether this metric exists. */
+/* The alert rules for drbd-reactor test whether this metric exists. */
 static const struct metric up_metrics[] = {
     {"up", NULL, METRIC_GAUGE, "1 while the figures of DRBD are served.", false},
     {0},

@@ -1,6 +1,6 @@
 /*
  * Creates the metadata of new volumes in a device group. Each member calls the action
- * create-metadata itself, without a confirmation, so only a disk that is proven empty gets
+ * create-metadata itself, without the input "confirm". So only a disk that is proven empty gets
  * metadata.
  */
 #include <stdlib.h>
@@ -12,7 +12,10 @@
 /* A call of create-metadata that the agent makes itself. */
 struct own_call {
     struct backend_call call; /* Must be first, for the cast from a call. */
-    /* A copy of the volume's node and its parents. It contains the request. */
+    /*
+     * A copy of the volume's configuration node, with its parents. The request is a child of this
+     * node.
+     */
     struct lyd_node *volume;
 };
 
@@ -82,8 +85,8 @@ void volume_create_first_metadata(struct volume *volume, const struct change_set
             const struct volume_runtime *runtime = volume_runtime_find(volume, name);
             struct volume_disk *disk = runtime ? volume_disk_find(runtime, number) : NULL;
             /*
-             * A disk may be marked as missing because it is a logical volume that the same commit
-             * has created later.
+             * Also try a disk that is marked as missing. It may be a logical volume that the same
+             * commit has created after this backend ran.
              */
             if (!disk || !disk->fresh ||
                 (disk->state != VOLUME_DISK_BARE && disk->state != VOLUME_DISK_MISSING) ||

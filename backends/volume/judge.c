@@ -10,12 +10,12 @@
 #include "backends/volume/use/mounts.h"
 #include "base/clock.h"
 
-/* A cluster fences a lost peer within this time. */
+/* The time within which pacemaker is expected to fence a lost peer. */
 #define FENCE_SECONDS 30
 
 #define STALLED_NS (300 * INT64_C(1000000000))
 
-/* The volume that is being judged. */
+/* The volume that is being checked. */
 struct subject {
     const struct lyd_node *place;
     const struct drbd_device *device;
@@ -35,9 +35,9 @@ static unsigned alarm_delay(const struct volume_observation *seen)
 }
 
 /*
- * Replace a condition with STARTING if the resource is a secondary that has just come up and must
- * connect to its peers first.
- * @return Whether the condition was replaced.
+ * Report the condition STARTING instead of the fault `kind`, if the resource is a secondary that
+ * has just come up and must connect to its peers first.
+ * @return Whether STARTING was reported. If so, the caller must not report the fault.
  */
 static bool excuse_start(const struct volume_observation *seen, int kind,
                          struct judgement *judgement)
@@ -53,7 +53,8 @@ static bool excuse_start(const struct volume_observation *seen, int kind,
 }
 
 /*
- * Return the name of the first peer that does any of the given planned work, or NULL.
+ * Return the name of the first peer that reports any of the bits in `work`, such as
+ * WORK_DISCONNECT, or NULL.
  * @param name Consider only this peer, or any peer if NULL.
  */
 static const char *find_working(const struct volume_observation *seen, const char *name,
@@ -66,8 +67,8 @@ static const char *find_working(const struct volume_observation *seen, const cha
 }
 
 /*
- * Return whether a disconnect order, on this node or on a peer, cuts this node off from the current
- * data.
+ * Return whether an operator has disconnected this node or a peer, so that this node is cut off
+ * from the current data.
  */
 static bool is_kept_apart(const struct volume_observation *seen)
 {
@@ -80,7 +81,7 @@ static bool is_kept_apart(const struct volume_observation *seen)
 
 /*
  * Report that DRBD refuses a peer, and list the likely reasons. DRBD writes the real reason only to
- * the kernel log, which the agent may not read.
+ * the kernel log, which the agent does not read.
  */
 static void add_refusal(const struct volume_observation *seen, const char *peer,
                         const struct drbd_connection *link, struct judgement *judgement)
@@ -90,7 +91,7 @@ static void add_refusal(const struct volume_observation *seen, const char *peer,
     for (size_t i = 0; i < seen->resource->device_count; i++)
         if (!is(seen->resource->devices[i].disk, "Inconsistent"))
             size += seen->resource->devices[i].size;
-    /* The node waits for data, as after discard-my-data. */
+    /* This node has no data and waits for the peer's, as after the action discard-my-data. */
     if (!size && link && !is(link->state, "StandAlone")) {
         judgement_add(judgement, REFUSED_PEER, seen->path,
                       "DRBD has refused to replicate %s between %s and %s. This node has no data "
@@ -182,7 +183,10 @@ static bool is_further(const struct drbd_resource *resource, const struct subjec
     return false;
 }
 
-/* Judge whether this node can read and write current data, on its own disk or a peer's. */
+/*
+ * Report a fault if this node cannot read and write current data, either on its own disk or on a
+ * peer's.
+ */
 static void judge_access(const struct volume_observation *seen, const struct subject *volume,
                          struct judgement *judgement)
 {
@@ -256,7 +260,10 @@ static void judge_disk(const struct volume_observation *seen, const struct subje
                           : "");
 }
 
-/* Judge the replica of a volume on a connected peer. @param copy NULL if DRBD reports none. */
+/*
+ * Report any faults of a volume's replica on a connected peer.
+ * @param copy The replica's state, or NULL if DRBD reports none.
+ */
 static void judge_copy(const struct volume_observation *seen, const struct subject *volume,
                        const char *peer, const struct drbd_peer_device *copy,
                        struct judgement *judgement)
@@ -275,7 +282,10 @@ static void judge_copy(const struct volume_observation *seen, const struct subje
         judgement_add(judgement, STALLED, volume->path,
                       "The synchronisation of %s with %s has not got on for 5 minutes.",
                       volume->name, peer);
-    /* Keep any alarm: the sync may have stalled before the agent started. */
+    /*
+     * No progress has been seen yet, so leave an existing alarm active: the sync may have stalled
+     * before the agent started.
+     */
     else if (syncs && !copy->gets_on)
         judgement_hold(judgement, STALLED, volume->path);
     if (is(disk, has_disk ? "UpToDate" : "Diskless") &&
@@ -295,8 +305,8 @@ static void judge_copy(const struct volume_observation *seen, const struct subje
 }
 
 /*
- * Judge the volume's replicas on all connected peers. Differences that a verification has found are
- * reported until a synchronisation removes them.
+ * Report any faults of the volume's replicas on all connected peers. Differences that a
+ * verification has found are reported until a synchronisation removes them.
  */
 static void judge_copies(const struct volume_observation *seen, const struct subject *volume,
                          struct judgement *judgement)
@@ -373,7 +383,10 @@ static void judge_io(const struct volume_observation *seen, struct judgement *ju
 {
     const struct drbd_resource *resource = seen->resource;
     const unsigned reasons = resource->suspended;
-    /* DRBD also suspends a secondary that has no peers. */
+    /*
+     * DRBD also suspends I/O on a secondary that merely has no peers. That is no fault while the
+     * resource is starting, or is disconnected by an operator.
+     */
     const bool for_peers = !(reasons & ~(unsigned)(DRBD_QUORUM | DRBD_NO_DATA));
     const bool apart = !drbd_is_primary(resource) && is_kept_apart(seen);
     if (reasons && !(for_peers && (apart || excuse_start(seen, IO_FROZEN, judgement))))
@@ -397,8 +410,8 @@ static void judge_io(const struct volume_observation *seen, struct judgement *ju
 }
 
 /*
- * Judge a demotion, on this node or on a peer. It takes as long as the services need to stop.
- * Return whether one is in progress.
+ * Report a demotion that is in progress on this node or on a peer, or that has failed on this node.
+ * A demotion takes as long as the services need to stop. Return whether one is in progress.
  */
 static bool judge_release(const struct volume_observation *seen, struct judgement *judgement)
 {
@@ -426,7 +439,9 @@ static void judge_role(const struct volume_observation *seen, struct judgement *
         judgement_hold(judgement, WRONG_ROLE, seen->path);
     if (seen->wanted == STANDING_UNKNOWN || primary == (seen->wanted == STANDING_MASTER) ||
         !leaf_flag(seen->node, "enabled")) {
-        /* For a primary, the condition of the mount or the service reports the fault. */
+        /*
+         * On a primary, the fault is not reported here, but as a failed mount or a failed service.
+         */
         if (why && !primary)
             judgement_add(judgement, ROLE_FAILED, seen->path, "%s", why);
         return;
@@ -456,7 +471,10 @@ static void judge_services(const struct volume_observation *seen, struct judgeme
         if (!fault && ledger->services[i].state == SERVICE_FAILED)
             fault = ledger->services[i].fault;
     }
-    /* If no service was even tried, an earlier fault has kept them from starting. */
+    /*
+     * If the agent has not even tried to start a service, report the earlier fault that has
+     * prevented it.
+     */
     if (!ledger->service_count && configured && seen->wanted == STANDING_MASTER)
         fault = seen->runtime->faults[VOLUME_FAULT_ROLE];
     if (primary && fault)
@@ -471,7 +489,7 @@ static void judge_services(const struct volume_observation *seen, struct judgeme
         judgement_add(judgement, ROLE_FAILED, seen->path, "%s", seen->runtime->fault);
 }
 
-/* Judge each connection, and then the conditions that depend on all peers together. */
+/* Report the faults of each connection, and then the faults that depend on all peers together. */
 static void judge_peers(const struct volume_observation *seen, struct judgement *judgement)
 {
     const struct volume_runtime *runtime = seen->runtime;
@@ -491,7 +509,7 @@ static void judge_peers(const struct volume_observation *seen, struct judgement 
     else if (runtime->bypass.primary_since)
         judgement_add(judgement, NOT_CURRENT, seen->path, "Another member is primary without %s.",
                       seen->own);
-    /* The cluster backend judges a clustered resource. */
+    /* If pacemaker manages the resource, the cluster backend reports a missing primary. */
     else if (!judgement->count && !volume_is_clustered(seen->node) &&
              (child_node(seen->node, "service") || child_node(seen->node, "vrrp-instance")))
         judgement_add(judgement, NO_PRIMARY, seen->path,
@@ -542,8 +560,8 @@ static void judge_down(const struct volume_observation *seen, struct judgement *
 }
 
 /*
- * Mark a list entry and all lists below it as judged. These are a resource's services, nodes and
- * volumes, and each volume's nodes.
+ * Mark a list entry and all list entries below it as examined, so that their status is not reported
+ * as unknown. These are a resource's services, nodes and volumes, and each volume's nodes.
  */
 static void see_entries(const struct lyd_node *entry, struct judgement *judgement)
 {

@@ -1,6 +1,6 @@
 /*
- * The volume judge turns observations into conditions: it checks that a DRBD resource, with its
- * peers, volumes and services, matches the configuration. The functions are pure. Any thread.
+ * Checks that a DRBD resource, with its peers, volumes and services, matches the configuration, and
+ * reports each deviation as a condition, such as a fault. The functions are pure. Any thread.
  */
 #ifndef NORIA_VOLUME_JUDGE_H
 #define NORIA_VOLUME_JUDGE_H
@@ -9,7 +9,8 @@
 #include "backends/volume/volume.h"
 
 /**
- * Bit flags for planned work on a resource. Members send these values to each other
+ * Bit flags for intentional interruptions of a resource ("planned work"), such as an operator's
+ * disconnect. The members of a device group send these values to each other
  * (agent/readiness/notes.h).
  */
 enum volume_work {
@@ -18,19 +19,22 @@ enum volume_work {
     WORK_PAUSE_SYNC = 4,
     WORK_RELEASE = 8, /**< The first attempt to become secondary is under way. */
     /**
-     * The member is in maintenance. This bit is not sent, because the device group knows it even of
-     * an absent member.
+     * The member is in maintenance. This bit is not sent, because the device group already knows
+     * who is in maintenance, even if that member is absent.
      */
     WORK_MAINTENANCE = 16,
     /**
-     * Not planned work, but sent along with it: the node claims the newest data
-     * (policy_claims_newest()).
+     * The node claims to have the newest data (policy_claims_newest()). This is not an
+     * interruption, but is sent in the same bit mask.
      */
     WORK_AHEAD = 32,
     WORK_SEEKS_HEIR = 64, /**< The node gives up its role, and another node should take it. */
 };
 
-/** A peer that does planned work. */
+/**
+ * A peer on which the resource is intentionally interrupted, for example by an operator's
+ * disconnect.
+ */
 struct volume_peer_work {
     const char *name;
     unsigned work; /**< A bit mask of enum volume_work. */
@@ -44,7 +48,7 @@ struct volume_observation {
     const char *own;             /**< The name of this node. */
     const char *path;            /**< The resource's instance path. */
     const struct lyd_node *node; /**< The resource's configuration. */
-    /** The judge does not read runtime->ledger while busy is set. */
+    /** The agent's own state of the resource. runtime->ledger is not read while `busy` is set. */
     const struct volume_runtime *runtime;
     bool known; /**< The kernel's state has been read. */
     /** The state in the kernel, or NULL if the resource is down. */
@@ -60,7 +64,10 @@ struct volume_observation {
     const char *mounts;
     const char *tools_fault; /**< Why DRBD's programs do not work, or NULL. */
     int64_t now;             /**< Nanoseconds since 1970 UTC. */
-    /** The peers with planned work. Empty outside a device group. */
+    /**
+     * The peers that report an intentional interruption (enum volume_work). Empty outside a device
+     * group.
+     */
     struct volume_peer_work peers[VOLUME_NODES_MAX];
     size_t peer_count;
 };
@@ -69,12 +76,12 @@ struct volume_observation {
 extern const struct condition_table volume_conditions;
 
 /**
- * The two conditions that DRBD reports only once. After a restart, the agent recovers them from
- * their active alarms.
+ * The condition kinds for a split brain and for a refused peer. DRBD reports each of these only
+ * once, so after a restart the agent recovers them from their active alarms.
  */
 extern const struct condition_kind *const volume_split_brain_kind, *const volume_refused_kind;
 
-/** Judge one resource. */
+/** Check one DRBD resource, and add its faults and other conditions to `judgement`. */
 void volume_judge(const struct volume_observation *seen, struct judgement *judgement);
 
 #endif

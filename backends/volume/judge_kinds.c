@@ -2,14 +2,18 @@
 
 #include "backends/volume/judge.h"
 
-/* Shorthands for the table's rows: MAJOR and CRITICAL raise an alarm, and WARNING does not. */
+/*
+ * Shorthands for the table of condition kinds: MAJOR and CRITICAL raise an alarm, and WARNING does
+ * not.
+ */
 #define MAJOR .severity = ALARM_MAJOR, .alarm = true
 #define CRITICAL .severity = ALARM_CRITICAL, .alarm = true
 #define WARNING .severity = ALARM_WARNING
 
 /*
- * Marks a fault that keeps a primary from serving. It affects only the volume's readiness, so the
- * address stays until roles.c stops retrying.
+ * Marks a fault that keeps a primary from serving. Such a fault makes the node unready only for the
+ * volume, not for its virtual address. The address therefore stays on this node until roles.c stops
+ * retrying.
  */
 #define FAILS_IN_USE .readiness = READINESS_NOT, .services = SERVICE_BIT(SERVICE_VOLUME)
 
@@ -36,8 +40,8 @@ static const struct condition_kind kinds[] = {
     [IO_FAILS] = {"volume-io-fails", "failing", .severity = ALARM_CRITICAL,
                   .readiness = READINESS_NOT},
     /*
-     * A planned hand-over (cli/operate/giver.c) reads the next two conditions. The delay allows for
-     * two retries.
+     * The command for a planned hand-over (cli/operate/giver.c) reads the next two conditions. The
+     * delay of NOT_RELEASED leaves time for two retries of the demotion.
      */
     [RELEASING] = {"volume-releasing", "handing over", .nature = CONDITION_PENDING},
     [NOT_RELEASED] = {"volume-not-released", "busy", WARNING, .delay = 4, .wait = WAIT_PENDING},

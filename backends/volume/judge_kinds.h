@@ -1,10 +1,10 @@
 /*
- * The kinds of conditions of replicated volumes, for the judge.
+ * The kinds of conditions, such as faults, that judge.c reports for replicated volumes.
  */
 #ifndef NORIA_VOLUME_JUDGE_KINDS_H
 #define NORIA_VOLUME_JUDGE_KINDS_H
 
-/** The indexes of the rows in volume_conditions. */
+/** The indexes into the table volume_conditions. */
 enum {
     NOT_READ,
     UNKNOWN,

@@ -19,14 +19,17 @@ extern const struct metric_source drbd_resource_source, drbd_role_source, drbd_c
     drbd_connection_state_source, drbd_peer_device_source, drbd_device_source, drbd_disk_source,
     drbd_version_source, drbd_up_source, drbd_count_source;
 
-/** Adds the rows of a resource. */
+/** A callback that adds the metric rows of one resource. */
 typedef void (*volume_metrics_fn)(struct metric_table *table, const struct drbd_resource *resource);
 
-/** Call add for each DRBD resource, with the lock of the state table held. Any thread. */
+/** Call `add` for each DRBD resource, with volume->lock held. Any thread. */
 enum outcome volume_metrics_read(struct backend *backend, struct metric_table *table,
                                  volume_metrics_fn add);
 
-/** 1 if a state is the wanted one, else 0; METRIC_ABSENT if it is NULL or unknown. Any thread. */
+/**
+ * Return 1 if `state` equals `wanted`, and otherwise 0. Return METRIC_ABSENT if `state` is NULL or
+ * unknown. Any thread.
+ */
 double volume_metric_is(const char *state, const char *wanted);
 
 /** Convert a statistic to a metric value, or to METRIC_ABSENT if it is unknown. Any thread. */

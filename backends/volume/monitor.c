@@ -1,7 +1,7 @@
 /*
  * Polls for state that DRBD has no events for: whether services run or could start, how full file
- * systems are, and whether a disk holds data. One job does all the checks that are due. A result is
- * discarded if other work has locked its resource (turn.h) in the meantime.
+ * systems are, and whether a disk holds data. One background job does all the checks that are due.
+ * A result is discarded if other work has locked the DRBD resource (turn.h) during the check.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -15,38 +15,41 @@
 #define EVERY_MS 5000
 
 /*
- * The dd block size, and so the amount read from the start of a disk. All file systems and
- * partition tables write something within it.
+ * The dd block size, which is how much is read from the start of a disk. Every file system and
+ * partition table writes something within these first 128 KiB.
  */
 #define HEAD "bs=128K"
 
 enum kind { LOOK_SERVICE, LOOK_STANDBY, LOOK_FULLNESS, LOOK_DATA };
 
-/* One check. */
+/* One pending check of a service, a mount point or a disk, and its result. */
 struct look {
     enum kind kind;
     char resource[DRBD_NAME_SIZE];
     unsigned turns;
-    unsigned number;                /* The volume's number, or the service's index in the ledger. */
+    /* The volume's number, or the service's index among the resource's recorded services. */
+    unsigned number;
     char path[256];                 /* The mount point, or the disk. */
-    struct ledger_service *service; /* An owned copy. */
+    struct ledger_service *service; /* A copy of the service's record, which this struct owns. */
     const struct lyd_node *node;    /* For LOOK_STANDBY, the service's configuration. */
     /*
-     * The result. For each kind in order: the service has ended, it runs on a secondary, the usage
-     * is known, or the disk holds data.
+     * The result, whose meaning depends on `kind`. LOOK_SERVICE: the service has ended.
+     * LOOK_STANDBY: the service runs on a secondary. LOOK_FULLNESS: `percent` is valid. LOOK_DATA:
+     * the disk holds data.
      */
     bool found;
     unsigned percent;
 };
 
 struct monitor {
-    struct volume_job job;    /* Must be first, for the cast from a job. */
-    struct snapshot *running; /* Keeps the configuration nodes in looks valid. */
+    struct volume_job job; /* Must be first, for the cast from a job. */
+    /* A reference to the configuration, which keeps the `node` pointers in `looks` valid. */
+    struct snapshot *running;
     struct look *looks;
     size_t count, room;
 };
 
-/* The part that runs on the job's thread. */
+/* The checks themselves, which run on the job's thread. */
 
 static void look_for_data(struct look *look, const atomic_bool *hurry)
 {
@@ -118,13 +121,16 @@ static void run(struct volume_job *job)
     }
 }
 
-/* Results. */
+/* Applying the results of the checks, on the core thread. */
 
 static void take(struct volume *volume, struct look *look)
 {
     struct volume_runtime *runtime = volume_runtime_find(volume, look->resource);
     struct volume_disk *disk = runtime ? volume_disk_find(runtime, look->number) : NULL;
-    /* Keep the fault of the first service that could not start on this node. */
+    /*
+     * On a secondary, record why a service could not start here. If several could not, keep the
+     * reason of the first.
+     */
     if (runtime && look->kind == LOOK_STANDBY && !atomic_load(&volume->ending) &&
         (!look->number || !*runtime->service_lack))
         memcpy(runtime->service_lack, look->service->fault, sizeof(runtime->service_lack));
@@ -195,8 +201,8 @@ static struct look *add_service(struct monitor *monitor, enum kind kind,
 
 /*
  * Add the checks of a resource's services. A secondary is checked too, because a boot or a package
- * upgrade may start a unit there. That unit would write into the folder below the mount point, and
- * keep doing so after the next takeover.
+ * upgrade may start a service's systemd unit there. That unit would write into the folder
+ * underneath the unmounted mount point, and would keep doing so after the next takeover.
  */
 static void add_services(struct monitor *monitor, struct volume_runtime *runtime,
                          const struct lyd_node *resource, bool primary)
@@ -219,8 +225,9 @@ static void add_services(struct monitor *monitor, struct volume_runtime *runtime
 }
 
 /*
- * Add the checks of a resource's volumes. A disk is checked for data only where that matters: if it
- * has external metadata and could be swapped unnoticed, or if it may get a file system.
+ * Add the checks of a resource's volumes. A disk is checked for data only in two cases: if the disk
+ * has external metadata, and so could be swapped unnoticed, or if the agent may create a file
+ * system on it.
  */
 static void add_volumes(struct monitor *monitor, struct volume *volume,
                         struct volume_runtime *runtime, const struct drbd_resource *resource,

@@ -47,8 +47,8 @@ static struct lyd_node *about_volume(const struct volume *volume, const struct d
 }
 
 /*
- * Mark a disk as lost when it becomes Diskless, unless the agent has detached it for a commit that
- * replaces it.
+ * Mark a disk as lost when its state becomes Diskless, unless the agent itself has detached the
+ * disk for a commit that configures a different one.
  */
 static void follow_disk(struct volume *volume, struct volume_runtime *runtime,
                         const struct drbd_change *change)
@@ -83,7 +83,10 @@ static void log_change(const struct volume *volume, const struct drbd_change *ch
     }
 }
 
-/* Emit the event before logging, because the log may block on its disk or reader. */
+/*
+ * Emit the event before logging, because logging can block on a slow disk or a slow reader of the
+ * log.
+ */
 void volume_notify_change(void *arg, const struct drbd_change *change)
 {
     struct volume *volume = arg;
@@ -91,7 +94,11 @@ void volume_notify_change(void *arg, const struct drbd_change *change)
     struct volume_runtime *runtime = volume_runtime_find(volume, name);
     struct lyd_node *notice = NULL;
     if (!runtime || change->news == DRBD_NEWS_SUSPENDED)
-        return; /* The resource is not ours, or it is a suspension, which an alarm reports. */
+        /*
+         * Ignore a resource that the agent does not manage, and suspended I/O, which an alarm
+         * reports.
+         */
+        return;
     switch (change->news) {
     case DRBD_NEWS_ROLE:
         notice = begin(volume, "volume-role-change", name);

@@ -1,6 +1,6 @@
 /*
- * Gathers the observations for the volume judge, and publishes the judgement and the role of each
- * resource.
+ * Gathers the observed state of each DRBD resource, has volume_judge() derive its conditions (such
+ * as faults), and publishes those conditions and the resource's role.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,8 +23,8 @@ static const char *path_of(const char *name, char path[PATH_SIZE])
 }
 
 /*
- * Keep the flags split_brain and refused set until all peers replicate. The state "Connected" is
- * not enough, because DRBD detects both problems only after it.
+ * Keep the flags `split_brain` and `refused` set until all peers replicate. Reaching the state
+ * "Connected" is not enough, because DRBD detects both problems only after it has connected.
  */
 static void remember_peers(struct volume *volume, struct volume_runtime *runtime,
                            const struct volume_observation *seen)
@@ -55,8 +55,9 @@ static bool claims_newest(const struct volume *volume, const struct volume_runti
 }
 
 /*
- * An order that has ended is still announced to the other members until the peers have had time to
- * reconnect.
+ * Announce to the other group members what this node is doing with a resource, such as an
+ * operator's order to disconnect. An order that has ended is still announced until the DRBD peers
+ * have had time to reconnect.
  */
 void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
 {
@@ -89,8 +90,8 @@ static void read_peers_work(struct agent *agent, struct volume_observation *seen
 }
 
 /*
- * Judge one resource, and publish the result.
- * @param mounts Caches the node's mount list, so that it is read once for all resources.
+ * Evaluate the health of one resource, and publish its conditions.
+ * @param mounts Caches the node's mount list, so that the list is read once for all resources.
  */
 static void observe(struct volume *volume, struct volume_runtime *runtime, char **mounts)
 {

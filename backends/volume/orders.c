@@ -7,8 +7,8 @@
 #include "backends/volume/volume.h"
 
 /*
- * Record a resource's order. Reconcile here only if an order has expired; an action that gives an
- * order does its own reconciling.
+ * Record an operator's order for a resource, such as down or disconnect. Reconcile DRBD here only
+ * if the order has expired: the action that gives a new order reconciles by itself.
  */
 static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
 {

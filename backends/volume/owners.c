@@ -10,7 +10,10 @@ struct owner {
     uint64_t uuid;
     char resource[128];
     unsigned number;
-    char meta[128], index[16]; /* As in struct drbd_place, with "" for NULL. */
+    /*
+     * The meta-disk, or "" for internal metadata; and the index on the meta-disk, or "" for none.
+     */
+    char meta[128], index[16];
 };
 
 struct volume_owners {

@@ -44,7 +44,7 @@ static size_t count_resources(const struct volume *volume, const struct snapshot
     return lookup_list(volume->backend->schema, running, VOLUME_RESOURCE).count;
 }
 
-/* Resources in use. */
+/* Checks that protect resources in use. */
 
 static enum outcome refuse_at(const struct lyd_node *node, enum error_tag tag, const char *why,
                               struct error *err)
@@ -66,7 +66,10 @@ const char *volume_demotion_advice(const struct lyd_node *node)
                : "Call the action secondary first.";
 }
 
-/* Whether a running volume can take its new configuration. */
+/*
+ * Return whether a running volume can be changed to its new configuration. If not, `why` gives the
+ * reason.
+ */
 static bool can_change(const struct volume *volume, const struct change_set *changes,
                        const struct change *change, const struct drbd_resource *resource,
                        const struct drbd_device *device, char why[VOLUME_FAULT_SIZE])
@@ -157,7 +160,7 @@ enum outcome volume_check_use(const struct volume *volume, const struct change_s
     return outcome;
 }
 
-/* The configuration. */
+/* Checks of the configured values. */
 
 /* Return the name of another resource whose file system contains the folder, or NULL. */
 static const char *find_owner(const struct volume *volume, const struct snapshot *running,
@@ -239,7 +242,8 @@ static enum outcome check_node_ids(const struct volume *volume, const struct cha
         const struct drbd_connection *link =
             resource ? volume_connection_to(resource, change->before->node, volume->node, name)
                      : NULL;
-        const bool had_id = child_node(before, "node-id"); /* If not, drbdadm has chosen an id. */
+        /* Without a configured id, drbdadm has chosen one. */
+        const bool had_id = child_node(before, "node-id");
         if (!child_node(node, "node-id") || (!had_id && !link))
             continue;
         const unsigned former = had_id ? leaf_number(before, "node-id") : link->peer;
@@ -320,8 +324,8 @@ static enum outcome check_services(const struct change *change, struct command_q
 }
 
 /*
- * Refuse a resource that follows a VRRP instance which in turn tracks that resource. Only one of
- * the two may decide the role.
+ * Refuse a resource that follows a VRRP instance if that instance also tracks the resource. Either
+ * VRRP decides DRBD's role or DRBD decides VRRP's, but not both.
  */
 static enum outcome check_owners(const struct volume *volume, const struct snapshot *running,
                                  struct error *err)

@@ -1,5 +1,6 @@
 /*
- * Gathers the facts for policy/, and explains to an operator why a node may not become primary.
+ * Gathers the facts from which the functions in policy/ decide a DRBD resource's role, and explains
+ * to an operator why a node is not allowed to become primary.
  */
 #include <stdio.h>
 #include <stdlib.h>

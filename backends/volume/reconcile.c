@@ -1,11 +1,12 @@
 /*
- * Reconciles the kernel's DRBD with the configuration and the orders, in two steps:
+ * Reconciles the kernel's DRBD state with the configuration and with operators' orders (such as
+ * disconnect), in two steps:
  *
- * 1. A job ends the use of whatever is to be removed, and examines the disks that are to be
- * attached.
+ * 1. A background job stops the use of every volume that is to be removed, and examines the disks
+ * that are to be attached.
  * 2. A single `drbdadm adjust` does the rest for all resources. But adjust would also attach disks
- * and connect peers that must stay as they are. For such a resource, the agent has `drbdadm -d`
- * print its commands, and runs only the wanted ones.
+ * that must stay detached, and connect peers that must stay disconnected. For a resource with such
+ * disks or peers, the agent has `drbdadm -d` print its commands, and runs only the wanted ones.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -20,10 +21,10 @@
 #include "backends/volume/owners.h"
 #include "backends/volume/volume.h"
 
-/* The retry interval for a resource that DRBD has refused. */
+/* The retry interval for a resource whose settings could not be applied. */
 #define AGAIN_MS 10000
 
-/* A disk that is not attached, or that is to be exchanged. */
+/* A disk that may have to be attached: it is detached, or it replaces another disk. */
 struct candidate {
     struct drbd_place place;
     struct volume_disk disk;
@@ -40,7 +41,7 @@ struct task {
     bool may_be_paused;
     bool up;        /* The resource should be up. */
     bool releases;  /* A volume that is in use is to be removed or taken down. */
-    struct use use; /* The input of use_end() if releases is set. */
+    struct use use; /* The argument for use_end(), which is called if `releases` is set. */
     struct candidate *candidates;
     size_t count;
     /* The output of 'drbdadm -d adjust' if some commands must be skipped, or else NULL. */
@@ -50,7 +51,7 @@ struct task {
 
 struct batch {
     struct volume_job job;        /* Must be first, for the cast from a job. */
-    struct volume_owners *owners; /* A copy for the job's thread. */
+    struct volume_owners *owners; /* The list of detached volumes, copied for the job's thread. */
     struct volume_waiter waiter;
     struct volume_callback callback;
     struct snapshot *running;
@@ -120,7 +121,7 @@ static void plan(struct volume *volume, struct task *task, struct volume_runtime
         task->releases = task->releases || (task->use.primary && task->use.volumes[i].leaves);
 }
 
-/* The part that runs on the job's thread. */
+/* The preparation of each resource, which runs on the job's thread. */
 
 static bool needs_job(const struct task *task)
 {
@@ -161,7 +162,7 @@ static void run_job(struct volume_job *job)
             prepare(batch, &batch->tasks[i]);
 }
 
-/* The commands. */
+/* Queueing the drbdadm and drbdsetup commands. */
 
 static bool is_left_out(const struct task *task, char *const *arguments)
 {
@@ -178,9 +179,10 @@ static bool is_left_out(const struct task *task, char *const *arguments)
 }
 
 /*
- * Queue one command of the adjust script. Resources and devices are created through drbdadm,
- * because it records their configuration file in /run/drbd. The kernel calls drbdadm before each
- * synchronisation, and drops the peer if drbdadm cannot find them.
+ * Queue one of the commands that `drbdadm -d adjust` has printed. Resources and devices are created
+ * through drbdadm instead of drbdsetup, because drbdadm records their configuration file in
+ * /run/drbd. The kernel calls drbdadm before each synchronisation, and drops the peer if drbdadm
+ * cannot find that file.
  */
 static void add_line(struct volume *volume, const struct task *task, char *const *arguments,
                      struct command_queue *commands)
@@ -233,8 +235,8 @@ static bool needs_reconnect(const struct volume *volume, const struct task *task
 }
 
 /*
- * Queue the disconnect. On a DRBD 8.4 primary, set a fencing policy for its duration: DRBD then
- * outdates the peer, whether or not an agent runs there.
+ * Queue the command that disconnects the peers. On a DRBD 8.4 primary, set a fencing policy while
+ * the command runs. DRBD then marks the peer's data as outdated, even if no agent runs on the peer.
  */
 static void add_disconnect(struct volume *volume, const struct task *task,
                            const struct drbd_resource *resource, struct command_queue *commands)
@@ -259,9 +261,9 @@ static void add_disconnect(struct volume *volume, const struct task *task,
 }
 
 /*
- * Queue pause-sync or resume-sync if necessary. DRBD keeps a pause while a connection is
- * StandAlone, but does not report it. DRBD also refuses to set or end a pause twice, so the command
- * may fail while disconnected.
+ * Queue pause-sync or resume-sync if necessary. While a connection is StandAlone, DRBD remembers a
+ * pause but does not report it. DRBD also refuses to pause or resume twice. So the command is
+ * allowed to fail while no peer is connected.
  */
 static void add_pause(struct volume *volume, const struct task *task,
                       const struct drbd_resource *resource, struct command_queue *commands)
@@ -281,9 +283,9 @@ static void add_pause(struct volume *volume, const struct task *task,
 }
 
 /*
- * Set the disk options again after an attach. DRBD 8.4 takes its sync settings from a peer that
- * connects, and a node without a disk has sent the defaults. Setting the options again sends the
- * configured values.
+ * Set the disk options again after an attach. DRBD 8.4 adopts the sync settings of a peer that
+ * connects, and this node has sent the default settings while it had no disk. Setting the options
+ * again sends the configured values.
  */
 static void add_options(struct volume *volume, const struct task *task,
                         const struct drbd_resource *resource, struct command_queue *commands)
@@ -299,8 +301,8 @@ static void add_options(struct volume *volume, const struct task *task,
 }
 
 /*
- * Return whether drbdadm has recorded a different configuration file for a resource, as it has for
- * an adopted one.
+ * Return whether the configuration file that drbdadm has recorded for a resource differs from the
+ * agent's. That is the case for a resource that was set up before the agent managed it.
  */
 static bool is_of_other_file(const struct batch *batch, const struct drbd_resource *resource)
 {
@@ -421,8 +423,8 @@ static void on_fresh(struct volume_waiter *waiter)
 }
 
 /*
- * Set the task's fault, with details that DRBD omits: the user of a busy disk, or the algorithm
- * that an error number of enum drbd_ret_code (linux/drbd.h) refers to.
+ * Store a command's error text in `task->fault`, and add details that DRBD omits: what is using a
+ * busy disk, or which algorithm an error number of enum drbd_ret_code (linux/drbd.h) refers to.
  */
 static void explain_failure(struct task *task, const char *text)
 {
@@ -457,8 +459,9 @@ static void explain_failure(struct task *task, const char *text)
 }
 
 /*
- * Assign a command's failure to its resource, and return whether to continue. A failure without a
- * subject, such as running out of memory, applies to all resources.
+ * Record a command's failure for the resource that `fault->subject` names, and return whether to
+ * run the remaining commands. A failure with an empty subject, such as running out of memory,
+ * applies to all resources.
  */
 static bool on_failed(void *arg, const struct command_fault *fault)
 {
@@ -512,8 +515,8 @@ static void on_prepared(struct volume_job *job)
 }
 
 /*
- * Allocate a batch with one task for each resource of the turn. The names are copied to the end of
- * the batch, because the final callback may end the turn and free its names.
+ * Allocate a batch with one task for each resource that `turn` has locked. The names are copied to
+ * the end of the batch, because the final callback may release the lock and free its names.
  */
 static struct batch *new_batch(const struct volume_turn *turn)
 {
@@ -551,7 +554,10 @@ void volume_reconcile(struct volume_turn *turn, const struct volume_callback *ca
         on_prepared(&batch->job);
 }
 
-/* Reconciling in the background: after a start, at the end of an order, and to retry. */
+/*
+ * Reconciling in the background: after the agent's start, when an operator's order expires, and to
+ * retry after a failure.
+ */
 
 static void on_caught_up(void *arg, const char *name, const char *fault)
 {

@@ -1,7 +1,8 @@
 /*
- * Makes sure that the DRBD state table is current. The kernel's state is read once into a second
- * table, and the waiters wait until the long-running events2 has brought the main table to the same
- * state. Only that events2 updates the main table, so no change is reported twice or out of order.
+ * Makes sure that the agent's table of DRBD state is current. The kernel's state is read once into
+ * a second table. Callers then wait until the long-running `drbdsetup events2` has brought the main
+ * table to the same state. Only that long-running process updates the main table, so no change is
+ * reported twice or out of order.
  */
 #include <stdio.h>
 #include <string.h>
@@ -9,12 +10,15 @@
 #include "agent/program/program.h"
 #include "backends/volume/volume.h"
 
-/* The state may change during the comparison, so it is read again after this time. */
+/*
+ * The kernel's state is read again at this interval, because it may change while the tables are
+ * compared.
+ */
 #define AGAIN_MS 100
 
 /*
- * How long the state table may differ from the kernel's state before it is rebuilt. It is also the
- * timeout for the table's initial state.
+ * How long the agent's state table may differ from the kernel's state before the table is rebuilt.
+ * This is also the timeout for filling the table at first.
  */
 #define PATIENCE_MS 5000
 
@@ -24,8 +28,8 @@
 #define LINE_MAX_SIZE 4096
 
 /*
- * Return whether a resource has the given connection in the same state. A missing connection
- * matches a StandAlone one, because DRBD only sometimes keeps an object for those.
+ * Return whether `resource` has a connection like `one`, in the same state. A missing connection
+ * matches a StandAlone one, because DRBD does not always list StandAlone connections.
  */
 static bool has_connection(const struct drbd_resource *resource, const struct drbd_connection *one)
 {
@@ -46,7 +50,10 @@ static bool has_connection(const struct drbd_resource *resource, const struct dr
     return !strcmp(one->state, "StandAlone");
 }
 
-/* Whether the second resource has all that the first has, in the same state. */
+/*
+ * Return whether `other` has the role of `one`, and all its devices and connections in the same
+ * states.
+ */
 static bool is_within(const struct drbd_resource *one, const struct drbd_resource *other)
 {
     if (!one || !other)

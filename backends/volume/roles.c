@@ -19,15 +19,17 @@
 #define AGAIN_MS 1000
 #define AGAIN_MOST_MS 5000
 
-/* After this many failures of services, each within FAILURES_MS of the one before, the node gives
- * its address to a current peer for YIELD_MS. */
+/*
+ * When a resource's services have failed FAILURES_MOST times, each within FAILURES_MS of the
+ * previous failure, the node yields its VRRP address for YIELD_MS to a peer that has current data.
+ */
 #define FAILURES_MOST 3
 #define FAILURES_MS 600000
 #define YIELD_MS 60000
 
 /*
- * How often to try to reconnect a peer that DRBD 9 has refused. The attempts are AGAIN_MOST_MS
- * apart.
+ * The maximum number of attempts to reconnect a peer that DRBD 9 has refused. The attempts are
+ * AGAIN_MOST_MS apart.
  */
 #define RECONNECTS_MOST 3
 
@@ -35,7 +37,8 @@
 struct move {
     struct volume_job job; /* Must be first, for the cast from a job. */
     struct volume_waiter waiter;
-    struct snapshot *running; /* Keeps the configuration in use valid. */
+    /* A reference to the configuration, which keeps the pointers in `use` valid. */
+    struct snapshot *running;
     char name[DRBD_NAME_SIZE];
     enum volume_move kind;
     struct volume_callback callback;
@@ -98,7 +101,8 @@ static void note_result(struct volume *volume, struct volume_runtime *runtime,
     }
     runtime->releasing = false;
     runtime->release_failed = !move->done && move->kind == VOLUME_RELEASE;
-    if (runtime->release_failed) /* A primary that cannot be released keeps serving if it can. */
+    /* After a failed demotion, a disk failure does not make the primary try to step down again. */
+    if (runtime->release_failed)
         runtime->succession.was_fit = false;
     runtime->settled = move->done && move->kind != VOLUME_RELEASE;
     runtime->attempts = move->done ? 0 : runtime->attempts + 1;
@@ -181,7 +185,7 @@ enum standing_role volume_wanted_role(const struct volume *volume, const struct 
                : STANDING_BACKUP;
 }
 
-/* A resource's next step. */
+/* The next action that a resource needs. */
 enum need {
     NEEDS_NOTHING,
     NEEDS_OUTDATING,
@@ -210,7 +214,9 @@ static bool can_promote(struct volume *volume, struct volume_runtime *runtime,
     char why[VOLUME_FAULT_SIZE];
     /* A peer that is still primary is not a fault: that happens briefly in every hand-over. */
     const bool barred = !facts->peers.primary && !volume_may_promote(volume, runtime, facts, why);
-    /* A member that has just started may not know yet which node is primary. */
+    /*
+     * Just after its start, this node may not have heard yet from the group which node is primary.
+     */
     const bool uninformed =
         !facts->peers.replicating && replica_may_be_stale(volume->backend->agent);
     volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, barred ? why : NULL);
@@ -248,8 +254,9 @@ static enum need find_role_need(struct volume *volume, struct volume_runtime *ru
 }
 
 /*
- * Return whether auto-promote must be turned off or on again. With auto-promote, DRBD 9 would
- * promote the node on an open(2), despite obstacles that only the agent knows.
+ * Return whether DRBD 9's option auto-promote must be turned off, or on again. With auto-promote,
+ * an open(2) of the device promotes the node, even if the agent knows a reason against it, such as
+ * maintenance or stale data.
  */
 static enum need find_guard_need(const struct volume *volume, const struct volume_runtime *runtime,
                                  const struct lyd_node *node, const struct volume_facts *facts)
@@ -265,8 +272,8 @@ static enum need find_guard_need(const struct volume *volume, const struct volum
 }
 
 /*
- * Return whether to retry a refused connection. DRBD 9 refuses a former primary that is not demoted
- * yet, and another attempt cannot harm any data.
+ * Return whether to retry a connection that DRBD 9 has refused. The cause may be temporary: DRBD 9
+ * refuses a former primary until it is demoted. Another attempt cannot harm any data.
  */
 static bool needs_reconnecting(struct volume_runtime *runtime, const struct volume_facts *facts)
 {
@@ -346,12 +353,15 @@ static void add_outdating(struct volume *volume, const char *name, struct comman
     }
 }
 
-/* Return the commands for a step that does not change the role. */
+/*
+ * Return the commands for an action that does not change the role: outdating, reconnecting, or
+ * switching auto-promote.
+ */
 static struct command_queue *plan_commands(struct volume *volume, struct volume_runtime *runtime,
                                            enum need need)
 {
     struct command_queue *commands = command_queue_new();
-    /* If DRBD refuses this, the agent's own record of staleness still applies. */
+    /* Do not retry a failed outdate: the agent's own record still marks the data as stale. */
     if (need == NEEDS_OUTDATING) {
         runtime->to_outdate = false;
         add_outdating(volume, runtime->name, commands);
@@ -369,8 +379,8 @@ static struct command_queue *plan_commands(struct volume *volume, struct volume_
 }
 
 /*
- * Carry out the resource's next step once it is locked. Determine the step again, because it may
- * have changed during the wait.
+ * Carry out the action that a resource needs, now that the resource is locked. Determine the action
+ * again, because the state may have changed during the wait for the lock.
  */
 static void follow(void *arg)
 {
@@ -390,9 +400,9 @@ static void follow(void *arg)
 }
 
 /*
- * Force a demotion that is stuck on frozen I/O, which blocks stopping services and unmounting. The
- * forced demotion fails that I/O, which was never acknowledged. It does not take the resource's
- * lock (turn.h), because the blocked job holds it.
+ * Force a demotion that is stuck because DRBD has suspended I/O, which blocks stopping services and
+ * unmounting. The forced demotion fails the suspended requests, which were never acknowledged. This
+ * function does not take the resource's lock (turn.h), because the blocked job holds that lock.
  */
 static void break_frozen_io(struct volume *volume, struct volume_runtime *runtime)
 {

@@ -10,7 +10,7 @@
 #include "backends/volume/volume.h"
 #include "base/array.h"
 
-/* The number of removed resources that are remembered. */
+/* The maximum number of removed resources whose state is kept, in case a rollback restores them. */
 #define RETIRED_MOST 256
 
 struct volume_runtime *volume_runtime_find(const struct volume *volume, const char *name)
@@ -56,7 +56,10 @@ static void forget_retired(struct volume *volume, struct volume_runtime *runtime
             (size_t)(&volume->retired[--volume->retired_count] - runtime) * sizeof(*runtime));
 }
 
-/* Move the fields that a rollback must restore, and leave all others unchanged. */
+/*
+ * Move the state that a removed resource needs if a rollback restores it: its disks, and what is
+ * known of the age of its data. Leave all other fields unchanged.
+ */
 static void move_stored(struct volume_runtime *to, struct volume_runtime *from)
 {
     to->known = from->known;
@@ -101,7 +104,10 @@ static bool configure(struct volume *volume, const struct lyd_node *node, bool g
         break;
     }
     uv_mutex_lock(&volume->lock);
-    /* Reload the order: a revert may have brought the resource back. */
+    /*
+     * Reload the operator's order (such as down), because a rollback may have restored a removed
+     * resource.
+     */
     if (!runtime->configured && volume->orders)
         orders_read(volume->orders, runtime->name, &runtime->order);
     runtime->configured = true;
@@ -160,8 +166,8 @@ const struct lyd_node *volume_node_of(const struct volume *volume, const char *n
 }
 
 /*
- * Return whether object is one of a resource's minors, or its address on this node, such as
- * "ipv4:10.0.0.1:7788".
+ * Return whether the string `object` names one of the resource's device minors, or the resource's
+ * address on this node, such as "ipv4:10.0.0.1:7788".
  */
 static bool has_object(const struct volume *volume, const struct lyd_node *resource,
                        const char *object)
@@ -197,7 +203,10 @@ const char *volume_name_of(void *arg, const char *object)
 const char *volume_peer_name(const struct lyd_node *resource, const char *own, const char *name)
 {
     const struct lyd_node *node;
-    /* Only DRBD 8.4 uses "peer", since it has no name for its single peer. */
+    /*
+     * DRBD 8.4 has no name for its single peer, and calls it "peer". Any other name is a node's
+     * real name.
+     */
     if (strcmp(name, "peer") != 0)
         return name;
     LY_LIST_FOR(lyd_child(resource), node)

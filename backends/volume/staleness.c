@@ -1,12 +1,12 @@
 /*
  * Tracks whether this node's data are current. Without fencing, DRBD calls a disk UpToDate even
- * though its peer has continued alone, so the agent draws its own conclusions:
+ * though the peer has continued to write alone, so the agent applies its own rules:
  *
- * - A resource that has come up and has not met a peer since may be stale, unless this node was the
- *   last to be primary alone.
+ * - A resource that has not connected to a peer since it came up may be stale, unless this node was
+ *   the last one to be primary alone.
  * - A secondary is stale if somebody has disconnected it from a primary, or if another node stays
- *   primary or VRRP master without it (policy_bypass_step()).
- * - A secondary is stale if a member that DRBD does not reach reports newer data.
+ *   primary or VRRP master while the two are disconnected (policy_bypass_step()).
+ * - A secondary is stale if a group member that DRBD does not reach reports newer data.
  * - The last good copy is never stale.
  */
 #include <stdio.h>
@@ -42,13 +42,16 @@ static void fall_behind(struct volume *volume, struct volume_runtime *runtime, c
 {
     log_warning(AREA_VOLUME, "%s: the data of this node %s: %s", runtime->name,
                 runtime->ahead ? "may have diverged" : "are outdated", why);
-    /* If this node was ahead, both nodes have written, which DRBD detects by itself. */
+    /*
+     * If this node had newer data than its peers, both sides have now written. Do not outdate it
+     * then: DRBD detects the split brain by itself.
+     */
     runtime->to_outdate = !runtime->ahead;
     set(volume, &runtime->met, false);
     set(volume, &runtime->ahead, false);
 }
 
-/* Events. */
+/* Handling DRBD's events. */
 
 /*
  * Handle a change of a connection's state. A deliberate disconnect passes through TearDown or
@@ -97,7 +100,7 @@ void volume_staleness_event(struct volume *volume, const struct drbd_event *even
     }
 }
 
-/* Conclusions from the state table. */
+/* Updating the staleness flags from the table of DRBD's state. */
 
 static void note(struct volume *volume, struct volume_runtime *runtime,
                  const struct drbd_resource *resource, struct volume_facts *facts)

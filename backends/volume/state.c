@@ -69,8 +69,8 @@ static void add_peer_device(struct state_writer *writer, struct lyd_node *node,
 }
 
 /*
- * Add a row for each other node.
- * @param resource NULL if the resource is down. The rows then have only names.
+ * Add a `peer` list entry for each other node of the resource.
+ * @param resource NULL if the resource is down. The entries then have only names.
  */
 static void add_peers(struct state_writer *writer, struct lyd_node *node,
                       const struct volume *volume, const struct drbd_resource *resource,

@@ -21,8 +21,8 @@ static bool write_state(FILE *stream, const void *arg)
 {
     const struct volume *volume = arg;
     /*
-     * Store the removed (retired) resources too. A restart rolls back an unconfirmed commit, which
-     * may bring them back.
+     * Also store the resources that were removed from the configuration (`retired`). A restart
+     * rolls back an unconfirmed commit, and so may restore them.
      */
     for (size_t i = 0; i < volume->runtime_count + volume->retired_count; i++) {
         const struct volume_runtime *runtime = i < volume->runtime_count

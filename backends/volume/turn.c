@@ -53,8 +53,8 @@ static void on_fresh(struct volume_waiter *waiter)
 }
 
 /*
- * Grant every turn that need not wait. A granted turn may end at once and change the list, so the
- * search restarts from the head each time.
+ * Grant every queued lock request that does not conflict with an earlier one. A granted lock may be
+ * released at once, which changes the list, so the search restarts from the head each time.
  */
 static void grant(struct volume *volume)
 {

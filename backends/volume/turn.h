@@ -20,7 +20,10 @@ struct volume;
 
 /* refresh.c */
 
-/** A callback that waits until the state table is current. Embed it in the caller's structure. */
+/**
+ * A callback that is called once the agent's table of DRBD state is current. Embed it in the
+ * caller's structure.
+ */
 struct volume_waiter {
     void (*fresh)(struct volume_waiter *waiter);
     struct volume_waiter *next; /**< Private to refresh.c. */
@@ -29,7 +32,10 @@ struct volume_waiter {
 /** The state of the comparison between the state table and the kernel. Private to refresh.c. */
 struct volume_refresh {
     uv_timer_t timer;
-    /** The waiters that the current read serves, and those that arrived after it began. */
+    /**
+     * `served` lists the waiters of the current read. `next` lists those that arrived after that
+     * read began.
+     */
     struct volume_waiter *served, *next;
     struct program *program; /**< The running `drbdsetup events2 --now`, or NULL. */
     struct drbd_table seen;  /**< The kernel's state according to `drbdsetup events2 --now`. */
@@ -39,19 +45,21 @@ struct volume_refresh {
 };
 
 /**
- * Call the waiter once the state table shows everything that has happened so far. This is needed
- * because DRBD's tools exit before events2 has reported their effect. If the state cannot be read,
- * the waiter is called with a table that is not complete.
+ * Call the waiter once the agent's table of DRBD state shows everything that has happened so far.
+ * This is needed because DRBD's tools exit before `drbdsetup events2` has reported their effect. If
+ * the state cannot be read, the waiter is called with an incomplete table.
  */
 void volume_refresh(struct volume *volume, struct volume_waiter *waiter);
 
 /**
- * Check the waiters again. Call it when the state table has changed, or when the kernel is no
- * longer watched.
+ * Check again whether the waiters of volume_refresh() can be called. Call this function when the
+ * state table has changed, or when `drbdsetup events2` has ended.
  */
 void volume_refresh_wake(struct volume *volume);
 
-/** End all waits. */
+/**
+ * Call all pending waiters of volume_refresh() at once, whether or not the state table is current.
+ */
 void volume_refresh_end(struct volume *volume);
 
 /* turn.c */
@@ -71,17 +79,20 @@ struct volume_turn {
     struct volume_turn *next;
 };
 
-/** Add a resource to a turn, before volume_turn_take(). Return false if out of memory. */
+/**
+ * Add a resource to the set that `turn` will lock. Call it before volume_turn_take(). Return false
+ * if out of memory.
+ */
 bool volume_turn_add(struct volume_turn *turn, const char *name);
 
 /**
- * Call begin() once all earlier turns on these resources have ended and the state table is current.
- * It may be called before this function returns.
+ * Lock the resources of `turn`. begin() is called once all earlier locks on these resources are
+ * released and the state table is current. That may happen before this function returns.
  */
 void volume_turn_take(struct volume *volume, struct volume_turn *turn, void (*begin)(void *arg),
                       void *arg);
 
-/** Release a turn if it was taken, and empty it. */
+/** Release the lock if it was taken, and empty its set of resources. */
 void volume_turn_end(struct volume_turn *turn);
 
 /** Return whether any turn (lock) on a resource is held or queued. */

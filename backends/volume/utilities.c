@@ -1,5 +1,5 @@
 /*
- * Whether drbd-utils are installed, and their version.
+ * Finds out whether drbd-utils are installed, and which version.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -42,8 +42,8 @@ void volume_utilities_look(struct volume *volume)
 }
 
 /*
- * Return whether a tool is in none of the colon-separated folders. A folder that the agent cannot
- * search counts as having the tool, because the tools run as root.
+ * Return whether a tool is missing from all the colon-separated folders. If the agent is not
+ * allowed to search a folder, assume that the tool is there, because the tools are run as root.
  */
 static bool is_missing(const char *tool, const char *folders)
 {

@@ -1,5 +1,5 @@
 /*
- * Online verifications: their schedule, and their stored results.
+ * Schedules DRBD's online verifications (`drbdadm verify`), and stores their results.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -47,8 +47,8 @@ static void begin_verification(struct volume_verification *check,
 }
 
 /*
- * Record the end of a verification. DRBD marks differing blocks as out of sync, so the growth of
- * that count is the result.
+ * Record the end of a verification. DRBD marks differing blocks as out of sync, so the differences
+ * are the increase of `out_of_sync` since the verification began.
  * @param whole Whether all blocks were compared.
  */
 static void end_verification(struct volume_verification *check, const char *name,
@@ -138,8 +138,9 @@ const char *volume_result_name(enum volume_result result)
 /* Starting scheduled verifications. */
 
 /*
- * Return whether this node is to start the verification, since both nodes have the same schedule.
- * The primary starts it. If both nodes have the same role, the node whose name sorts first does.
+ * Return whether this node is the one to start a scheduled verification. Both nodes have the same
+ * schedule, and only one may start it. That is the primary or, if both have the same role, the node
+ * whose name sorts first.
  */
 static bool is_ours(const struct volume *volume, const struct drbd_resource *resource,
                     const struct lyd_node *node)

@@ -33,7 +33,7 @@
 
 #define VOLUME_FILE "drbd.conf"
 
-/** The kinds of orders that an operator can put on a resource. */
+/** The kinds of orders (temporary overrides by an operator) that a resource can have. */
 enum volume_order {
     VOLUME_ORDER_NONE = ORDER_NONE,
     VOLUME_ORDER_DOWN,
@@ -54,8 +54,8 @@ enum volume_result {
 struct volume_verification {
     unsigned volume;
     /**
-     * When the agent created this record, in nanoseconds since 1970 UTC. The first interval counts
-     * from here.
+     * When the agent created this record, in nanoseconds since 1970 UTC. The first scheduled
+     * verification is due one verify-interval after this time.
      */
     int64_t noted;
     int64_t started, ended; /**< Each is 0 until it has happened. */
@@ -79,13 +79,13 @@ enum volume_disk_state {
 struct volume_disk {
     unsigned number;
 
-    /* The members from here to `fresh` are stored on disk. */
+    /* The fields from here to `fresh` are saved in a state file. */
     enum volume_disk_state state;
     /** These identify the data and metadata devices that were attached last. 0 means unknown. */
     uint64_t identity, meta_identity;
     uint64_t uuid; /**< The device UUID in the disk's DRBD metadata. 0 means unknown. */
     bool used;     /**< The disk has held data since its metadata were made. */
-    /** An operator has had the disk erased, and nothing can have written to it since. */
+    /** The disk was erased at an operator's request, and has not been writable since. */
     bool erased;
     bool fresh; /**< A commit has added the volume, and its disk has never been attached. */
 
@@ -95,23 +95,30 @@ struct volume_disk {
      * attached.
      */
     uint64_t found_uuid;
-    bool postponed; /**< The disk is fresh, and creating its first metadata has been put off. */
-    /** A commit has changed the disk, and the kernel may still use the previous one. */
+    /** The volume is new (`fresh`), and the creation of its metadata has been postponed. */
+    bool postponed;
+    /** A commit has configured a different disk, and the kernel may still use the previous one. */
     bool changed;
     bool required;  /**< The commit that configures this disk fails if the device is missing. */
     bool confirmed; /**< The attach in progress may accept metadata with a different UUID. */
     bool noted;     /**< The disk is attached, and `identity` and `meta_identity` are up to date. */
-    bool probe;     /**< The disk may have been written since the last check for data. */
-    uint64_t written; /**< DRBD's write counter at the last check for data. */
-    unsigned percent; /**< How full the volume's file system is, if it is mounted on this node. */
-    bool had_data;    /**< The volume has had access to up-to-date data, so it is not new. */
+    /**
+     * The disk must be checked again for whether it holds data, because it may have been written.
+     */
+    bool probe;
+    /** DRBD's write counter when the disk was last checked for whether it holds data. */
+    uint64_t written;
+    /** How full the volume's file system is, in percent, if it is mounted on this node. */
+    unsigned percent;
+    bool had_data; /**< The volume has had access to up-to-date data, so it is not new. */
 };
 
 /** Kinds of faults of a resource, in the order in which they are shown. */
 enum volume_fault {
-    VOLUME_FAULT_SETTINGS, /**< DRBD has refused the configuration or an order. */
-    VOLUME_FAULT_DISK,     /**< A disk is not attached. */
-    VOLUME_FAULT_ROLE,     /**< The role, mounts or services are wrong. */
+    /** DRBD has refused the configuration, or an operator's order such as disconnect. */
+    VOLUME_FAULT_SETTINGS,
+    VOLUME_FAULT_DISK, /**< A disk is not attached. */
+    VOLUME_FAULT_ROLE, /**< The role, mounts or services are wrong. */
     VOLUME_FAULTS,
 };
 
@@ -125,29 +132,33 @@ struct volume_runtime {
     bool configured;
     struct order order;
     char *faults[VOLUME_FAULTS]; /**< Each may be NULL. Owned. */
-    const char *fault;           /**< The first of the faults, or NULL. */
-    unsigned turns; /**< How often the resource's turn (its lock, see turn.h) has been taken. */
+    const char *fault;           /**< The first element of `faults` that is not NULL, or NULL. */
+    unsigned turns;              /**< How many times the resource's lock (turn.h) has been taken. */
 
     /* State of reconcile.c. */
-    bool needs_reconcile; /**< The kernel may differ from the configuration or order. */
+    /** The kernel's state may differ from the configuration or from the operator's order. */
+    bool needs_reconcile;
     /** drbd.conf marks the resource as not reconciled, in case the agent restarts. */
     bool pending;
     bool not_undone; /**< A rollback has failed, and the resource is not repaired yet. */
     /**
-     * A pause-sync order has ended, but DRBD may still be paused: it does not show a pause in the
-     * state StandAlone.
+     * An operator's pause-sync order has ended, but DRBD may still be paused: DRBD does not report
+     * a pause while a connection is StandAlone.
      */
     bool may_be_paused;
     uint64_t reconcile_again;
 
     /* State of staleness.c. `met`, `ahead`, `last_copy` and `stranger` are stored on disk. */
-    bool known;     /**< `met` and `ahead` are valid: they were loaded or have been determined. */
+    /**
+     * `met` and `ahead` are valid: they were loaded from the state file, or have been determined.
+     */
+    bool known;
     bool met;       /**< The data were compared with a peer's since the resource came up. */
     bool ahead;     /**< This node has had newer data than all peers, and no peer has caught up. */
     bool last_copy; /**< No peer had good data when last seen. Valid only while `ahead` is set. */
     /** The resource has not replicated with any peer since its metadata were created. */
     bool stranger;
-    /** A primary peer continues without this node, so 'drbdadm outdate' must be run here. */
+    /** A peer continues as primary without this node, so the local data must be marked Outdated. */
     bool to_outdate;
     bool greeting; /**< A peer is connected, and replication has not begun. */
     bool refused;  /**< A connection has ended before replication began. */
@@ -155,16 +166,16 @@ struct volume_runtime {
     bool split_brain;
     char split_peer[DRBD_NAME_SIZE]; /**< DRBD's name for the peer in the split brain, or "". */
     struct bypass_state bypass;
-    /** The resource's score, kept for readers of the operational state. */
+    /** The promotion score for a cluster manager, cached for readers of the operational state. */
     enum volume_score score;
-    bool scored; /**< The score was computed since the agent's start. */
+    bool scored; /**< `score` has been computed since the agent's start. */
 
     /* State of address.c. */
     char instance[DRBD_NAME_SIZE]; /**< The VRRP instance that the resource follows, or "". */
     bool was_master; /**< The VRRP instance has been master since the resource was promoted. */
     /**
-     * Since when the resource is primary while its VRRP instance is backup and has not been master
-     * yet. Otherwise 0.
+     * Since when the resource has been primary while its VRRP instance is backup. 0 if that is not
+     * so, or if the instance has been master since the promotion.
      */
     uint64_t backup_since;
     bool electing; /**< The VRRP instance may still become master, so the resource stays primary. */
@@ -177,8 +188,8 @@ struct volume_runtime {
     bool release_failed; /**< The last change of role was a demotion, and has failed. */
     bool guarded;        /**< The agent has turned auto-promote off. */
     /**
-     * The value of `turns` when auto-promote was turned off. Work in a later turn may reset the
-     * option.
+     * The value of `turns` when the agent turned auto-promote off. If the resource has been locked
+     * for other work since, that work may have reset the option.
      */
     unsigned guard_turn;
     unsigned reconnects; /**< The number of attempts to reconnect peers that DRBD has refused. */
@@ -192,10 +203,11 @@ struct volume_runtime {
     int64_t parted; /**< When replication to a peer last stopped, in nanoseconds since 1970. */
 
     /* State of observe.c. */
-    /** When the resource was last down, or disconnected by an order. 0 means unknown. */
+    /** When the resource was last down, or disconnected by an operator's order. 0 means unknown. */
     uint64_t came_up;
-    bool awaits_peers;   /**< The resource has not replicated with all peers since `came_up`. */
-    unsigned told_order; /**< The order that is reported to the peers, as an enum volume_order. */
+    bool awaits_peers; /**< The resource has not replicated with all peers since `came_up`. */
+    /** The operator's order that is announced to the other members (enum volume_order). */
+    unsigned told_order;
     uint64_t ordered_at; /**< When `told_order` was last in force. */
 
     /* State of negotiation.c. */
@@ -221,7 +233,8 @@ struct volume {
     char node[DRBD_NAME_SIZE]; /**< Name of this node. */
     struct orders *orders;
     struct state_file *verifications; /**< The file with the results of verifications. */
-    struct state_file *stored_state;  /**< The stored state of disks and peers. */
+    /** The file that records the volumes' disks, and whether their data are stale. */
+    struct state_file *stored_state;
     struct command_runner runner;
     /**
      * Two runs of `drbdsetup events2`: `events` runs permanently, and `count` runs briefly to read
@@ -235,8 +248,11 @@ struct volume {
     uv_async_t job_ended;
     struct volume_refresh refresh;
     atomic_bool ending; /**< The agent is shutting down, so no new work starts. */
-    bool taken_over; /**< volume_take_over() has examined what the previous agent process left. */
-    bool unwritten;  /**< drbd.conf is outdated after a failed write. */
+    /**
+     * volume_take_over() has examined the resources that the previous agent process left running.
+     */
+    bool taken_over;
+    bool unwritten; /**< drbd.conf is outdated after a failed write. */
     /** A line of events2 could not be parsed, so the whole state must be read again. */
     bool stale;
     bool count_failed;     /**< The last request for statistics has timed out. */
@@ -249,11 +265,11 @@ struct volume {
     struct standing_follower standing;
     struct readiness_follower readiness;
     uv_timer_t tick;
-    atomic_bool wanted; /**< A reader has read the statistics, so they should be refreshed soon. */
+    atomic_bool wanted; /**< A client has read the statistics, so they should be refreshed soon. */
     unsigned trials;
     unsigned handles; /**< The number of libuv handles that are still to be closed. */
 
-    uv_mutex_t lock; /**< Guards the members below. Only the core thread changes them. */
+    uv_mutex_t lock; /**< Guards the fields below. Only the core thread changes them. */
     enum drbd_version version;
     char module[32];    /**< Version of the kernel's module, or "". */
     char utilities[32]; /**< Version of drbd-utils, or "". */
@@ -275,7 +291,7 @@ struct volume_callback {
      */
     void (*done)(void *arg, const char *name, const char *fault);
     void *arg;
-    bool stops; /**< If true, the first failure stops the work on all resources. */
+    bool stops; /**< If true, the first failure aborts the work on all resources. */
 };
 
 /* runtime.c */
@@ -314,8 +330,8 @@ void volume_runtimes_free(struct volume *volume);
 const struct lyd_node *volume_node_of(const struct volume *volume, const char *name);
 
 /**
- * Return the name of the resource that owns a minor number or an address, by which DRBD's tools
- * name the object in a struct command_failure.
+ * Return the name of the resource that a minor number or an address belongs to. Error messages of
+ * DRBD's tools name an object in this way (see struct command_failure).
  * @param arg The struct volume.
  * @return Never NULL. If no resource matches, `object` itself is returned as the name.
  */
@@ -360,9 +376,9 @@ bool volume_disk_check_owner(struct volume *volume, const struct drbd_place *pla
                              struct volume_disk *disk);
 
 /**
- * Find out whether a disk may be attached, and set disk->state and disk->why. Call it on the thread
- * of a job.
- * @return Whether the version of the disk's metadata is the only obstacle.
+ * Find out whether a disk may be attached, and set `disk->state` and `disk->why`. Call it on the
+ * thread of a job.
+ * @return Whether the only obstacle is that the disk's metadata are for the other DRBD version.
  */
 bool volume_disk_survey(const struct volume_owners *owners, const struct drbd_place *place,
                         struct volume_disk *disk);
@@ -373,7 +389,7 @@ bool volume_disk_survey(const struct volume_owners *owners, const struct drbd_pl
  */
 const char *volume_disk_version_advice(const struct drbd_place *place);
 
-/** Note that a disk was detached by a fault, or by hand. */
+/** Record that a disk was detached by a fault, or by hand. */
 void volume_disk_lose(struct volume *volume, struct volume_disk *disk);
 
 /** Update the state of a resource's disks and its VOLUME_FAULT_DISK from volume->table. */
@@ -397,7 +413,8 @@ bool volume_stored_state_open(struct volume *volume);
 void volume_staleness_event(struct volume *volume, const struct drbd_event *event);
 
 /**
- * Decide from volume->table whether a resource's data are stale, and inform VRRP.
+ * Decide from `volume->table` whether a resource's data are stale, and tell the resource's VRRP
+ * instance how fit this node is to become master.
  * @param node The resource's configuration. May be NULL.
  */
 void volume_staleness_update(struct volume *volume, struct volume_runtime *runtime,
@@ -458,10 +475,10 @@ void volume_take_over(struct volume *volume);
 
 /* module.c */
 
-/** Read the version of the kernel's DRBD. @return false: the module is not loaded. */
+/** Read the version of the kernel's DRBD module. Return false if the module is not loaded. */
 bool volume_module_look(struct volume *volume);
 
-/** Add the command that loads the module. */
+/** Queue the command that loads DRBD's kernel module. */
 void volume_module_load(struct command_queue *commands);
 
 /* utilities.c */
@@ -490,8 +507,8 @@ const char *volume_missing_utility(void);
 bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_runtime *runtime);
 
 /**
- * Reconcile the resources that `turn` has locked with their configuration and orders. Failures are
- * retried.
+ * Reconcile the resources that `turn` has locked with their configuration and with operators'
+ * orders, such as down. A failed resource is retried later.
  */
 void volume_reconcile(struct volume_turn *turn, const struct volume_callback *callback);
 
@@ -537,7 +554,8 @@ bool volume_verifications_open(struct volume *volume);
 
 /** The kinds of role changes. */
 enum volume_move {
-    VOLUME_SERVE, /**< Become primary if need be, mount, start the services. */
+    /** Become primary if necessary, mount the file systems, and start the services. */
+    VOLUME_SERVE,
     VOLUME_FORCE, /**< Like VOLUME_SERVE, but declare the local data up to date. */
     /** Like VOLUME_SERVE, but a failed first mount of a file system does not count as an error. */
     VOLUME_ADAPT,
@@ -601,30 +619,37 @@ void volume_monitor(struct volume *volume);
 
 /* plan.c and commit.c */
 
-/** The plan of a transaction. */
+/** The volume backend's state for one transaction, from prepare to release. */
 struct volume_plan {
     struct volume_waiter waiter; /**< Must be first, because a waiter is cast to its plan. */
     struct volume *volume;
-    struct backend_step *step; /**< The step in progress. */
+    struct backend_step *step; /**< The transaction step in progress: prepare, apply or revert. */
     char *text;                /**< The new drbd.conf, or NULL if no resource is left. Owned. */
     char trial[32];            /**< The name of the file for drbdadm's dry run. */
     struct volume_turn turn;
     bool undoing; /**< The commit is being rolled back. */
     bool applied; /**< The apply is done, and was not reverted. */
-    bool reverts; /**< The rollback is a revert step, and not the cleanup after a failed apply. */
-    size_t at;    /**< The change whose file systems and services are adapted next. */
+    /**
+     * The rollback runs as the transaction's revert step, and not as the cleanup of a failed apply.
+     */
+    bool reverts;
+    /** The index of the next change whose file systems and services are to be updated. */
+    size_t at;
     /** For each change, whether the resource had a fault before the commit. Owned. */
     bool *unwell;
     char fault[VOLUME_FAULT_SIZE + 128]; /**< Why the apply has failed, or "". */
     char left[VOLUME_FAULT_SIZE + 128];  /**< Why the rollback has failed, or "". */
 };
 
-/** In a device group, call create-metadata for the volumes that a stored commit has added. */
+/**
+ * In a device group, run the action create-metadata for the volumes that a commit has added. Call
+ * it once the commit is stored.
+ */
 void volume_create_first_metadata(struct volume *volume, const struct change_set *changes);
 
 /**
- * Make the create-metadata calls that volume_create_first_metadata() has postponed, or that the
- * previous run of the agent did not make.
+ * Run the action create-metadata for new volumes where it is still outstanding, because it was
+ * postponed or because the previous run of the agent ended first.
  */
 void volume_resume_first_metadata(struct volume *volume);
 
@@ -634,7 +659,10 @@ void volume_resume_first_metadata(struct volume *volume);
  */
 bool volume_is_concerned(const struct change_set *changes);
 
-/** The name of the resource that a change is about; NULL if it is about none. */
+/**
+ * Return the name of the resource that a change is about, or NULL if the change is not about a
+ * resource.
+ */
 const char *volume_change_name(const struct change *change);
 
 /** Return whether `disk` is the path of an LVM logical volume that is configured in `running`. */
@@ -647,8 +675,8 @@ bool volume_is_logical(const struct schema *schema, const struct snapshot *runni
 const char *volume_demotion_advice(const struct lyd_node *node);
 
 /**
- * Reject changes that would pull a device away from a resource in use, judging by the current
- * volume->table.
+ * Reject changes that would remove or replace a device of a resource that is in use, according to
+ * the current `volume->table`.
  */
 enum outcome volume_check_use(const struct volume *volume, const struct change_set *changes,
                               struct error *err);
@@ -660,17 +688,21 @@ void volume_release(struct backend *backend, void *plan);
 
 /* watch.c */
 
-/** Start watching the kernel if there are resources, and stop if there are none. */
+/**
+ * Start following DRBD's events (`drbdsetup events2`) if there are resources, and stop if there are
+ * none.
+ */
 void volume_watch(struct volume *volume);
 
-/** Stop watching the kernel. */
+/** Stop following DRBD's events. */
 void volume_watch_end(struct volume *volume);
 
 /** Restart events2, and read the whole state again. */
 void volume_watch_anew(struct volume *volume);
 
 /**
- * Update disks, staleness, conditions and roles from volume->table.
+ * Re-evaluate resources from `volume->table`: update the state of their disks, whether their data
+ * are stale, their reported conditions, and their roles.
  * @param name The resource, or NULL for all.
  */
 void volume_evaluate(struct volume *volume, const char *name);
@@ -683,7 +715,10 @@ void volume_tick(uv_timer_t *timer);
 
 /* adopt.c */
 
-/** Describe the running resources as configuration. See struct backend_ops. */
+/**
+ * Build a configuration that describes the DRBD resources running in the kernel. See struct
+ * backend_ops.
+ */
 enum outcome volume_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err);
 
 /* state.c */
@@ -712,12 +747,15 @@ void volume_notify_verified(const struct volume *volume, const struct drbd_chang
 void volume_observe(struct volume *volume, const char *name);
 
 /**
- * Report to the other group members which order is on a resource, whether it is being demoted, and
- * whether this node has newer data.
+ * Report to the other group members whether an operator's order (such as disconnect) applies to a
+ * resource, whether the resource is being demoted, and whether this node has newer data.
  */
 void volume_tell_work(struct volume *volume, struct volume_runtime *runtime);
 
-/** Withdraw the judgement and the role of a resource that is not configured any more. */
+/**
+ * Withdraw the published conditions and role of a resource that has been removed from the
+ * configuration.
+ */
 void volume_observe_removal(struct volume *volume, const char *name);
 
 /* actions.c */
@@ -729,7 +767,7 @@ extern const struct backend_operation volume_operations[];
 /** Set up the handling of operators' orders. Return false if out of memory. */
 bool volume_orders_open(struct volume *volume);
 
-/** Name of an order's kind. */
+/** Return the name of an enum volume_order value, such as "disconnect". */
 const char *volume_order_name(unsigned kind);
 
 #endif

@@ -13,15 +13,15 @@
 #include "base/process.h"
 #include "distribution.h"
 
-/* The delay before events2 is restarted after it has exited. */
+/* The delay before `drbdsetup events2` is restarted after it has exited. */
 #define AGAIN_MS 5000
 
-/* events2 is restarted when a signal has kept it stopped for this time. */
+/* `drbdsetup events2` is restarted if it stays suspended by a signal (SIGSTOP) for this long. */
 #define STOPPED_MS 10000
 
 /*
- * The age at which statistics are read again: FRESH_MS while they have readers or a synchronisation
- * runs, and STALE_MS otherwise.
+ * The age at which DRBD's statistics are read again. FRESH_MS applies while clients read them or a
+ * synchronisation runs, and STALE_MS otherwise.
  */
 #define FRESH_MS 2000
 #define STALE_MS 30000
@@ -57,8 +57,8 @@ void volume_evaluate(struct volume *volume, const char *name)
 }
 
 /*
- * Report the backend's status while events2 works. A working events2 is not enough, because a
- * failover also needs the other programs of drbd-utils.
+ * Report the backend as up or down while `drbdsetup events2` is working. That alone does not make
+ * the backend up, because a failover also needs the other programs of drbd-utils.
  */
 static void report_tools(struct volume *volume)
 {
@@ -94,7 +94,8 @@ static void on_line(void *arg, const char *line)
     uv_mutex_unlock(&volume->lock);
     if (volume->stale) {
         log_warning(AREA_VOLUME, "the state is read anew: drbdsetup says '%s'", line);
-        return; /* volume_tick() restarts events2, which still has output to deliver. */
+        /* volume_tick() restarts events2 later; its output is still being delivered here. */
+        return;
     }
     if (first && volume->table.complete) {
         report_tools(volume);
@@ -116,8 +117,9 @@ static void forget(struct volume *volume)
 }
 
 /*
- * Handle the loss of events2: forget the state, schedule a restart, and report the backend as down.
- * @param how What has happened to events2, or NULL if drbdsetup is missing.
+ * Handle the exit or hang of `drbdsetup events2`: clear the state table, schedule a restart, and
+ * report the backend as down.
+ * @param how What has happened to the program, for the message, or NULL if drbdsetup is missing.
  */
 static void lose_events(struct volume *volume, const char *how)
 {
@@ -161,7 +163,7 @@ static void begin(struct volume *volume)
 static void on_loaded(void *arg, const struct command_fault *fault)
 {
     struct volume *volume = arg;
-    if (!volume->restart_at) /* Watching has stopped because the agent is shutting down. */
+    if (!volume->restart_at) /* The agent is shutting down, and no longer follows DRBD's events. */
         return;
     if (volume_module_look(volume)) {
         volume->restart_at = 0;

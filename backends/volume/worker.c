@@ -1,6 +1,6 @@
 /*
- * Jobs that may block. Each job has its own thread, so that a service that is slow to stop does not
- * delay other resources.
+ * Runs blocking work (jobs) outside the event loop. Each job has its own thread, so that a service
+ * that is slow to stop does not delay other resources.
  */
 #include "backends/volume/volume.h"
 

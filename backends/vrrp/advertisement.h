@@ -18,8 +18,8 @@ struct vrrp_advertisement {
 };
 
 /**
- * Parse a packet from a raw socket. An IPv4 packet begins with the IP header. The checksum is left
- * to keepalived, because its peers compute it in two different ways.
+ * Parse a packet from a raw socket. An IPv4 packet begins with the IP header. The checksum is not
+ * verified here, because VRRP routers compute it in two different ways; keepalived verifies it.
  * @return false if the packet is not an advertisement.
  */
 bool vrrp_advertisement_read(const uint8_t *packet, size_t size, bool ipv6,

@@ -1,5 +1,6 @@
 /*
- * The VRRP backend. It implements virtual routers by running its own keepalived.
+ * The VRRP backend. It implements virtual routers by running a keepalived process that the agent
+ * owns.
  */
 #ifndef NORIA_VRRP_BACKEND_H
 #define NORIA_VRRP_BACKEND_H

@@ -1,7 +1,7 @@
 /*
- * Work out why a VRRP instance or group has changed its state, since keepalived does not say. The
- * cause is inferred from the current orders, the agent's own findings, the interfaces and the
- * configuration.
+ * Works out why a VRRP instance or sync group has changed its state, since keepalived does not say.
+ * The cause is inferred from operators' orders (such as a fail-over), what the agent itself has
+ * detected, the network interfaces and the configuration.
  *
  * Core thread.
  */

@@ -1,6 +1,6 @@
 /*
- * The second half of a transaction, which passes the configuration to keepalived. The agent's
- * startup uses the same code.
+ * The apply and revert steps of a transaction, which pass the configuration to keepalived. The
+ * agent's startup uses the same code.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -81,7 +81,9 @@ void vrrp_note_configured(struct vrrp *vrrp)
             struct vrrp_item *item = vrrp_states_find(&vrrp->states, list == 1, name, true);
             if (!item)
                 continue;
-            /* A rollback may have restored the instance, so read its order again. */
+            /*
+             * Reload the operator's order, because a rollback may have restored a removed instance.
+             */
             if (!list && vrrp->orders)
                 item->order = vrrp_order_in_force(vrrp, name);
             item->configured = item->due = true;
@@ -149,8 +151,8 @@ static void set_running(struct vrrp *vrrp, const struct snapshot *running)
 }
 
 /*
- * Return whether the changes do more than edit existing instances, and so may affect which
- * instances and groups exist.
+ * Return whether the changes may add or remove instances or sync groups. That is assumed unless all
+ * of them only edit existing instances.
  */
 static bool is_about_which(const struct change_set *changes)
 {
@@ -176,7 +178,7 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
     vrrp_own_write(vrrp, changes);
     if (!text->instances) {
         vrrp_process_end(&vrrp->process);
-        /* Otherwise backend.c reports this once keepalived has exited, since it may hang. */
+        /* If keepalived still runs, it may hang, so backend.c reports "up" only after its exit. */
         if (!vrrp->process.pid)
             backend_report_up(vrrp->backend);
     } else {
@@ -194,8 +196,9 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
  */
 
 /*
- * Move the state of an instance or sync group to its new name. The tracked file with the old name
- * is kept: keepalived would take its removal as the end of an operator's order.
+ * Move the state of an instance or sync group to its new name. The track_file with the old name is
+ * not deleted, because keepalived would then act as if an operator's order (such as a fail-over)
+ * had ended.
  */
 static void rename_item(struct vrrp *vrrp, const struct entry *from, const struct entry *to)
 {
@@ -218,7 +221,10 @@ static void rename_item(struct vrrp *vrrp, const struct entry *from, const struc
     if (!*gone.name)
         return;
     vrrp_tell_renamed(vrrp, &gone);
-    /* The role can have changed since the other engines got a copy of it under this name. */
+    /*
+     * Publish the role under the new name again. It may have changed since the other backends
+     * copied it from the old name.
+     */
     if ((new = vrrp_states_find(states, group, leaf_value(to->node, "name"), false)))
         vrrp_tell_deposed(vrrp, new, new->deposed);
 }

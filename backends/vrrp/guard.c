@@ -1,10 +1,11 @@
 /*
- * Register the instances and sync groups that have track-readiness with the guard, the process that
- * gives services up while the agent is dead or hangs (agent/readiness/guard.h).
+ * Registers the instances and sync groups that have the setting track-readiness with noria-guard.
+ * That is a separate process, which gives up this node's services while the agent is dead or hangs
+ * (agent/readiness/guard.h).
  *
- * The guard does what the agent does on a node that is not ready: it puts the instance through the
- * fault state, and then gives it priority 1. The instance can thus still take over from a master
- * that fails.
+ * noria-guard does what the agent does on a node that is not ready: it forces the instance into the
+ * fault state briefly, and then gives it priority 1. With that priority, the instance can still
+ * take over from a master that fails.
  */
 #include "agent/readiness/guard.h"
 
@@ -18,8 +19,8 @@
 #include "backends/vrrp/vrrp.h"
 
 /*
- * Return whether `instance` is enabled, and is either `item` itself or a member of the group
- * `item`. Both must be in one sync group.
+ * Return whether `instance` is enabled, and is either `item` itself or a member of the sync group
+ * `item`. The caller passes only two items that belong to the same sync group.
  */
 static bool is_part(const struct vrrp_item *instance, const struct vrrp_item *item)
 {
@@ -27,8 +28,9 @@ static bool is_part(const struct vrrp_item *instance, const struct vrrp_item *it
 }
 
 /*
- * Return whether a DRBD resource follows the instance. The guard must not move such an instance's
- * addresses, because only the agent can demote the resource.
+ * Return whether the role of a DRBD resource follows the VRRP instance. noria-guard, which acts
+ * while the agent hangs, must not move the addresses of such an instance, because only the agent
+ * can demote the resource.
  */
 static bool has_volume(const struct agent *agent, const char *instance)
 {
@@ -92,8 +94,9 @@ bool vrrp_guard_has_acted(const struct vrrp *vrrp, const struct vrrp_item *item)
 }
 
 /*
- * Called when the guard has ended. Instances that the guard has given up must learn the new
- * master's connections, because the IPVS sync daemons have not followed that failover.
+ * Called when noria-guard, which gives up instances while the agent hangs, has exited. An instance
+ * that it gave up must first learn the new master's IPVS connections, because the sync daemons were
+ * not switched during that failover.
  */
 static void on_ended(void *arg)
 {

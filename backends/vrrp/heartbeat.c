@@ -1,10 +1,10 @@
 /*
- * Detect whether keepalived's VRRP process hangs.
+ * Detects whether keepalived's VRRP process hangs.
  *
- * keepalived reads a tracked file whenever a writer closes it (trackers/track_file.c). So the agent
- * opens and closes one such file each second, and inotify reports whether keepalived reads it.
- * Unlike requesting a state dump, this costs the same for any number of instances, and leaves no
- * line in keepalived's log.
+ * keepalived reads a track_file whenever a writer closes it (trackers/track_file.c in its source).
+ * So the agent opens and closes one such file each second, and inotify reports whether keepalived
+ * then reads it. Unlike requesting a state dump, this costs the same for any number of instances,
+ * and leaves no line in keepalived's log.
  */
 #include <fcntl.h>
 #include <limits.h>
@@ -26,8 +26,8 @@ bool vrrp_hangs(const struct vrrp *vrrp)
 }
 
 /*
- * Return an instance that keepalived has reported, or NULL. keepalived is sure to track that
- * instance's file.
+ * Return an instance whose state keepalived has reported, or NULL. keepalived has loaded such an
+ * instance, and so is certain to watch its track_file.
  */
 static const struct vrrp_item *find_running(const struct vrrp *vrrp)
 {
@@ -62,7 +62,7 @@ static void on_beat(uv_timer_t *timer)
     const bool hung = vrrp_hangs(vrrp);
     char events[4096];
     const bool missed = heartbeat->asked && read(heartbeat->inotify, events, sizeof(events)) <= 0;
-    /* keepalived may have been built without inotify, and then never answers. */
+    /* Count misses only after a first answer: a keepalived built without inotify never answers. */
     heartbeat->works |= heartbeat->asked && !missed;
     if (missed && (heartbeat->works || vrrp_process_is_stopped(&vrrp->process)))
         heartbeat->missed++;

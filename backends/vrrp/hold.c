@@ -1,15 +1,15 @@
 #include "backends/vrrp/hold.h"
 
 /*
- * If there is a master, it is heard within this many advertisement intervals. An election takes
- * three.
+ * If there is a master, its advertisement arrives within this many advertisement intervals. An
+ * election takes three intervals.
  */
 #define LISTENING_INTERVALS 2
 
 /*
- * Return whether the instance has finished learning the master's connections. If no master is
- * heard, there is nothing to learn, because a later master synchronises each connection from its
- * start.
+ * Return whether the instance has finished receiving the master's IPVS connections from the sync
+ * daemon. If no master is advertising, there is nothing to wait for: a later master synchronises
+ * each connection from the moment it is opened.
  */
 static bool has_learnt(const struct vrrp_item *item, const struct vrrp_hold_facts *facts)
 {
@@ -38,8 +38,9 @@ static void update_learning(struct vrrp_item *item, const struct vrrp_hold_facts
 }
 
 /*
- * Return whether the instance would preempt the master before it has learnt the connections.
- * keepalived's own preemption delay starts only when the hold ends, so it counts as learning time.
+ * Return whether the instance would preempt the master before it has received the master's IPVS
+ * connections. keepalived's preemption delay starts only once the full priority is restored, so
+ * that delay counts towards the time for receiving them.
  */
 static bool would_preempt_too_soon(const struct vrrp_hold *hold,
                                    const struct vrrp_hold_facts *facts)
@@ -50,8 +51,9 @@ static bool would_preempt_too_soon(const struct vrrp_hold *hold,
 }
 
 /*
- * Return whether to stay held while the master's agent is silent. A master that serves without its
- * agent is better than a node that knows it cannot serve.
+ * Return whether the instance keeps the lowest priority because the agent on the master has stopped
+ * reporting. A master that serves without its agent is better than a node that knows it cannot
+ * serve.
  */
 static bool waits_for_agent(const struct vrrp_item *item, const struct vrrp_hold_facts *facts)
 {
@@ -68,14 +70,15 @@ bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *fact
     struct vrrp_hold *hold = &item->hold;
     if (item->state != VRRP_INITIALIZE)
         hold->inherited = false;
-    if (hold->inherited) /* The instance may be master. */
+    /* Change nothing before keepalived reports a state: the instance may be master. */
+    if (hold->inherited)
         return false;
     update_learning(item, facts);
     const bool only_learns = hold->learning && facts->readiness == READINESS_NOT_YET;
     const bool barred = !facts->allowed && !only_learns;
     /*
-     * A barred master must step down, because a lower priority alone does not move the addresses to
-     * a node that does not preempt.
+     * A master that is no longer allowed to serve must actively step down. A lower priority alone
+     * does not move the addresses to a node that does not preempt.
      */
     hold->steps_down = item->state == VRRP_MASTER && !item->deposed && barred &&
                        (hold->steps_down || !hold->barred);

@@ -1,6 +1,7 @@
 /*
- * Decide whether to hold an instance, which means to give it the lowest priority while it is not
- * ready. A held instance preempts no master, but still takes over from a master that fails.
+ * Decides whether to hold a VRRP instance, which means to give it the lowest priority while this
+ * node is not ready to serve. A held instance preempts no master, but still takes over from a
+ * master that fails.
  *
  * Pure functions. Any thread. Times are on the event loop's clock.
  */
@@ -11,26 +12,32 @@
 #include "backends/vrrp/keepalived/states.h"
 
 /**
- * A hold lasts this much longer when the master's agent falls silent, because that agent may only
- * be restarting.
+ * An instance keeps its lowest priority (its hold) for this much longer when the agent on the
+ * master stops reporting, because that agent may only be restarting.
  */
 #define VRRP_HOLD_GRACE_MS 30000
 
-/** The inputs of vrrp_hold_update(), apart from the item itself. */
+/** The facts from which vrrp_hold_update() decides whether an instance gets the lowest priority. */
 struct vrrp_hold_facts {
-    bool allowed; /**< The result of readiness_allows(). */
+    bool allowed; /**< Whether this node is allowed to serve the instance (readiness_allows()). */
     enum readiness readiness;
     struct service_peers peers;
-    int priority; /**< The configured priority. The next four members are configuration, too. */
+    int priority; /**< The configured priority. The next four fields are configuration, too. */
     bool preempts;
     bool tracks; /**< The setting track-readiness. */
     uint64_t preempt_ms, interval_ms;
-    /** How long a backup needs to learn the master's connections, from vrrp_sync_learning_ms(). */
+    /**
+     * How long a backup needs to receive the master's IPVS connection table, from
+     * vrrp_sync_learning_ms().
+     */
     uint64_t learning_ms;
     uint64_t now;
 };
 
-/** Update item->hold. @return Whether the hold may change merely because time passes. */
+/**
+ * Decide whether an instance is held at the lowest priority, and update `item->hold`.
+ * @return Whether the decision may change merely because time passes.
+ */
 bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *facts);
 
 #endif

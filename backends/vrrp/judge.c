@@ -25,14 +25,20 @@ enum {
     LATE,
 };
 
-/* keepalived acts on a commit, an order or the first tracking results within this time. */
+/*
+ * The time that keepalived is allowed for acting on a commit, on an operator's order, or on the
+ * first results of its trackers.
+ */
 #define FOLLOW_SECONDS 10
 
 /* The time allowed for keepalived's start, which may wait ten seconds for the device group. */
 #define START_SECONDS 20
 
 static const struct condition_kind kinds[] = {
-    /* NOT_RUNNING and SILENT need no alarm of their own, because backend-down covers them. */
+    /*
+     * NOT_RUNNING and SILENT raise no alarm of their own, because the alarm backend-down covers
+     * both.
+     */
     [NOT_RUNNING] = {"vrrp-not-running", "not running", CONDITION_UNKNOWN, ALARM_WARNING,
                      .wait = WAIT_PENDING, .topic = VRRP_TOPIC_ENGINE, .readiness = READINESS_NOT},
     [SILENT] = {"vrrp-silent", "unknown", CONDITION_UNKNOWN, ALARM_WARNING,
@@ -67,7 +73,7 @@ static const struct condition_kind kinds[] = {
     [STATIC_MISSING] = {"noria-vrrp:vrrp-static-address-missing", "missing",
                         .severity = ALARM_MAJOR, .alarm = true, .delay = FOLLOW_SECONDS,
                         .wait = WAIT_PENDING, .topic = VRRP_TOPIC_ENGINE},
-    /* SILENT replaces this condition before its delay is over. */
+    /* LATE is never shown: SILENT replaces it before its delay of 60 seconds is over. */
     [LATE] = {"vrrp-late", "late", CONDITION_PENDING, .delay = 60, .wait = WAIT_HIDDEN,
               .topic = VRRP_TOPIC_ENGINE, .readiness = READINESS_NOT_YET},
     [LEARNING] = {"vrrp-learning", "learning", CONDITION_PENDING, .readiness = READINESS_NOT_YET},
@@ -75,7 +81,7 @@ static const struct condition_kind kinds[] = {
 
 const struct condition_table vrrp_conditions = CONDITION_TABLE(kinds);
 
-/* Judging addresses. */
+/* Checking that the virtual addresses are present or absent. */
 
 static bool is_shared(const struct ifaddrs *link)
 {
@@ -96,7 +102,8 @@ static bool is_on(const struct ifaddrs *link, const struct lyd_node *address, co
 /*
  * Find a configured address in the node's address list. Return NULL if it is not on the expected
  * interface.
- * @param made Whether keepalived creates and names the interface. If so, any shared link matches.
+ * @param made Whether keepalived creates and names the interface. If so, any interface matches that
+ *     is neither loopback nor NOARP.
  */
 static const struct ifaddrs *find_address(const struct ifaddrs *link,
                                           const struct lyd_node *address, const char *interface,
@@ -142,8 +149,8 @@ const struct ifaddrs *vrrp_find_on_shared_link(const struct ifaddrs *links,
 }
 
 /*
- * Judge one address of an instance. The conditions belong to the instance, so the first faulty
- * address provides their text.
+ * Check that one address of an instance is present on a master, and absent otherwise. A problem is
+ * reported for the instance as a whole, so its text describes only the first faulty address.
  */
 static void judge_address(const struct vrrp_observation *seen, const struct lyd_node *address,
                           struct judgement *judgement)
@@ -176,7 +183,7 @@ static void judge_address(const struct vrrp_observation *seen, const struct lyd_
                           text, link->ifa_name);
 }
 
-/* Judging instances and sync groups. */
+/* Evaluating the state of instances and sync groups. */
 
 static void judge_fail_over(const struct vrrp_observation *seen, struct judgement *judgement)
 {
@@ -199,7 +206,7 @@ static void judge_state(const struct vrrp_observation *seen, struct judgement *j
 {
     const struct vrrp_item *item = seen->item;
     if (item->state != VRRP_MASTER && item->state != VRRP_BACKUP && item->state != VRRP_FAULT) {
-        /* Otherwise the condition about keepalived itself gives the reason. */
+        /* If keepalived is not running properly, that is reported instead, as the real cause. */
         if (seen->engine == VRRP_ENGINE_RUNNING)
             judgement_add_for(judgement, NOT_STARTED, seen->node,
                               "keepalived reports it as neither master nor backup.")
@@ -221,8 +228,8 @@ static void judge_state(const struct vrrp_observation *seen, struct judgement *j
 }
 
 /*
- * Keep the alarms from before the agent's start until the agent has enough information to judge
- * them.
+ * After a restart of the agent, leave an instance's earlier alarms as they are until the agent has
+ * enough information to confirm or clear them.
  */
 static void hold_unknown(const struct vrrp_observation *seen, struct judgement *judgement)
 {
@@ -254,7 +261,7 @@ static void judge_item(const struct vrrp_observation *seen, struct judgement *ju
         judge_address(seen, address, judgement);
 }
 
-/* Judging keepalived itself. */
+/* Evaluating keepalived itself, and the static addresses. */
 
 static void judge_static(const struct vrrp_observation *seen, const struct lyd_node *address,
                          struct judgement *judgement)

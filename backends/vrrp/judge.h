@@ -1,6 +1,7 @@
 /*
- * The VRRP judge, which derives conditions from an observation. It checks whether keepalived, each
- * instance, each sync group and each static address behave as configured.
+ * Derives the VRRP backend's conditions (faults, unknown states and the like) from the observed
+ * state. It checks whether keepalived, each instance, each sync group and each static address
+ * behave as configured.
  *
  * Pure functions. Any thread.
  */
@@ -13,10 +14,12 @@
 #include "agent/event/judgement.h"
 #include "backends/vrrp/keepalived/states.h"
 
-/** What a judgement is about. */
+/** What one call of vrrp_judge() evaluates. */
 enum vrrp_topic {
-    VRRP_TOPIC_ITEM,   /**< One instance or sync group. Its path is the judgement's scope. */
-    VRRP_TOPIC_ENGINE, /**< keepalived and the static addresses; the scope is VRRP_TOP. */
+    /** One instance or sync group. The result covers the objects under its path. */
+    VRRP_TOPIC_ITEM,
+    /** keepalived and the static addresses. The result covers the path VRRP_TOP. */
+    VRRP_TOPIC_ENGINE,
 };
 
 /** The state of the keepalived process. */
@@ -28,28 +31,36 @@ enum vrrp_engine {
     VRRP_ENGINE_RUNNING,
 };
 
-/** The input of one judgement. All pointers are borrowed. */
+/**
+ * The observed state from which vrrp_judge() derives conditions. The struct does not own what its
+ * pointers point to.
+ */
 struct vrrp_observation {
     enum vrrp_engine engine;
     const struct ifaddrs *links; /**< The node's addresses, or NULL if they cannot be read. */
     unsigned startup_delay;      /**< Seconds for which keepalived is told to wait at its start. */
 
-    /* These members are for VRRP_TOPIC_ENGINE. */
+    /* These fields are for VRRP_TOPIC_ENGINE. */
     struct entry_list statics; /**< The configured static addresses. */
     bool late;                 /**< keepalived's state dump or heartbeat is overdue. */
 
-    /* These members are for VRRP_TOPIC_ITEM. */
+    /* These fields are for VRRP_TOPIC_ITEM. */
     const struct lyd_node *node; /**< The configuration of the instance or group. */
     const struct vrrp_item *item;
     bool disabled; /**< The instance is disabled, or all members of the group are. */
-    /** The fail-over order on the item or on a member of its sync group, or NULL. */
+    /**
+     * An operator's fail-over order on this instance or group, or on another member of its sync
+     * group. NULL if there is none.
+     */
     const struct order *fail_over;
-    bool successor_silent; /**< The node that took the addresses over is no longer heard. */
-    /** The agent has not yet listened long enough to rule out a second master. */
+    bool successor_silent; /**< The node that took the addresses over has stopped advertising. */
+    /**
+     * The agent has not yet listened to advertisements for long enough to rule out a second master.
+     */
     bool rivals_unknown;
 };
 
-/** The kinds of conditions. */
+/** The table of all conditions, such as faults, that vrrp_judge() can report. */
 extern const struct condition_table vrrp_conditions;
 
 /**
@@ -59,7 +70,10 @@ extern const struct condition_table vrrp_conditions;
 const struct ifaddrs *vrrp_find_on_shared_link(const struct ifaddrs *links,
                                                const struct lyd_node *address);
 
-/** Judge keepalived itself or one item, depending on judgement->topic. */
+/**
+ * Evaluate the health of keepalived itself, or of one instance or sync group, depending on
+ * `judgement->topic`. Add the resulting conditions to `judgement`.
+ */
 void vrrp_judge(const struct vrrp_observation *seen, struct judgement *judgement);
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * Remove the addresses that a dead or hung keepalived has left on a link.
+ * Removes the virtual addresses that a dead or hung keepalived has left on a link.
  *
  * These addresses keep serving clients until another node becomes master. Then the agent removes
- * them, because two holders would take each other's clients. Volumes and the other members then
- * treat the instance as being in the fault state.
+ * them, because two nodes with the same address would take each other's clients. From then on, the
+ * DRBD backend and the other group members treat the instance as being in the fault state.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -50,13 +50,13 @@ static bool remove_address(const struct vrrp *vrrp, struct vrrp_item *item,
     const struct ifaddrs *link = vrrp_find_on_shared_link(links, address);
     const char *text = leaf_value(address, "address");
     /*
-     * Keep a no-track address while keepalived only hangs, because keepalived would not restore it
-     * on waking up.
+     * Keep an address with the option no-track while keepalived only hangs, because keepalived
+     * would not restore that address when it resumes.
      */
     if (!link || (vrrp->process.pid && leaf_flag(address, "no-track")))
         return !link;
     const int error = delete_address(address, link);
-    if (error) { /* The alarm about two holders of the address stays active. */
+    if (error) { /* The alarm that two nodes hold the address then stays active. */
         log_debug(AREA_VRRP, "cannot remove %s: %s", text, strerror(error));
         return false;
     }
@@ -84,8 +84,8 @@ static void remove_addresses(struct vrrp *vrrp, struct vrrp_item *item, const st
 }
 
 /*
- * Clear item->deposed if one of the instance's addresses is back. A reload may add the addresses
- * again without a state change.
+ * Count the instance as master again (clear `item->deposed`) if one of its addresses is back. A
+ * reload of keepalived may add the addresses again without a state change.
  */
 static void check_return(struct vrrp *vrrp, struct vrrp_item *item, const struct ifaddrs *links)
 {
@@ -97,8 +97,10 @@ static void check_return(struct vrrp *vrrp, struct vrrp_item *item, const struct
 }
 
 /*
- * Return whether another node is master. While the local keepalived only hangs, a member's report
- * that it serves is not enough, because that member's keepalived may hang too.
+ * Return whether another node is master, as shown by a recent advertisement. If the local
+ * keepalived has exited, a group member's report that it is master also counts. If the local
+ * keepalived only hangs, such a report is not enough, because that member's keepalived may hang
+ * too.
  */
 static bool has_other_master(const struct vrrp *vrrp, const struct vrrp_item *item,
                              const struct lyd_node *node)

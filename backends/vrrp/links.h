@@ -12,7 +12,8 @@
 /**
  * Add the state of the interfaces that a configuration node uses or names.
  * @param links The result of getifaddrs(), or NULL if there is none.
- * @param node The reader's own copy of an instance, a group, or a static address or route.
+ * @param node The data node to which the state is added: a private copy, made for this read, of an
+ *     instance, a group, or a static address or route.
  */
 enum outcome vrrp_links_add(const struct ifaddrs *links, struct lyd_node *node, struct error *err);
 

@@ -1,6 +1,7 @@
 /*
- * Listen for the advertisements that keepalived does not report. keepalived drops those of another
- * virtual router or VRRP version, and drops all of them in the fault state.
+ * Listens for the VRRP advertisements that keepalived does not report. keepalived drops
+ * advertisements with another VRID or VRRP version, and drops all advertisements in the fault
+ * state.
  *
  * The agent receives them on its own raw sockets while an instance is master or backup, or has
  * handed its addresses over. The advertisements also show whether a backup preempts.
@@ -21,15 +22,15 @@
 #include "privilege/privilege.h"
 
 /*
- * The sockets are polled every READ_MS for at most PACKETS_MAX packets, which bounds the cost of a
- * flood.
+ * The sockets are polled every READ_MS, and at most PACKETS_MAX packets are read each time. This
+ * bounds the cost of a flood.
  */
 #define READ_MS 500
 #define PACKETS_MAX 512
 
 /*
- * Marks a socket that could not be opened. It is retried only after a time in which no instance
- * needed it.
+ * Stored in place of the descriptor of a socket that could not be opened. The open is retried only
+ * after the socket has been unneeded once, and is then needed again.
  */
 #define FAILED_SOCKET (-2)
 
@@ -105,8 +106,8 @@ static void take(struct vrrp *vrrp, const struct watch_list *list,
         const struct watched *watched = &list->all[i];
         struct vrrp_item *item = watched->item;
         /*
-         * Routers on different links may share a link-local address or have no address, so the VRID
-         * must match too.
+         * A link-local address, or the lack of any address, does not identify a virtual router:
+         * routers on other links may have the same. In these cases, the VRID must match too.
          */
         const bool local = watched->empty || (heard->width == 16 && watched->address[0] == 0xfe &&
                                               (watched->address[1] & 0xc0) == 0x80);
@@ -188,8 +189,8 @@ static int open_socket(bool ipv6)
 }
 
 /*
- * Join an instance's multicast group, because the memberships of a dead keepalived have ended with
- * it. A repeated join is harmless.
+ * Join an instance's multicast group, because keepalived's membership ended when it died. A
+ * repeated join is harmless.
  */
 static void join_group(const struct vrrp *vrrp, int fd, bool ipv6, const struct vrrp_item *item)
 {

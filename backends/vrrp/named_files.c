@@ -1,5 +1,5 @@
 /*
- * The leaves of noria-vrrp that name programs and files of the node.
+ * The leaves of the YANG module noria-vrrp whose values name programs or files on this node.
  */
 #include "agent/transaction/named_files.h"
 

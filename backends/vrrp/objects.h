@@ -8,8 +8,8 @@
 #include "backends/vrrp/keepalived/states.h"
 
 /**
- * Add a tracked object's state to a reader's node. Entries of other kinds are ignored. The caller
- * holds states->lock.
+ * Add the state of a tracked script, file, process or BFD session to `node`, the data node of a
+ * read. Do nothing if `entry` configures anything else. The caller holds `states->lock`.
  */
 enum outcome vrrp_objects_add(const struct vrrp_states *states, const struct entry *entry,
                               struct lyd_node *node, struct error *err);

@@ -1,9 +1,10 @@
 /*
- * Gather the observation for the VRRP judge (judge.h), and publish the resulting conditions.
+ * Gathers the observed VRRP state, has vrrp_judge() derive the conditions (such as faults), and
+ * publishes them.
  *
- * An instance or group is judged when it is marked as due, which happens after it has changed and
- * after each state dump of keepalived. While a condition may end without an event, a timer repeats
- * the judgement.
+ * An instance or group is evaluated when its flag `due` is set, which happens after it has changed
+ * and after each state dump of keepalived. While it has a condition that may end without an event,
+ * a timer repeats the evaluation.
  */
 #include <stdio.h>
 #include <string.h>
@@ -18,10 +19,13 @@
 
 #define AGAIN_MS 1000
 
-/* A standby must not take over while keepalived's state dump is overdue by more than this. */
+/*
+ * keepalived counts as late if a requested state dump has not arrived within this time. A standby
+ * must not take over while its keepalived is late.
+ */
 #define LATE_MS 2000
 
-/* keepalived's last answer stays valid for this time. */
+/* The states count as current for this long after keepalived's last answer. */
 #define FRESH_MS 30000
 
 /*
@@ -31,8 +35,8 @@
 #define RIVAL_MS 10000
 
 /*
- * The node that took the addresses over counts as lost after a silence of this time plus four
- * advertisement intervals.
+ * After a fail-over, the new master counts as lost if it has sent no advertisement for this time
+ * plus four advertisement intervals.
  */
 #define SUCCESSOR_MS 10000
 
@@ -48,8 +52,8 @@ static enum vrrp_engine find_engine(const struct vrrp *vrrp)
 }
 
 /*
- * Complete the observation from the item's sync group. The members move together, so a fail-over
- * order on one applies to all.
+ * Add to `seen` what follows from the item's sync group. The members move together, so an
+ * operator's fail-over order on one member applies to all.
  */
 static void observe_group(const struct vrrp_item *item, struct vrrp_observation *seen)
 {
@@ -65,8 +69,8 @@ static void observe_group(const struct vrrp_item *item, struct vrrp_observation 
 }
 
 /*
- * Judge an observation, and publish the conditions.
- * @return Whether a condition may end without an event.
+ * Derive the conditions (such as faults) from the observed state, and publish them.
+ * @return Whether a condition may end without an event, so that the evaluation must be repeated.
  */
 static bool publish(struct vrrp *vrrp, const char *scope, const struct vrrp_observation *seen,
                     struct judgement *judgement)
@@ -80,8 +84,8 @@ static bool publish(struct vrrp *vrrp, const char *scope, const struct vrrp_obse
 }
 
 /*
- * Judge one instance or group, and publish its conditions.
- * @param seen The part of the observation that is common to all items.
+ * Evaluate the health of one instance or group, and publish its conditions.
+ * @param seen The observed state that is common to all instances and groups.
  */
 static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_observation seen)
 {

@@ -21,8 +21,8 @@ struct vrrp;
 bool vrrp_own_unwell(struct agent *agent, char *why, size_t room);
 
 /**
- * Write the agent's tracked files: those that the added or changed entries track, or all if
- * `changes` is NULL.
+ * Write the files through which keepalived tracks quorums, volumes and the agent's health. Only the
+ * files for added or changed configuration entries are written, or all if `changes` is NULL.
  */
 void vrrp_own_write(const struct vrrp *vrrp, const struct change_set *changes);
 

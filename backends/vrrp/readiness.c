@@ -15,8 +15,9 @@
 #define AGAIN_MS 200
 
 /*
- * Return the newer of the backend's and the agent's running configuration. The backend's is newer
- * during a VRRP commit, and older after a commit that changed only directors.
+ * Return the newer of the backend's and the agent's running configuration. The backend's copy is
+ * newer while a commit that changes VRRP is in progress. It is older after a commit that changed
+ * only IPVS directors.
  */
 static const struct snapshot *newest(const struct vrrp *vrrp)
 {
@@ -53,7 +54,10 @@ static void tell_hold(const struct vrrp *vrrp, const struct vrrp_item *item)
                item->hold.steps_down ? "gives its addresses away" : "does not preempt", reason);
 }
 
-/* Update an item's hold. Return whether the hold may change merely because time passes. */
+/*
+ * Decide again whether an instance is held at the lowest priority. Return whether the decision may
+ * change merely because time passes.
+ */
 static bool update(struct vrrp *vrrp, struct vrrp_item *item)
 {
     const struct vrrp_hold before = item->hold;

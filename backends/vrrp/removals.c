@@ -1,9 +1,9 @@
 /*
- * Detect virtual addresses that other programs remove from a master. keepalived then leaves the
- * master state and returns, without saying why.
+ * Detects virtual addresses that other programs remove from a master. keepalived then leaves the
+ * master state and becomes master again, without saying why.
  *
- * The kernel reports each removal, and who requested it, by netlink. These reports wait in the
- * socket until a state changes or the next state dump is due.
+ * The kernel reports each removal, and who requested it, by netlink. The agent reads these reports
+ * only when a state changes or the next state dump is due.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -38,9 +38,9 @@ void vrrp_removals_close(struct vrrp *vrrp)
 }
 
 /*
- * Return whether a netlink port belongs to a program other than keepalived. The port of a program's
- * first netlink socket is its PID. keepalived sends its commands from its second socket, whose port
- * is above all PIDs.
+ * Return whether a netlink port ID belongs to a program other than keepalived. The port ID of a
+ * process's first netlink socket is its PID. keepalived sends its commands from its second socket,
+ * whose port ID is above all PIDs.
  */
 static bool is_foreign(uint32_t port)
 {

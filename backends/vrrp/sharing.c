@@ -1,6 +1,6 @@
 /*
- * What is special about VRRP on a member of a device group, where the instances are configured once
- * for all members.
+ * VRRP logic that is specific to a member of a device group, where all members share one
+ * configuration of the instances.
  */
 #include <errno.h>
 #include <ifaddrs.h>
@@ -42,8 +42,9 @@ const char *vrrp_instance_exclusive(const struct entry *instance)
 }
 
 /*
- * Reject priority 255 on a member that is not ready while a ready member serves. Nothing can keep
- * an address owner from preempting, so the new priority amounts to a planned failover.
+ * Reject priority 255 on a member that is not ready, if a ready member is master. An instance with
+ * priority 255 (the address owner) always preempts, so the change would cause a failover to a node
+ * that cannot serve.
  */
 static enum outcome check_ready(struct backend_step *step, const struct entry *instance)
 {

@@ -50,48 +50,59 @@ struct vrrp {
     struct vrrp_lines lines;
     int fifo; /**< keepalived's notification FIFO, or -1. */
     uv_poll_t listen;
-    uv_fs_event_t watch;    /**< Watches the folder for a new state dump. */
-    uv_timer_t account_due; /**< Requests a state dump periodically, even without readers. */
-    unsigned unanswered;    /**< The number of consecutive unanswered requests for a state dump. */
-    int64_t answered;       /**< When keepalived last answered or started, by milliseconds_now(). */
-    int64_t awaited;        /**< Since when a state dump is awaited, by milliseconds_now(), or 0. */
-    bool failed;            /**< keepalived has exited unexpectedly, or could not be started. */
-    uint64_t started;       /**< When the backend started, on the loop's clock. */
-    uv_timer_t again;       /**< Repeats the judgements that may change without an event. */
-    uv_timer_t listener;    /**< Polls the `advertisements` sockets (listener.c). */
-    int advertisements[2];  /**< The raw sockets for IPv4 and IPv6. Negative if closed. */
-    unsigned handles;       /**< The number of libuv handles to close at shutdown. */
+    uv_fs_event_t watch; /**< Watches the folder for a new state dump. */
+    /** Requests a state dump periodically, even if no client reads the state. */
+    uv_timer_t account_due;
+    unsigned unanswered; /**< The number of consecutive unanswered requests for a state dump. */
+    int64_t answered;    /**< When keepalived last answered or started, by milliseconds_now(). */
+    int64_t awaited;     /**< Since when a state dump is awaited, by milliseconds_now(), or 0. */
+    bool failed;         /**< keepalived has exited unexpectedly, or could not be started. */
+    uint64_t started;    /**< When the backend started, on the loop's clock. */
+    uv_timer_t again;    /**< Repeats the evaluation of conditions that may end without an event. */
+    uv_timer_t listener; /**< Polls the `advertisements` sockets (listener.c). */
+    int advertisements[2]; /**< The raw sockets for IPv4 and IPv6. Negative if closed. */
+    unsigned handles;      /**< The number of libuv handles to close at shutdown. */
     struct steering_follower follower;
     struct standing_follower standing;
     struct readiness_follower readiness;
-    uv_timer_t holds;       /**< Updates the holds (hold.h) that change as time passes. */
-    int64_t off_duty_since; /**< When the maintenance that the instances follow began, or 0. */
-    struct orders *orders;  /**< The operators' orders on instances. */
+    /**
+     * Decides again which instances are held at the lowest priority (hold.h), when that depends on
+     * time.
+     */
+    uv_timer_t holds;
+    /** When this member's maintenance began, as last applied to the instances, or 0. */
+    int64_t off_duty_since;
+    struct orders *orders; /**< The operators' orders on instances, such as a fail-over. */
     int removals; /**< The netlink socket that reports removed addresses (removals.c), or -1. */
     int alive;    /**< The file that stays locked while the agent is alive (own.h), or -1. */
     struct guard *guard;
-    /** Updates the guard after commits, since its list depends on the volumes too. */
+    /**
+     * Updates the list of instances that noria-guard gives up if the agent hangs. It runs after
+     * every commit, because the list also depends on the DRBD configuration.
+     */
     struct transactions_follower commits;
     struct vrrp_heartbeat heartbeat;
     uv_timer_t patience; /**< Runs while a commit waits for keepalived (plan.c). */
 };
 
-/** What a transaction will do. */
+/** The VRRP backend's state for one transaction, from prepare to release. */
 struct vrrp_plan {
     struct vrrp *vrrp;
     struct backend_step *step;
     struct vrrp_text text; /**< The new keepalived.conf. */
-    /** The outcome of generating `text`. It is kept, with `error`, during the dry run. */
+    /** The result of generating `text`. It and `error` are kept while `keepalived -t` runs. */
     enum outcome outcome;
     struct error error;
     struct vrrp_text trial; /**< The text for the dry run by `keepalived -t`. */
     char *tried;            /**< The file for the dry run. Owned. */
-    unsigned waits;         /**< How often the commit has found keepalived stuck. */
-    bool stuck;             /**< keepalived is still stuck, and the change is made anyway. */
+    /** How many times the commit has polled keepalived and found it stopped or hung. */
+    unsigned waits;
+    bool stuck; /**< keepalived is still stopped or hung, and the change is made anyway. */
 };
 
 /*
- * plan.c: the first half of a transaction. These two functions are callbacks of struct backend_ops.
+ * plan.c: preparing a transaction, and freeing its plan. These two functions are callbacks of
+ * struct backend_ops.
  */
 
 void vrrp_prepare(struct backend *backend, struct backend_step *step);
@@ -101,7 +112,7 @@ void vrrp_release(struct backend *backend, void *plan);
 enum outcome vrrp_check_working(const struct vrrp *vrrp, struct error *err);
 
 /*
- * commit.c: the second half of a transaction. These two functions are callbacks of struct
+ * commit.c: applying and reverting a transaction. These two functions are callbacks of struct
  * backend_ops.
  */
 
@@ -130,12 +141,16 @@ enum outcome vrrp_text_make(struct vrrp *vrrp, const struct snapshot *snapshot,
                             struct vrrp_text *text, struct error *err);
 
 /**
- * The exclusive() rule for instances (agent/core/sharing.h). Only one member may be the address
- * owner, with priority 255.
+ * The exclusive() callback for instances (agent/core/sharing.h). Only one group member may have
+ * priority 255, which makes it the address owner. Return the error text if the instance has that
+ * priority and is enabled, or else NULL.
  */
 const char *vrrp_instance_exclusive(const struct entry *instance);
 
-/** Refuse a commit that makes this member an owner of addresses while it is not ready. */
+/**
+ * Refuse a commit that gives this member priority 255 (address owner) while it is not ready and a
+ * ready member is master.
+ */
 enum outcome vrrp_check_new_owner(struct backend_step *step);
 
 /* fifo.c */
@@ -155,7 +170,8 @@ void vrrp_fifo_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));
 void vrrp_account_open(struct vrrp *vrrp);
 
 /**
- * Note that a reader wants the counters, so that they are refreshed if they are old. Any thread.
+ * Record that a client wants keepalived's counters, so that they are refreshed if they are old. Any
+ * thread.
  */
 void vrrp_account_wanted(struct vrrp *vrrp);
 
@@ -165,7 +181,8 @@ void vrrp_account_wanted(struct vrrp *vrrp);
 void vrrp_heartbeat_open(struct vrrp *vrrp);
 
 /**
- * Start the heartbeat, because there may be new instances. It stops by itself when none are left.
+ * Start the heartbeat timer. Call it when instances may have been added. The timer stops by itself
+ * when no instance is left.
  */
 void vrrp_heartbeat_wake(struct vrrp *vrrp);
 
@@ -186,15 +203,18 @@ void vrrp_leftovers_remove(struct vrrp *vrrp);
 /* guard.c */
 
 /**
- * Set vrrp->guard. Call it before the tracked files are read or written. Return false if out of
- * memory.
+ * Set up `vrrp->guard`, the link to the process noria-guard, which gives up instances while the
+ * agent hangs. Call it before the tracked files are read or written. Return false if out of memory.
  */
 bool vrrp_guard_open(struct vrrp *vrrp);
 
-/** Detach from the guard process, which keeps running without the agent. */
+/** Detach from the process noria-guard, which keeps running without the agent. */
 void vrrp_guard_close(struct vrrp *vrrp);
 
-/** Whether the guard has changed an item's tracked file. Reads the file. */
+/**
+ * Return whether noria-guard, which acts while the agent hangs, has changed the priority file that
+ * keepalived tracks for an item. This reads the file.
+ */
 bool vrrp_guard_has_acted(const struct vrrp *vrrp, const struct vrrp_item *item);
 
 /* notices.c */
@@ -218,8 +238,9 @@ void vrrp_note_fault(const struct vrrp *vrrp, struct vrrp_item *item, bool may_p
 void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item);
 
 /**
- * Withdraw the conditions and the standby role under the old name of a renamed instance or group.
- * agent/steering moves the facts that other engines follow.
+ * Withdraw the conditions and the standby role that were published under the old name of a renamed
+ * instance or group. The state that other backends follow is not touched: agent/steering moves it
+ * to the new name.
  */
 void vrrp_tell_renamed(struct vrrp *vrrp, const struct vrrp_item *item);
 
@@ -260,16 +281,19 @@ void vrrp_masters_counted(struct vrrp *vrrp, const struct vrrp_dumped *dumped,
 /** Initialise the publishing of conditions. */
 void vrrp_observe_open(struct vrrp *vrrp);
 
-/** Judge keepalived and the items that are marked as due, and publish the conditions. */
+/**
+ * Evaluate the health of keepalived and of the instances and groups with `due` set, and publish
+ * their conditions.
+ */
 void vrrp_observe(struct vrrp *vrrp);
 
-/** Like vrrp_observe(), but judge all items. */
+/** Like vrrp_observe(), but evaluate all instances and groups. */
 void vrrp_observe_all(struct vrrp *vrrp);
 
 /**
- * Record that a master has heard another master. This raises a condition, which lasts until no
- * other master has been heard for a while.
- * @param text The condition's text.
+ * Record that a master has heard another master. This raises the split-brain alarm, which lasts
+ * until no other master has been heard for a while.
+ * @param text The alarm's text.
  */
 void vrrp_rival_heard(struct vrrp *vrrp, struct vrrp_item *item, const char *text);
 
@@ -279,8 +303,8 @@ void vrrp_rival_heard(struct vrrp *vrrp, struct vrrp_item *item, const char *tex
 void vrrp_listener_open(struct vrrp *vrrp);
 
 /**
- * Start the listener, because there may be new instances or orders. It stops by itself when no
- * instance is left.
+ * Start listening for advertisements. Call it when instances or fail-over orders may have been
+ * added. The listener stops by itself when no instance is left.
  */
 void vrrp_listener_wake(struct vrrp *vrrp);
 
@@ -292,44 +316,57 @@ void vrrp_listener_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle))
 
 /* readiness.c */
 
-/** Follow the node's readiness, and take over the holds that an earlier agent has left. */
+/**
+ * Start following the node's readiness. Instances that the previous agent process held at the
+ * lowest priority stay held.
+ */
 void vrrp_holds_open(struct vrrp *vrrp);
 
 /**
- * Update all holds (hold.h), and write them and the orders into the files that keepalived tracks.
+ * Decide which instances are held at the lowest priority (hold.h). Write the result, and the
+ * operators' orders, into the files that keepalived tracks.
  */
 void vrrp_holds_write(struct vrrp *vrrp);
 
 /**
- * Start the learning phase of an instance that is about to join the election, and may lack the
- * master's connections.
+ * Mark an instance as still having to receive the master's IPVS connections. Call it when the
+ * instance is about to join the election.
  */
 void vrrp_hold_begin_learning(struct vrrp_item *item);
 
 /**
- * Update the hold after an item has changed its state.
- * @param cause The name of the cause (cause.h).
+ * After an item has changed its state, decide again whether it is held at the lowest priority.
+ * @param cause The name of the cause of the change (cause.h).
  */
 void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, const char *cause);
 
 /* orders.c */
 
 /**
- * Return the order that is in force on an instance. While this member is in maintenance, that
- * counts as a fail-over order.
+ * Return the operator's order (fail-over or priority) that is in force on an instance. Maintenance
+ * of this member counts as a fail-over order.
  */
 struct order vrrp_order_in_force(const struct vrrp *vrrp, const char *name);
 
-/** Update the orders of all instances if this member's maintenance has begun or ended. */
+/**
+ * When this member's maintenance has begun or ended, set or clear the fail-over order that it
+ * implies on all instances.
+ */
 void vrrp_orders_follow_duty(struct vrrp *vrrp);
 
-/** Update an instance after its STANDING_GIVES_WAY (agent/steering/standing.h) has changed. */
+/**
+ * Update an instance after a DRBD resource has asked it to leave the election, or has stopped
+ * asking (STANDING_GIVES_WAY in agent/steering/standing.h).
+ */
 void vrrp_orders_follow_volumes(struct vrrp *vrrp, const char *name);
 
-/** Load the stored orders, and start accepting new ones. Return false if out of memory. */
+/**
+ * Load the operators' stored orders, such as a fail-over, and start accepting new ones. Return
+ * false if out of memory.
+ */
 bool vrrp_orders_open(struct vrrp *vrrp);
 
-/** Put all orders into the files that keepalived watches. */
+/** Write the operators' orders (fail-over or priority) into the files that keepalived tracks. */
 void vrrp_orders_write(struct vrrp *vrrp);
 
 /** The handlers of the YANG actions on instances. */

@@ -1,5 +1,5 @@
 /*
- * The candidate of the agent, which all users share.
+ * Access to the agent's candidate datastore, which all users share.
  */
 #include "cli/configure/candidate.h"
 
@@ -112,7 +112,10 @@ void company_explain(struct session *session, struct error *err)
     company_clear(&company);
 }
 
-/* Empty containers are printed too, because they act as filters, or are to be deleted. */
+/*
+ * Empty containers are printed too: in a filter they select a subtree, and in an edit they name
+ * what to delete.
+ */
 char *candidate_xml(const struct lyd_node *tree)
 {
     char *xml = NULL;

@@ -9,7 +9,10 @@
 
 #include "cli/session.h"
 
-/** Who has edited or locked the candidate. Zero-initialise it, and free it with company_clear(). */
+/**
+ * The users who have edited or locked the candidate datastore. Zero-initialise the struct, and free
+ * it with company_clear().
+ */
 struct company {
     /** This session's user name as the agent knows it, or NULL if the agent does not report it. */
     char *self;
@@ -19,7 +22,7 @@ struct company {
     char *holder; /**< Who else has locked the candidate, such as "anna (session 12)", or NULL. */
     uint32_t holder_session; /**< The ID of the session that holds the lock. */
     bool edited;             /**< The candidate has uncommitted changes. */
-    /** If false, the candidate's state could not be read, and the other members must be ignored. */
+    /** If false, the candidate's state could not be read, and the other fields must be ignored. */
     bool known;
 };
 
@@ -46,8 +49,8 @@ void company_explain(struct session *session, struct error *err);
 char *candidate_xml(const struct lyd_node *tree);
 
 /**
- * Read configuration as a tree that is typed by the agent's schema.
- * @param path A tree from draft_path() that selects a part, or NULL for everything.
+ * Read configuration from the agent, parsed with the agent's YANG schema.
+ * @param path A tree from draft_path() that acts as a subtree filter, or NULL to read everything.
  */
 enum outcome candidate_read(struct session *session, NC_DATASTORE source,
                             const struct lyd_node *path, struct lyd_node **tree, struct error *err);

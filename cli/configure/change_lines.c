@@ -33,7 +33,9 @@ enum status configure_finish(struct session *session, enum outcome outcome,
     return STATUS_WELL;
 }
 
-/* Return whether any word is a path with prefixes, which may refer to any module. */
+/*
+ * Return whether any word is a path with module prefixes. Such a path may refer to any YANG module.
+ */
 static bool has_path(char *const *words, size_t count)
 {
     for (size_t i = 0; i < count; i++)
@@ -43,8 +45,8 @@ static bool has_path(char *const *words, size_t count)
 }
 
 /*
- * Try to parse a line with only some of the YANG modules loaded. Return whether they suffice. If
- * not, the draft is left empty.
+ * Try to parse the words of a `set` line with only the YANG modules of `choice` loaded. Return
+ * whether those modules suffice. If not, the edit in `draft` is left empty.
  */
 static bool try_modules(struct session *session, enum module_choice choice, char *const *words,
                         size_t count, struct draft *draft)
@@ -52,8 +54,8 @@ static bool try_modules(struct session *session, enum module_choice choice, char
     const char *colon = strchr(*words, ':');
     draft->ctx = session_schema_of(session, choice, colon ? colon + 1 : *words, NULL);
     /*
-     * With the fewest modules, parse literally. Translating other spellings could mistake the name
-     * of a node in a missing module for a value.
+     * With the smallest set of modules, accept only the exact names. Guessing at alternative
+     * spellings could mistake the name of a node in an unloaded module for a value.
      */
     const enum outcome outcome = !draft->ctx ? FAILED
                                  : choice == MODULES_DEFINING
@@ -69,9 +71,9 @@ static bool try_modules(struct session *session, enum module_choice choice, char
 }
 
 /*
- * Parse the words of 'set' into a draft. Loading all modules takes several times as long as the
- * rest of the command, so smaller sets are tried first. Passwords need all modules, because the
- * agent is called to make their keys.
+ * Parse the words of 'set' into an edit (`draft`). Loading all YANG modules takes several times as
+ * long as the rest of the command, so smaller sets are tried first. A line with a password needs
+ * all modules, because an RPC to the agent derives the keys from the password.
  */
 static enum outcome make_draft(struct session *session, char *const *words, size_t count,
                                bool all_modules, struct draft *draft, struct error *err)
@@ -107,9 +109,9 @@ enum status configure_set(struct session *session, int argc, char **argv)
 }
 
 /*
- * Read the part of the candidate that the words select, and apply the deletion to a copy of it in
- * `draft`.
- * @param[out] old That part before the deletion.
+ * Read the part of the candidate that the words select, copy it into `draft`, and apply the
+ * deletion to the copy.
+ * @param[out] old The part as it was read, before the deletion.
  */
 static enum outcome delete_words(struct session *session, char *const *words, size_t count,
                                  struct lyd_node **old, struct draft *draft, struct error *err)

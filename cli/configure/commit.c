@@ -1,9 +1,9 @@
 /*
  * The commands commit, discard and validate.
  *
- * An unconfirmed commit outlives its session through a persist token that contains the user's name.
- * So a later call of noria by this user can confirm it, and another user's commit cannot confirm it
- * by mistake.
+ * A confirmed commit is sent with a NETCONF persist ID that contains the user's name, so that it
+ * outlives its session. A later run of `noria` by the same user can thus confirm it, and another
+ * user's commit cannot confirm it by mistake.
  */
 #include <getopt.h>
 #include <inttypes.h>
@@ -71,7 +71,8 @@ static enum status read_terms(int argc, char **argv, struct terms *terms)
 
 /*
  * Send the commit request.
- * @param persist_id The token of the commit that this one confirms, or NULL.
+ * @param persist_id The NETCONF persist ID of an unconfirmed commit that this request confirms, or
+ *     NULL.
  */
 static enum outcome send_commit(struct session *session, const struct terms *terms,
                                 const char *token, const char *persist_id, struct error *err)
@@ -104,8 +105,8 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
 }
 
 /*
- * Read the container 'agent' with the unconfirmed commit, if there is one. The caller frees the
- * result.
+ * Read the agent's state node unconfirmed-commit, which exists only while a commit awaits
+ * confirmation. Return its parent container 'agent', which the caller frees.
  */
 static struct lyd_node *read_pending(struct session *session)
 {
@@ -134,8 +135,8 @@ static void explain_pending(struct session *session, struct error *err)
 }
 
 /*
- * Commit the candidate. If the agent refuses because a commit is unconfirmed, retry with this
- * user's token.
+ * Commit the candidate. If the agent refuses because an earlier commit is unconfirmed, retry with
+ * this user's persist ID (`token`), which confirms that commit if it is this user's.
  * @param[out] confirmed Whether an earlier commit was confirmed.
  */
 static enum outcome commit(struct session *session, const struct terms *terms, const char *token,
@@ -144,12 +145,15 @@ static enum outcome commit(struct session *session, const struct terms *terms, c
     struct error second = {0};
     enum outcome outcome = send_commit(session, terms, token, NULL, err);
     *confirmed = false;
-    /* An engine's in-use error has a path, and the error for an unconfirmed commit has none. */
+    /*
+     * Retry only if an unconfirmed commit is in the way. That in-use error has no error-path,
+     * whereas an in-use error from a backend has one.
+     */
     if (outcome != REFUSED || err->tag != TAG_IN_USE || err->path)
         return outcome;
     outcome = send_commit(session, terms, token, token, &second);
     *confirmed = outcome == DONE;
-    /* The token was wrong, so the commit is another user's. */
+    /* The persist ID did not match, so the unconfirmed commit is another user's. */
     if (outcome == REFUSED && second.tag == TAG_INVALID_VALUE && !second.path)
         explain_pending(session, err);
     else
@@ -188,8 +192,8 @@ static enum outcome cancel(struct session *session, const char *token, struct er
 }
 
 /*
- * Return whether the history contains any rollback. This avoids reading all revisions, which takes
- * a millisecond.
+ * Return whether the history contains any rollback. This cheap query lets the caller skip reading
+ * all revisions, which takes a millisecond.
  */
 static bool has_rollback(struct session *session)
 {
@@ -204,9 +208,10 @@ static bool has_rollback(struct session *session)
 }
 
 /*
- * Warn if an unconfirmed commit has just been rolled back, so that a user who confirms too late
- * does not believe that it is in effect.
- * @param own_edit The time of the edits that have just been committed, or "" if there were none.
+ * Warn if an unconfirmed commit has just been rolled back. A user who confirms too late would
+ * otherwise believe that the commit is in effect.
+ * @param own_edit When this user made the edits that have just been committed, or "" if there were
+ *     none.
  */
 static void warn_of_rollback(struct session *session, const char *own_edit)
 {
@@ -237,7 +242,8 @@ static void warn_of_rollback(struct session *session, const char *own_edit)
 
 /*
  * Print the result of a successful commit.
- * @param sync The node group-sync, which names the members that have the commit. May be NULL.
+ * @param sync The state node group-sync, which lists the group members that have applied the
+ *     commit. May be NULL.
  */
 static void print_commit(const struct company *company, const struct terms *terms, bool confirmed,
                          const struct lyd_node *sync)
@@ -263,8 +269,8 @@ static void print_commit(const struct company *company, const struct terms *term
 }
 
 /*
- * Read the notes on what a rollback has left on the disks, and which members have the commit. An
- * older agent reports neither.
+ * Read two things from the agent: its messages about what a rollback has left behind on the disks,
+ * and the list of group members that have applied the commit. An older agent reports neither.
  */
 static struct lyd_node *read_effects(struct session *session)
 {

@@ -36,7 +36,10 @@ static const struct {
     {"diagnose", NEXT_EXISTS, "virtual-server", NULL},
 };
 
-/* Read operational state. 'noria call' needs it, because actions can also belong to state nodes. */
+/*
+ * Read operational state for completing 'noria call'. Configuration is not enough, because YANG
+ * actions can also be defined on state nodes.
+ */
 static enum outcome read_state(struct session *session, const struct lyd_node *path,
                                struct lyd_node **tree, struct error *err)
 {

@@ -19,8 +19,8 @@ enum outcome complete_configuration(struct session *session, const char *command
                                     struct error *err);
 
 /**
- * Print the words that can follow a command's arguments, with their meanings. This serves a --help
- * after the arguments.
+ * Print the words that can follow a command's arguments, with their meanings. This is the output
+ * for a --help that is typed after some arguments.
  * @param words The command and its arguments, terminated by NULL.
  * @return Whether any word is known to follow.
  */

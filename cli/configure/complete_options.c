@@ -20,7 +20,8 @@ void complete_redirect(complete_taker take, void *arg)
 
 void complete_offer(const char *word, const char *about, const char *begin)
 {
-    char *safe = terminal_text(word); /* A shell may print the word unescaped. */
+    /* Skip a word with unsafe characters, since a shell may print it unescaped. */
+    char *safe = terminal_text(word);
     const bool fits = safe && !strcmp(safe, word) && !strncmp(word, begin, strlen(begin));
     if (fits && taker)
         taker(taker_arg, word, about);
@@ -32,8 +33,8 @@ void complete_offer(const char *word, const char *about, const char *begin)
 /* Parsing the --help texts. */
 
 /*
- * An indented line of a help text, such as "  -y, --yes    do not ask" or "  noria group leave
- * stop ...".
+ * An indented line of a help text, split into the syntax and its description. An example is "  -y,
+ * --yes    do not ask". The syntax may also be a subcommand, such as "noria group leave".
  */
 struct help_line {
     char syntax[96], about[96];
@@ -136,10 +137,15 @@ bool complete_takes_value(const struct command *command, const char *subcommand,
 /* Completing names that come from the agent. */
 
 static const struct source {
-    const char *words; /* The words that these names can follow, each between spaces. */
-    /* The commands that this applies to, each between spaces. NULL means any. */
+    /* These names are offered after one of these words. Each word has a space on both sides. */
+    const char *words;
+    /*
+     * The commands for which the names are offered, each with a space on both sides. NULL means all
+     * commands.
+     */
     const char *commands;
-    const char *filter; /* Selects only the names and the keys above them. */
+    /* A subtree filter that selects only the names, and the keys of the lists above them. */
+    const char *filter;
     const char *list, *leaf, *about;
 } sources[] = {
     {" --member --without --from --take remove hand-over maintenance take-back ", NULL,

@@ -12,19 +12,23 @@
 bool configure_print_difference(const struct lyd_node *old, const struct lyd_node *new);
 
 /**
- * Apply an edit to the candidate, and warn if other users have changes there.
- * @param err If `outcome` is not DONE, the caller's error, which is printed instead.
+ * Finish a command that edits: apply `edit` to the candidate, and warn if other users have changes
+ * there.
+ * @param outcome The result of building the edit. If it is not DONE, nothing is applied, and `err`
+ *     is printed.
  */
 enum status configure_finish(struct session *session, enum outcome outcome,
                              const struct lyd_node *edit, struct error *err);
 
-/** Free the warnings of a draft. If `tell` is true, print them first. */
+/**
+ * Free the warnings that were collected while parsing an edit. If `tell` is true, print them first.
+ */
 void configure_warn(struct line *doubts, bool tell);
 
 /** Print what differs between an old revision and the running configuration. */
 enum status configure_compare_revision(struct session *session, const char *number);
 
-/* The commands; commands.c lists them. */
+/* The handlers of the commands that commands.c lists. */
 enum status configure_set(struct session *session, int argc, char **argv);
 enum status configure_delete(struct session *session, int argc, char **argv);
 enum status configure_rename(struct session *session, int argc, char **argv);

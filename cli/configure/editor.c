@@ -21,8 +21,8 @@ static const char heading[] =
     "# Passwords and keys are not here; they stay as they are.\n";
 
 /*
- * The prefix of an error line that is put above an invalid text. Such lines are dropped when the
- * file is read again.
+ * The prefix of the line with the error message, which is put at the top of the file when the
+ * user's text is invalid. Such lines are dropped when the file is read again.
  */
 static const char mistake[] = "#! ";
 
@@ -36,7 +36,9 @@ static bool run_editor(const char *file)
         editor = getenv("EDITOR");
     if (!editor || !*editor)
         editor = "vi";
-    /* Use a shell, because the variable may contain options, as in git. */
+    /*
+     * Run the editor through a shell, as git does, because $VISUAL or $EDITOR may contain options.
+     */
     if (asprintf(&command, "%s \"$1\"", editor) < 0)
         return false;
     fflush(stdout);

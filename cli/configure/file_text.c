@@ -11,13 +11,14 @@
 
 #include "base/file.h"
 
-/* Bytes of a file to be loaded. */
+/* The maximum size of a file to be loaded, in bytes. */
 #define FILE_MAX (256 << 20)
 
 #define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 
 /*
- * Detect UTF-16 by its byte order mark, or by the zero byte of a first ASCII character.
+ * Detect UTF-16 by its byte order mark or, if the text starts with an ASCII character, by that
+ * character's zero byte.
  * @return The name of the encoding, or NULL if the data is not UTF-16.
  */
 static const char *utf16_of(const char *data, size_t size)

@@ -52,7 +52,7 @@ static bool is_number(const char *word)
     return *word && strlen(word) < 20 && word[strspn(word, "0123456789")] == '\0';
 }
 
-/* Take the tree out of an anydata node. */
+/* Detach and return the tree in the anydata node `name` of a reply. */
 static struct lyd_node *take_tree(struct lyd_node *reply, const char *name)
 {
     return libyang_any_take(data_find(reply, name));

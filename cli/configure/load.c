@@ -22,7 +22,7 @@ struct load {
     const char *text;
     bool replace;
     struct draft draft;       /* The configuration in the file. */
-    struct lyd_node *present; /* The candidate, once it has been read. */
+    struct lyd_node *present; /* The agent's candidate configuration, once it has been read. */
     bool is_read;
 };
 
@@ -92,8 +92,8 @@ static void unwrap(struct lyd_node **tree)
 
 /*
  * Refuse nodes that libyang could not match to the schema.
- * @param lenient Let nodes pass that a NETCONF edit may contain, such as an empty leaf that is to
- *     be deleted. The agent then checks them.
+ * @param lenient Accept unmatched nodes that are valid in a NETCONF edit, such as an empty leaf
+ *     that is to be deleted. The agent then checks them.
  */
 static enum outcome check_nodes(const struct load *load, const struct lyd_node *node, bool lenient,
                                 struct error *err)
@@ -132,8 +132,8 @@ static enum outcome read_data(struct load *load, LYD_FORMAT format, struct error
 {
     struct ly_ctx *ctx = (struct ly_ctx *)load->draft.ctx;
     /*
-     * Try strict parsing first, because with LYD_PARSE_OPAQ libyang misreads a list entry whose key
-     * follows other members.
+     * For JSON, try strict parsing first. With LYD_PARSE_OPAQ, libyang misreads a list entry whose
+     * key is not its first JSON member.
      */
     const bool is_read =
         format == LYD_JSON &&
@@ -165,7 +165,7 @@ static enum outcome make_edit(struct load *load, struct lyd_node **edit, struct 
     const char first = load->text[strspn(load->text, " \t\r\n")];
     const char *lines = first == '<' || first == '{' ? NULL : load->text;
     const bool deletes = lines && !load->replace && has_deletion(lines);
-    if (!first) /* Empty input may come from a program that has failed. */
+    if (!first) /* Refuse empty input, which may come from a failed program in a pipe. */
         return refuse(err, TAG_INVALID_VALUE, NULL, "%s is empty. Nothing was changed.",
                       load->name);
     enum outcome outcome = lines ? read_lines(load, deletes, err)

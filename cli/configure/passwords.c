@@ -147,8 +147,8 @@ static enum outcome read_user(struct session *session, const struct lyd_node *us
 }
 
 /*
- * Return a user's leaf from the new lines (`user`), or else from the candidate (`held`). Return
- * NULL if neither has it.
+ * Return the value of a user's leaf from the edit (`user`), or else from the candidate (`held`).
+ * Return NULL if neither has the leaf.
  */
 static const char *setting(const struct lyd_node *user, const struct lyd_node *held,
                            const char *path)
@@ -260,7 +260,7 @@ enum outcome passwords_make(struct session *session, struct draft *draft, struct
     for (size_t i = 0; outcome == DONE && i < draft->passwords->count; i++) {
         const struct password *password = &draft->passwords->list[i];
         struct lyd_node *place = NULL;
-        /* A later line may have deleted the user. */
+        /* The node may be missing, because a later line may have deleted the user. */
         LY_ERR error =
             draft->tree ? lyd_find_path(draft->tree, password->place, 0, &place) : LY_ENOTFOUND;
         if (!error)

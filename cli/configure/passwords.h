@@ -15,8 +15,9 @@
 void passwords_leave_input(void);
 
 /**
- * Get each password of a draft, and put its key or hash into the draft's tree. A password that was
- * left out is asked for on the terminal, or else read from the first line of standard input.
+ * Obtain each password that the parsed lines in `draft` call for, and put its key or hash into
+ * `draft->tree`. A password that was left out is asked for on the terminal, or else read from the
+ * first line of standard input.
  * @param draft It must have been parsed with all YANG modules of the session.
  * @return REFUSED if a password is missing or too short, or a user has no protocol.
  */

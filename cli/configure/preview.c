@@ -12,8 +12,9 @@
 #define STORAGE "xmlns=\"urn:noria:yang:noria-storage\""
 
 /*
- * Return whether the node has a cluster, volumes or storage. On other nodes, skipping the preview
- * saves loading the schema and validating the candidate twice.
+ * Return whether the node has a cluster, volumes or storage, and so whether a commit can have a
+ * preview. Skipping the preview on other nodes saves loading the schema, and a second validation of
+ * the candidate.
  */
 static bool may_have_preview(struct session *session)
 {
@@ -33,8 +34,9 @@ static bool may_have_preview(struct session *session)
 }
 
 /*
- * Ask the agent for the preview. The caller frees it. The result is NULL if the commit affects
- * nothing, if it will fail with its own error, or if the agent is too old.
+ * Ask the agent for a preview of the commit's effects, which the caller frees. Return NULL if the
+ * commit affects nothing, if the commit is invalid and will report that itself, or if the agent is
+ * too old for previews.
  */
 static struct lyd_node *read_preview(struct session *session)
 {

@@ -98,7 +98,10 @@ static void take_offer(void *arg, const char *word, const char *about)
     add_next(next, word, about);
 }
 
-/* Collect the completions that a shell would get: options, and names that the agent knows. */
+/*
+ * Collect the completions that bash or zsh would be offered: options, and names of objects on the
+ * agent.
+ */
 static void find_arguments(const struct prompt *prompt, char *const *words, size_t count,
                            struct next *next)
 {
@@ -209,8 +212,8 @@ static void put_word(EditLine *editor, const struct typed *typed, const char *wo
 }
 
 /*
- * Return the length of the common prefix of all matching words. Also set the first match and the
- * number of matches.
+ * Return the length of the common prefix of all words that match what is typed. Store the first
+ * match in *first, and the number of matches in *count.
  */
 static size_t common_length(const struct next *next, const struct typed *typed, const char **first,
                             size_t *count)
@@ -352,7 +355,7 @@ static bool begin_editor(struct prompt *prompt)
     el_set(prompt->editor, EL_ADDFN, "noria-complete", "Complete a word", complete);
     el_set(prompt->editor, EL_ADDFN, "noria-explain", "What can come next", explain);
     el_set(prompt->editor, EL_ADDFN, "noria-drop", "Drop the line", drop_line);
-    el_source(prompt->editor, NULL); /* ~/.editrc */
+    el_source(prompt->editor, NULL); /* Read the user's ~/.editrc. */
     el_set(prompt->editor, EL_SETTY, "-d", "-isig", NULL);
     el_set(prompt->editor, EL_BIND, "^C", "noria-drop", NULL);
     el_set(prompt->editor, EL_BIND, "^I", "noria-complete", NULL);

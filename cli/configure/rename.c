@@ -37,7 +37,7 @@ static enum outcome check_free(struct session *session, struct lyd_node *place, 
 {
     const struct lyd_node *entry = rename_end_of(place);
     bool has_old = false, has_new = false;
-    /* The agent stores nothing under the names of nested entries. */
+    /* A nested list entry needs no check, because the agent keeps no state under its name. */
     if (lyd_parent(entry) != place)
         return DONE;
     enum outcome outcome = find_running(session, place, &has_old, err);
@@ -63,8 +63,8 @@ static enum outcome read_place(const struct ly_ctx *ctx, char **words, size_t co
 }
 
 /*
- * Return whether the last word is the entry's key. This detects a leaf named after the entry, which
- * the parsed path leaves out.
+ * Return whether the last typed word is the key of the list entry in `place`. It is not if the user
+ * went on to name a leaf of the entry, which the parsed path does not include.
  */
 static bool ends_with_key(const struct lyd_node *place, const char *word)
 {

@@ -27,8 +27,8 @@ static bool has_group(const struct lyd_node *nacm, const char *name)
 }
 
 /*
- * Return whether a name is a configured system-group. Rules apply to such a group even if 'nacm
- * groups' lacks it.
+ * Return whether a name is configured as a system-group (a Unix group). NACM rules apply to such a
+ * group even if 'nacm groups' does not list it.
  */
 static bool is_system_group(struct session *session, const char *name)
 {
@@ -65,7 +65,7 @@ static void warn_of_name(struct session *session, const struct lyd_node *leaf)
                        "<nacm xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-acm\"/>", &nacm,
                        &err);
     if (!data_find(nacm, "groups") || data_is(nacm, "enable-nacm", "false"))
-        ; /* This user cannot read the groups, or NACM is off. */
+        ; /* Do not warn: this user cannot read the groups, or NACM is off. */
     else if (is_group_of_rules(leaf) && !has_group(nacm, name) && !is_system_group(session, name))
         terminal_error("warning: there is no group '%s' in 'nacm groups', so these rules apply to "
                        "nobody",

@@ -20,15 +20,16 @@ struct shell {
     struct session *session;
     struct prompt *prompt;
     /*
-     * Nobody else can change the candidate, and uncommitted changes are lost when the session ends.
+     * The candidate is locked or private. Nobody else can change it, and uncommitted changes are
+     * lost when the session ends.
      */
     bool locked;
     bool warned; /* The user was warned of uncommitted changes. */
 };
 
 /*
- * Lock a candidate that already has changes. The option keep-changes makes sure that a failing
- * script leaves those changes as they were.
+ * Lock a candidate that already has uncommitted changes. With the option keep-changes, those
+ * earlier changes survive if the script fails, instead of being discarded with the lock.
  */
 static enum outcome lock_with_changes(struct shell *shell, struct error *err)
 {
@@ -50,7 +51,8 @@ static enum outcome lock(struct shell *shell, struct error *err)
     struct company company = {0};
     shell->locked = session_has_private(shell->session);
     /*
-     * Use the private candidate at once, so that a limit is hit before the user has typed anything.
+     * Make the agent create the private candidate now. If a limit on private candidates is reached,
+     * the user learns that before typing anything.
      */
     if (shell->locked)
         return candidate_update(shell->session, err);
@@ -85,8 +87,8 @@ static bool has_secret(const struct lyd_node *siblings)
 }
 
 /*
- * Return whether a line may enter the history. Lines with passwords or keys may not, and neither
- * may a 'set' or 'call' that cannot be parsed.
+ * Return whether a line may be saved in the history. Lines with passwords or keys must not be
+ * saved. Nor must a 'set' or 'call' that cannot be parsed, since it could contain one.
  */
 static bool is_for_history(struct shell *shell, const struct line *line)
 {

@@ -22,8 +22,8 @@ bool configure_print_difference(const struct lyd_node *old, const struct lyd_nod
 }
 
 /*
- * Print a tree as XML or JSON. A container that is empty because its secrets are withheld is
- * printed too, since it carries the annotation about them.
+ * Print a tree as XML or JSON. A container that is empty only because its secrets are left out is
+ * printed too, since it carries the annotation that says so.
  */
 static void print_data(struct lyd_node *tree, LYD_FORMAT format)
 {
@@ -78,7 +78,8 @@ enum status configure_compare(struct session *session, int argc, char **argv)
         return configure_compare_revision(session, argv[1]);
     company_read(session, &company);
     /*
-     * Update a private candidate first. With a conflict, it would seem to undo all later commits.
+     * First merge other users' commits into a private candidate, and stop if they conflict. The
+     * comparison of an outdated candidate would seem to undo all those commits.
      */
     enum outcome outcome = session_has_private(session) ? candidate_update(session, &err) : DONE;
     if (outcome == DONE && (!company.known || company.edited)) {

@@ -1,6 +1,6 @@
 /*
- * A hypothetical packet, to be run through the firewall's rules. It is a plain value. Parts of it
- * may be unknown, such as the client's address.
+ * A hypothetical packet, to be run through the firewall's rules. The struct owns no memory, and can
+ * be copied. Parts of the packet may be unknown, such as the client's address.
  */
 #ifndef NORIA_FIREWALL_PACKET_H
 #define NORIA_FIREWALL_PACKET_H

@@ -1,6 +1,6 @@
 /*
- * An interpreter for the expressions of <linux/netfilter/nf_tables.h>. Each bit of its registers
- * may be unknown.
+ * An interpreter for nftables expressions (<linux/netfilter/nf_tables.h>). It tracks for each bit
+ * of the registers whether the bit is known.
  */
 #include "cli/firewall/rule.h"
 
@@ -17,7 +17,10 @@
 
 #define SIZE NFT_DATA_VALUE_MAXLEN /* The size of all registers together. */
 
-/* Partly known bytes: a value, a packet header, or all registers. */
+/*
+ * A byte string of which only some bits may be known. It holds a value, a packet header, or all
+ * registers.
+ */
 struct bits {
     uint8_t value[SIZE];
     uint8_t known[SIZE]; /* A mask of the bits that are known. */
@@ -210,7 +213,10 @@ static void run_meta(struct evaluation *run)
     }
 }
 
-/* Evaluate a conntrack expression. NAT by IPVS does not set "ct status dnat". */
+/*
+ * Evaluate a conntrack expression. The status bit "dnat" is taken to be clear, because NAT by IPVS
+ * does not set it.
+ */
 static void run_ct(struct evaluation *run)
 {
     const enum firewall_state state = run->effect.packet.state;

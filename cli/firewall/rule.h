@@ -8,7 +8,10 @@
 #include "cli/firewall/packet.h"
 #include "cli/firewall/ruleset.h"
 
-/** Whether a packet matches a rule. For several conditions, the lowest value wins. */
+/**
+ * Whether a packet matches a rule. If the rule has several conditions, the result is the lowest of
+ * their values.
+ */
 enum firewall_match { FIREWALL_NO, FIREWALL_MAYBE, FIREWALL_YES };
 
 /** The effect of a rule, if it matches. */
@@ -32,7 +35,10 @@ struct firewall_effect firewall_evaluate(const struct firewall *firewall,
  */
 void firewall_require(struct firewall_effect *effect, bool known, bool fulfilled);
 
-/** Record that the rule passes the packet to something that may accept it, such as a program. */
+/**
+ * Record that the rule hands the packet to something that may accept it, such as a program behind
+ * NFQUEUE.
+ */
 void firewall_may_accept(struct firewall_effect *effect);
 
 /** Evaluate a match of iptables-extensions(8). Defined in xtables.c. */

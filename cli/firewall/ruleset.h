@@ -25,8 +25,8 @@ struct firewall_chain {
     uint8_t family; /**< NFPROTO_* */
     const char *table, *name;
     /**
-     * The chain is attached to a hook, and is not of type nat. Only then are hook, priority and
-     * drops valid.
+     * True for a base chain that can filter: it is attached to a hook, and is not of type nat. Only
+     * then are the fields `hook`, `priority` and `drops` valid.
      */
     bool filters;
     uint32_t hook;

@@ -6,7 +6,10 @@
 #include "privilege/privilege.h"
 
 #define DEPTH_MOST 32 /* The limit on nested jumps and gotos. The kernel allows 16. */
-/* The limit on rules evaluated at one hook. Beyond it, the packet passes. */
+/*
+ * The maximum number of rules that are evaluated at one hook. If there are more, the packet is
+ * assumed to pass.
+ */
 #define RULES_MOST 100000
 
 /* The state of a walk that starts at one base chain. */
@@ -18,9 +21,9 @@ struct walk {
 };
 
 /*
- * Merge the effect of a rule that only may have matched: what it would change becomes unknown. A
- * reply keeps its conntrack state, because its destination, though unknown, is not the virtual
- * address for which a rule says "notrack".
+ * Apply a rule that may or may not have matched: each field of `packet` that the rule would change
+ * (as in `other`) becomes unknown. One exception is the conntrack state of a reply. Its destination
+ * is unknown, but cannot be the virtual address for which a rule says "notrack".
  */
 static void merge(struct firewall_packet *packet, const struct firewall_packet *other)
 {

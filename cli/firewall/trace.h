@@ -1,9 +1,10 @@
 /*
- * Trace a hypothetical packet through the chains of a firewall. The agent's own table is skipped.
- * Not thread-safe.
+ * Traces a hypothetical packet through the chains of a firewall. The agent's own nftables table is
+ * skipped. Not thread-safe.
  *
- * A rule that only may drop the packet, such as a list of blocked clients, is assumed not to match.
- * A rule that may accept the packet makes a later drop uncertain.
+ * Some rules cannot be decided, because they test something unknown. An undecided rule that drops,
+ * such as a list of blocked clients, is assumed not to match. An undecided rule that accepts makes
+ * any later drop uncertain.
  */
 #ifndef NORIA_FIREWALL_TRACE_H
 #define NORIA_FIREWALL_TRACE_H
@@ -18,17 +19,17 @@ struct firewall_drop {
     bool certain;
 };
 
-/** The state of a packet's trace. The caller sets the first three members. */
+/** The state of a packet's trace. The caller sets the first three fields. */
 struct firewall_trace {
     const struct firewall *firewall;
     struct firewall_packet packet;
     uint32_t wanted_mark;
-    bool may_get_mark;         /**< A rule on the way may set the wanted mark. */
+    bool may_get_mark;         /**< A rule on the packet's way may set the mark `wanted_mark`. */
     struct firewall_drop drop; /**< The first certain drop, or else the first possible drop. */
     size_t chains;             /**< The number of base chains that the packet has entered. */
 };
 
-/** Take the packet through the chains of a hook (NF_INET_*) whose priority is at most `last`. */
+/** Run the packet through the chains of a hook (NF_INET_*) whose priority is at most `last`. */
 void firewall_trace_hook(struct firewall_trace *trace, uint32_t hook, int32_t last);
 
 #endif

@@ -14,7 +14,8 @@
 #include <string.h>
 
 /*
- * The parameters of an extension. Later revisions of conntrack and CT start with the same members.
+ * The parameters of an xtables match or target. Later revisions of conntrack and CT start with the
+ * same fields as the structs here.
  */
 union info {
     struct xt_conntrack_mtinfo2 conntrack;
@@ -69,8 +70,8 @@ static void match_tcp(struct firewall_effect *effect, const struct xt_tcp *info)
 }
 
 /*
- * Return whether a multiport match lists a port. A port whose entry in `pflags` is set starts a
- * range.
+ * Return whether a multiport match lists a port. If `pflags[i]` is set, `ports[i]` and the next
+ * port are the ends of a range.
  */
 static bool lists_port(const struct xt_multiport_v1 *info, uint16_t port)
 {

@@ -49,8 +49,8 @@ static LY_ERR add_changes(struct edit *edit, const struct lyd_node *old,
                           const struct lyd_node *new);
 
 /*
- * Remove only the known content of a non-presence container. The container itself stays, because
- * the agent may have more in it.
+ * Add to the edit the removal of a non-presence container's known children. The container itself is
+ * not removed, because on the agent it may have children that were not read.
  */
 static LY_ERR add_removal_of_content(struct edit *edit, const struct lyd_node *node)
 {
@@ -157,8 +157,8 @@ enum outcome change_between(const struct lyd_node *old, const struct lyd_node *n
 }
 
 /*
- * Return the node that corresponds to `node` among `siblings`, or NULL. A leaf matches whatever its
- * value.
+ * Return the node that corresponds to `node` among `siblings`, or NULL. A leaf is matched by its
+ * name, regardless of its value.
  */
 static const struct lyd_node *find_twin(const struct lyd_node *siblings,
                                         const struct lyd_node *node)

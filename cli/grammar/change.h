@@ -11,8 +11,8 @@
 
 /**
  * Compute the edit from `old` to `new`, for edit-config with the default operation merge. The edit
- * names only the differences. So whatever is in neither tree stays, such as unread parts, secrets,
- * and other users' changes.
+ * names only the differences. So it leaves alone whatever is in neither tree, such as configuration
+ * that was not read, secrets, and other users' changes.
  * @param old May be NULL.
  * @param new May be NULL.
  * @param[out] edit Owned by the caller. NULL if the trees are equal.
@@ -29,7 +29,8 @@ enum outcome change_find_conflict(const struct lyd_node *old, const struct lyd_n
                                   const struct lyd_node *other, char **path, struct error *err);
 
 /**
- * Remove all secrets from a tree, so that an edit made from the visible part leaves them alone.
+ * Remove all secrets, such as passwords and keys, from a tree. An edit that is computed from such a
+ * tree then leaves the secrets unchanged.
  * @param[in,out] tree The first node, which may change.
  * @return Whether there were any secrets.
  */

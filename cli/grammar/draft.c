@@ -16,7 +16,7 @@
 #include "cli/grammar/value.h"
 #include "cli/grammar/walk.h"
 
-/* The maximum number of warnings in a draft. */
+/* The maximum number of warnings that are collected while parsing. */
 #define DOUBTS_MAX 10
 
 /* The nodes that a line has named so far, kept to detect repetitions and contradictions. */
@@ -97,8 +97,9 @@ static enum outcome set_inner(struct walk *walk, const struct lysc_node *node, s
 }
 
 /*
- * Record which line has set a leaf, and note if it replaces an earlier line's value. A respelt line
- * may set a leaf twice, which does not count as replacing.
+ * Record which line has set a leaf, and set `draft->replaced` if the leaf had a value from an
+ * earlier line. One line may set a leaf twice, first literally and then after respell() has
+ * rewritten it. That does not count as replacing.
  */
 static void note_line(struct draft *draft, struct lyd_node *leaf)
 {
@@ -252,8 +253,9 @@ static bool key_is_its_name(const struct walk *walk)
 }
 
 /*
- * Look a name up at the current place. Two common mistakes get an error that says what to write
- * instead: a name that belongs to an enclosing node, and a key that is written with its name.
+ * Look a name up among the children of the current schema node. Two common mistakes get an error
+ * that says what to write instead: a name that belongs to an enclosing node, and a key value that
+ * is preceded by the key's name.
  */
 static enum outcome look_up(const struct walk *walk, const char *name,
                             const struct lysc_node **node, struct error *err)
@@ -322,7 +324,8 @@ static bool says_nothing(const struct walk *walk)
         return true;
     const struct lyd_node *key = in && in->nodetype == LYS_LIST ? lyd_child(walk->at) : NULL;
     if (key && !key->next && place_named_case(&walk->place, lyd_get_value(key)))
-        return true; /* respell() will add the choice's case. */
+        /* The key names a case of a choice, which respell() will then add to the line. */
+        return true;
     return in && in->nodetype == LYS_CONTAINER && !(in->flags & LYS_PRESENCE) &&
            !lyd_child(walk->at) && !walk->has_password;
 }
@@ -348,8 +351,8 @@ enum outcome draft_set(struct draft *draft, char *const *words, size_t count, st
     struct respelt respelt;
     const size_t doubts = draft->doubts ? draft->doubts->count : 0;
     /*
-     * Try the literal line first, since most lines use the schema's words. A failed attempt has
-     * only set the line's beginning.
+     * Try the line literally first, since most lines use the schema's own names. If that fails, it
+     * has applied only the valid beginning of the line, which does no harm.
      */
     if (draft_set_literally(draft, words, count, NULL) == DONE)
         return DONE;

@@ -22,8 +22,10 @@
 /** A configuration tree under construction. */
 struct draft {
     const struct ly_ctx *ctx; /**< The YANG modules. Borrowed. */
-    struct lyd_node *tree;    /**< Top-level nodes. Owned by whoever made the draft. */
-    /** A line calls an operation and gives its input, instead of setting configuration. */
+    struct lyd_node *tree;    /**< The top-level nodes. The creator of the struct frees them. */
+    /**
+     * If true, a line names an RPC or action and gives its input, instead of setting configuration.
+     */
     bool calls;
     struct line *doubts; /**< Collects warnings about values. Borrowed, and may be NULL. */
     /**
@@ -32,8 +34,8 @@ struct draft {
      */
     struct passwords *passwords;
     /**
-     * The end of the current line in its text, or NULL. It is stored in a leaf's 'priv' to identify
-     * the line that has set the leaf.
+     * A pointer to the end of the current line in the input text, or NULL. It serves as the line's
+     * identity: each leaf stores it in `priv`, to record which line has set the leaf.
      */
     const char *line_end;
     /** The last leaf for which a line has replaced the value from an earlier line. */
@@ -41,15 +43,17 @@ struct draft {
 };
 
 /**
- * Add a printf-formatted warning to a draft, unless it is a duplicate or the draft has too many.
+ * Add a printf-formatted warning to `draft->doubts`, unless it is a duplicate or there are already
+ * too many warnings.
  */
 void draft_doubt(struct draft *draft, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 /**
- * Apply a line to the draft: add the nodes that it names, or change their values.
- * @return REFUSED if a word is wrong, which the error names. The tree may then hold a part of the
- *     line.
+ * Apply a line of words to the tree in `draft`: add the nodes that the line names, or change their
+ * values.
+ * @return REFUSED if a word is wrong. The error names that word, and the words before it may
+ *     already have been applied.
  */
 enum outcome draft_set(struct draft *draft, char *const *words, size_t count, struct error *err);
 
@@ -69,8 +73,8 @@ enum outcome draft_delete(struct draft *draft, char *const *words, size_t count,
 
 /**
  * Apply all lines of a text. A line that begins with "delete" goes to draft_delete(), and any other
- * to draft_set(). A leading "set" is optional. There is a warning if two lines give a leaf
- * different values, or if a quote runs over other lines.
+ * to draft_set(). A leading "set" is optional. A warning is added if two lines give a leaf
+ * different values, or if a quoted string spans several lines.
  * @param[out] line On an error, the number of the wrong line.
  */
 enum outcome draft_read(struct draft *draft, const char *text, unsigned *line, struct error *err);
@@ -78,12 +82,12 @@ enum outcome draft_read(struct draft *draft, const char *text, unsigned *line, s
 /**
  * Turn words into a subtree filter for the node that they name. The filter has only the containers,
  * list entries and keys on the path. A final leaf is left out.
- * @param[out] tree Owned by the caller. NULL means the top level.
+ * @param[out] tree Owned by the caller. NULL if the words name nothing below the top level.
  */
 enum outcome draft_path(const struct ly_ctx *ctx, char *const *words, size_t count,
                         struct lyd_node **tree, struct error *err);
 
-/** Like draft_path(), but for words that name an operation. */
+/** Like draft_path(), but for words that name an RPC or action. */
 enum outcome draft_path_to_call(const struct ly_ctx *ctx, char *const *words, size_t count,
                                 struct lyd_node **tree, struct error *err);
 

@@ -72,8 +72,8 @@ static enum outcome go_into(struct walk *walk, const struct lysc_node *node, str
         return refuse(err, TAG_DATA_MISSING, NULL, "There is no %s '%s'%s.", node->name, *key,
                       place_keys(node) > 1 ? " with these keys" : "");
     /*
-     * The container may be missing only because it lacks the entry that the next words name, so
-     * report that entry.
+     * If the container is missing and the next words name a list entry inside it, report that entry
+     * as missing. The container may be absent only because it has no entries.
      */
     const struct lysc_node *list =
         walk->count > 1 ? lys_find_child(node, node->module, *walk->words, 0, LYS_LIST, 0) : NULL;
@@ -90,8 +90,8 @@ static enum outcome go_into(struct walk *walk, const struct lysc_node *node, str
 }
 
 /*
- * Enter the container of a list that was named without it. An error mentions only the list, since
- * the user has not named the container.
+ * Enter the container of a list whose name the user has typed without the container's. An error
+ * mentions only the list, since the user has not named the container.
  */
 static enum outcome go_into_container_of(struct walk *walk, const struct lysc_node *list,
                                          struct error *err)
@@ -119,7 +119,7 @@ static enum outcome delete_line(struct draft *draft, char *const *words, size_t 
             break;
         walk.words++;
         walk.count--;
-        /* This gives the error that names the missing keys. */
+        /* A list name without keys is an error. walk_read_keys() words it, naming the keys. */
         if (node->nodetype == LYS_LIST && !walk.count)
             return walk_read_keys(&walk, node, NULL, &(struct lyd_node *){NULL}, err);
         if (!walk.place.in && lysc_data_parent(node))

@@ -8,8 +8,9 @@
 #include "cli/grammar/member_line.h"
 
 /*
- * Apply a line that sets a value for one member of a device group. Only the member's rows are
- * merged, so that the line does not recreate an entry whose own lines the user has deleted.
+ * Apply a "--member NAME ..." line, which sets a value for only one member of a device group. Only
+ * the resulting per-member overrides are merged into the tree. So the line does not recreate a list
+ * entry whose ordinary lines the user has deleted.
  */
 static enum outcome set_for_member(struct draft *draft, char *const *words, size_t count,
                                    struct error *err)
@@ -38,8 +39,8 @@ static enum outcome take_line(struct draft *draft, const struct line *line, stru
 }
 
 /*
- * Return whether a quoted word contains a line that starts with the same word as its own line. A
- * closing quote is then probably missing.
+ * Return whether a closing quote is probably missing. The sign is a quoted word that spans several
+ * lines, one of which starts with the same word as `line` itself.
  */
 static bool swallows_lines(const struct line *line)
 {
@@ -54,7 +55,8 @@ static bool swallows_lines(const struct line *line)
 #define RUNAWAY_QUOTE "A quote that begins in line %u goes on to line %u: is its end missing?"
 
 /*
- * Apply a line, and warn about a runaway quote or a replaced value.
+ * Apply a line. Add a warning if a closing quote seems to be missing, or if the line replaces a
+ * value from an earlier line.
  * @param last The number of the line on which the words end.
  */
 static enum outcome take_with_doubts(struct draft *draft, const struct line *line, unsigned last,

@@ -9,12 +9,16 @@
 #include <netinet/in.h>
 #include <stdbool.h>
 
-/** The values that a word was split into. */
+/** The values that a word such as "192.0.2.80:80" was split into. */
 struct endpoint {
-    char text[320];    /**< The buffer that the values point into. */
-    const char *value; /**< The value of the leaf itself. */
+    char text[320]; /**< The buffer that the values point into. */
+    /** The value of the leaf for which the word was given, such as the address. */
+    const char *value;
     struct {
-        /** A sibling of the leaf. In `more`, a list key comes first. */
+        /**
+         * The sibling leaf that gets this value. If one sibling is a list key, it is the first in
+         * `more`.
+         */
         const struct lysc_node *leaf;
         const char *value;
     } more[4];
@@ -22,16 +26,17 @@ struct endpoint {
 };
 
 /**
- * Split a word into the value of a leaf and the values of its siblings.
- * @return false if the word does not have such a form, or if a sibling that it needs does not
- *     exist.
+ * Split a word such as "192.0.2.80:80" into the value of `leaf` and the values of its siblings,
+ * such as the port.
+ * @return false if the word cannot be split in this way, or if the schema has no sibling for one of
+ *     its parts.
  */
 bool endpoint_split(const struct lysc_node *leaf, const char *word, struct endpoint *endpoint);
 
 /** An IP address parsed from a command-line word, with an optional port and protocol. */
 struct endpoint_address {
     char address[INET6_ADDRSTRLEN]; /**< In canonical form. */
-    char port[sizeof("65535")];     /**< Or "". */
+    char port[sizeof("65535")];     /**< The port, or "" if none is given. */
     const char *protocol; /**< The static string "tcp", "udp" or "sctp". NULL if none is given. */
 };
 

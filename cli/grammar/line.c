@@ -1,5 +1,5 @@
 /*
- * Words of a line, quoted as in a shell.
+ * Splitting a line into words, and quoting words, by the rules of a shell.
  */
 #include "cli/grammar/line.h"
 

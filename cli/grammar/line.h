@@ -1,7 +1,7 @@
 /*
- * Read and write the words of a line, quoted as in a shell: 'as it is', "with \" and \\", $'with \n
- * and \u20ac'. A line that is printed here can also be pasted into bash. Pure functions. Any
- * thread.
+ * Reads and writes the words of a line, quoted as in a shell. The forms are 'literal text', "text
+ * with \" and \\", and $'text with \n and \u20ac'. A line that is printed here can also be pasted
+ * into bash. Pure functions. Any thread.
  */
 #ifndef NORIA_CLI_LINE_H
 #define NORIA_CLI_LINE_H

@@ -76,7 +76,7 @@ static void write_leaf(struct writer *writer, const struct lyd_node *leaf, bool 
 static void write_secret(struct writer *writer, const struct lyd_node *node)
 {
     if (node->prev->next && node->prev->schema == node->schema)
-        return; /* One comment covers all entries of a list. */
+        return; /* Write the comment only for the first entry of a list. */
     begin_line(writer, "# ");
     fprintf(writer->out, "%s%s" WITHHELD_COMMENT, *writer->way ? " " : "", node->schema->name);
     end_line(writer);
@@ -106,8 +106,8 @@ static char *way_into(const struct writer *writer, const struct lyd_node *node)
 }
 
 /*
- * Extend the writer's path by a node, until leave_node(). If a list's name alone is enough at the
- * top level, its container is left out of the path.
+ * Extend the writer's path by a node, until leave_node(). The path omits a list's top-level
+ * container if the list's name is unambiguous without it.
  */
 static bool enter_node(struct writer *writer, const struct lyd_node *node, struct writer *before)
 {
@@ -191,8 +191,8 @@ static void write_children(struct writer *writer, const struct lyd_node *sibling
 }
 
 /*
- * Write the "--member" line of a row for one member.
- * @param tree The result of member_line_tree().
+ * Write the "--member NAME ..." line for a setting that applies to only one group member.
+ * @param tree The setting, as member_line_tree() returns it.
  */
 static void write_for_member(struct writer *writer, const char *member, const struct lyd_node *tree)
 {
@@ -218,7 +218,8 @@ static void write_for_member(struct writer *writer, const char *member, const st
 }
 
 /*
- * Write a member-value or placement entry of a device group as the "--member" lines that create it.
+ * Write a device group's per-member setting (an entry of member-value or placement) as the
+ * "--member" lines that create it.
  * @param other Another version of the entry, whose lines are left out. May be NULL.
  * @return false, without writing anything, if no such lines can create the node.
  */
@@ -347,8 +348,8 @@ static void write_one_side(struct writer *writer, const char *mark, const struct
 }
 
 /*
- * Write the removed and added "--member" lines of a changed row. Return false unless write_row()
- * can write both versions.
+ * Write the removed and added "--member" lines for a changed per-member setting. Return false if
+ * the old or the new version cannot be written as such lines.
  */
 static bool write_changed_row(struct writer *writer, const struct marks *marks,
                               const struct lyd_node *old, const struct lyd_node *new)

@@ -58,7 +58,10 @@ static const char *value_of(const struct lyd_node *row, const char *leaf)
     return child ? lyd_get_value(child) : NULL;
 }
 
-/* Return whether a node that was built from a row has exactly the row's path and value. */
+/*
+ * Return whether a node that was built from a per-member setting has exactly that setting's `path`
+ * and `value`.
+ */
 static bool is_as_row(const struct lyd_node *node, const char *path, const char *value)
 {
     char *own = lyd_path(node, LYD_PATH_STD, NULL, 0);

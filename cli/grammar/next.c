@@ -20,15 +20,19 @@
  */
 struct course {
     struct place place;
-    const struct lyd_node *at;      /* The existing nodes at this position, or NULL. */
+    const struct lyd_node *at;      /* The first existing data node at this position, or NULL. */
     const struct lysc_node *wanted; /* The leaf or list whose value or key comes next, or NULL. */
     size_t keys;                    /* The number of that list's keys that are already typed. */
-    size_t named;                   /* The number of words up to and including the last name. */
+    size_t named; /* The number of typed words up to and including the last node name. */
     char *const *key_words;
-    const struct lysc_node **given; /* The leaves at this position that the line already has. */
+    /* The leaves at this position that the line has already named. */
+    const struct lysc_node **given;
     size_t given_count;
     size_t given_room;
-    /* The line translated into the schema's words. Of several lines, only the last is used. */
+    /*
+     * The typed line, rewritten with the schema's own names. If that gives several lines, only the
+     * last is used.
+     */
     struct respelt respelt;
 };
 
@@ -131,8 +135,8 @@ static void add_items(struct next *next, const struct lysc_type_bitenum_item *it
 }
 
 /*
- * Return whether a word was the last one added. This finds all duplicates, because the agent sorts
- * entries, so equal first keys are adjacent.
+ * Return whether `word` is the last word that was added. That is enough to detect duplicates: the
+ * agent sorts list entries, so entries with the same first key are adjacent.
  */
 static bool has_just_added(const struct next *next, const char *word)
 {
@@ -168,7 +172,10 @@ static void add_targets(struct next *next, const struct lyd_node *siblings,
     }
 }
 
-/* Return the target of a leafref, which is the last atom of its path. */
+/*
+ * Return the schema node that a leafref points to. It is the last of the nodes that libyang finds
+ * in the leafref's path.
+ */
 static const struct lysc_node *target_of(const struct lysc_node *node)
 {
     const struct lysc_type_leafref *type =
@@ -298,8 +305,8 @@ static void course_clear(struct course *course)
 }
 
 /*
- * Parse the typed words, and advance `course`. A leaf that is to be deleted or shown needs no
- * value.
+ * Parse the typed words, and record in `course` where in the schema they end. When a line deletes
+ * or shows a leaf, the leaf's name need not be followed by a value.
  */
 static enum outcome follow(struct course *course, enum next_purpose purpose, char *const *words,
                            size_t count, struct error *err)
@@ -399,7 +406,7 @@ static void add_names(struct next *next, const struct course *course, const stru
 static void add_passwords(struct next *next, const struct place *place)
 {
     enum password_use use = password_word(place, "password");
-    /* With PASSWORD_HASH, "password" is a leaf and already offered. */
+    /* With PASSWORD_HASH, "password" is a real leaf, and has already been offered. */
     if (use && use != PASSWORD_HASH)
         add(next, strdup("password"),
             strdup("The password, of which the key is made; it is asked for if none follows"));
@@ -466,8 +473,8 @@ static enum outcome filter_keys(const struct ly_ctx *ctx, const struct course *c
     while (list && lyd_child(list))
         list = lyd_child(list)->prev;
     /*
-     * If the line has leaves before the list, the path ends at their parent, which is then read
-     * whole.
+     * Add the key leaves only if the filter ends at the list. If the line has leaves before the
+     * list, the filter ends at their parent, which is then read whole.
      */
     bool ends = list && !list->schema;
     for (size_t i = 0; outcome == DONE && ends && place_key(course->wanted, i); i++) {

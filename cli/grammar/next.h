@@ -28,7 +28,7 @@ struct next {
 enum next_purpose {
     NEXT_SET,    /**< Offer all names and values. */
     NEXT_EXISTS, /**< Offer only existing nodes, for showing or deleting. */
-    NEXT_CALL,   /**< Offer the paths to operations, through existing list entries only. */
+    NEXT_CALL,   /**< Offer the paths to RPCs and actions, through existing list entries only. */
 };
 
 /**

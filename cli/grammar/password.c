@@ -1,5 +1,5 @@
 /*
- * Passwords in lines.
+ * Recognising and collecting the passwords in configuration lines.
  */
 #include "cli/grammar/password.h"
 

@@ -4,9 +4,9 @@
  *
  *     password TEXT     password-file FILE     password
  *
- * The last form prompts for the password, and also works for any other secret. A draft only
- * collects the passwords. Code with a session and a terminal then makes the values. Pure functions.
- * Any thread.
+ * The last form prompts for the password, and also works for any other secret. The line parser only
+ * collects the passwords. cli/configure/passwords.c, which has a session and a terminal, then makes
+ * the keys and hashes. Pure functions. Any thread.
  */
 #ifndef NORIA_CLI_PASSWORD_H
 #define NORIA_CLI_PASSWORD_H
@@ -18,16 +18,16 @@ enum password_use {
     PASSWORD_NONE,
     PASSWORD_HASH,        /**< The leaf 'password' of a NETCONF user. */
     PASSWORD_AUTH_KEY,    /**< The leaf 'key' in 'auth' of an SNMPv3 user. */
-    PASSWORD_PRIVACY_KEY, /**< The leaf 'key' in 'privacy'. */
+    PASSWORD_PRIVACY_KEY, /**< The leaf 'key' in 'privacy' of an SNMPv3 user. */
     PASSWORD_BOTH_KEYS,   /**< Both keys of an SNMPv3 user. */
-    PASSWORD_AS_IT_IS,    /**< The unchanged value of a secret leaf. */
+    PASSWORD_AS_IT_IS,    /**< The value of a secret leaf, which is stored as it is typed. */
 };
 
 /** A password that a line has named. */
 struct password {
     enum password_use use;
     char *place; /**< The path of the container or entry that the password belongs to. Owned. */
-    const struct lysc_node *leaf; /**< For PASSWORD_AS_IT_IS. */
+    const struct lysc_node *leaf; /**< For PASSWORD_AS_IT_IS, the leaf that gets the value. */
     char *word; /**< The password or the file's name, or NULL to prompt for it. Owned. */
     bool in_file;
 };
@@ -39,14 +39,14 @@ struct passwords {
 };
 
 /**
- * If `word` is a user's "password" or "password-file" at this place, return the password's use.
- * Otherwise return PASSWORD_NONE.
+ * If `word` is "password" or "password-file", and `place` is inside a user's configuration, return
+ * what the password is to be turned into. Otherwise return PASSWORD_NONE.
  */
 enum password_use password_word(const struct place *place, const char *word);
 
 /**
- * Return whether the word after "password" is the name of the next node. The password is then
- * omitted, and is prompted for.
+ * Return whether `word`, which follows "password" in a line, is the name of another node instead of
+ * the password. The password is then omitted, and is prompted for.
  */
 bool password_is_left_out(const struct place *place, const char *word);
 

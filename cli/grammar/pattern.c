@@ -1,7 +1,7 @@
 /*
- * Describe patterns in words. Most patterns are a character class, perhaps with another class for
- * the first character, and their description is generated. The others are looked up in a table by
- * their beginning.
+ * Describes YANG patterns in words. Most patterns are a character class, perhaps with another class
+ * for the first character, and their description is generated. Any other pattern is looked up in a
+ * table, by its first characters.
  */
 #include "cli/grammar/pattern.h"
 

@@ -1,5 +1,5 @@
 /*
- * Find the names that a line may use at a place in the schema.
+ * Finds the names that a configuration line may use at a position in the schema.
  */
 #include "cli/grammar/place.h"
 
@@ -26,8 +26,9 @@ static bool takes_any(const struct lysc_node *operation)
 }
 
 /*
- * Return whether a node is or contains an operation that a line can call. This avoids
- * lys_getnext(), which takes twice as long, because all modules are searched for each name.
+ * Return whether a node is or contains an operation that a line can call. This function is hot,
+ * because each name that is looked up searches all modules. So it avoids lys_getnext(), which takes
+ * twice as long.
  */
 static bool leads_to_operation(const struct lysc_node *node)
 {
@@ -96,8 +97,8 @@ static const struct lysc_node *next_top(const struct place *place, const struct 
 }
 
 /*
- * Return whether a node is not a direct child of the place, but lies in a container whose name can
- * be omitted.
+ * Return whether a node is not a direct child of `place->in`, but lies in a container whose name a
+ * line can omit.
  */
 static bool is_inside(const struct place *place, const struct lysc_node *node)
 {
@@ -159,7 +160,8 @@ static const struct lysc_node *find_singular(const struct place *place, const ch
 }
 
 /*
- * Find a node by name. A direct child of the place wins over a node inside an omitted container.
+ * Find a node by name. A direct child of `place->in` wins over a node inside a container whose name
+ * was omitted.
  * @param[out] other A second node with the same name, or NULL.
  */
 static const struct lysc_node *find(const struct place *place, const char *name,
@@ -221,7 +223,7 @@ const char *place_called(const struct place *place)
     return place->in ? place->in->name : place->calls ? "call" : "the configuration";
 }
 
-/* Write the names that are offered at a place, at most NAMES_MAX of them. */
+/* Write the names that can come next at a schema position, at most NAMES_MAX of them. */
 static void list_all_names(FILE *out, const struct place *place)
 {
     size_t told = 0;
@@ -239,8 +241,8 @@ static void list_all_names(FILE *out, const struct place *place)
 }
 
 /*
- * Return the list at this place whose name users tend to leave out, as "instance" in "vrrp VI_1".
- * Return NULL if there is none.
+ * Return the list whose name users tend to forget at this schema position. For example, they type
+ * "vrrp VI_1" for "vrrp instance VI_1". Return NULL if there is no such list.
  */
 static const struct lysc_node *main_list(const struct place *place)
 {
@@ -275,7 +277,7 @@ static void suggest_names(FILE *out, const struct place *place, const char *word
         if (place_is_offered(place, node) && like_better(word, node->name, &least))
             like = node;
     if (like && !strncmp(word, "no", 2) && strncmp(like->name, "no", 2) != 0)
-        like = NULL; /* That suggestion would mean the opposite of the word. */
+        like = NULL; /* Do not suggest "foo" for "nofoo", which means the opposite. */
     if (like)
         fprintf(out, "; did you mean '%s'?", like->name);
     fputs(like ? " There can be " : "; there can be ", out);
@@ -389,8 +391,8 @@ static bool is_called_secret(const struct lysc_node *node)
 
 /*
  * A node is secret if it has nacm:default-deny-all, which libyang passes down to all descendants.
- * There are two exceptions. On the NACM container, that mark only hides who may do what. On an
- * operation, it only says who may call it.
+ * There are two exceptions. On the NACM container, that extension only hides the access rules. On
+ * an RPC or action, it only restricts who may call it.
  */
 bool place_is_secret(const struct lysc_node *node)
 {

@@ -26,20 +26,24 @@
 struct place {
     const struct ly_ctx *ctx;   /**< The YANG modules. Borrowed. */
     const struct lysc_node *in; /**< The container, list or operation, or NULL for the top level. */
-    bool calls; /**< The line calls an operation, so it names the path to it and its input. */
+    /**
+     * True if the line calls an RPC or action. It then names the path to that operation, and its
+     * input.
+     */
+    bool calls;
 };
 
 /**
- * Iterate over the nodes that can be named at a place. These hold configuration or lead to
- * operations, and are not list keys.
+ * Iterate over the nodes that a line can name at a position in the schema. These are configuration
+ * nodes or, for a call, nodes that lead to operations. List keys are skipped.
  * @param last The previous node, or NULL to start.
  * @return The next node, or NULL at the end.
  */
 const struct lysc_node *place_next(const struct place *place, const struct lysc_node *last);
 
 /**
- * Return the node with this name at a place. Return NULL if there is none, or if the name is
- * ambiguous.
+ * Return the node that a line names with `name` at a position in the schema. Return NULL if there
+ * is none, or if the name is ambiguous.
  */
 const struct lysc_node *place_find(const struct place *place, const char *name);
 
@@ -61,19 +65,21 @@ enum outcome place_refuse_end(const struct place *place, struct error *err);
  */
 bool place_is_short(const struct place *place, const struct lysc_node *node);
 
-/** Whether a node is an operation. */
+/** Return whether a node is an RPC or an action. */
 bool place_is_operation(const struct lysc_node *node);
 
 /**
- * Return whether completion and messages offer a node's name at a place. If there are two ways to
- * name a node, only one is offered.
+ * Return whether completion and error messages list a node's name at a position in the schema. If a
+ * node can be named in two ways, only one of them is listed.
  */
 bool place_is_offered(const struct place *place, const struct lysc_node *node);
 
 /** Write a node's name in a form that place_find() accepts. */
 void place_write_name(FILE *out, const struct place *place, const struct lysc_node *node);
 
-/** Return the name of a place for messages, which is normally the name of its node. */
+/**
+ * Return a name for a schema position, for use in messages. Normally that is the name of its node.
+ */
 const char *place_called(const struct place *place);
 
 /** Return the number of a list's keys. */
@@ -83,8 +89,8 @@ size_t place_keys(const struct lysc_node *list);
 const struct lysc_node *place_key(const struct lysc_node *list, size_t number);
 
 /**
- * If an entry is named after a case of its mandatory choice, return the container of that case,
- * such as 'tcp' for 'check tcp'. Otherwise return NULL.
+ * If a list entry's key equals the name of a case in the entry's mandatory choice, return the
+ * container of that case, such as 'tcp' for 'check tcp'. Otherwise return NULL.
  * @param place The list.
  * @param key The value of the entry's only key.
  */

@@ -41,7 +41,10 @@ static const struct leaf_unit {
     {"percent", SHARE, 1, NULL},
 };
 
-/* The units that users can type, in any letter case. Output uses the first word of a row. */
+/*
+ * The units that users can type, in any letter case. Each row lists the spellings of one unit, and
+ * the first of them is used for output.
+ */
 static const struct suffix {
     const char *words;
     uint64_t kinds, size;
@@ -102,7 +105,9 @@ static bool has_word(const char *words, const char *word, size_t length)
 /* Return the size of the unit that a suffix names, or 0 if there is no such unit of this kind. */
 static uint64_t suffix_size(const char *word, size_t length, enum kind kind)
 {
-    /* Rejected, since "M" means a month in systemd. */
+    /*
+     * Reject "M" as a unit of time: it means a month in systemd, but would be read as minutes here.
+     */
     if (kind == TIME && length == 1 && *word == 'M')
         return 0;
     if (kind == RATE && length > 2 && !strncasecmp(word + length - 2, "/s", 2))
@@ -243,7 +248,10 @@ bool quantity_write(const char *number, const char *units, char text[QUANTITY_SI
         if (!suffixes[i].written || !(suffixes[i].kinds & unit->kind) || sum % suffixes[i].size)
             continue;
         best = &suffixes[i];
-        /* Prefer the leaf's own unit for small numbers, such as "300s", as the engines do. */
+        /*
+         * Prefer the leaf's own unit for numbers below 1000, such as "300s" instead of "5min", as
+         * keepalived and the other engines write them.
+         */
         if (best->size == unit->size && sum / best->size < 1000)
             break;
     }

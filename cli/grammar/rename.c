@@ -14,7 +14,10 @@
 #define NACM "/ietf-netconf-acm:nacm/"
 #define PATH_SIZE 256
 
-/* Which lists allow a rename, by patterns of their schema paths. The first matching row is used. */
+/*
+ * For each YANG list, whether its entries can be renamed. Lists are matched by glob patterns on
+ * their schema paths, and the first matching row is used.
+ */
 static const struct {
     const char *pattern;
     /* Why a rename is rejected, with advice. NULL if the entries can be renamed. */
@@ -56,7 +59,10 @@ static const struct {
           "name, and delete the old one"},
 };
 
-/* The metrics whose resource names begin with the name of an entry of the list. */
+/*
+ * Maps a list to the metrics that are measured on its entries. A threshold on such a metric names
+ * its resource by a string that begins with the entry's name, and so must follow a rename.
+ */
 static const struct {
     const char *list, *metrics;
 } measured[] = {
@@ -92,7 +98,7 @@ const struct lyd_node *rename_end_of(const struct lyd_node *place)
     return place;
 }
 
-/* Changes. */
+/* Changing names in the tree. */
 
 static void note_path(struct renaming *renaming, const struct lyd_node *node)
 {
@@ -181,8 +187,8 @@ static void follow_name(struct renaming *renaming, struct lyd_node *leaf)
 }
 
 /*
- * Update a leaf "path" that points to a renamed node. Member values, placements and access control
- * rules have such leaves.
+ * Update a leaf named "path" if it points to a renamed node. Such leaves are in access control
+ * rules, and in the per-member settings of a device group.
  */
 static void follow_paths(struct renaming *renaming, struct lyd_node *leaf)
 {
@@ -198,7 +204,8 @@ static void each_leaf(struct renaming *renaming, struct lyd_node *first,
                       void (*function)(struct renaming *renaming, struct lyd_node *leaf))
 {
     for (struct lyd_node *node = first, *next; node; node = next) {
-        next = node->next; /* Save it first: libyang 3 moves an entry whose key changes. */
+        /* Get the next node first: libyang 3 moves a list entry when its key changes. */
+        next = node->next;
         if (node->schema && node->schema->nodetype & LYD_NODE_TERM)
             function(renaming, node);
         else

@@ -9,8 +9,9 @@
 #include "base/outcome.h"
 
 /**
- * Rename an entry, and update everything that names it: references, member values, placements,
- * access control rules, thresholds, and the real servers' checks that override a renamed check.
+ * Rename a list entry, and update everything that names it: references, per-member settings of a
+ * device group, access control rules, thresholds, and the real servers' checks that override a
+ * renamed check.
  * @param tree The whole configuration. Its first node stays the same. After an error, it may be
  *     partly changed.
  * @param place The path to the entry, from draft_path().

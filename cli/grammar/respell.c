@@ -14,7 +14,7 @@
 #include "cli/grammar/value.h"
 #include "cli/grammar/vocabulary.h"
 
-/* The maximum number of schema names that one vocabulary row expands to. */
+/* The maximum number of nested schema names that one synonym (vocabulary.h) expands to. */
 #define MEANS_MAX 4
 
 struct speller {
@@ -23,9 +23,10 @@ struct speller {
     char *const *words; /* The words that are still to be read. */
     size_t count;
     struct respelt *result;
-    struct line way; /* The names and keys that lead to `place`. */
-    bool shortened;  /* `place` is a container whose main leaf was given without its name. */
-    bool failed;     /* Memory has run out. */
+    struct line way; /* The names and keys on the path to the schema position `place`. */
+    /* The line has used a short form for the container `place`, as in "persistence 300". */
+    bool shortened;
+    bool failed; /* Memory has run out. */
 };
 
 /* The expansion of a typed name: a chain of nested schema nodes, and perhaps a value. */
@@ -61,8 +62,8 @@ static bool begin_line(struct respelt *result)
 }
 
 /*
- * Leave `levels` containers. A line cannot go back up, so this starts a new line with the path to
- * the outer place.
+ * Move up by `levels` containers in the schema. The line syntax cannot go back up, so this starts a
+ * new output line with the path to the outer node.
  */
 static void go_up(struct speller *speller, size_t levels)
 {
@@ -111,7 +112,10 @@ static bool means_row(struct place place, const struct synonym *row, struct mean
     return true;
 }
 
-/* Match a word with a schema name, exactly or in a variant spelling (vocabulary_same()). */
+/*
+ * Match a word with a schema name, either exactly or ignoring case, '-' and '_'
+ * (vocabulary_same()).
+ */
 static bool means_name(struct place place, const char *word, struct meaning *meaning)
 {
     *meaning = (struct meaning){.count = 0};
@@ -156,7 +160,10 @@ static bool is_name_at(struct place place, const char *word)
     return password_word(&place, word) || find_meaning(place, word, &meaning);
 }
 
-/* Return whether the next word is a name at the current place or an enclosing one. */
+/*
+ * Return whether the next word names a child of the current schema node, or of a node that encloses
+ * it.
+ */
 static bool name_follows(const struct speller *speller)
 {
     struct place place = speller->place;
@@ -174,8 +181,8 @@ static bool is_bare_number(const char *word)
 }
 
 /*
- * Emit a bare number with its unit, which is the next word or comes from the vocabulary. Return
- * whether anything was emitted.
+ * If `word` is a bare number, emit it with a unit: either the next word, or `unit`, which the
+ * synonym table supplies. Return whether anything was emitted.
  */
 static bool put_with_unit(struct speller *speller, const struct lysc_node *leaf, const char *word,
                           const char *unit)
@@ -246,8 +253,9 @@ static void take_value(struct speller *speller, const struct lysc_node *leaf, co
 }
 
 /*
- * Return whether the next word is the name of a key, and so is to be dropped, as "port" in
- * "real-server 10.0.0.1 port 80". The first key's name counts only if the second key is named too.
+ * Return whether the next word is the name of a list key, which must be dropped, as "port" in
+ * "real-server 10.0.0.1 port 80". The name of the first key is recognised only if the line names
+ * the second key too.
  */
 static bool key_is_named(const struct speller *speller, const struct lysc_node *list, size_t number)
 {
@@ -285,8 +293,8 @@ static void take_keys(struct speller *speller, const struct lysc_node *list)
 /* Containers and entries. */
 
 /*
- * Return whether a word resembles a schema name at a place. A mistyped name must not be taken as a
- * value, such as an interface name.
+ * Return whether a word looks like a misspelling of a name that could come next. Such a typing
+ * error must not be accepted as a value, such as an interface name.
  */
 static bool is_like_a_name(const struct place *place, const char *word)
 {
@@ -298,8 +306,8 @@ static bool is_like_a_name(const struct place *place, const char *word)
 }
 
 /*
- * Handle a short form, in which the place's main leaf is set without its name, as in "persistence
- * 300" or "preempt".
+ * Handle a short form, in which a container's main leaf is set without naming the leaf. For
+ * example, "persistence 300" sets the timeout, and "preempt" alone sets enabled to true.
  */
 static void take_main_leaf(struct speller *speller)
 {
@@ -314,7 +322,10 @@ static void take_main_leaf(struct speller *speller)
                 : NULL;
         if (!leaf || leaf->nodetype != LYS_LEAF)
             continue;
-        /* This also holds without a value, as in "persistence scheduler wrr". */
+        /*
+         * Count as a short form even if no value follows, so that "persistence scheduler wrr" can
+         * go on in the parent.
+         */
         speller->shortened |= row->in != NULL;
         const bool named = word && name_follows(speller);
         if (word && !named && !(is_boolean(leaf) && isdigit((unsigned char)*word)) &&
@@ -333,9 +344,9 @@ static void take_main_leaf(struct speller *speller)
 }
 
 /*
- * If an entry is named after a case of its mandatory choice, enter that case, as in "check tcp" or
- * "check http url /health". This is skipped if the line continues with another setting of the
- * entry.
+ * If a list entry's key is also the name of a case of its mandatory choice, enter that case, as in
+ * "check tcp" or "check http url /health". This is skipped if the line continues with another
+ * setting of the entry.
  */
 static void take_named_case(struct speller *speller)
 {
@@ -362,8 +373,9 @@ static void take_meaning(struct speller *speller, const struct meaning *meaning)
             else
                 take_value(speller, node, meaning->names[i], meaning->unit);
             /*
-             * The word stood for a nested leaf, so go back up: the following words belong to the
-             * place where the word was typed.
+             * The typed word was a synonym for a leaf in a nested container. Leave that container
+             * again, because the following words belong to the level at which the synonym was
+             * typed.
              */
             if (i && speller->purpose != RESPELL_NAME &&
                 (speller->count || speller->purpose == RESPELL_BEGUN))
@@ -386,8 +398,8 @@ static void take_meaning(struct speller *speller, const struct meaning *meaning)
 
 /*
  * Return whether the next word belongs to the parent of the current container. A leaf of the parent
- * counts only after a short form. So "health port 81" is an error, and does not set the virtual
- * server's port.
+ * is accepted only after a short form such as "persistence 300". So "health port 81" is an error,
+ * and does not set the virtual server's port.
  */
 static bool leaves_container(const struct speller *speller)
 {

@@ -1,6 +1,6 @@
 /*
- * Respelling translates a line as users type it into the names and values of the schema. For
- * example, the first line here becomes the other two:
+ * Respelling translates a line as users type it, for example with keepalived's keywords, into the
+ * names and values of the schema. Here, the first line becomes the other two:
  *
  *     vrrp_instance web nopreempt advert_int 1 virtual_ipaddress 192.0.2.1/24
  *
@@ -27,7 +27,7 @@ enum respell_purpose {
 /** The lines that respell() has made from one line. Free them with respelt_clear(). */
 struct respelt {
     struct line *lines; /**< Owned. */
-    size_t count;       /**< At least 1. */
+    size_t count;       /**< The number of lines, which is at least 1. */
     size_t room;
 };
 

@@ -1,5 +1,5 @@
 /*
- * Values of leaves as words.
+ * Converting between the values of YANG leaves and the words of a line.
  */
 #include "cli/grammar/value.h"
 
@@ -206,7 +206,10 @@ static void describe_union(FILE *out, const struct lysc_node *node,
 
 static void describe(FILE *out, const struct lysc_node *node, const struct lysc_type *type)
 {
-    /* schema_allowed() expects an error message about a wrong value, so pass it these words. */
+    /*
+     * schema_allowed() decides from an error message what to describe. "Invalid value" makes it
+     * describe the allowed values.
+     */
     char *allowed = schema_allowed(node, "Invalid value");
     const char *units = quantity_name(value_units(node));
     LY_ARRAY_COUNT_TYPE i;
@@ -259,7 +262,7 @@ static const struct lysc_pattern *broken_pattern(const struct lysc_type *type, c
 {
     struct lysc_pattern *const *patterns =
         type->basetype == LY_TYPE_STRING ? ((const struct lysc_type_str *)type)->patterns : NULL;
-    /* The message goes on with "conform to" or "match". */
+    /* In libyang's message, "does not" is followed by "conform to" or "match", and the pattern. */
     const char *named = strstr(message, "\" does not ");
     LY_ARRAY_COUNT_TYPE i;
     LY_ARRAY_FOR(patterns, i)
@@ -272,8 +275,9 @@ static const struct lysc_pattern *broken_pattern(const struct lysc_type *type, c
 }
 
 /*
- * Write the rule that a word violates. It continues the caller's sentence in lower case, unless it
- * is the YANG module's own text.
+ * Write the rule that a word violates, as the end of the caller's error message. The text continues
+ * the caller's sentence in lower case, unless it is an error-message or description from the YANG
+ * module.
  */
 static void write_rule(FILE *out, const struct lysc_node *node, const char *word,
                        const char *message)
@@ -354,7 +358,7 @@ char *value_as_typed(const struct lysc_node *node, const char *word)
     char *value = is_yang_string(word) ? value_of_word(node, word) : NULL;
     LY_ERR error =
         value ? lyd_value_validate(ctx, node, value, strlen(value), NULL, NULL, NULL) : LY_EMEM;
-    /* For a leafref, the agent checks that the target exists. */
+    /* LY_EINCOMPLETE means a leafref whose target cannot be checked here. The agent checks it. */
     if (!error || error == LY_EINCOMPLETE)
         return value;
     ly_err_clean(ctx, NULL);

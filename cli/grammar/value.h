@@ -1,7 +1,7 @@
 /*
- * Convert between the values of leaves and the words of a line. An identity needs no module prefix
- * if its name is unique, and times and sizes have a unit. A word that is not a valid value as typed
- * may be another spelling of one.
+ * Converts between the values of leaves and the words of a line. An identity needs no module prefix
+ * if its name is unique, and times and sizes have a unit. A word that is not valid as typed is also
+ * tried as an alternative spelling, such as "yes" for "true".
  *
  * Pure functions of a libyang context. Any thread.
  */
@@ -29,7 +29,7 @@ bool value_type_is_number(const struct lysc_type *type);
 /** The units of a leaf or leaf-list, or NULL. */
 const char *value_units(const struct lysc_node *node);
 
-/** How many decimal places a leaf has. */
+/** Return the number of decimal places of a leaf's type. */
 unsigned value_digits(const struct lysc_node *node);
 
 /** Return whether a leaf has the type empty, so that its name takes no value. */

@@ -10,11 +10,14 @@
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 
-/* For leaves with a small unit, the larger unit that users probably have in mind. */
+/*
+ * For leaves with a small unit, the larger unit that a user who types a small number probably
+ * means.
+ */
 static const struct {
     const char *units, *expected;
-    double most;  /* A larger number than this is taken as intended. */
-    double alone; /* Replaces `most` for a leaf whose default is not known. */
+    double most;  /* A number above this is assumed to be meant in the leaf's own unit. */
+    double alone; /* Used instead of `most` for a leaf whose default is not known. */
 } small_units[] = {
     {"microseconds", "ms", 5000, 999}, {"milliseconds", "s", 60, 0},
     {"centiseconds", "s", 10, 10},     {"tenths of a second", "s", 60, 0},
@@ -22,8 +25,8 @@ static const struct {
 };
 
 /*
- * Return a leaf's default, or the engine's default if the leaf's description names it. Return 0 if
- * neither is known.
+ * Return a leaf's YANG default, or else the number after "Default:" in its description, which is
+ * the default of the underlying program. Return 0 if there is neither.
  */
 static double usual_value(const struct lysc_node *node)
 {

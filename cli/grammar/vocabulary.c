@@ -175,7 +175,10 @@ const struct synonym vocabulary_settings[] = {
     {"sport", "source-port", NULL, NULL},
     {"dport", "destination-port", NULL, NULL},
     {"uidrange", "user-range", NULL, NULL},
-    /* Mail and SNMP. AES-128 is the only cipher, so its name is simply dropped. */
+    /*
+     * Mail and SNMP. AES-128 is the only SNMP privacy cipher, so words that select it translate to
+     * nothing.
+     */
     {"notification_email_from", "from", "mail", NULL},
     {"smtp_server", "smtp server", NULL, NULL},
     {"smtp_helo_name", "smtp helo-name", NULL, NULL},
@@ -252,7 +255,10 @@ const struct synonym vocabulary_values[] = {
     {NULL, NULL, NULL, NULL},
 };
 
-/* In this table, `means` is the leaf's value if the container is named without a value. */
+/*
+ * In this table, `words` is the leaf's name and `in` its container. `means` is the value that the
+ * leaf gets if a line names the container alone.
+ */
 const struct synonym vocabulary_main_leaves[] = {
     {"timeout", NULL, "persistence", NULL},
     {"type", NULL, "tunnel", NULL},

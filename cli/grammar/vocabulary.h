@@ -1,7 +1,7 @@
 /*
  * Tables of the words that keepalived, ipvsadm, ldirectord, ip(8) and Net-SNMP use for Noria's
- * settings and values. A row applies only where the schema has the nodes that it names, so most
- * rows need no explicit restriction. The tables are constant. Any thread.
+ * settings and values. A synonym is used only where the schema has the nodes that it translates to,
+ * so most synonyms need no explicit restriction. The tables are constant. Any thread.
  */
 #ifndef NORIA_CLI_VOCABULARY_H
 #define NORIA_CLI_VOCABULARY_H
@@ -10,22 +10,25 @@
 
 /** The alternative words for one setting or value. */
 struct synonym {
-    const char *words; /**< The synonyms, separated by spaces and compared by vocabulary_same().
-                          NULL ends a table. */
+    /** The synonyms, separated by spaces and compared by vocabulary_same(). NULL ends a table. */
+    const char *words;
     /**
-     * For a value, Noria's word. For a setting, the names that lead to it, optionally followed by
-     * its value.
+     * What the synonyms translate to. For a value, that is Noria's word. For a setting, it is the
+     * names on the path to the setting, optionally followed by a value.
      */
     const char *means;
     /**
-     * Restricts the row to these leaves (for a value) or parent nodes (for a setting). NULL means
-     * any.
+     * The names of the leaves (for a value) or parent nodes (for a setting) to which the synonyms
+     * are restricted. NULL means no restriction.
      */
     const char *in;
     const char *unit; /**< The unit of a bare number, if it differs from the leaf's unit. */
 };
 
-/** The synonyms of settings. The first row that fits a place in the schema is used. */
+/**
+ * The synonyms of settings. The first matching row whose target exists at the current position in
+ * the schema is used.
+ */
 extern const struct synonym vocabulary_settings[];
 
 /**
@@ -42,7 +45,10 @@ extern const struct synonym vocabulary_main_leaves[];
 /** Whether two words are the same apart from letter case, '-' and '_'. */
 bool vocabulary_same(const char *word, const char *other);
 
-/** Return whether a row contains a word, and applies to the leaf or parent node named `in`. */
+/**
+ * Return whether `word` is one of a row's synonyms, and the row applies to the leaf or parent node
+ * named `in`.
+ */
 bool vocabulary_has(const struct synonym *row, const char *word, const char *in);
 
 #endif

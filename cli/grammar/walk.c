@@ -9,8 +9,8 @@
 #include "cli/grammar/value.h"
 
 /*
- * The maximum number of keys, needed because lyd_new_list() takes them as arguments. No list in a
- * known module has more than five.
+ * The maximum number of keys of a list. A fixed limit is needed because lyd_new_list() takes the
+ * keys as separate arguments. No list in a known module has more than five.
  */
 #define KEYS_MAX 8
 

@@ -10,8 +10,8 @@
 
 /** The position that a line has reached so far. */
 struct walk {
-    struct draft *draft; /**< The tree. Borrowed. */
-    struct place place;  /**< The place in the schema. */
+    struct draft *draft; /**< The configuration tree under construction. Borrowed. */
+    struct place place;  /**< The current position in the schema. */
     struct lyd_node *at; /**< The data node at `place`, or NULL at the top level. */
     char *const *words;  /**< The words that are still to be read. Borrowed. */
     size_t count;        /**< The number of remaining words. */
@@ -21,7 +21,10 @@ struct walk {
 /** Start a walk at the top level. */
 struct walk walk_begin(struct draft *draft, char *const *words, size_t count);
 
-/** Return the first data node below the current position, or NULL. */
+/**
+ * Return the first child of the current data node, or the first top-level node at the top level.
+ * Return NULL if there is none.
+ */
 struct lyd_node *walk_siblings(const struct walk *walk);
 
 /**

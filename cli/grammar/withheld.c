@@ -92,8 +92,8 @@ static void check_secret(struct check *check, const struct lyd_node *parent, con
     const struct lyd_node *entry = parent;
     while (entry && entry->schema->nodetype != LYS_LIST)
         entry = lyd_parent(entry);
-    if ((entry && !twin(check->tree, entry)) || /* The entry was removed from the file. */
-        has_child(twin(check->tree, parent), name) ||
+    /* The user has removed the whole list entry from the file. */
+    if ((entry && !twin(check->tree, entry)) || has_child(twin(check->tree, parent), name) ||
         has_child(twin(check->present, parent), name) || check->missing++ >= NAMED_MAX)
         return;
     char *path = lyd_path(parent, LYD_PATH_STD, NULL, 0),

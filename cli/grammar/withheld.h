@@ -1,7 +1,8 @@
 /*
- * Track the secrets that were left out of a saved configuration, so that 'load' does not silently
- * drop a protection. In configuration lines a comment replaces each secret, and in JSON and XML the
- * annotation noria-agent:withheld does. Pure functions. Any thread.
+ * Tracks the secrets that were left out when a configuration was saved to a file, so that loading
+ * the file does not silently drop a password or key. In configuration lines, a comment stands in
+ * for each secret. In JSON and XML, the annotation noria-agent:withheld does. Pure functions. Any
+ * thread.
  */
 #ifndef NORIA_CLI_WITHHELD_H
 #define NORIA_CLI_WITHHELD_H

@@ -1,5 +1,5 @@
 /*
- * Paths and messages in the words of 'noria set'.
+ * Translating XPaths and error messages into the command-line syntax of 'noria set'.
  */
 #include "cli/grammar/wording.h"
 
@@ -48,7 +48,8 @@ static const char *read_key(FILE *out, const char *at)
 }
 
 /*
- * Return whether a top-level container is named after the list that follows it, and so is omitted.
+ * Return whether a top-level container is omitted from the words. It is if it is named after the
+ * list that follows it, as in "virtual-servers/virtual-server".
  */
 static bool is_left_out(const char *name, size_t length)
 {
@@ -72,9 +73,9 @@ static const char *skip_step(const char *at, const char *name)
 }
 
 /*
- * Translate the path of a device group's member-value or placement entry, whose first key is itself
- * a path.
- * @return The position after the path, or NULL if it is the path of something else.
+ * Translate the path of a device group's per-member setting (an entry of member-value or
+ * placement). The first key of such an entry is itself a path.
+ * @return The position after the path, or NULL if `at` is the path of something else.
  */
 static const char *write_row(FILE *out, const char *at)
 {

@@ -1,6 +1,6 @@
 /*
- * Translate the agent's paths and error messages into the words of 'noria set'. This needs no
- * schema. Pure functions. Any thread.
+ * Translates the agent's XPaths and error messages into the command-line syntax of 'noria set'.
+ * This needs no schema. Pure functions. Any thread.
  */
 #ifndef NORIA_CLI_WORDING_H
 #define NORIA_CLI_WORDING_H
@@ -16,8 +16,9 @@
 char *wording_of_path(const char *path);
 
 /**
- * Return how many of the leading `words` match the first words of a path's translation.
- * @param[out] whole Whether they cover the whole path. May be NULL.
+ * Translate a path into words, as wording_of_path() does, and return how many of the leading
+ * `words` match the start of that translation.
+ * @param[out] whole Whether the matching words cover the whole path. May be NULL.
  */
 size_t wording_shared_words(const char *path, char *const *words, size_t count, bool *whole);
 

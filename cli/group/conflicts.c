@@ -1,6 +1,6 @@
 /*
- * The commands 'noria group conflicts', 'resolve' and 'accept'. This file also prints which members
- * a commit has reached.
+ * The commands 'noria group conflicts', 'resolve' and 'accept', which deal with configurations that
+ * have diverged between members. This file also prints which members a commit has reached.
  */
 #include <getopt.h>
 #include <inttypes.h>
@@ -21,11 +21,17 @@
 #define SYNC_STATUS "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><status/></group-sync>"
 #define PLACEMENT_ROW "/noria-group-sync:group-sync/placement["
 
-/* A decision of 'noria group resolve'. All pointers are borrowed. */
+/*
+ * The operator's choice in 'noria group resolve': which member's version wins in which conflicts.
+ * All pointers are borrowed.
+ */
 struct decision {
     const char *take;
     const struct lyd_node *status; /* The group-sync status before the decision. */
-    /* The conflicts, named as the agent expects. If `count` is 0, the decision covers all. */
+    /*
+     * The names of the conflicts to resolve, in the form that the agent expects. If `count` is 0,
+     * all conflicts are resolved.
+     */
     const char *const *names;
     size_t count;
 };
@@ -53,8 +59,8 @@ static const char *value_of(const struct lyd_node *side)
 }
 
 /*
- * Return the words between a side's member and its value. Only a placement needs some, because its
- * value is a list of members.
+ * Return the words to print between a member's name and its version of a setting. Only a placement
+ * (the list of members that get an entry) needs any: "puts it on".
  */
 static const char *before_value(const struct lyd_node *setting, const struct lyd_node *side)
 {
@@ -124,8 +130,8 @@ static bool lists_side(const struct lyd_node *status, const char *member)
 }
 
 /*
- * Print the members that are in conflict but not in the list of conflicts. Return whether there are
- * any.
+ * Print the members whose state is "conflict" but who appear in none of the listed conflicts.
+ * Return whether there are any.
  */
 static bool print_further_members(struct session *session, const struct lyd_node *status)
 {
@@ -165,7 +171,7 @@ static bool decides(const struct decision *decision, const struct lyd_node *conf
     return !decision->count;
 }
 
-/* Whether a conflict that was decided is open again. */
+/* Return whether a conflict that the operator has just resolved is still listed as open. */
 static bool has_lapsed(const struct decision *decision, const struct lyd_node *status)
 {
     DATA_FOR(decision->status, "conflict", decided) {
@@ -177,8 +183,9 @@ static bool has_lapsed(const struct decision *decision, const struct lyd_node *s
 }
 
 /*
- * Print the effect of a decision while conflicts remain. After a merge, the conflicts of the next
- * two sides appear.
+ * Print what the operator's decision has achieved, when conflicts are still listed. Diverged
+ * configurations are merged two at a time, so after one merge the conflicts of the next pair
+ * appear.
  */
 static void print_progress(const struct decision *decision, const struct lyd_node *status)
 {
@@ -264,7 +271,10 @@ enum status group_conflicts_command(struct session *session, int argc, char **ar
     return show_conflicts(session, NULL, "There is no conflict.");
 }
 
-/* Write a word as 'conflicts' prints it: ADDRESS:PORT and [ADDRESS]:PORT become two words. */
+/*
+ * Write a typed word in the form that 'noria group conflicts' prints: ADDRESS:PORT and
+ * [ADDRESS]:PORT become two words.
+ */
 static void write_as_printed(FILE *out, const char *word)
 {
     char address[INET6_ADDRSTRLEN], port[6], rest;
@@ -276,8 +286,8 @@ static void write_as_printed(FILE *out, const char *word)
 }
 
 /*
- * Return whether `words` name a path, as they do when the user pastes the output of 'conflicts'
- * into a shell.
+ * Return whether `words` spell out `path`, as they do when the user pastes a line of 'noria group
+ * conflicts' into a shell.
  */
 static bool spells(const char *path, char *const *words, size_t count)
 {
@@ -297,7 +307,10 @@ static bool spells(const char *path, char *const *words, size_t count)
     return whole;
 }
 
-/* Return the path of the conflict or entry that `words` name, or NULL. The string is borrowed. */
+/*
+ * Return the path of the conflict, or of the conflicting list entry, that `words` name. Return NULL
+ * if there is none. The string is borrowed.
+ */
 static const char *find_entry(const struct lyd_node *status, char *const *words, size_t count)
 {
     DATA_FOR(status, "conflict", conflict) {
@@ -321,7 +334,7 @@ static char *join_words(char *const *words, size_t count)
     return text_take(&text);
 }
 
-/* Print the conflicts that a decision covers, and return their number. */
+/* Print the conflicts that the operator's decision applies to, and return their number. */
 static size_t print_decision(const struct decision *decision)
 {
     const struct lyd_node *status = decision->status;
@@ -340,7 +353,7 @@ static size_t print_decision(const struct decision *decision)
 }
 
 /*
- * Send a decision to the agent.
+ * Send the operator's decision to the agent, with the RPC resolve-conflicts.
  * @param edition The version of the list of conflicts that the user has seen, or NULL.
  */
 static enum outcome send_decision(struct session *session, const struct decision *decision,
@@ -373,8 +386,9 @@ static enum status decide(struct session *session, const struct decision *decisi
     if (shown && !group_is_agreed("resolve", question))
         return STATUS_WARNING;
     /*
-     * If no conflict was shown, send edition "0", so that the agent's error explains why. An older
-     * agent has no editions.
+     * Send the version (edition) of the conflict list that the user has seen, unless the agent is
+     * too old to report one. If no conflict was shown, send "0". The agent then refuses, and its
+     * error explains why.
      */
     const char *edition = shown ? data_text(decision->status, "edition") : "0";
     if (send_decision(session, decision,
@@ -412,7 +426,7 @@ enum status group_resolve_command(struct session *session, int argc, char **argv
     decision.status = data_find(data, "status");
     const char *entry = find_entry(decision.status, words, count);
     char *typed = entry || !count || *words[0] == '/' ? NULL : join_words(words, count);
-    /* Unknown words are sent as typed, and the agent refuses them. */
+    /* Words that match no listed conflict are sent as typed, and the agent refuses them. */
     const char *name = entry ? entry : typed;
     decision.names = name ? &name : (const char *const *)words;
     decision.count = name ? 1 : count;

@@ -42,7 +42,10 @@ enum status duty_change(struct session *session, const struct duty_request *requ
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
-/* Make all members reassess their readiness, which a dry run does as a side effect. */
+/*
+ * Make all members reassess their readiness. A dry run of end-maintenance does that as a side
+ * effect.
+ */
 static void refresh_readiness(struct session *session)
 {
     duty_change(session, &(struct duty_request){.verb = DUTY_TAKE_BACK, .force = true}, true);
@@ -57,7 +60,7 @@ static const struct lyd_node *find_service(const struct lyd_node *status, const 
     return NULL;
 }
 
-/* Return the first member entry of a service in which `leaf` has `value`, or NULL. */
+/* Return the first entry in a service's list of members whose `leaf` has `value`, or NULL. */
 static const struct lyd_node *find_row(const struct lyd_node *service, const char *leaf,
                                        const char *value)
 {
@@ -72,7 +75,11 @@ struct watch {
     const char *giver;
     const struct lyd_node *before; /* The group's status before the move. */
     struct lyd_node *volumes;      /* The configuration of the volumes, or NULL. */
-    bool late; /* The deadline has passed, so a taker that is not ready yet is accepted. */
+    /*
+     * The deadline has passed, so a member that serves counts even if its readiness is still
+     * "not-yet".
+     */
+    bool late;
 };
 
 static bool follows_instance(const struct watch *watch, const struct lyd_node *service)
@@ -85,8 +92,9 @@ static bool follows_instance(const struct watch *watch, const struct lyd_node *s
 }
 
 /*
- * Return whether a service is still served. The member that hands over counts too, except for a
- * volume that follows a VRRP instance, whose address has left.
+ * Return whether some member still serves a service. The member that is handing over counts too,
+ * unless the service is a volume that follows a VRRP instance: the address has left, so clients
+ * cannot reach that volume.
  */
 static bool is_served(const struct watch *watch, const struct lyd_node *service, bool by_fit)
 {
@@ -114,7 +122,8 @@ static const struct lyd_node *find_lost(const struct watch *watch, const struct 
 }
 
 /*
- * Return whether another member serves but reports "not-ready", which does not resolve by itself.
+ * Return whether the member that has taken a service over reports "not-ready". Unlike "not-yet",
+ * that state does not end by waiting.
  */
 static bool has_failed(const struct lyd_node *service, const char *giver)
 {
@@ -158,7 +167,10 @@ enum status duty_check_takers(struct session *session, const struct duty_request
         } else if (lost) {
             usleep(PAUSE_US);
         } else if (!ends) {
-            /* A taker reports its new role before it has reassessed its readiness in that role. */
+            /*
+             * The new server reports that it serves before it has reassessed its readiness in that
+             * role, so force a reassessment.
+             */
             refresh_readiness(session);
             fresh = true;
         }
@@ -239,7 +251,10 @@ static void wait_for_volume(struct session *session, const char *member, const c
             terminal_print(PLAIN, "%s: %s does not serve the volume yet.%s%s\n", name, member,
                            data_find(row, "reason") ? " " : "", data_text(row, "reason"));
         lyd_free_all(data);
-        /* A member reports its new role before it has reassessed its readiness in that role. */
+        /*
+         * A member reports that it serves before it has reassessed its readiness in that role, so
+         * force a reassessment.
+         */
         if (!ends && works) {
             refresh_readiness(session);
             fresh = true;

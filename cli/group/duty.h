@@ -1,14 +1,17 @@
 /*
- * Change a member's duty, which says whether it is in service, has handed over or is in
- * maintenance, and wait for its services to move. Each `session` must be a session with that member
- * itself.
+ * Puts a group member into service, hands its addresses over, or puts it into maintenance, and
+ * waits for its services to move. This state is called the member's duty. Each `session` must be a
+ * session with that member itself.
  */
 #ifndef NORIA_CLIENT_DUTY_H
 #define NORIA_CLIENT_DUTY_H
 
 #include "cli/command.h"
 
-/** The request on the command line. All pointers are borrowed. */
+/**
+ * A hand-over, maintenance or take-back, as requested on the command line. All pointers are
+ * borrowed.
+ */
 struct duty_request {
     enum { DUTY_HAND_OVER, DUTY_MAINTAIN, DUTY_TAKE_BACK } verb;
     const char *member, *reason;
@@ -17,31 +20,31 @@ struct duty_request {
 };
 
 /**
- * Change the member's duty. With `dry_run`, only check whether the members are ready for the
- * change.
+ * Ask the member's agent to begin a hand-over or maintenance, or to return to service. With
+ * `dry_run`, only check whether the members are ready for the change.
  */
 enum status duty_change(struct session *session, const struct duty_request *request, bool dry_run);
 
 /**
- * Wait until ready members serve everything that the member has served. If they do not, print which
- * service is left.
- * @param before The group's status before the move.
+ * Wait until other, ready members serve everything that the member served before its hand-over. If
+ * they do not, print which service is left without a server.
+ * @param before The group's status before the hand-over.
  */
 enum status duty_check_takers(struct session *session, const struct duty_request *request,
                               const struct lyd_node *before);
 
 /**
- * Wait until the member has no work left. On a timeout, print what remains.
+ * Wait until a member in maintenance has no work left. On a timeout, print what remains.
  * @param deadline A time by milliseconds_now().
  */
 enum status duty_wait_until_idle(struct session *session, const struct duty_request *request,
                                  int64_t deadline);
 
 /**
- * After a take-back, wait until the member is master of an instance and serves its volumes. If it
- * does not, print what is missing.
- * @return false if the member serves but is not ready, while another member is ready. An error has
- *     then been printed.
+ * After a member has returned to service, wait until it is master of a VRRP instance, and serves
+ * the volumes that follow that instance. If it does not, print what is missing.
+ * @return false if the member is master but is not ready, while another member is ready. An error
+ *     has then been printed.
  */
 bool duty_check_return(struct session *session, const char *member, const char *instance,
                        int64_t deadline);

@@ -15,7 +15,7 @@
 #define GROUP_FILTER                                                                               \
     "<device-group xmlns=\"" GROUP_NAMESPACE "\"><status><member/></status></device-group>"
 
-/** The entry for "noria group". An entry without a name ends the array. */
+/** The command table with "noria group". An entry without a name ends the array. */
 extern const struct command group_commands[];
 
 /* show.c */
@@ -38,8 +38,9 @@ void group_show_line(const struct lyd_node *data);
 const struct lyd_node *group_read(struct session *session, struct lyd_node **data);
 
 /**
- * Wait some seconds until all members are present, have answered, and use the same key.
- * @param only_key Do not wait for members that are away at the start.
+ * Wait some seconds until all members are present, have answered, and use the same group key.
+ * @param only_key If a member is away when the wait begins, return false at once instead of waiting
+ *     for it.
  * @return Whether that state was reached.
  */
 bool group_wait_until_whole(struct session *session, bool only_key);
@@ -50,7 +51,7 @@ enum status group_invite_command(struct session *session, int argc, char **argv)
 enum status group_leave_command(struct session *session, int argc, char **argv);
 enum status group_remove_command(struct session *session, int argc, char **argv);
 
-/** Print each `line` in the output of an operation. `reply` may be NULL. */
+/** Print the value of each `line` node in an RPC's reply. `reply` may be NULL. */
 void group_print_lines(const struct lyd_node *reply);
 
 /**
@@ -66,8 +67,8 @@ enum status group_resolve_command(struct session *session, int argc, char **argv
 enum status group_accept_command(struct session *session, int argc, char **argv);
 
 /**
- * Print which members have the last commit, such as " on alpha and bravo".
- * @param sync The node group-sync, or NULL.
+ * Print which members have applied the last commit, such as " on alpha and bravo".
+ * @param sync The state node group-sync, or NULL.
  */
 void group_print_holders(const struct lyd_node *sync);
 
@@ -84,21 +85,23 @@ enum outcome group_set_for_member(struct session *session, const char *member,
                                   struct lyd_node **tree, struct error *err);
 
 /**
- * Warn if member values or placements keep a 'set' line from applying to all members.
+ * Warn if a 'set' line will not take effect on all group members, because of per-member overrides
+ * (member-value) or entries that only some members get (placement).
  * @param member The value of the line's --member, or NULL.
  */
 void group_warn_of_rows(struct session *session, const struct lyd_node *edit, const char *member);
 
 /**
- * Describe, in one line each, the entries that no member will have once a member is removed. Call
- * it before the removal.
+ * Describe, in one line each, the configuration entries that no remaining member will have after a
+ * member is removed, because they are placed only on that member. Call it before the removal.
  * @param gone The member to be removed, or NULL for this node.
  * @return A string that the caller frees, or NULL if out of memory.
  */
 char *group_describe_orphans(struct session *session, const char *gone);
 
 /**
- * Delete a member's own values and placements at or below the node that `words` name.
+ * Delete the settings that apply to only one group member (member-value and placement entries), at
+ * or below the node that `words` name.
  * @param[out] old, new The candidate's container group-sync before and after. The caller frees
  *     both.
  */
@@ -116,7 +119,8 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
                                    struct error *err);
 
 /**
- * Print the lines of the member values and placements at or below a node.
+ * Print, as "--member" lines, the settings at or below a node that apply only to some group members
+ * (member-value and placement entries).
  * @param path The node, as a tree from draft_path().
  * @return Whether there are any.
  */
@@ -146,8 +150,9 @@ enum status group_take_back_command(struct session *session, int argc, char **ar
 /* others.c */
 
 /**
- * Print the members that have not received an order, and return whether there are any.
- * @param reply The reply to the order. May be NULL.
+ * Print the group members that have not received an operator's order, such as a drain. Return
+ * whether there are any.
+ * @param reply The reply to the RPC that gave the order. May be NULL.
  */
 bool group_print_lacking(const struct lyd_node *reply);
 
@@ -165,20 +170,21 @@ enum status group_each_other(struct session *session,
 struct inviter;
 
 /**
- * Connect to the inviter, check its host key against the token, and log in.
+ * Connect to the member that has issued a join token, check its SSH host key against the token, and
+ * log in.
  * @param[out] inviter Close it with inviter_close(), even after an error.
  */
 enum outcome inviter_open(const struct group_token *token, struct inviter **inviter,
                           struct error *err);
 
 /**
- * Return the local address from which this node reaches the inviter. The string belongs to the
- * session.
+ * Return the local address from which this node reaches the member that has issued the join token.
+ * The string belongs to `inviter`.
  */
 const char *inviter_own_address(const struct inviter *inviter);
 
 /**
- * Call an operation that is given as XML.
+ * Send an RPC, given as XML, to the member that has issued the join token.
  * @param[out] reply The element rpc-reply, parsed without a schema. Free it before closing the
  *     session.
  */

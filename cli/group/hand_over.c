@@ -2,9 +2,9 @@
  * The commands "noria group hand-over", "maintenance" and "take-back", which move a member's
  * services to the other members and back.
  *
- * VRRP addresses move by a fail-over order, and announced addresses by draining the directors.
- * Members of every version support these two. A change of the member's duty (duty.h) then covers
- * all other services.
+ * VRRP addresses move by a forced fail-over. Addresses that are announced as routes move by
+ * draining the directors. Members of every version support these two methods. All other services
+ * move when the member is taken out of service (duty.h).
  */
 #include <getopt.h>
 #include <stdio.h>
@@ -48,20 +48,23 @@ static bool is_master(const struct lyd_node *vrrp, const char *name)
     return false;
 }
 
-/* The VRRP instances and the virtual servers of all members that are present. */
+/*
+ * The state of the VRRP instances and virtual servers of all members that are present. Index 0 is
+ * the member that the command acts on.
+ */
 struct survey {
     const char *names[GROUP_MEMBERS_MAX];
     struct session *sessions[GROUP_MEMBERS_MAX];
     struct lyd_node *vrrp[GROUP_MEMBERS_MAX];
     struct lyd_node *servers[GROUP_MEMBERS_MAX];
     size_t count;
-    struct lyd_node *group;        /* The group's state, as the first member sees it. */
+    struct lyd_node *group;        /* The group's state, as read from the member at index 0. */
     const struct lyd_node *status; /* The container "status" within `group`. */
 };
 
 /*
- * Return whether the first member reports a duty. An older agent does not, and its operations lack
- * the parameter force.
+ * Return whether the member that the command acts on reports the leaf "duty" (in service, handed
+ * over or in maintenance). An older agent does not, and its operations lack the parameter `force`.
  */
 static bool has_duty(const struct survey *survey)
 {
@@ -101,8 +104,8 @@ static bool offers(const struct lyd_node *servers, const char *name)
 }
 
 /*
- * Return whether VRRP moves a virtual server's address. Its route then follows the address, so
- * check_successors() has covered it.
+ * Return whether a virtual server's address belongs to a VRRP instance. The announced route then
+ * moves with the address, and check_successors() has already checked that move.
  */
 static bool moves_by_vrrp(const struct lyd_node *vrrp, const struct lyd_node *server)
 {
@@ -112,8 +115,9 @@ static bool moves_by_vrrp(const struct lyd_node *vrrp, const struct lyd_node *se
 }
 
 /*
- * Refuse the move unless another member offers each address that this member announces.
- * @param survey The member that withdraws its routes must be the first.
+ * Refuse the move unless each address that `member` announces as a route is also announced by
+ * another member.
+ * @param survey Index 0 must be the member that withdraws its routes.
  */
 static enum outcome check_offers(const struct survey *survey, const char *member, struct error *err)
 {
@@ -145,8 +149,9 @@ static const struct lyd_node *find_announcing(const struct lyd_node *servers, co
 }
 
 /*
- * If `deadline` is 0, drain the first member's directors that announce addresses. Otherwise wait
- * until the deadline for them to fall silent.
+ * If `deadline` is 0, drain each director that announces addresses on the member that hands over.
+ * Otherwise wait, at most until `deadline`, for those directors to receive no more packets from
+ * clients.
  */
 static enum status drain_directors(const struct survey *survey, const char *reason,
                                    int64_t deadline)
@@ -172,8 +177,8 @@ static enum status drain_directors(const struct survey *survey, const char *reas
 }
 
 /*
- * Refuse the move unless another member could become master of each instance.
- * @param survey The member that gives its addresses away must be the first.
+ * Refuse the move unless another member could become master of each VRRP instance.
+ * @param survey Index 0 must be the member that gives its addresses away.
  */
 static enum outcome check_successors(const struct survey *survey, const char *member,
                                      struct error *err)
@@ -209,8 +214,9 @@ static const struct lyd_node *find_member(const struct lyd_node *status, const c
 }
 
 /*
- * Check that each member that could become master is in sync. A member too old to report readiness
- * is judged by its status instead.
+ * Refuse the move if a member that could become VRRP master is not in sync. Also refuse it if such
+ * a member is too old to report readiness and has the status critical, unless the member that hands
+ * over is critical too.
  */
 static enum outcome check_fitness(const struct survey *survey, const char *command,
                                   struct error *err)
@@ -234,8 +240,9 @@ static enum outcome check_fitness(const struct survey *survey, const char *comma
 }
 
 /*
- * Refuse the move if a bound address would stay while its real servers' gateway moves. A bound
- * address cannot follow the gateway to a member of an older version.
+ * Refuse the move if VRRP would move the real servers' gateway while the virtual address, added by
+ * bind-address, stays behind. This happens with members of an older version, to which such an
+ * address cannot follow the gateway.
  */
 static enum outcome check_gateways(const struct survey *survey, struct error *err)
 {
@@ -293,8 +300,8 @@ static enum status check_move(const struct survey *survey, const struct duty_req
 }
 
 /*
- * Order the fail-over, and then change the duty. The fail-over comes first because it is rolled
- * back if it finds no successor.
+ * Force the VRRP fail-over, and then take the member out of service. The fail-over comes first,
+ * because it is rolled back if no other member becomes master.
  */
 static enum status give_away(const struct survey *survey, const struct duty_request *request)
 {
@@ -335,7 +342,10 @@ static void recall(const struct survey *survey, const char *instance)
     }
 }
 
-/* Roll back a failed hand-over. Orders that existed before the command stay. */
+/*
+ * Roll back a failed hand-over. Fail-overs and drains that an operator had ordered before this
+ * command stay in force.
+ */
 static enum status go_back(const struct survey *survey, bool drained)
 {
     struct session *session = survey->sessions[0];
@@ -396,7 +406,10 @@ static enum status hand_over(const struct survey *survey, const struct duty_requ
     return status;
 }
 
-/* Whether the first member will preempt the master of an instance that it has handed over. */
+/*
+ * Return whether the member that returns to service will preempt the current master of a VRRP
+ * instance that it has handed over.
+ */
 static bool will_return(const struct survey *survey, const struct lyd_node *instance)
 {
     if (!data_is(instance, "order/kind", "fail-over") ||
@@ -409,7 +422,8 @@ static bool will_return(const struct survey *survey, const struct lyd_node *inst
             if (data_is(other, "name", data_text(instance, "name")) &&
                 data_is(other, "state", "master"))
                 return priority > data_number(other, "effective-priority");
-    return survey->count > 1; /* No other member is master, so the first has already preempted. */
+    /* No other member is master, so the returning member has already preempted. */
+    return survey->count > 1;
 }
 
 static enum status check_returns(const struct survey *survey, const char *member)
@@ -443,8 +457,8 @@ static enum status take_back(const struct survey *survey, const struct duty_requ
 }
 
 /*
- * Carry out the request. A take-back and a forced maintenance do not wait for the other members
- * first, because those may hang.
+ * Carry out the request. The command "take-back" and a forced "maintenance" act without first
+ * querying the other members, because those members may hang.
  */
 static enum status carry_out(struct survey *survey, const struct session *session,
                              const struct duty_request *request)

@@ -147,8 +147,9 @@ static char *enter_request(const struct join *join, const struct lyd_node *answe
 }
 
 /*
- * Call the inviter and then the local agent. Each round opens its own session with the inviter,
- * because the user may think for a long time between rounds.
+ * Send the "join" request to the inviter, and then the "enter" request to the local agent. Each
+ * call opens a new session with the inviter, because the user may take a long time to confirm
+ * between calls.
  */
 static enum outcome run_round(struct join *join, bool dry_run, struct lyd_node **reply,
                               struct error *err)
@@ -218,8 +219,9 @@ static enum outcome refuse_new_lines(const struct lyd_node *shown, const struct 
 }
 
 /*
- * Repeat the dry run, and refuse if it shows new differences. Either side may have received commits
- * or orders while the user was reading.
+ * Repeat the dry run, and refuse to join if it shows differences that the user has not seen. The
+ * group or this node may have received commits or operator's orders, such as a drain, while the
+ * user was reading.
  */
 static enum outcome check_shown(struct join *join, const struct lyd_node *shown, struct error *err)
 {
@@ -232,8 +234,8 @@ static enum outcome check_shown(struct join *join, const struct lyd_node *shown,
 }
 
 /*
- * Show the differences, and ask whether to join.
- * @param[out] status The exit status if the result is false.
+ * Show how this node's configuration differs from the group's, and ask the user whether to join.
+ * @param[out] status The exit status to use if the function returns false.
  */
 static bool may_join(struct join *join, enum status *status)
 {

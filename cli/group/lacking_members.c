@@ -1,6 +1,6 @@
 /*
- * Helpers for the commands that give orders: report the members that lack an order, and run a
- * function on the other members.
+ * Helpers for the commands that give an operator's order, such as a drain. They report the members
+ * that have not received the order, and run a function on the other members.
  */
 #include "cli/group/group.h"
 #include "cli/look/display.h"

@@ -53,14 +53,17 @@ static bool has_node(const struct lyd_node *tree, const char *path)
 }
 
 /*
- * Warn if a line for one member creates a list entry. A member value needs that entry, so all
- * members get it.
+ * Warn if "noria set --member" creates a new list entry. The per-member override needs that entry
+ * in the shared configuration, so all members get the entry.
  */
 static void warn_of_new_entry(struct session *session, const struct lyd_node *edit,
                               const struct lyd_node *row, const char *member)
 {
     struct lyd_node *entry = NULL, *keys = NULL, *present = NULL;
-    /* The leaf has moved into the member-value, so this finds its parent. */
+    /*
+     * The leaf has been moved out of `edit` into the per-member override, so this lookup finds the
+     * leaf's parent.
+     */
     if (!strcmp(LYD_NAME(row), "member-value"))
         lyd_find_path(edit, data_text(row, "path"), 0, &entry);
     while (entry && entry->schema->nodetype != LYS_LIST)
@@ -167,8 +170,9 @@ static bool lists_member(const struct lyd_node *placement, const char *member)
 }
 
 /*
- * If a placement names the member `gone` and no remaining member, return a remaining member to
- * suggest. Otherwise return NULL.
+ * Suggest a new member for a placement, which limits a configuration entry to the members that it
+ * lists. Return a remaining member if the placement lists the departing member `gone` and no
+ * remaining member. Otherwise return NULL.
  */
 static const char *find_heir(const struct lyd_node *status, const struct lyd_node *placement,
                              const char *gone)
@@ -280,8 +284,8 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
 {
     struct lyd_node *reply = NULL;
     /*
-     * The client library drops an empty container from a request, so read everything and pick that
-     * container here.
+     * The client library drops an empty container from a request. If the filter is only such a
+     * container, read without a filter, and pick the container from the reply.
      */
     const struct lysc_node *top = path && !lyd_child(path) ? path->schema : NULL;
     path = top ? NULL : path;

@@ -123,7 +123,8 @@ enum status group_invite_command(struct session *session, int argc, char **argv)
 }
 
 /*
- * Send a request that removes a member, and print the entries that no member has afterwards.
+ * Send a request that removes a member. Then print the configuration entries that were placed only
+ * on that member.
  * @param gone The member's name, or NULL for this node.
  */
 static enum outcome end_membership(struct session *session, const char *xml, const char *gone,

@@ -56,8 +56,8 @@ void group_show_line(const struct lyd_node *data)
     const char *before = "Group: ";
     DATA_FOR(status, "member", member) {
         /*
-         * Show a member's status only if the member is in sync or present, since it may be outdated
-         * otherwise.
+         * Show a member's status only if the member is in sync or present. The last known status of
+         * any other member may be out of date.
          */
         const bool in_sync = data_is(member, "state", "level");
         const bool told =

@@ -80,8 +80,8 @@ void look_warn_of_unstored_orders(struct session *session)
 }
 
 /*
- * Report that there are no alarms. The node may still be unhealthy, because a condition may be
- * waiting for its alarm's delay, or have no alarm.
+ * Report that there are no alarms. The node may still be unhealthy: some faults raise their alarm
+ * only after a delay, and others raise no alarm at all.
  */
 static void show_no_alarms(struct session *session)
 {

@@ -11,8 +11,8 @@
 #include "view/data.h"
 
 /*
- * A subtree filter for the virtual servers that have a given name or address, or a member or real
- * server with that address.
+ * A subtree filter that selects virtual servers by name (%1$s) or by address (%2$s). It also
+ * selects the entries of their lists "member" and "real-server" that have that address.
  */
 #define SERVERS                                                                                    \
     FILTER_SERVERS_BEGIN                                                                           \
@@ -30,12 +30,18 @@
     "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><virtual-address><address/>"       \
     "</virtual-address></instance></vrrp>"
 
-/* The entries that a command-line word may refer to. The names point into 'data'. */
+/*
+ * The virtual servers or VRRP instances that a command-line word may refer to. The names point into
+ * `data`.
+ */
 struct meant {
-    struct lyd_node *data; /* Owned. */
-    /* The entry with that name, or else two of the entries with that address. */
+    struct lyd_node *data; /* Owned by this struct. */
+    /*
+     * If an entry is named exactly as the word, `first` is its name. Otherwise these are the names
+     * of up to two entries whose address matches the word.
+     */
     const char *first, *second;
-    const char *owner; /* A virtual server that has a real server with that address. */
+    const char *owner; /* A virtual server with a real server at the given address. */
 };
 
 bool look_is_at(const struct lyd_node *entry, const struct endpoint_address *address)
@@ -56,7 +62,7 @@ static bool has_at(const struct lyd_node *entry, const char *list,
 }
 
 /*
- * Find the entries that a word refers to, by name or by address.
+ * Find the virtual servers or VRRP instances that `word` refers to, by name or by address.
  * @param list "virtual-server" or "instance".
  */
 static enum outcome find_meant(struct session *session, NC_DATASTORE source, const char *list,
@@ -91,7 +97,8 @@ static const char *choose(const struct meant *meant, const char *command, const 
                           const struct endpoint_address *address)
 {
     const bool orders = !strcmp(command, "drain") || !strcmp(command, "resume");
-    if (meant->owner && orders) /* an order for all real servers must not be a guess */
+    /* Do not guess: by mistake, the command could drain or resume a whole virtual server. */
+    if (meant->owner && orders)
         terminal_error("%s is a real server: use 'noria %s %s %s', or 'noria %s --host %s' for "
                        "all virtual servers",
                        word, command, meant->owner, word, command, address->address);
@@ -196,7 +203,10 @@ static int find_portless(int argc, char **argv, int key, struct endpoint_address
     return isdigit((unsigned char)*next) || !strcmp(next, "port") ? 0 : at;
 }
 
-/* Return the port that the arguments before index 'end' give to the virtual server, or "". */
+/*
+ * Return the virtual server's port as it is typed in the arguments between the indexes `key` and
+ * `end`, or "" if it is not there.
+ */
 static const char *port_in_line(char **argv, int key, int end, struct endpoint_address *room)
 {
     for (int i = key + 1; i + 1 < end; i++) {
@@ -209,8 +219,8 @@ static const char *port_in_line(char **argv, int key, int end, struct endpoint_a
 }
 
 /*
- * Add the port to a real server's address that was typed without one. Use the port of the only real
- * server with that address. A new real server gets the virtual server's port.
+ * Add the port to a real server's address that was typed without a port. If exactly one configured
+ * real server has that address, use its port. A new real server gets the virtual server's port.
  */
 static void add_port(struct session *session, NC_DATASTORE source, int argc, char **argv, int key,
                      struct format *room)

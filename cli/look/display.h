@@ -16,16 +16,17 @@
 bool look_has_memory(bool has);
 
 /**
- * Read the data for a command. With --json, the data are typed by the schema and their secrets are
- * removed, as look_json() needs.
+ * Read the data for a command. With --json, the data are parsed with the YANG schema and their
+ * secrets are removed, as look_json() needs.
  * @param filter A filter as for session_get().
  * @return Whether the agent has answered. If not, an error has been printed.
  */
 bool look_read(struct session *session, const char *filter, struct lyd_node **data);
 
 /**
- * Remove passwords, keys and communities from typed data, unless --show-secrets is given. All data
- * that are printed as a whole must pass through this function.
+ * Remove passwords, keys and SNMP communities from data that were parsed with the YANG schema,
+ * unless --show-secrets is given. Every data tree that is printed as a whole must pass through this
+ * function.
  * @return Whether any secrets were removed.
  */
 bool look_hide_secrets(struct lyd_node **data);
@@ -63,8 +64,10 @@ struct look_node_status {
 };
 
 /**
- * Read the node's status. Separate requests are used, so that it stays out of the --json output.
- * @param section A section whose conditions must all be read. May be NULL.
+ * Read the node's status. It is read in requests of its own, so that it stays out of the command's
+ * --json output.
+ * @param section If not NULL, read all conditions (faults and notices) of this engine's section,
+ *     even if the status truncates its lists.
  * @return true on success, after which the caller calls look_node_status_free(). Otherwise an error
  *     has been printed.
  */
@@ -75,7 +78,8 @@ bool look_node_status_read(struct session *session, const struct view_section *s
 void look_node_status_free(struct look_node_status *node_status);
 
 /**
- * Like look_read(), but read all conditions of some sections.
+ * Like look_read(), but read all conditions (faults and notices) that belong to the given engines'
+ * sections.
  * @param sections A NULL-terminated array.
  */
 bool look_read_conditions(struct session *session, const struct view_section *const *sections,
@@ -84,26 +88,34 @@ bool look_read_conditions(struct session *session, const struct view_section *co
 /** Return the exit status for a tone, which is a severity level of view/node_status.h. */
 enum status look_status_of(enum tone tone);
 
-/** Return the colour for a tone. */
+/** Return the colour for a tone, which is a severity level. */
 enum colour look_colour_of(enum tone tone);
 
-/** A selection of conditions. An empty selection means all conditions that are not alarms. */
+/**
+ * Selects which conditions (faults and notices of the node's status) are printed. If all fields are
+ * NULL, it selects every condition that is not an alarm.
+ */
 struct look_choice {
-    const struct view_section *section; /**< Selects the conditions of this section's areas. */
-    /** If set with 'section', leave out the conditions of objects that are not in this tree. */
+    /** Selects the conditions that belong to this engine's section. */
+    const struct view_section *section;
+    /**
+     * If set together with `section`, leave out the conditions of objects that are not in this
+     * tree.
+     */
     const struct lyd_node *among;
-    const char *path; /**< Selects the conditions that count for this object (view_path()). */
+    /** Selects the conditions that affect the object with this path, as view_path() gives it. */
+    const char *path;
 };
 
 /**
- * Print the selected conditions as a table of reasons and a table of notes, each after an empty
- * line. An empty table is left out.
+ * Print the selected conditions in two tables: the faults, and then the notices that are not
+ * faults. An empty line precedes each table. An empty table is left out.
  */
 void show_conditions(const struct view_status *node_status, const struct look_choice *choice);
 
 /**
- * Print a notice if the node's status is missing, or if access control hides the reasons for
- * `tone`.
+ * Print a notice if the node's status is missing, or if `tone` is a warning or worse and access
+ * control hides the reasons.
  */
 void show_missing_reasons(const struct view_status *node_status, enum tone tone);
 
@@ -113,18 +125,18 @@ void show_missing_reasons(const struct view_status *node_status, enum tone tone)
 void show_rows(const struct view_column *columns, const struct view_row *rows, size_t count);
 
 /**
- * Print the tables of a section.
+ * Print the tables of an engine's section.
  * @param data The first of the top-level nodes. May be NULL.
- * @param brief Print them as a part of 'noria status': after an empty line, and without details and
- *     long lists.
+ * @param brief Print the tables as a part of 'noria status': after an empty line, and without
+ *     details and long lists.
  * @return Whether any row was printed.
  */
 bool show_section(const struct view_section *section, const struct lyd_node *data,
                   const struct view_status *node_status, bool brief);
 
 /**
- * Run the command of a section, which prints its tables and conditions. Return the status of the
- * section's areas.
+ * Run the command that shows one engine's section: print its tables, and then its faults and
+ * notices. Return the status of that part of the node.
  */
 enum status look_section(struct session *session, const struct view_section *section);
 
@@ -175,7 +187,7 @@ struct endpoint_address;
  */
 bool look_is_at(const struct lyd_node *entry, const struct endpoint_address *address);
 
-/** Subtree filters. */
+/** The subtree filters that select the active alarms and the node's status. */
 extern const char filter_alarms[], filter_node_status[];
 
 /* Commands. */
@@ -188,7 +200,10 @@ enum status look_graph(struct session *session, int argc, char **argv);
 enum status look_log(struct session *session, int argc, char **argv);
 enum status look_show(struct session *session, int argc, char **argv);
 
-/** Print a warning if the agent holds orders that it could not store. */
+/**
+ * Print a warning if the agent could not store on disk an operator's order that is in force, such
+ * as a drain.
+ */
 void look_warn_of_unstored_orders(struct session *session);
 
 #endif

@@ -17,8 +17,8 @@
 #define SECOND INT64_C(1000000000)
 #define METRICS_MAX 8
 #define ROWS 8    /* The height of the graph in the terminal. */
-#define STEPS 8   /* The bar heights that one character can show. */
-#define MARGIN 11 /* The columns for the scale. */
+#define STEPS 8   /* The number of bar heights that one character can show. */
+#define MARGIN 11 /* The width of the scale at the left, in columns. */
 #define COLUMNS_MAX 400
 #define COLUMNS_USUAL 80 /* The width if there is no terminal. */
 

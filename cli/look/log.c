@@ -16,7 +16,7 @@
 
 #define SECOND INT64_C(1000000000)
 
-/* How often to check whether the output still has a reader. */
+/* How often to check whether the reader of the output, such as a pipe, is still there. */
 #define LOOK_MS 500
 
 /* The width of the time column. An event's text stays to the right of it. */
@@ -29,7 +29,11 @@ struct choice {
     char *const *names;
     size_t name_count;
     size_t last; /* The number of past events to show, or SIZE_MAX for all. */
-    char **held; /* The lines of past events, buffered until it is known which are the last. */
+    /*
+     * The lines of past events. They are buffered until the replay ends, because only the last ones
+     * are shown.
+     */
+    char **held;
     size_t count, room;
 };
 
@@ -103,8 +107,9 @@ static bool is_chosen(const struct choice *choice, const struct lyd_node *event)
 {
     const char *name = LYD_NAME(event);
     /*
-     * JSON output is for programs, so it keeps events that repeat each other. Events about
-     * sessions, including this one, are noise in both formats.
+     * Leave out noise. In JSON, which is for programs, only the events about NETCONF sessions count
+     * as noise, including those about this session. The text output also leaves out events that
+     * repeat another event.
      */
     const bool noise = terminal.json
                            ? !strncmp(name, "netconf-session-", strlen("netconf-session-"))
@@ -132,7 +137,9 @@ static void take_event(struct choice *choice, const char *when, const struct lyd
     free(line);
 }
 
-/* End the replay: print the last of the buffered events, and stop buffering. */
+/*
+ * End the replay of past events: print the final `choice->last` buffered lines, and stop buffering.
+ */
 static void show_held(struct choice *choice)
 {
     for (size_t i = 0; i < choice->count; i++) {

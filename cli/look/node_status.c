@@ -1,5 +1,6 @@
 /*
- * Read the node's status for the commands, and print the tables of its conditions.
+ * Read the node's status for the commands, and print the tables of its conditions, which are its
+ * faults and notices.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -80,13 +81,14 @@ void look_node_status_free(struct look_node_status *node_status)
 /* Printing the conditions. */
 
 /*
- * Return whether a condition's path (view_path()) names a list entry that is not among the entries
- * in 'node'.
+ * Return whether a condition belongs to an object that is not shown: its `path`, as view_path()
+ * gives it, names a list entry that is missing from the tree `node`.
  */
 static bool is_of_another(const char *path, const struct lyd_node *node)
 {
     const size_t length = strlen(LYD_NAME(node));
-    if (strcmp(LYD_NAME(node), "status") != 0) { /* View paths omit the container "status". */
+    /* view_path() leaves containers named "status" out of a path. */
+    if (strcmp(LYD_NAME(node), "status") != 0) {
         if (strncmp(path, LYD_NAME(node), length) != 0 || path[length] != *VIEW_STEP)
             return false;
         path += length + 1;
@@ -126,8 +128,8 @@ static bool is_chosen(const struct view_condition *condition, const struct look_
 }
 
 /*
- * Print a table of the chosen conditions: the notes if notes is true, otherwise the faults (the
- * "reasons" of the status).
+ * Print a table of the selected conditions. If `notes` is true, print the notices that are not
+ * faults. Otherwise print the faults, which the status calls "reasons".
  * @param more How many further conditions the agent has left out of its list.
  */
 static void show_list(const struct view_status *node_status, const struct look_choice *choice,

@@ -150,7 +150,10 @@ static size_t keep_named(const struct view_table *table, const struct lyd_node *
     struct view_rows rows = {0};
     size_t kept = 0;
     if (strchr(table->objects, '[') && strchr(table->objects, '[') == strrchr(table->objects, '['))
-        /* Objects of nested lists are kept or removed together with their parents. */
+        /*
+         * Only tables of a top-level list are filtered. Objects of nested lists are kept or removed
+         * together with their parents.
+         */
         view_rows_add(&rows, table, top, node_status);
     for (size_t i = 0; i < rows.count; i++) {
         const struct view_row *row = &rows.list[i];

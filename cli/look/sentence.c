@@ -25,8 +25,8 @@
 #define TERMS "[ until {until}][: {reason}]"
 
 /*
- * The general sentence templates. An engine that has a struct view_section supplies its own
- * templates there.
+ * The sentence templates for general events. An engine can supply the templates for its own events
+ * in its struct view_section.
  */
 static const struct event_sentence sentences[] = {
     {"real-server-state-change", "cause", "flap-damping",
@@ -124,7 +124,7 @@ static const char *describe_cause(const char *cause)
     return cause;
 }
 
-/* Write a text, and reword any YANG paths in it for people. */
+/* Write a text, with each YANG path in it replaced by readable words. */
 static void write_message(FILE *out, const char *text)
 {
     char *words = wording_of_message(text);
@@ -132,7 +132,10 @@ static void write_message(FILE *out, const char *text)
     free(words);
 }
 
-/* Write a leaf's value in a form for people. @param leaf The leaf's schema node. May be NULL. */
+/*
+ * Write a leaf's value in a human-readable form.
+ * @param leaf The leaf's schema node. May be NULL.
+ */
 static void write_value(FILE *out, const struct lysc_node *leaf, const char *value)
 {
     const struct lysc_type *type = leaf ? value_type(leaf) : NULL;
@@ -178,9 +181,9 @@ struct changes {
 };
 
 /*
- * Count a change and write its verb and path, unless it repeats the previous path or exceeds the
- * limit.
- * @return Whether the change was written, so that the caller should add its values.
+ * Count one change of a commit. Write its verb and path, unless it repeats the previous path or the
+ * sentence already names the maximum number of changes.
+ * @return Whether the change was written. The caller then adds the old and new values.
  */
 static bool begin_change(struct changes *changes, const char *verb, const char *path)
 {
@@ -309,8 +312,9 @@ bool sentence_is_noise(const struct lyd_node *event)
 {
     const char *name = LYD_NAME(event), *alarm = data_identity(event, "alarm-type-id");
     /*
-     * At every start of the agent, each backend reports that it is up, so only the event of
-     * "access" is shown. A backend that goes down raises an alarm anyway.
+     * Each backend reports that it is up whenever the agent starts. Show only the event of the
+     * backend "access", as "The agent has started". A backend that goes down is not missed, because
+     * it also raises an alarm.
      */
     if (!strcmp(name, "backend-status-change"))
         return !data_is(event, "name", "access");

@@ -35,8 +35,12 @@ static void show_value(const struct lyd_node *leaf)
     }
     terminal_print(STRONG, " %s", value);
     if (units && isdigit((unsigned char)*value) &&
-        quantity_write("1", units, quantity)) /* Print the unit only if it is a unit of measure, not
-                                                 the name of what is counted. */
+        quantity_write("1", units,
+                       /*
+                        * Print the unit only if it is a unit of measure, such as seconds, rather
+                        * than the name of the things counted.
+                        */
+                       quantity))
         terminal_print(PLAIN, " %s", quantity_name(units));
 }
 
@@ -138,8 +142,8 @@ static size_t count_lines(const struct lyd_node *node)
 }
 
 /*
- * List the top-level containers and their sizes. A terminal gets this list because the full data
- * has thousands of lines. Scripts get the full data.
+ * List the top-level containers and their sizes. On a terminal, 'noria show' prints this list,
+ * because the full data has thousands of lines. Scripts get the full data.
  */
 static void show_parts(const struct lyd_node *data)
 {
@@ -165,8 +169,8 @@ static void show_parts(const struct lyd_node *data)
 }
 
 /*
- * Return the command that is meant in "show config", "show servers" and the like, or NULL. These
- * command names are not names of data.
+ * Return the command that the user means by "show config", "show servers" and the like, or NULL for
+ * any other word. No data node has one of these names, so there is no ambiguity.
  */
 static const struct command *command_behind_show(const char *word)
 {

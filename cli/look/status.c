@@ -33,8 +33,8 @@ struct node_state {
     const struct lyd_node *agent, *alarms;
     struct view_status node_status;
     /*
-     * All conditions of the displayed rows. Used only if the agent has truncated the lists in
-     * node_status.
+     * The node's status with all conditions (faults and notices) of the displayed objects. It is
+     * used only if the agent has truncated the lists in `node_status`.
      */
     struct view_status uncut;
     uint64_t server_count;
@@ -81,9 +81,10 @@ static bool has_all_servers(const struct node_state *state)
 }
 
 /*
- * If the agent has truncated the status's lists of conditions, read all conditions of the sections
- * that will be printed. Virtual servers are skipped if there are many: then only those are printed
- * whose most severe condition is in the truncated list.
+ * If the agent has truncated the lists of conditions (faults and notices) in the node's status,
+ * read all conditions of the sections that will be printed. If there are many virtual servers, skip
+ * their section. Only faulty servers are then printed, and the truncated list already has the worst
+ * condition of each of them.
  */
 static bool read_uncut(struct session *session, struct node_state *state)
 {

@@ -112,8 +112,8 @@ static void wait_for_key(struct top *top, int64_t taken)
 }
 
 /*
- * Poll and print repeatedly, until the user quits or the rounds are over. On a terminal, use the
- * alternate screen and read keys without waiting for Enter.
+ * Poll and print repeatedly, until the user quits or the requested number of polls is reached. On a
+ * terminal, use the alternate screen and read keys without waiting for Enter.
  */
 static enum status look_again(struct session *session, struct top *top)
 {

@@ -34,10 +34,10 @@ void archive_free(struct archive *archive);
 /**
  * Run a program and wait until it exits, for 20 seconds at most.
  * @param input The descriptor for its standard input, or -1 for /dev/null.
- * @param output The descriptor for its standard output, and also for its standard error if input is
- *     -1.
- * @return Whether it exited with status 0. If not, errno says why it could not be started, or is 0
- *     if it ran and had to report the error itself.
+ * @param output The descriptor for its standard output, and also for its standard error if `input`
+ *     is -1.
+ * @return Whether the program exited with status 0. If it could not be started, errno says why. If
+ *     it ran and failed, errno is 0, and reporting the error is left to the program.
  */
 bool archive_run(const char *const *arguments, int input, int output);
 

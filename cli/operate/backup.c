@@ -42,8 +42,8 @@ static enum outcome begin_request(struct session *session, const char *name,
 }
 
 /*
- * Atomically replace the named file with one that holds the bytes and that only its owner can read.
- * The name "-" means standard output.
+ * Atomically replace the file `name` with a new file that contains `bytes` and is readable only by
+ * its owner. The name "-" means standard output.
  * @return False on failure, with errno set.
  */
 static bool save(const char *name, const struct lyd_value_binary *bytes)
@@ -98,7 +98,7 @@ enum status operate_backup(struct session *session, int argc, char **argv)
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
-/* noria restore. */
+/* The command "noria restore". */
 
 /*
  * The SNMP engine ID and the latest revision in the history. They distinguish one node from
@@ -226,8 +226,8 @@ static enum outcome restore(struct session *session, const char *data, size_t si
                             const struct lyd_node *backup, bool force, struct error *err)
 {
     enum outcome outcome = send_restore(session, data, size, force ? "force" : NULL, NULL, err);
-    if (outcome != DONE && session_is_open(session)) /* A closed session is no error: the agent has
-                                                        restarted before it could reply. */
+    /* A closed session is no error: the agent has restarted before it could reply. */
+    if (outcome != DONE && session_is_open(session))
         return outcome;
     error_clear(err);
     return await_start(session, backup, err);

@@ -47,8 +47,8 @@ static void show_output(struct lyd_node *operation, bool secrets)
 }
 
 /*
- * After an action, print how long the operator's order on the action's parent node lasts, if that
- * node has an order.
+ * After an action, print how long the resulting operator's order (an override, such as a drain)
+ * lasts. Print nothing if the action's parent node has no order.
  */
 static void show_order(struct session *session, struct lyd_node *action)
 {
@@ -77,7 +77,11 @@ enum status operate_call(struct session *session, int argc, char **argv)
     struct error err = {0};
     struct lyd_node *reply = NULL;
     bool secrets = command_take_option(&argc, argv, SECRETS) ||
-                   terminal.secrets; /* At the interactive prompt, the option is still in argv. */
+                   /*
+                    * Try to take the option from `argv`, because the interactive prompt does not
+                    * remove it beforehand.
+                    */
+                   terminal.secrets;
     struct draft draft = {.ctx = session_schema(session, &err), .calls = true};
     enum outcome outcome = draft.ctx ? draft_set(&draft, argv + 1, (size_t)argc - 1, &err) : FAILED;
     if (outcome == DONE)

@@ -86,7 +86,7 @@ static bool is_shortage(const char *kind)
            !strcmp(kind, "descriptors-low");
 }
 
-/* Add a line for each condition in the agent's status that no other check covers. */
+/* Add an output line for each fault or notice in the node's status that no other check covers. */
 static void check_findings(struct diagnosis *diagnosis, const struct view_status *node_status)
 {
     static const struct {
@@ -117,8 +117,8 @@ static void check_findings(struct diagnosis *diagnosis, const struct view_status
 }
 
 /*
- * If the agent's status for the virtual server is worse than all lines so far, add a line for it.
- * The diagnosis must never look better than the status.
+ * If the agent rates the virtual server worse than every output line so far, add a line with the
+ * agent's reason. The diagnosis must never look better than the node's status.
  */
 static void check_node_status(struct diagnosis *diagnosis, const struct view_status *node_status)
 {
@@ -130,8 +130,8 @@ static void check_node_status(struct diagnosis *diagnosis, const struct view_sta
 }
 
 /*
- * Return whether the whole host with this address is being drained. If so, a real server's order
- * comes from the host, and is not its own.
+ * Return whether an operator has drained the whole host with this address. A real server at that
+ * address then inherits the drain from the host.
  */
 static bool is_of_host(struct session *session, const char *address)
 {
@@ -153,8 +153,8 @@ static bool has_enabled_real(const struct lyd_node *server)
 }
 
 /*
- * Add the last cell of a line: the advised command that changes a real server and commits the
- * change.
+ * Add the last cell of an output line, which advises the commands that change a real server and
+ * commit the change.
  */
 static void advise_change(struct diagnosis *diagnosis, const struct lyd_node *real,
                           const char *verb, const char *words)
@@ -182,8 +182,8 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
         return;
     }
     /*
-     * If all real servers are disabled or unknown, the line about the virtual server already says
-     * why.
+     * Skip real servers that are active, disabled or in an unknown state. If they are all disabled
+     * or unknown, the output line about the virtual server already says why.
      */
     if (data_is(real, "enabled", "false") || !strcmp(state, "active") || !*state ||
         !strcmp(state, "disabled") || !strcmp(state, "unknown"))
@@ -270,10 +270,10 @@ static bool is_tcp(const struct lyd_node *server)
 }
 
 /*
- * Advise a health check via the virtual address if real servers lack one. The advice is to add a
- * new check, so that the existing checks keep working whatever happens to it. Where the node has
- * the virtual address itself, the check needs two sysctl settings. They are written with slashes,
- * because an interface name may contain a dot.
+ * Advise a health check via the virtual address if real servers lack such a check. The advice adds
+ * a new check instead of changing an existing one, so the existing checks keep working in any case.
+ * If this node has the virtual address itself, the new check needs two sysctl settings. Their names
+ * are written with slashes, because an interface name may contain a dot.
  */
 static void check_ways(struct diagnosis *diagnosis, bool local)
 {
@@ -357,9 +357,9 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
 /* Checks that inspect this node directly. */
 
 /*
- * Return whether a real server itself has the source address from which this node reaches it. The
- * errors of its health checks are searched too, because they also cover the addresses of other
- * virtual servers.
+ * Return whether the real server at `address` also has the source address that this node uses to
+ * reach it, so that its replies never come back. That source address may belong to another virtual
+ * server. Only the errors of the health checks reveal this case, so they are searched too.
  */
 static bool has_source(const struct diagnosis *diagnosis, const char *address,
                        char source[NODE_ADDRESS_SIZE])
@@ -389,7 +389,7 @@ static void check_answers(struct diagnosis *diagnosis)
     DATA_FOR(diagnosis->server, "real-server", real) {
         if (!peers || data_is(real, "enabled", "false"))
             continue;
-        /* With port 0, a connection keeps the virtual port. */
+        /* If the real server's port is 0, clients reach it on the virtual server's port. */
         const struct lyd_node *ported = data_number(real, "port") ? real : diagnosis->server;
         if (is_tcp(diagnosis->server) && data_number(ported, "port"))
             peers[count++] = (struct node_peer){.address = data_text(real, "address"),
@@ -511,8 +511,8 @@ static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
 
 /*
  * Enter the network namespace of the virtual server's director.
- * @return Whether the node can be inspected directly. False if the agent is on another node, or if
- *     the namespace cannot be entered.
+ * @return Whether this process can inspect the director's network directly. False if the agent is
+ *     on another node, or if the namespace cannot be entered.
  */
 static bool enter_director(struct diagnosis *diagnosis)
 {

@@ -57,7 +57,8 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
         table_cell(diagnosis->table, PLAIN, "is not on this node%s%s",
                    missing ? ": there is no interface " : "", missing ? wanted : "");
         /*
-         * An address outside the node's subnets must be routed to the node, so advise "lo" for it.
+         * Advise the interface that has the address's subnet. An address outside the node's subnets
+         * reaches the node by routing, so it belongs on "lo".
          */
         table_cell(diagnosis->table, PLAIN,
                    "noria set virtual-server %s bind-address interface %s; noria commit",
@@ -114,8 +115,9 @@ static void check_source_addresses(struct diagnosis *diagnosis)
 }
 
 /*
- * Add the line that says where a service's virtual address is.
- * @param service The virtual server, or one member of it if it is a group of services.
+ * Add the output line that says where a service's virtual address is.
+ * @param service The virtual server, or an entry of its list "member" if it groups several
+ *     services.
  */
 static void check_service(struct diagnosis *diagnosis, const struct lyd_node *service)
 {

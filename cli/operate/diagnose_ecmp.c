@@ -37,8 +37,8 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
     if (!*status)
         return;
     /*
-     * An absent address is only a warning here, since it may be on the VRRP master. Other lines
-     * report whether its absence is a fault.
+     * A route that is withheld because its address is absent is only a warning, since the address
+     * may be on the VRRP master. Other output lines report whether the absent address is a fault.
      */
     const bool benign = drained || !strcmp(status, "not-ready") || !strcmp(status, "waiting") ||
                         !strcmp(status, "address-absent");
@@ -48,8 +48,8 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
                                   : STATUS_CRITICAL,
                          "announce");
     /*
-     * Take the advice from the agent's reason text. Only the agent knows which address of a
-     * firewall-mark service is missing, and in which namespace.
+     * Take the advised command from the agent's reason text, where it follows "; run". Only the
+     * agent knows which address of a firewall-mark service is missing, and in which namespace.
      */
     const char *reason = data_text(announce, "reason");
     const char *advice = strcmp(status, "address-absent") ? NULL : strstr(reason, RUN);
@@ -156,9 +156,9 @@ static void check_daemon(struct diagnosis *diagnosis, const struct lyd_node *rou
 /* Checks of whether connections survive a move to another director. */
 
 /*
- * Check that all directors choose the same real server, which needs the scheduler mh. With
- * persistence, mh must not hash the port: a client is tied to a real server by its first
- * connection, which another director has not seen.
+ * Check that all directors choose the same real server for a connection, which needs the scheduler
+ * mh (Maglev hashing). With persistence, mh must not hash the client's port. Otherwise the choice
+ * would depend on the port of the client's first connection, which another director has not seen.
  */
 static void check_scheduler(struct diagnosis *diagnosis)
 {
@@ -199,8 +199,8 @@ static void check_method(struct diagnosis *diagnosis)
 }
 
 /*
- * Return whether a virtual server, or any member of it, serves the protocol. A service with no
- * configured protocol, such as a firewall mark, counts as TCP.
+ * Return whether a virtual server, or any of its member services, uses the protocol. A service with
+ * no configured protocol, such as a firewall mark, counts as TCP.
  */
 static bool serves_protocol(const struct lyd_node *server, const char *protocol)
 {
@@ -275,8 +275,8 @@ static void check_own_ports(struct diagnosis *diagnosis)
 }
 
 /*
- * Compare two directors' copies of a virtual server. Return the first real server of one that has a
- * different effective weight in other, or NULL.
+ * Compare two directors' copies of a virtual server. Return the first real server in `one` whose
+ * effective weight is different in `other`, or NULL.
  */
 static const struct lyd_node *find_difference(const struct lyd_node *one,
                                               const struct lyd_node *other)
@@ -325,8 +325,8 @@ static void compare_servers(struct diagnosis *diagnosis, const struct lyd_node *
 }
 
 /*
- * Compare the virtual server with its copy on another member of the device group. A member on which
- * the virtual server is not placed is skipped.
+ * Compare the virtual server with its copy on another member of the device group. Skip a member
+ * that does not have the virtual server.
  */
 static enum status compare_member(struct session *there, const void *arg)
 {
@@ -418,8 +418,8 @@ void diagnosis_check_source(struct diagnosis *diagnosis)
 
 /*
  * Print the commands that give a real server one virtual address.
- * @param range The member of the virtual server that has the address, and that may define an
- *     address range. NULL for a single address.
+ * @param range The entry of the virtual server's list "member" that has the address, and that can
+ *     define an address range. NULL for the virtual server's single address.
  */
 static void print_address(const char *address, const struct lyd_node *range, size_t *count,
                           bool *arp)

@@ -28,10 +28,16 @@
 #define VRRP_PROTOCOL 112
 #define SYNC_GROUP "224.0.0.81"
 #define SYNC_PORT 8848
-/* The maximum number that is traced of each of these: members, ports, real servers, interfaces. */
+/*
+ * The maximum number of member services, ports, real servers or interfaces that are traced. The
+ * limit applies to each kind separately.
+ */
 #define FOLLOWED_MOST 16
 
-/* The kinds of packet in a connection, in the order in which they are sent. */
+/*
+ * The kinds of packet in a connection, in the order in which they are sent. "Onward" means
+ * forwarded by IPVS to the real server.
+ */
 enum leg { FIRST, ONWARD, REPLY, LATER, LATER_ONWARD, CLOSING, LEGS };
 
 /* A traced packet that the firewall would drop. */
@@ -96,8 +102,8 @@ static struct firewall_packet follow(struct survey *survey, enum leg leg, bool n
 }
 
 /*
- * Return the outer packet that tunnels a request to a real server. The real server's own tunnel
- * settings apply, or else those of the virtual server.
+ * Return the outer packet that tunnels a request to a real server. Use the real server's tunnel
+ * settings if it has any, and otherwise the virtual server's.
  */
 static struct firewall_packet wrap(const struct diagnosis *diagnosis, const struct lyd_node *real,
                                    struct firewall_packet inner)
@@ -176,7 +182,8 @@ static void follow_connection(struct survey *survey, const struct lyd_node *real
 
 /*
  * Trace connections from one virtual port to the enabled real servers.
- * @param service The virtual server, or one member of it if it is a group of services.
+ * @param service The virtual server, or an entry of its list "member" if it groups several
+ *     services.
  */
 static void follow_port(struct survey *survey, const struct lyd_node *service, const char *port)
 {
@@ -198,9 +205,10 @@ static void follow_port(struct survey *survey, const struct lyd_node *service, c
 }
 
 /*
- * Trace connections to a service's port and extra ports. A firewall mark does not say which
- * protocol it carries, so it is traced, as TCP, only if the agent reports unanswered clients: the
- * agent detects those only for protocols with connections.
+ * Trace connections to a service's port and extra ports. The protocol of a firewall-mark service is
+ * unknown. Such a service is traced only if the agent reports that its clients get no replies. It
+ * is then traced as TCP, because the agent detects this fault only for connection-oriented
+ * protocols.
  */
 static void follow_service(struct survey *survey, const struct lyd_node *service)
 {
@@ -360,11 +368,11 @@ static bool may_have_clients(const struct ifaddrs *link)
 }
 
 /*
- * Trace connections from each interface on which clients may arrive, and add the resulting line.
- * Clients of a routed virtual address may arrive on any interface. A drop is then a fault if it
- * happens on all interfaces, and otherwise a warning if it happens on the interface of the default
- * route.
- * @return Whether the packets pass.
+ * Trace connections from each interface on which clients may arrive, and add an output line with
+ * the result. If the virtual address is routed to this node, clients may arrive on any interface.
+ * In that case, a drop on all interfaces is a fault, and a drop on the default route's interface is
+ * a warning.
+ * @return Whether the packets pass the firewall.
  */
 static bool check_interfaces(struct survey *survey, const struct ifaddrs *links)
 {
@@ -399,9 +407,9 @@ static bool check_interfaces(struct survey *survey, const struct ifaddrs *links)
 /* -- Other packets that a virtual server depends on -- */
 
 /*
- * Trace an incoming packet through the prerouting and input hooks, and return the drop only if it
- * is certain. The packet's sender is unknown here, and a tight firewall may have a rule that
- * accepts just that sender.
+ * Trace an incoming packet through the prerouting and input hooks. Return a drop only if it is
+ * certain: the packet's sender is unknown here, and a strict firewall may have a rule that accepts
+ * just that sender.
  */
 static struct firewall_drop receive(const struct survey *survey, struct firewall_packet packet,
                                     int32_t last)
@@ -462,9 +470,9 @@ static bool is_checked_by_virtual_address(const struct lyd_node *real)
 }
 
 /*
- * Check that the firewall passes the replies to health checks via the virtual address. Such a reply
- * comes from the virtual address, and IPVS makes conntrack forget these checks just like clients'
- * connections.
+ * Check that the firewall passes the replies to health checks that are sent to the virtual address.
+ * These replies have the virtual address as their source. They do not count as established, because
+ * IPVS removes the conntrack entries of the checks, as it does for clients' connections.
  */
 static void check_checks(const struct survey *survey)
 {
@@ -515,9 +523,10 @@ static const char *group_of(const struct lyd_node *vrrp, const struct lyd_node *
 }
 
 /*
- * Check that the firewall passes VRRP advertisements. The other instances count too, since any of
- * them may hold the real servers' gateway address. With a virtual MAC, two interfaces receive the
- * advertisements, so the interface is left unspecified.
+ * Check that the firewall passes VRRP advertisements. Check all instances, not only the one with
+ * the virtual address, since any of them may hold the real servers' gateway address. With a virtual
+ * MAC, two interfaces receive the advertisements, so the traced packet's interface is left
+ * unspecified.
  */
 static void check_advertisements(const struct survey *survey)
 {

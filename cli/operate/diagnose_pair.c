@@ -13,7 +13,7 @@
 /*
  * The advised values, in seconds. The master synchronises each busy connection again every
  * REFRESH_PERIOD. A node that comes back waits for HOLD_TIME before it preempts, so that it has
- * learnt all of them.
+ * received all busy connections by then.
  */
 #define REFRESH_PERIOD 4
 #define HOLD_TIME 12
@@ -44,9 +44,10 @@ static bool is_real_server_too(const struct diagnosis *diagnosis)
 }
 
 /*
- * Warn if this node, as VRRP backup and real server, would send packets back to the master. The
- * remedy is backup_only. It takes effect only while the backup sync daemon runs, and must not take
- * effect on the master, so the daemons have to follow VRRP.
+ * Warn if this node, being both VRRP backup and a real server, would send packets back to the
+ * master in a loop. The remedy is the IPVS parameter backup_only, which takes effect only while the
+ * backup sync daemon runs. It must not take effect on the master, so the sync daemons must start
+ * and stop with the VRRP state.
  */
 static void check_loop(struct diagnosis *diagnosis, const struct lyd_node *instance,
                        const struct lyd_node *director)
@@ -75,8 +76,8 @@ static void check_loop(struct diagnosis *diagnosis, const struct lyd_node *insta
 }
 
 /*
- * Write the commands that delete each member's own value of a VRRP leaf, because these values would
- * override the value that the group shares.
+ * Write the commands that delete the per-member overrides of a VRRP leaf, because they would take
+ * precedence over the value that the group shares.
  */
 static void advise_members(FILE *out, const struct lyd_node *rows, const char *name,
                            const char *leaf, const char *words)
@@ -90,9 +91,10 @@ static void advise_members(FILE *out, const struct lyd_node *rows, const char *n
 }
 
 /*
- * Write the commands that give a VRRP instance a hold time. They also set initial-state to backup,
- * because keepalived gives an initial master no hold time. They cover all members of the group,
- * because a commit applies to all of them.
+ * Write the commands that give a VRRP instance a hold time, which delays preemption. The commands
+ * also set initial-state to backup, because keepalived ignores the hold time of an instance that
+ * starts as master. They remove the overrides of every group member, because a commit applies to
+ * the whole group.
  */
 static void advise_hold(FILE *out, struct session *session, const char *name)
 {
@@ -108,9 +110,9 @@ static void advise_hold(FILE *out, struct session *session, const char *name)
 }
 
 /*
- * Warn if a director that comes back would take the address before it has learnt the open
- * connections. The kernel synchronises connections at fixed intervals only if it does not do so by
- * packet counts (sync-threshold and sync-period are 0).
+ * Warn if a director that comes back would take the virtual address before it has received the open
+ * connections. The kernel synchronises connections at fixed intervals only if synchronisation by
+ * packet count is off (sync-threshold and sync-period are 0).
  */
 static void check_return(struct diagnosis *diagnosis, const struct lyd_node *instance,
                          const struct lyd_node *director)

@@ -16,13 +16,23 @@ struct diagnosis {
     struct table *table;
     enum status worst;
     bool gateway_elsewhere; /**< Another node seems to get the real servers' replies. */
-    bool unanswered;        /**< The virtual server has the condition no-replies. */
-    const char *silence;    /**< The text of the condition replies-missing, or "". */
-    bool holds_address;     /**< This node has one of the virtual server's addresses. */
+    /**
+     * The agent reports that the virtual server's clients get no replies (the fault "no-replies").
+     */
+    bool unanswered;
+    /**
+     * The text of the agent's fault "replies-missing", which names the real servers that do not
+     * reply, or "".
+     */
+    const char *silence;
+    bool holds_address; /**< This node has one of the virtual server's addresses. */
     /** A firewall drops the replies to health checks via the virtual address. */
     bool drops_checks;
     char interface[NODE_INTERFACE_SIZE]; /**< The interface that has the IPv4 virtual address. */
-    /** The VRRP data. NULL unless the virtual server is in the director "main". */
+    /**
+     * The VRRP data. NULL unless the virtual server belongs to the director "main", the only one
+     * whose namespace runs VRRP.
+     */
     const struct lyd_node *vrrp;
     /** The list entry of the virtual server's director, or NULL if there is none. */
     const struct lyd_node *director;
@@ -95,7 +105,7 @@ void diagnosis_check_firewall(struct diagnosis *diagnosis);
 bool diagnosis_source_nat_is_untried(const struct diagnosis *diagnosis);
 
 /**
- * Add the advice, the last cell, to a line about replies that do not come back. Defined in
+ * Add the last cell, the advice, to an output line about replies that do not come back. Defined in
  * diagnose_rules.c.
  */
 void diagnosis_advise_way_back(struct diagnosis *diagnosis);

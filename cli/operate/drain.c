@@ -1,6 +1,6 @@
 /*
- * noria drain and noria resume: give or cancel an order for one real server, for all real servers
- * of a virtual server, or for a host.
+ * noria drain and noria resume: drain real servers, or cancel an operator's order such as a drain.
+ * The target is one real server, all real servers of a virtual server, or a host.
  */
 #include <getopt.h>
 #include <inttypes.h>
@@ -37,13 +37,20 @@ struct target {
     char *address, *port;
     const char *reason;      /* may be NULL */
     struct format timeout;   /* in seconds; empty if not given */
-    struct format host_text; /* the buffer that host points to */
+    struct format host_text; /* The buffer that `host` points to. */
     struct format server_text;
-    char replaced[512]; /* Describes another user's order that this drain replaces, or is "". */
+    /*
+     * A description of another user's order (such as an earlier drain) that this drain replaces, or
+     * "".
+     */
+    char replaced[512];
     bool wait;
-    /* How many real servers of the virtual server had an order before the command. */
+    /*
+     * How many of the virtual server's real servers were under an operator's order, such as a
+     * drain, before this command.
+     */
     size_t orders;
-    bool lacking; /* Some member of the device group has not received the order. */
+    bool lacking; /* Some member of the device group has not received the drain or resume. */
 };
 
 static void target_clear(struct target *target)
@@ -93,7 +100,8 @@ static enum status find_real(const struct lyd_node *server, const char *word, st
 }
 
 /*
- * If another user gave the order that this drain replaces, describe that order in target->replaced.
+ * If this drain replaces an order that another user gave, such as an earlier drain, describe that
+ * order in target->replaced.
  * @param order A node with the leaves owner, reason and since. May be NULL.
  */
 static void note_replaced(struct session *session, const struct lyd_node *order, const char *kind,
@@ -269,7 +277,7 @@ static enum outcome read_server(struct session *session, const struct target *ta
     return DONE;
 }
 
-/* Poll once a second until all real servers have drained, or until the order has been cancelled. */
+/* Poll once a second until all real servers have drained, or until the drain has been cancelled. */
 static enum status wait_for_end(struct session *session, const struct target *target)
 {
     struct progress last = {.connections = UINT64_MAX};
@@ -301,8 +309,8 @@ static enum status wait_for_end(struct session *session, const struct target *ta
 }
 
 /*
- * Wait for the drain to finish on another member of the device group. A member on which the real
- * server is not placed has nothing to drain.
+ * Wait for the drain to finish on another member of the device group. A member that does not have
+ * the real server has nothing to drain.
  */
 static enum status wait_for_member(struct session *session, const void *arg)
 {
@@ -382,8 +390,9 @@ enum status operate_drain(struct session *session, int argc, char **argv)
 }
 
 /*
- * Print what a resume has done. The action on a whole virtual server succeeds even if there was no
- * order to cancel, so count the orders again to find out.
+ * Print the result of 'noria resume'. For a whole virtual server, the action succeeds even if there
+ * was no drain or other order to cancel. Count the orders again to find out whether any was
+ * cancelled.
  */
 static void print_resumed(struct session *session, const struct target *target)
 {

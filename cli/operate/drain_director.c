@@ -60,9 +60,9 @@ static enum status call(struct session *session, const char *rpc,
 }
 
 /*
- * Read the order that drains a director.
+ * Read a director's drain order, which records who drained it, why, and until when.
  * @param[out] directors The tree that was read, which the caller frees with lyd_free_all().
- * @return The order's node in that tree, or NULL if there is no order or it cannot be read.
+ * @return The order's node in that tree, or NULL if the director is not drained or the read fails.
  */
 static const struct lyd_node *read_order(struct session *session, const char *name,
                                          struct lyd_node **directors)
@@ -76,8 +76,8 @@ static const struct lyd_node *read_order(struct session *session, const char *na
 }
 
 /*
- * Print a line with an order's owner and reason, such as "BEFORE root (new disk) AFTER". Print
- * nothing if order is NULL.
+ * Print a line that says who ordered a drain and why, such as "BEFORE root (new disk) AFTER". Print
+ * nothing if `order` is NULL.
  */
 static void print_order(const char *before, const struct lyd_node *order, const char *after)
 {
@@ -88,7 +88,7 @@ static void print_order(const char *before, const struct lyd_node *order, const 
 }
 
 /*
- * Send the drain order, and report an earlier order if there was one.
+ * Send the request to drain a director, and tell the user if the director was already drained.
  * @param[out] until When the drain ends, or empty if it has no end.
  */
 static enum status give_order(struct session *session, const struct director_drain *drain,
@@ -111,7 +111,7 @@ static enum status give_order(struct session *session, const struct director_dra
 }
 
 /*
- * Warn if a drain has withdrawn no routes, or not all of them. The order stays in force in either
+ * Warn if a drain has withdrawn no routes, or not all of them. The director stays drained in either
  * case.
  */
 static enum status check_routes(struct session *session, const char *name)
@@ -351,8 +351,9 @@ static const struct lyd_node *find_member(const struct lyd_node *group, const ch
 }
 
 /*
- * Draining a host affects only its real servers, on purpose. If it also withdrew routes,
- * maintenance of a web server that runs on the only director would take the whole service down.
+ * By design, draining a host affects only its real servers. If it also withdrew the host's routes,
+ * then maintenance of a web server that runs on the only director would take the whole service
+ * down.
  */
 void director_mention(struct session *session, const char *host)
 {

@@ -10,13 +10,13 @@
 /** The XML namespace of the YANG module noria-announce. */
 #define ANNOUNCE_NAMESPACE "urn:noria:yang:noria-announce"
 
-/** The parameters of an order to drain a director. The struct owns none of its strings. */
+/** The parameters for draining a director. The struct owns none of its strings. */
 struct director_drain {
     const char *name;
     const char *reason;   /**< May be NULL. */
-    const char *duration; /**< In seconds. NULL means until the order is cancelled. */
+    const char *duration; /**< In seconds. NULL means until the drain is cancelled. */
     /**
-     * The command that the user is told will end the drain. NULL means 'noria resume --director'.
+     * The command to show to the user for ending the drain. NULL means 'noria resume --director'.
      */
     const char *ending;
     bool force; /**< Skip the check that the members of the group are ready. */
@@ -48,8 +48,8 @@ enum status director_resume_all(struct session *session, bool force, bool *found
 void director_mention_drains(struct session *session);
 
 /**
- * Suggest the option --director if an argument of drain or resume that names no virtual server
- * seems to mean a director.
+ * Suggest the option --director if `word` seems to mean a director. `word` is an argument of
+ * 'drain' or 'resume' that matched no virtual server.
  */
 void director_mention_option(struct session *session, const char *command, const char *word);
 

@@ -1,9 +1,9 @@
 /*
  * noria fail-over: hand the addresses of VRRP instances to another node, until 'noria resume'.
  *
- * A VRRP backup sends nothing, so only an attempt shows whether one exists. The first order
- * therefore expires by itself. A second order makes it permanent once another node has been heard
- * as master.
+ * A VRRP backup sends no packets, so the only way to find out whether one exists is to try a
+ * fail-over. The first fail-over request therefore expires by itself. Once another node has
+ * advertised as master, a second request makes the fail-over permanent.
  */
 #include "cli/operate/fail_over.h"
 
@@ -23,7 +23,8 @@
 #define LOOK_MS 100
 
 /*
- * The time, on top of one advertise-interval, for a peer to take over and for the agent to hear it.
+ * How long to wait, in addition to one advertise-interval, for a peer to take over and for its
+ * advertisement to reach the agent.
  */
 #define PATIENCE_MS 3000
 
@@ -131,9 +132,9 @@ static struct format wait_for_successor(struct session *session, const char *nam
 }
 
 /*
- * Return whether this node may have to hold an instance's addresses. Besides a master, that
- * includes a backup, which may be about to take over from a dead master, and an instance whose
- * fail-over order will expire.
+ * Return whether this node may have to hold a VRRP instance's addresses. This is true of a master,
+ * of a backup (which may be about to take over from a dead master), and of an instance whose
+ * fail-over is temporary and will expire.
  */
 static bool may_be_needed(const struct lyd_node *instance)
 {
@@ -142,8 +143,9 @@ static bool may_be_needed(const struct lyd_node *instance)
 }
 
 /*
- * Wait until this node has released the volumes that follow a VRRP instance. If it cannot, cancel
- * the fail-over, since the addresses are useless to the new master without the volumes.
+ * Wait until this node has released the volumes that move with a VRRP instance. If it cannot
+ * release them, cancel the fail-over, since the addresses are useless to the new master without the
+ * volumes.
  */
 static enum status await_volumes(struct session *session, const char *name)
 {
@@ -182,8 +184,8 @@ static enum status hand_over(struct session *session, const struct lyd_node *ins
         return look_worse(status, STATUS_WARNING);
     }
     /*
-     * Make the order permanent. A first attempt has already passed the agent's safety checks, so
-     * confirm "peer-is-behind" in that case.
+     * Make the fail-over permanent. If the temporary fail-over was tried first, it has already
+     * passed the agent's safety checks, so override the check "peer-is-behind" this time.
      */
     status =
         call(session, "fail-over",
@@ -234,8 +236,8 @@ static enum status report_missing(const char *name)
 
 /*
  * Check with a dry run that another node is ready for every instance, so that either all instances
- * move or none. Other errors, such as those of an older agent, are ignored here and left to the
- * real orders.
+ * move or none. Errors other than "not ready", such as those of an older agent, are ignored here
+ * and left to the real fail-over requests.
  */
 static enum status check_takers(struct session *session, const struct lyd_node *instances)
 {

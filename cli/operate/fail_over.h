@@ -11,8 +11,9 @@
 struct fail_over {
     const char *name; /**< The name of a VRRP instance. NULL means all instances. */
     const char *reason;
-    bool force;          /**< Move even if the node that gets the addresses is not ready. */
-    bool unchecked;      /**< Do not wait to hear another node advertise as master. */
+    bool force; /**< Move even if the node that gets the addresses is not ready. */
+    /** Do not wait for another node's advertisements to confirm that it has become master. */
+    bool unchecked;
     bool awaits_volumes; /**< Cancel the move if this node cannot release a volume. */
 };
 
@@ -20,8 +21,8 @@ struct fail_over {
 enum status fail_over_begin(struct session *session, const struct fail_over *request);
 
 /**
- * Cancel the order on the VRRP instance that the request names. Without a name, cancel every
- * instance's fail-over order.
+ * Cancel the operator's order, such as a fail-over, on the VRRP instance that the request names. If
+ * the request has no name, cancel the fail-over of every instance.
  * @param[out] found False if there was nothing to do. If the request names an instance, an error
  *     has then been printed.
  */

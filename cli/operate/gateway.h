@@ -2,9 +2,9 @@
  * Find the VRRP instance that holds the real servers' gateway address.
  *
  * With nat, replies go to the real servers' gateway. If VRRP moves that gateway, a virtual address
- * from bind-address works only on the VRRP master. The real servers' routes are unknown, so any
- * VRRP address on their link is assumed to be their gateway. Links are looked up on the node that
- * runs this command. Not thread-safe.
+ * that the setting bind-address adds works only on the VRRP master. The real servers' routes are
+ * unknown, so any VRRP address on their link is assumed to be their gateway. Links are looked up on
+ * the node that runs this command. Not thread-safe.
  */
 #ifndef NORIA_CLIENT_GATEWAY_H
 #define NORIA_CLIENT_GATEWAY_H
@@ -22,9 +22,9 @@ struct lyd_node;
 const struct lyd_node *gateway_find_owner(const struct lyd_node *vrrp, const char *address);
 
 /**
- * Find the VRRP instance that holds the real servers' gateway, for a virtual server whose address
- * is in place through bind-address.
- * @return The instance, which points into vrrp, or NULL if there is none. If several match, a
+ * Find the VRRP instance that holds the real servers' gateway address. This applies only to a
+ * virtual server whose address the agent has added to an interface (bind-address).
+ * @return The instance, which points into `vrrp`, or NULL if there is none. If several match, a
  *     master is preferred.
  */
 const struct lyd_node *gateway_find_instance(const struct lyd_node *vrrp,

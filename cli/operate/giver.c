@@ -12,8 +12,8 @@ enum giver_state giver_read(struct session *session, const char *name)
         const bool failed = data_is(condition, "kind", "volume-not-released");
         const bool pending = data_is(condition, "nature", "pending");
         /*
-         * A pending volume-wrong-role counts as releasing, since it appears briefly before the
-         * release begins.
+         * The condition "volume-wrong-role" appears briefly, marked as pending, just before a
+         * release begins. Count it as releasing too.
          */
         releasing = releasing || failed || data_is(condition, "kind", "volume-releasing") ||
                     (pending && data_is(condition, "kind", "volume-wrong-role"));

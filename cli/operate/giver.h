@@ -15,7 +15,8 @@ enum giver_state {
 };
 
 /**
- * Derive a member's state from the conditions that its agent reports.
+ * Find out whether a member is still releasing its volumes, from the faults and notices that its
+ * agent reports.
  * @param name If not NULL, print why the member is stuck, and call the member by this name in the
  *     message.
  */

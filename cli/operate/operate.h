@@ -1,6 +1,6 @@
 /*
- * Declarations shared by the operational commands, such as drain, resume, call, diagnose and
- * support.
+ * Declarations shared by the operational commands, such as "noria drain", "resume", "call",
+ * "diagnose" and "support".
  */
 #ifndef NORIA_CLIENT_OPERATE_H
 #define NORIA_CLIENT_OPERATE_H
@@ -13,7 +13,7 @@
  */
 struct operate_server {
     struct lyd_node *data;         /**< The whole reply, owned by this struct. */
-    const struct lyd_node *server; /**< The virtual server's list entry within data. */
+    const struct lyd_node *server; /**< The virtual server's list entry within `data`. */
 };
 
 /**

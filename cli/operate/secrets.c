@@ -63,8 +63,8 @@ bool secrets_collect(struct secrets *secrets, const struct lyd_node *siblings)
 }
 
 /*
- * Binary search: return the index of the first secret in [low, high) whose byte at position is not
- * less than byte. All secrets in the range are equal before that position.
+ * Binary search: return the index of the first secret in [low, high) whose byte at index `position`
+ * is at least `byte`. All secrets in that range have the same prefix up to `position`.
  */
 static size_t first_with(const struct secrets *secrets, size_t low, size_t high, size_t position,
                          int byte)

@@ -1,5 +1,6 @@
 /*
- * Writes noria.conf(5) and noria-alarms(7) from the YANG modules. The build runs it:
+ * Generate the manual pages noria.conf(5) and noria-alarms(7) from the YANG modules. The build runs
+ * this program as:
  *
  *     noria-reference SETTINGS-PAGE ALARMS-PAGE FOLDERS MODULE-FILE...
  */
@@ -10,7 +11,10 @@
 
 #include "cli/reference/pages.h"
 
-/* Search for modules in those folders of a colon-separated list that exist. */
+/*
+ * Add the folders of a colon-separated list to libyang's module search path. Skip folders that do
+ * not exist.
+ */
 static bool add_folders(struct ly_ctx *ctx, char *list)
 {
     for (const char *folder; (folder = strsep(&list, ":"));)

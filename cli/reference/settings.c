@@ -79,7 +79,11 @@ static const char *const first_parts[] = {
     "group-sync",      "volumes", "storage",   "cluster",       "compute-pool"};
 #define FIRST_PARTS (sizeof(first_parts) / sizeof(*first_parts))
 
-/* A place that was described, and need not be again where a grouping has put it once more. */
+/*
+ * A container or list that the page has already described, with its heading in `way`. If a YANG
+ * grouping repeats the node elsewhere, the page refers to this heading instead of describing it
+ * again.
+ */
 struct described {
     const struct lysc_node *node;
     char *way;
@@ -119,7 +123,10 @@ static bool write_identity(const struct lysc_ident *identity, void *out)
     return true;
 }
 
-/* Whether the names of a row end at a node. @param[out] in The name of the place where they begin.
+/*
+ * Return whether `names`, a space-separated path of node names, matches the end of a schema node's
+ * path.
+ * @param[out] in The name of the parent of the first node in `names`, or "" at the top level.
  */
 static bool leads_to(const char *names, const struct lysc_node *node, const char **in)
 {
@@ -136,7 +143,10 @@ static bool leads_to(const char *names, const struct lysc_node *node, const char
     return true;
 }
 
-/* Each word once, and none that only spells the node's own name. */
+/*
+ * Write the line "Also:" with the synonyms of a node's name. List each synonym once, and leave out
+ * mere spelling variants of the name.
+ */
 static void write_synonyms(FILE *out, const struct lysc_node *node)
 {
     char all[256] = "", word[64];
@@ -181,7 +191,10 @@ static void write_leaf(FILE *out, const struct lysc_node *node)
     value_each_identity(type, write_identity, out);
 }
 
-/* Equal texts of a context have the same address. */
+/*
+ * Return whether two schema subtrees have the same names and descriptions throughout. libyang
+ * interns strings, so equal strings can be compared by pointer.
+ */
 static bool is_alike(const struct lysc_node *one, const struct lysc_node *other)
 {
     const struct lysc_node *a = lysc_node_child(one), *b = lysc_node_child(other);
@@ -192,7 +205,11 @@ static bool is_alike(const struct lysc_node *one, const struct lysc_node *other)
     return !a && !b;
 }
 
-/* The words that lead into a node. @return To be freed; NULL for want of memory. */
+/*
+ * Build a node's heading: the parent's heading `way`, the node's name, and its keys in capitals,
+ * such as "virtual-server NAME".
+ * @return The heading, which the caller frees, or NULL if out of memory.
+ */
 static char *way_into(const char *way, const struct lysc_node *node)
 {
     const struct lysc_node *key;

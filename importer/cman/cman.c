@@ -7,8 +7,8 @@
 #include <string.h>
 
 /*
- * CMAN's default token timeout, in milliseconds. It is set explicitly because corosync's default
- * differs.
+ * CMAN's default totem token timeout, in milliseconds. It is set explicitly because corosync's
+ * default differs.
  */
 #define TOKEN "10000"
 

@@ -22,8 +22,8 @@ struct cman {
 bool cman_is_on(const xmlNode *element, const char *name, const char *otherwise);
 
 /**
- * Return the child element of parent that has the tag kind and the given "name" attribute, or NULL.
- * parent may be NULL.
+ * Return the child element of `parent` whose tag is `kind` and whose "name" attribute equals
+ * `name`, or NULL. `parent` may be NULL.
  */
 const xmlNode *cman_find(const xmlNode *parent, const char *kind, const char *name);
 

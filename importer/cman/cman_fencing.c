@@ -51,8 +51,8 @@ static bool has_parameters_of(const xmlNode *device, const xmlNode *other)
 }
 
 /*
- * Return the first <device>, starting at from, that switches the same outlet as device back on.
- * Return NULL if there is none.
+ * Search from the element `from` onwards for a <device> that switches the outlet of `device` back
+ * on. Return the first match, or NULL.
  */
 static const xmlNode *find_on(const struct cman *cman, const xmlNode *device, const xmlNode *from)
 {
@@ -75,8 +75,8 @@ static void take_parameters(const struct cman *cman, const xmlNode *element,
 
 /*
  * Import a fence device's action. A pair of "off" and "on" devices needs no extra setting: to
- * restart a node through several devices, pacemaker itself switches all off and then all on. A
- * matching device in <unfence> readmits the node when it starts, so the resource gets
+ * restart a node through several devices, pacemaker itself switches all off and then all on. If
+ * <unfence> has a matching device, which readmits the node when it starts, the resource gets
  * provides=unfencing.
  */
 static void take_action(const struct cman *cman, const xmlNode *device, const xmlNode *node,

@@ -59,8 +59,8 @@ static bool says_yes(const xmlNode *element, const char *name)
 }
 
 /*
- * Mark an attribute as imported if its value means off. Pacemaker does not do what the attribute
- * turns off, so no setting is needed.
+ * Mark an attribute as imported if its value means off. Pacemaker lacks the feature that the
+ * attribute controls, so "off" needs no setting there.
  */
 static void accept_off(const xmlNode *element, const char *name)
 {
@@ -156,7 +156,10 @@ static bool take_script(const struct resource *resource)
 /* Kinds of resources, in the order in which rgmanager starts the children of a service. */
 static const struct kind {
     const char *name;
-    /* The agent's name within the provider "heartbeat". NULL if take() sets the agent. */
+    /*
+     * The name of the OCF resource agent, in the provider "heartbeat". NULL if take() sets the
+     * agent.
+     */
     const char *type;
     bool (*take)(const struct resource *resource);
     const char *interval; /* The monitor interval, in seconds. */
@@ -245,8 +248,8 @@ static size_t rank_of(const xmlNode *child)
 }
 
 /*
- * Import the resources below an element in start order. Nested resources start after their parent.
- * An <action> element is not a resource.
+ * Import the resources below an element, in the order in which they start. Nested resources start
+ * after their parent. An <action> element is not a resource.
  */
 static void take_tree(struct service *service, const xmlNode *parent, unsigned depth)
 {

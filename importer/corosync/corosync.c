@@ -22,8 +22,9 @@ struct reader {
 };
 
 /*
- * Settings that need no import if they have this value, because the value also applies with the
- * corosync.conf that Noria writes. NULL means any value, since the setting has no effect there.
+ * Pairs of a setting and a value that need no import, because corosync uses the same value with the
+ * corosync.conf that Noria writes. NULL matches any value, since such a setting has no effect in
+ * Noria's file.
  */
 static const char *const implied[][2] = {
     {"totem/version", "2"},

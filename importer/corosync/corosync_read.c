@@ -11,8 +11,8 @@
 #define BLANKS " \t\r"
 
 /*
- * The maximum nesting depth of sections. corosync itself uses three levels. Anything deeper than
- * the limit gets the path of the last section within it.
+ * The maximum nesting depth of sections. corosync itself uses three levels. A setting that is
+ * nested deeper is treated as part of its enclosing section at this depth.
  */
 #define DEPTH 8
 
@@ -24,7 +24,7 @@ struct parser {
     size_t depth; /* May be larger than DEPTH. */
 };
 
-/* Strip blanks from the start of a text, and the characters in trailing from its end. */
+/* Strip blanks from the start of a text, and the characters listed in `trailing` from its end. */
 static char *trim(char *text, const char *trailing)
 {
     text += strspn(text, BLANKS);

@@ -12,7 +12,7 @@ struct corosync_setting {
     struct place place;
     /** The enclosing sections and the key, such as "totem/token". Owned by this struct. */
     char *path;
-    const char *key;   /**< Points to the last component of path. */
+    const char *key;   /**< Points to the last component of `path`. */
     const char *value; /**< NULL for a section. Points into the file's text. */
     /** The number of the enclosing nodelist/node section, counted from 1, or 0 if there is none. */
     size_t node;
@@ -54,8 +54,8 @@ const struct corosync_setting *corosync_section(const struct corosync_file *file
                                                 size_t node);
 
 /**
- * Mark the settings with this path as read if they have this value, which needs no configuration in
- * Noria. A NULL value matches any value.
+ * Mark the settings with this path as read, if they have the given value. The caller passes a value
+ * that Noria uses anyway, so nothing needs importing. A NULL value matches any value.
  */
 void corosync_accept(struct corosync_file *file, const char *path, const char *value);
 

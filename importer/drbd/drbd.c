@@ -13,7 +13,7 @@ enum kind {
     SINGLE,   /* a single option outside any section */
     PROGRAMS, /* the section "handlers" */
     PARTS,    /* connections; see drbd_connection.c */
-    WITHOUT   /* Noria has no equivalent */
+    WITHOUT   /* a statement for which Noria has no equivalent */
 };
 
 static const struct section {

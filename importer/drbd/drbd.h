@@ -10,8 +10,8 @@
 #define DRBD_NODES_MAX 32
 
 /**
- * A volume as a resource or one of its nodes defines it. The strings point into the parsed
- * statements.
+ * A volume, as defined either for a whole resource or for one of its nodes. The strings point into
+ * the parsed statements.
  */
 struct drbd_volume {
     unsigned long number;
@@ -62,8 +62,8 @@ struct drbd_resource {
 bool drbd_is(const struct drbd_statement *statement, const char *keyword);
 
 /**
- * Return the first statement with this keyword in the list that begins at first, or NULL if there
- * is none.
+ * Search the list of statements that begins at `first`, and return the first statement with this
+ * keyword, or NULL.
  */
 const struct drbd_statement *drbd_find(const struct drbd_statement *first, const char *keyword);
 
@@ -98,7 +98,7 @@ const struct drbd_node *drbd_node_at(const struct drbd_resource *resource,
                                      const struct drbd_endpoint *endpoint);
 
 /**
- * Parse an address and a port from a statement, starting at the word with the index from. If they
+ * Parse an address and a port from a statement, starting at the word with the index `from`. If they
  * are invalid, leave the resource out of the import.
  */
 void drbd_take_address(struct drbd_resource *resource, struct drbd_endpoint *endpoint,
@@ -128,8 +128,8 @@ struct drbd_volume *drbd_volume(struct drbd_volumes *volumes, struct place place
 void drbd_check_volumes(struct drbd_resource *resource);
 
 /**
- * The callback of drbd_each_disk(). It gets a volume's 'disk' section in the node (own) and in the
- * resource (inherited). Either may be NULL.
+ * The callback of drbd_each_disk(). `own` is the volume's 'disk' section inside the node's
+ * definition, and `inherited` is that at the resource level. Either may be NULL.
  */
 typedef void (*drbd_disk_fn)(void *arg, const struct drbd_statement *own,
                              const struct drbd_statement *inherited);

@@ -12,14 +12,17 @@
 #include "importer/drbd/drbd.h"
 
 /*
- * The information from a resource's connections. Nodes are identified by their index in
- * resource->nodes.
+ * What has been collected from a resource's "connection" sections. Nodes are identified by their
+ * index in resource->nodes.
  */
 struct links {
     struct drbd_resource *resource;
     /* for each node, a bit mask of the nodes that it is connected to */
     uint32_t peers[DRBD_NODES_MAX];
-    /* For each node, the endpoint in its first connection. Empty if it has none yet. */
+    /*
+     * For each node, the address and port that it uses in its first connection. Empty until a
+     * connection names the node.
+     */
     struct drbd_endpoint used[DRBD_NODES_MAX];
 };
 
@@ -121,8 +124,8 @@ static void report_stray(const struct links *links, const struct drbd_statement 
 }
 
 /*
- * Return whether a statement is one of a connection's sections of options. drbd_parts.c imports
- * those.
+ * Return whether a statement in a connection is a section of options, such as "net" or "disk".
+ * drbd_parts.c imports these sections.
  */
 static bool is_options(const struct links *links, const struct drbd_statement *statement)
 {

@@ -30,7 +30,7 @@ static const struct {
     const char *section, *containers[5];
 } sections[] = {
     {"net", {"net-options"}},
-    /* net-options is included because DRBD 8.4 has 'fencing' in the section 'disk'. */
+    /* "net-options" is included because DRBD 8.4 has 'fencing' in the section 'disk'. */
     {"disk", {"disk-options", "resync-options", "net-options"}},
     {"syncer", {"net-options", "disk-options", "resync-options", "resource-options"}},
     {"options", {"resource-options"}},
@@ -80,8 +80,8 @@ static unsigned shift_of(const char *name)
 }
 
 /*
- * Parse a number with an optional suffix K, M, G or s (sectors), and convert it to the given unit.
- * As in drbdadm, a fraction of the unit is rounded up.
+ * Parse a number with an optional suffix K, M, G or s (sectors), and convert it to multiples of
+ * 2^`unit` bytes. As in drbdadm, a fraction is rounded up.
  * @return False if the text is not such a number.
  */
 static bool read_number(const char *text, unsigned unit, char number[24])

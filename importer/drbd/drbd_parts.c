@@ -2,8 +2,9 @@
  * Import the options that drbd.conf(5) sets on the parts of a resource: on its nodes, volumes and
  * connections.
  *
- * Noria has options only for a resource as a whole. An option is therefore imported if all parts of
- * one kind have it with the same value. Otherwise it is reported as left out.
+ * Noria has options only for a resource as a whole. An option is therefore imported only if all
+ * nodes, all volumes or all connections set it to the same value. Otherwise it is reported as left
+ * out.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -39,8 +40,8 @@ static const struct drbd_statement *find_in(const struct drbd_statement *section
 }
 
 /*
- * Return the option with this name that applies to a part, its own or else an inherited one, or
- * NULL.
+ * Return the option with this name that applies to one node, volume or connection, or NULL. An
+ * option that is set directly takes precedence over an inherited one.
  */
 static const struct drbd_statement *option_of(const struct part *part, const char *name)
 {
@@ -49,8 +50,9 @@ static const struct drbd_statement *option_of(const struct part *part, const cha
 }
 
 /*
- * Import an option if all parts agree on it, and report it otherwise. To do this only once, act
- * only when called for the first part that has the option.
+ * Import an option if all nodes, volumes or connections in `parts` give it the same value.
+ * Otherwise report it as left out. The function is called for every occurrence of the option, and
+ * acts only on the first.
  */
 static void take_option(struct import *import, const struct parts *parts,
                         const struct drbd_statement *section, const struct drbd_statement *option,
@@ -90,7 +92,7 @@ static void take_and_free(struct import *import, struct parts *parts, struct lyd
 }
 
 /*
- * Add a connection's 'disk' sections to the parts. A connection can have one such section for all
+ * Add a connection's 'disk' sections to `parts`. A connection can have one 'disk' section for all
  * of its volumes, and one for each single volume.
  */
 static void add_peer_disks(struct parts *parts, const struct drbd_statement *connection,

@@ -20,8 +20,15 @@ enum {
 /* Keywords that begin a statement wherever they are the first word of a line. */
 static const struct keyword {
     const char *name;
-    unsigned level; /* The maximum number of enclosing blocks, or NOWHERE if it varies. */
-    /* The number of words before the keyword's block, or 0 if it need not have a block. */
+    /*
+     * The keyword's nesting level: the maximum number of blocks around it, or NOWHERE if that
+     * varies.
+     */
+    unsigned level;
+    /*
+     * How many words, including the keyword, come before the '{'. 0 means that a block is not
+     * required.
+     */
     unsigned words;
 } keywords[] = {
     {"resource", 0, 2},        {"common", 0, 1},
@@ -38,14 +45,16 @@ static const struct keyword {
     {"skip", NOWHERE, 0},
 };
 
-/* The blocks in which each statement is an option with its value. */
+/*
+ * The sections that contain only options. Each statement in them is an option name with its value.
+ */
 static const char *const options[] = {"net",      "disk",    "syncer", "startup",
                                       "handlers", "options", "global"};
 
 struct reader {
     struct import *import;
     struct drbd_scanner *scanner; /* the scanner of the current file */
-    struct drbd_token held;       /* A token that was pushed back. Valid only if holds is true. */
+    struct drbd_token held;       /* A token that was pushed back. Valid only if `holds` is true. */
     bool holds;
     unsigned skipping; /* the number of enclosing "skip" blocks */
     /* The names of the files read so far, so that each is read only once. Owned by this struct. */
@@ -216,8 +225,8 @@ static struct drbd_statement *new_statement(struct drbd_token first)
 }
 
 /*
- * Parse statements up to a '}', the end of the file, or a keyword of an outer level. That last
- * token is pushed back.
+ * Parse statements up to a '}', the end of the file, or a keyword of an outer level. The token that
+ * ends the parsing is pushed back.
  */
 static struct drbd_statement *read_block(struct reader *reader, const char *around, unsigned level)
 {
@@ -256,7 +265,7 @@ static struct drbd_statement *read_block(struct reader *reader, const char *arou
     }
 }
 
-/* Included files. */
+/* Handling of "include" statements. */
 
 /* Record that a file is being read, and return whether this is the first time. */
 static bool is_new(struct reader *reader, const char *file)

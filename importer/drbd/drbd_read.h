@@ -14,8 +14,8 @@
 struct drbd_statement {
     struct place place;
     /**
-     * At least one word, owned by this struct. An unquoted '[', ']', ':' or '%' is a word of its
-     * own.
+     * The statement's words, at least one, owned by this struct. An unquoted '[', ']', ':' or '%'
+     * counts as a separate word.
      */
     char **words;
     size_t count, room;

@@ -59,8 +59,8 @@ void drbd_leave(struct drbd_resource *resource, struct place place, const char *
 }
 
 /*
- * Concatenate a statement's words from the index from on, without blanks. For example, "10.0.0.1",
- * ":" and "7788" become "10.0.0.1:7788".
+ * Concatenate a statement's words, starting at the index `from`, without blanks. For example,
+ * "10.0.0.1", ":" and "7788" become "10.0.0.1:7788".
  */
 static char *join(const struct drbd_statement *statement, size_t from)
 {
@@ -148,7 +148,8 @@ static void take_node_statement(struct drbd_resource *resource, struct drbd_node
         node->id = drbd_value(resource->import, statement);
     else if (drbd_is(statement, "proxy"))
         drbd_leave(resource, statement->place, "proxy: Noria does not manage DRBD Proxy");
-    else if (!(drbd_is(statement, "options") && statement->block) && /* see drbd_parts.c */
+    /* drbd_parts.c imports the section "options". */
+    else if (!(drbd_is(statement, "options") && statement->block) &&
              !take_volume(resource, &node->volumes, statement))
         import_left(resource->import, statement->place, "%s: it is not of a node",
                     drbd_keyword(statement));

@@ -16,8 +16,9 @@ static bool is_of_word(char c)
 }
 
 /*
- * U+00A0, which text copied from a web page often has instead of a blank. It gets its own message,
- * because it is invisible and other errors would not reveal it.
+ * The no-break space U+00A0 in UTF-8, which text copied from a web page often has instead of a
+ * blank. It gets a specific error message, because it is invisible and a general error would not
+ * reveal it.
  */
 #define NO_BREAK_SPACE "\xC2\xA0"
 
@@ -96,8 +97,8 @@ static void guard_secret(struct drbd_scanner *scanner, struct drbd_token *token,
 {
     static const char keyword[] = "shared-secret";
     /*
-     * A missing quotation mark can pull a whole shared-secret statement into another quoted text.
-     * Cut that text off after the keyword.
+     * If a quotation mark is missing, a whole shared-secret statement can end up inside another
+     * quoted text. Cut that text off after the keyword, so that the secret cannot be printed.
      */
     char *swallowed = quoted && (!scanner->hiding || scanner->has_value)
                           ? strcasestr(token->text, keyword)

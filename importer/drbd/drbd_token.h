@@ -28,17 +28,20 @@ struct drbd_scanner {
     struct place place;
     unsigned last; /**< The line of the previous token, or 0 at the start. */
     bool quiet;    /**< Report no errors, because the text is in a "skip" block. */
-    bool pasted;   /**< A no-break space has been reported. That happens only once for each text. */
+    /** A no-break space has already been reported. Only the first one in each text is reported. */
+    bool pasted;
     /**
-     * Whether the current words may be parts of a secret that wrong punctuation has split up. The
-     * scanner sets this when it sees the keyword of a secret, and the parser may set it too. It is
-     * cleared after the first line that ends a statement outside quotes.
+     * Whether the current words may be pieces of a secret that wrong punctuation has split up, and
+     * so must not be printed. The scanner sets this flag when it sees a keyword such as
+     * "shared-secret", and the parser may set it too. The flag is cleared after the first line that
+     * ends a statement outside quotes.
      */
     bool hiding;
-    bool has_value; /**< Whether a word has followed the keyword of a secret. */
-    /** Whether the previous token ended a statement in which a secret had its value. */
+    bool has_value; /**< Whether a value has followed a keyword such as "shared-secret". */
+    /** Whether the previous token ended a statement that contained a secret's value. */
     bool ended;
-    bool in_quotes; /**< Whether there has been an odd number of unclosed quotation marks so far. */
+    /** Whether an unclosed quotation mark is still open. Each unclosed mark toggles this flag. */
+    bool in_quotes;
 };
 
 /**

@@ -126,8 +126,8 @@ bool drbd_take_volume(struct drbd_resource *resource, struct drbd_volume *volume
 }
 
 /*
- * Return a volume's effective settings on a node: the node's own settings, with the resource's as
- * defaults.
+ * Return a volume's effective settings on a node. The node's settings take precedence, and the
+ * resource's settings are the defaults.
  */
 static struct drbd_volume effective(const struct drbd_resource *resource,
                                     const struct drbd_node *node, unsigned long number)

@@ -232,9 +232,9 @@ static void take_resource(struct line *line, char *word)
 }
 
 /*
- * Finish a group with its preferred node and its options. A group that lacks a resource must not
- * start partly: for pacemaker it is imported as stopped, and for Heartbeat, which cannot keep a
- * group stopped, it is left out.
+ * Finish a resource group by adding its preferred node and its options. If one of its resources
+ * could not be imported, the group must not start. For pacemaker it is then imported as stopped.
+ * For Heartbeat, which cannot keep a group stopped, it is left out.
  */
 static void finish_group(struct line *line, const char *name, const char *node,
                          const char *stickiness)
@@ -260,8 +260,8 @@ static void finish_group(struct line *line, const char *name, const char *node,
 }
 
 /*
- * Return a node's name as ha.cf spells it, since Heartbeat ignores case. Return NULL if ha.cf lists
- * nodes, but not this one.
+ * Return a node's name as ha.cf spells it. The comparison ignores case, as Heartbeat does. Return
+ * NULL if ha.cf lists nodes, but not this one.
  */
 static const char *spelling_of(const struct cluster_nodes *nodes, const char *node)
 {

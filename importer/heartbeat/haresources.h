@@ -8,8 +8,8 @@
 
 /**
  * Import each line of a haresources file as a resource group.
- * @param stickiness The resource-stickiness of the groups, "0" or "INFINITY". It is used only for
- *     pacemaker, since Heartbeat's groups have no options.
+ * @param stickiness The resource-stickiness of the groups, "0" or "INFINITY". It is used only when
+ *     importing for pacemaker, since Heartbeat's groups have no options.
  * @param nodes The nodes from ha.cf, whose names may differ in case from those in haresources. NULL
  *     if they are unknown.
  */

@@ -30,7 +30,7 @@ struct reader {
     struct setting *settings;
     size_t count, room;
     struct cluster_nodes nodes;
-    bool stays;     /* auto_failback is off */
+    bool stays;     /* Resources stay on their current node, because auto_failback is off. */
     bool pacemaker; /* pacemaker, not haresources, defines the resources */
 };
 
@@ -43,8 +43,9 @@ struct reader {
 #define SYSLOG "the cluster logs to syslog"
 
 /*
- * The reasons why directives are not imported: the directive, the reason, and a different reason if
- * the result is a Heartbeat cluster rather than a pacemaker cluster.
+ * The reasons why directives are not imported. Each row has the directive, the reason, and
+ * optionally another reason to show if the result is a Heartbeat cluster rather than a pacemaker
+ * cluster.
  */
 static const char *const reasons[][3] = {
     {"keepalive", TIMES},
@@ -71,7 +72,8 @@ static const char *const reasons[][3] = {
 };
 
 /*
- * Values that apply in Noria anyway, so that these directives need neither an import nor a report.
+ * Pairs of a directive and the value that Noria uses anyway. A directive with this value needs
+ * neither an import nor a report.
  */
 static const char *const implied[][2] = {
     {"autojoin", "none"}, {"hopfudge", "1"}, {"uuidfrom", "file"},      {"hbgenmethod", "file"},
@@ -131,7 +133,7 @@ static bool is_implied(const struct setting *setting)
 }
 
 /*
- * Report the directives that were not imported. Their values are not shown, because those of
+ * Report the directives that were not imported. Their values are not shown, because the values of
  * stonith_host contain passwords.
  */
 static void list_unread(const struct reader *reader)
@@ -162,9 +164,9 @@ static void take_nodes(struct reader *reader)
 }
 
 /*
- * Import deadtime as totem/token. The leaf is always set, because Heartbeat's default is ten times
- * that of Noria.
- * @return The time in milliseconds.
+ * Import Heartbeat's deadtime as the leaf totem/token. The leaf is set even if the file has no
+ * deadtime, because Heartbeat's default is ten times Noria's default.
+ * @return The deadtime in milliseconds.
  */
 static long take_deadtime(struct reader *reader, struct lyd_node *top)
 {
@@ -228,7 +230,10 @@ static void take_default_times(struct reader *reader, struct lyd_node *top, long
     char *initial = import_text("%ldms", dead > 10000 ? dead : dead < 6000 ? 12000 : 2 * dead);
     if (!has(reader, "initdead"))
         cluster_option(reader->import, reader->start, top, "initdead", initial);
-    /* With a shorter deadtime, Heartbeat would refuse to start with this keepalive. */
+    /*
+     * Set Heartbeat's default keepalive only if the deadtime exceeds two seconds. Otherwise
+     * Heartbeat would refuse to start.
+     */
     if (!has(reader, "keepalive") && dead > 2000)
         cluster_option(reader->import, reader->start, top, "keepalive", "1");
     free(initial);

@@ -1,6 +1,6 @@
 /*
  * Map the parsed statements of a keepalived.conf to Noria's configuration. This header declares the
- * parts of that import, and the helpers that they share.
+ * functions that import each kind of block, and the helpers that they share.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_H
 #define NORIA_IMPORT_KEEPALIVED_H
@@ -18,7 +18,9 @@ struct reading {
 };
 
 /**
- * How to import one keyword of a block. Each row uses take, or why, or leaf with an optional value.
+ * How to import one keyword of a block. Each table row sets one of these fields: `take` (a function
+ * that imports the statement), `why` (the reason for leaving it out), or `leaf` with an optional
+ * `value`.
  */
 struct keyword {
     const char *name;
@@ -50,8 +52,8 @@ const struct statement *statement_find(const struct statement *first, const char
                                        const char *other);
 
 /**
- * Return the last statement with this keyword in global_defs, or NULL. global_defs must be the
- * first statement of all.
+ * Return the last statement with this keyword in global_defs, or NULL. The block global_defs must
+ * be the first statement in the list `all`.
  */
 const struct statement *keepalived_global(const struct statement *all, const char *keyword);
 
@@ -59,13 +61,13 @@ const struct statement *keepalived_global(const struct statement *all, const cha
 const char *statement_argument(const struct statement *statement);
 
 /**
- * Return the value of an on/off statement. A statement without an argument is on. If statement is
- * NULL, return fallback.
+ * Return the value of an on/off statement. A statement without an argument is on. If `statement` is
+ * NULL, return `fallback`.
  */
 bool statement_on(const struct statement *statement, bool fallback);
 
 /**
- * Join a statement's words with blanks, starting at the index from. The caller frees the result.
+ * Join a statement's words with blanks, starting at the index `from`. The caller frees the result.
  */
 char *statement_rest(const struct statement *statement, size_t from);
 
@@ -86,15 +88,15 @@ bool keepalived_mails(const struct statement *all);
 void keepalived_mail(struct import *import, const struct statement *all);
 
 /**
- * Return the real-server entry that was created from a statement, or NULL.
- * @param server The entry of its virtual server.
+ * Return the real-server list entry that was imported from a statement, or NULL.
+ * @param server The list entry of the virtual server to search.
  */
 struct lyd_node *keepalived_real(const struct lyd_node *server, const struct statement *statement);
 
 /**
- * Import a virtual server's own scripts, and the scripts that all of its real servers have in
- * common.
- * @param node The virtual server's entry.
+ * Import the hook scripts of a virtual server itself, and the hook scripts that all of its real
+ * servers have in common.
+ * @param node The virtual server's list entry.
  */
 void keepalived_scripts(struct import *import, const struct statement *all,
                         const struct statement *server, struct lyd_node *node);

@@ -1,8 +1,9 @@
 /*
  * Choose the user and group under which imported keepalived hooks run. In keepalived, each hook may
  * name its own user and group. Noria has one account for all VRRP hooks, and one for the hooks of
- * each virtual server; that account is called the runner. If the hooks' accounts differ, the runner
- * is root, and each hook switches to its own user with setpriv(1). For use by one thread only.
+ * each virtual server. The account that starts a set of hooks is called the runner. If the hooks'
+ * accounts differ, the runner is root, and each hook switches to its own user with setpriv(1). For
+ * use by one thread only.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_ACCOUNT_H
 #define NORIA_IMPORT_KEEPALIVED_ACCOUNT_H
@@ -11,11 +12,12 @@
 
 /** A user and a group. The names are borrowed. */
 struct account {
-    const char *user;  /**< NULL in a runner to which no hook has been added yet. */
+    /** NULL in a shared account (see account_include()) that covers no hook yet. */
+    const char *user;
     const char *group; /**< NULL means the user's primary group. */
 };
 
-/** As whom keepalived runs scripts where the file names nobody: a user, or NULL for root. */
+/** Return the user as whom keepalived runs scripts if the file names no user, or NULL for root. */
 const char *keepalived_default_user(void);
 
 /** Return the account for the scripts that do not name a user. */
@@ -25,8 +27,8 @@ struct account account_default(const struct statement *all);
 struct account account_of_hook(const struct statement *all, const struct statement *hook);
 
 /**
- * Return the account that two leaves of a node name. Without the leaves, the account is root.
- * @param user, group The names of the leaves. 'group' may be NULL.
+ * Read an account from two leaves of a data node. If the leaves are absent, the account is root.
+ * @param user, group The names of the leaves. `group` may be NULL.
  */
 struct account account_of_node(const struct lyd_node *node, const char *user, const char *group);
 
@@ -37,14 +39,15 @@ struct account account_of_node(const struct lyd_node *node, const char *user, co
 bool account_same(struct account one, struct account other);
 
 /**
- * Add a hook's account to the runner, the account that starts the hooks. The runner stays the
- * common account of all its hooks, or becomes root if they differ.
+ * Update `runner`, the one account that starts a set of hooks, so that it can also start a hook
+ * with the account `hook`. If all hooks have the same account, `runner` is that account. Otherwise
+ * it becomes root.
  */
 void account_include(struct account *runner, struct account hook);
 
 /**
- * Build the command with which the runner starts a hook, using setpriv(1) if the user differs. If
- * the hook's group cannot be kept, the import reports that.
+ * Build the command line that starts a hook from the account `runner`. It uses setpriv(1) if the
+ * hook has a different user. If the hook's group cannot be preserved, the import reports that.
  * @return A string that the caller frees.
  */
 char *account_command(struct import *import, const struct statement *all,

@@ -22,7 +22,7 @@ void statements_free(struct statement *first)
     }
 }
 
-/* Statements. */
+/* Building statements and blocks. */
 
 /*
  * Return whether any error found now is only a consequence of an error that has already been
@@ -140,7 +140,7 @@ static void close_block(struct builder *builder, struct place place)
     }
 }
 
-/* Words. */
+/* Splitting a line into words and braces. */
 
 /*
  * Find the next brace that opens or closes a block. The braces of an undefined "${NAME}" do not
@@ -157,8 +157,8 @@ static const char *next_brace(const char *text)
 }
 
 /*
- * Handle an unknown keyword and the '{' after it as a single error. Return false if the keyword is
- * not such a case.
+ * If a statement that is followed by '{' has an unknown keyword, report the keyword and the brace
+ * as a single error, and free the statement. Otherwise return false.
  */
 static bool take_unknown_block(struct builder *builder, struct statement *statement)
 {

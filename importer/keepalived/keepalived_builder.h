@@ -27,15 +27,15 @@ struct builder {
     size_t depth;
     struct statement *opener; /**< The last statement, if a '{' is expected after it. */
     bool free_form;           /**< There is no grammar, so any word may open a block. */
-    size_t surplus;           /**< The number of expected '}' whose '{' was skipped. */
+    size_t surplus; /**< How many '}' are still expected for blocks whose '{' was skipped. */
     /**
-     * Unknown keywords up to this line are not reported, because they follow from an error that has
-     * been reported.
+     * Unknown keywords up to this line are not reported, because they are the result of an earlier,
+     * reported error.
      */
     struct place continued;
     /**
-     * The depth of a block that lacks its '}' and so swallows an outer block's statements, or 0 if
-     * there is none.
+     * The depth of a block whose '}' is missing, so that the outer block's statements end up inside
+     * it. 0 if there is no such block.
      */
     size_t lost;
 };

@@ -44,7 +44,7 @@ static bool replace(struct import *import, struct statement *statement, const ch
     return otherwise || consequence;
 }
 
-/* Numbers. */
+/* Correcting numbers. */
 
 static void set_number(struct statement *statement, int64_t value)
 {
@@ -54,8 +54,8 @@ static void set_number(struct statement *statement, int64_t value)
 }
 
 /*
- * Correct a number. keepalived ignores whatever follows the digits, unless the keyword's rule is
- * strict.
+ * Correct a number. keepalived ignores whatever follows the digits, unless the keyword's grammar
+ * rule has `strict` set.
  */
 static bool correct_number(struct import *import, struct statement *statement)
 {
@@ -128,7 +128,7 @@ static bool correct_time(struct import *import, struct statement *statement)
     return true;
 }
 
-/* Words. */
+/* Correcting words, switches and addresses. */
 
 /*
  * Find a word in a space-separated list.
@@ -186,7 +186,10 @@ static void correct_flag(struct import *import, struct statement *statement)
     free(off);
 }
 
-/* Return whether a keyword needs a multicast address, and this address is not a suitable one. */
+/*
+ * Return whether the keyword needs a multicast address, but `address` is not a suitable multicast
+ * address.
+ */
 static bool lacks_multicast(const char *keyword, const char *address)
 {
     struct in_addr narrow;
@@ -199,7 +202,7 @@ static bool lacks_multicast(const char *keyword, const char *address)
     return inet_pton(AF_INET, address, &narrow) != 1 || !IN_MULTICAST(ntohl(narrow.s_addr));
 }
 
-/* Correct an IP address. keepalived drops a mask or the end of a range. */
+/* Correct an IP address. Like keepalived, ignore a trailing "/mask" or "-end" of a range. */
 static bool correct_address(struct import *import, struct statement *statement)
 {
     char *address =
@@ -215,7 +218,7 @@ static bool correct_address(struct import *import, struct statement *statement)
     return taken;
 }
 
-/* Commands. */
+/* Correcting script commands. */
 
 /*
  * Correct the words after a command. A notify script may be followed by a user and a group;
@@ -353,7 +356,11 @@ static bool complete_program(struct import *import, struct statement *statement)
     return complete;
 }
 
-/* @return Whether keepalived runs it. */
+/*
+ * Make a script's command runnable: wrap a redirection in a shell, or give the program its full
+ * path.
+ * @return Whether keepalived would run the command.
+ */
 static bool complete_command(struct import *import, struct statement *statement)
 {
     struct words words = {0};
@@ -365,8 +372,8 @@ static bool complete_command(struct import *import, struct statement *statement)
 }
 
 /*
- * Correct a command. If it is invalid but its script or check needs it, keep the statement without
- * a value, so that it is not reported again as missing.
+ * Correct a command. If the command is invalid but the enclosing script or check requires one, keep
+ * the statement without a value. This prevents a second report that the command is missing.
  */
 static bool correct_command(struct import *import, struct statement *statement)
 {
@@ -379,7 +386,10 @@ static bool correct_command(struct import *import, struct statement *statement)
 
 /* Applying all corrections. */
 
-/* Correct one statement's value by its rule. Return whether keepalived acts on the statement. */
+/*
+ * Correct one statement's value according to its grammar rule. Return whether keepalived acts on
+ * the statement.
+ */
 static bool correct_value(struct import *import, struct statement *statement)
 {
     enum rule_kind kind = statement->rule->kind;

@@ -21,15 +21,15 @@ void keepalived_correct(struct import *import, struct statement **all);
 void correct_values(struct import *import, struct statement **first);
 
 /**
- * Correct references to programs, users and files that do not exist on this node. global_defs must
- * be the first statement.
+ * Correct references to programs, users and files that do not exist on this node. The block
+ * global_defs must be the first statement.
  */
 void correct_for_node(struct import *import, struct statement **all);
 
 /** Drop the files of the SSL block that are missing, or that the agent cannot read. */
 void correct_ssl(struct import *import, struct statement *all);
 
-/** Correct the settings of each virtual server that depend on each other. */
+/** For each virtual server, correct the settings that depend on each other. */
 void correct_servers(struct import *import, struct statement **all);
 
 /** Correct the members of a virtual_server_group. */
@@ -42,27 +42,30 @@ const char *correct_port_of_members(const struct statement *group);
 void correct_checks(struct import *import, struct statement *server);
 
 /**
- * Correct what VRRP tracks (scripts, files and so on): objects that do not exist, and their
- * weights.
+ * Correct VRRP's tracking of scripts, files and so on: references to objects that do not exist, and
+ * the tracking weights.
  */
 void correct_tracked(struct import *import, struct statement **all);
 
-/** Correct the addresses that keepalived places, and routing rules that have no preference. */
+/**
+ * Correct the addresses that keepalived adds to interfaces, and the routing rules that have no
+ * preference.
+ */
 void correct_placed(struct import *import, struct statement **all);
 
-/** Correct the settings of each VRRP instance that depend on each other. */
+/** For each VRRP instance, correct the settings that depend on each other. */
 void correct_instances(struct import *import, struct statement **all);
 
 /**
- * Mark the addresses of a VRRP instance that get a virtual MAC, and those that must stay off its
- * ipvlan interface.
+ * Mark which addresses of a VRRP instance get a virtual MAC, and which must not be put on the
+ * instance's ipvlan interface.
  * @param ipv6 Whether the instance uses IPv6.
  */
 void correct_own_macs(struct import *import, struct statement *instance, bool ipv6);
 
 /**
- * Drop each address that an earlier line already assigns. Also drop an instance that has no address
- * left.
+ * Drop each VRRP address that an earlier line already assigns. Also drop an instance that has no
+ * address left.
  */
 void correct_owners(struct import *import, struct statement *all);
 
@@ -104,10 +107,10 @@ const char *statement_value(const struct statement *line, const char *word);
  */
 bool statement_remove(struct statement *line, const char *word, size_t values);
 
-/** Remove count words, starting at the index at. The words must exist. */
+/** Remove `count` words, starting at the index `at`. The words must exist. */
 void statement_remove_at(struct statement *line, size_t at, size_t count);
 
-/** Remove all words from the index from to the end. */
+/** Remove all words from the index `from` to the end. */
 void statement_cut(struct statement *statement, size_t from);
 
 #endif

@@ -36,8 +36,9 @@ static void name_device(struct statement *line, const char *device)
 }
 
 /*
- * Correct the use_vmac option of one address. Noria supports use_vmac_addr only together with the
- * instance's use_vmac. Without that, each affected address gets its own use_vmac option.
+ * Correct the use_vmac option of one address. Noria supports use_vmac_addr only if the instance
+ * also has use_vmac. If the instance lacks use_vmac, add that option to each address that
+ * use_vmac_addr affects.
  */
 static void correct_own_mac(struct import *import, const struct statement *instance,
                             struct statement *line, bool ipv6)
@@ -58,7 +59,7 @@ static void correct_own_mac(struct import *import, const struct statement *insta
     }
     /*
      * With use_ipvlan, keepalived puts an address without 'dev' on the parent interface, but Noria
-     * would put it on the ipvlan. So name the device.
+     * would put it on the ipvlan. Add an explicit 'dev' to keep keepalived's behaviour.
      */
     if (!vmac && statement_find(instance->child, "use_ipvlan", NULL))
         name_device(line, own);
@@ -74,8 +75,8 @@ void correct_own_macs(struct import *import, struct statement *instance, bool ip
 }
 
 /*
- * Return the key under which the agent allows an address only once: the address, plus the interface
- * if it is link-local. The caller frees it.
+ * Return the key by which the agent detects duplicate addresses: the address, plus the interface if
+ * the address is link-local. The caller frees it.
  */
 static char *key_of(const struct statement *line, const char *interface)
 {
@@ -133,8 +134,9 @@ static void claim_all(struct import *import, void **owned, struct statement *ins
 }
 
 /*
- * Claim an instance's addresses, dropping those that earlier lines have. If none is left, drop the
- * whole instance: it would lose its address family, and its peers would not accept it.
+ * Add an instance's addresses to the set `owned`, and drop those that an earlier line already
+ * assigns. If no address is left, drop the whole instance: it would lose its address family, and
+ * its peers would not accept it.
  */
 static void claim_instance(struct import *import, void **owned, struct statement *instance)
 {

@@ -41,9 +41,9 @@ static void *collect(const struct statement *all)
     return instances;
 }
 
-/* The members of a group. Every word in its 'group' block names one. */
+/* Collecting the instances of a sync group. Every word in its 'group' block is an instance name. */
 
-/* Assign the named instance to a group. Return whether it has become a member. */
+/* Assign the named VRRP instance to a sync group. Return whether the instance has been added. */
 static bool take_member(struct import *import, struct place place, void *const *instances,
                         struct statement *group, const char *name)
 {
@@ -80,9 +80,9 @@ static bool collect_members(struct import *import, void *const *instances, struc
 }
 
 /*
- * Report and remove the statements of a vrrp_sync_group that begin with no keyword. They are either
- * instance names outside the 'group' block, or other errors.
- * @return Whether there were such instance names.
+ * Report and remove the statements of a vrrp_sync_group that do not begin with a keyword. A single
+ * word is taken for an instance name that is misplaced outside the 'group' block.
+ * @return Whether there were any misplaced instance names.
  */
 static bool pass_over(struct import *import, struct statement *group)
 {
@@ -109,13 +109,13 @@ static bool pass_over(struct import *import, struct statement *group)
     return told;
 }
 
-/* Weights. */
+/* Correcting tracking weights. */
 
 enum weightless { IN_GROUP, OWNER, GROUP_OF_OWNER };
 
 /*
- * Correct a tracked item whose weight keepalived does not accept, for the given reason. Return
- * whether the item is still tracked.
+ * Correct one line of a track_* block, in a place where keepalived does not accept weights.
+ * `reason` says why it does not. Return whether the item is still tracked.
  */
 static bool correct_line(struct import *import, struct statement *line, const char *kind,
                          enum weightless reason)

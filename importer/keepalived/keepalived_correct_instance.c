@@ -116,7 +116,7 @@ static bool has_lines(const struct instance *instance, const char *keyword)
     return false;
 }
 
-/* Master election. */
+/* Correcting the settings for master election. */
 
 static void correct_state(const struct instance *instance)
 {
@@ -255,7 +255,7 @@ static bool correct_authentication(const struct instance *instance)
     return taken;
 }
 
-/* Transport. */
+/* Correcting the unicast, multicast and interface settings. */
 
 static void correct_transport(const struct instance *instance)
 {
@@ -331,8 +331,8 @@ static void correct_mac(const struct instance *instance)
 }
 
 /*
- * The keywords of an instance that have a default in global_defs, where they have the prefix
- * "vrrp_".
+ * The keywords of a VRRP instance that have a default in global_defs. The global keyword has the
+ * prefix "vrrp_".
  */
 static const struct inherited {
     const char *keyword;

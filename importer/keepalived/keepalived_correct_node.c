@@ -49,7 +49,7 @@ static char *find_account_fault(struct account account)
                : NULL;
 }
 
-/* Commands. */
+/* Checking script commands. */
 
 /*
  * Return whether a command belongs to VRRP, so that keepalived runs it. The agent itself runs the
@@ -67,8 +67,9 @@ static bool is_of_vrrp(const struct statement *statement)
 
 /*
  * Handle a program that users other than root can modify. The agent always runs keepalived with
- * enable_script_security. keepalived would reject such a program as a script, so that command is
- * dropped. A hook is kept: it only fails until its program is protected.
+ * enable_script_security, under which keepalived rejects such a program as a script. A script
+ * command is therefore dropped. A notify hook is kept, and merely fails until its program is
+ * protected.
  * @param[out] fault Set to a message, which the caller frees, if the imported file also has
  *     enable_script_security.
  * @return Whether to keep the command. The caller drops it anyway if *fault is set.
@@ -91,8 +92,8 @@ static bool correct_security(const struct correction *correction, const struct s
 }
 
 /*
- * Check that a command's program exists, that the account may run it, and that it is protected if
- * it runs as root.
+ * Check that a command's program exists, and that the account may run it. If it runs as root, also
+ * check that only root can modify it.
  * @param account Its user and group must exist.
  * @param[out] fault Set to a message, which the caller frees, if keepalived would not run the
  *     program.

@@ -9,14 +9,14 @@
 #include "importer/service.h"
 
 /*
- * The preference that keepalived gives the first rule that has none. It counts down from there for
- * further rules.
+ * The preference that keepalived gives to the first routing rule without a preference. Each further
+ * rule without one gets the next lower number.
  */
 #define FIRST_PREFERENCE 16384
 
 /*
- * The options that may follow an address: whether each takes a value, and whether it is only for
- * IPv4.
+ * The options that may follow an address. `value` says whether the option takes a value, and
+ * `of_ipv4` whether it is only for IPv4.
  */
 static const struct option_word {
     const char *name;
@@ -45,7 +45,7 @@ static const struct option_word *find_word(const char *name)
     return NULL;
 }
 
-/* Remove an invalid prefix length, for which keepalived uses /32 or /128. */
+/* Remove an invalid prefix length. keepalived then uses /32 or /128. */
 static void correct_length(struct import *import, struct statement *line, bool ipv6)
 {
     char *slash = strchr(line->words[0], '/'), *end;
@@ -59,7 +59,7 @@ static void correct_length(struct import *import, struct statement *line, bool i
     *slash = '\0';
 }
 
-/* Correct the options of an address that exclude each other. */
+/* Correct an address that has mutually exclusive options. */
 static void correct_options(struct import *import, struct statement *line)
 {
     const char *keyword = statement_value(line, "brd") ? "brd" : "broadcast";
@@ -181,7 +181,8 @@ static bool has_preference(const struct statement *line)
 }
 
 /*
- * Return the word after 'from' or 'to' in a rule if it is not a valid network, and NULL otherwise.
+ * If a routing rule has an invalid network after 'from' or 'to', return that word. Otherwise return
+ * NULL.
  */
 static const char *wrong_network(const struct statement *line)
 {
@@ -237,7 +238,7 @@ static void correct_rules(struct import *import, struct statement *block, unsign
     }
 }
 
-/* Blocks. */
+/* Applying the corrections to whole blocks. */
 
 static void correct_block(struct import *import, struct statement *block, unsigned next[2])
 {
@@ -260,7 +261,7 @@ static void correct_block(struct import *import, struct statement *block, unsign
 
 void correct_placed(struct import *import, struct statement **all)
 {
-    /* the next preference for IPv4, and for IPv6 */
+    /* The next automatic preference of a routing rule, for IPv4 and for IPv6. */
     unsigned next[2] = {FIRST_PREFERENCE, FIRST_PREFERENCE};
     for (struct statement *one = *all; one; one = one->next) {
         correct_block(import, one, next);

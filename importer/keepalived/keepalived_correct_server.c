@@ -96,7 +96,7 @@ static void correct_methods(struct import *import, struct statement *block, cons
     }
 }
 
-/* Addresses. */
+/* Correcting the addresses of real servers and sorry servers. */
 
 /*
  * Normalise the "ADDRESS [PORT]" after a keyword, as keepalived reads it. Return false if
@@ -177,11 +177,11 @@ static void correct_targets(struct server *server)
     }
 }
 
-/* Ports. */
+/* Correcting the ports of real servers and sorry servers. */
 
 /*
- * Set connect_port in a real server's checks, so that they keep the port from the file when the
- * real server's port is corrected.
+ * Set connect_port explicitly in a real server's health checks. The checks then still use the port
+ * from the file after the real server's port has been corrected.
  */
 static void keep_port_of_checks(struct statement *real, const char *port)
 {
@@ -227,7 +227,7 @@ static void correct_ports(const struct server *server)
             correct_port(server, one, sorry ? sorry : method);
 }
 
-/* Settings. */
+/* Correcting the other settings of a virtual server. */
 
 /* Return whether any real server or the sorry server has no forwarding method of its own. */
 static bool needs_method(const struct statement *statement)
@@ -240,7 +240,7 @@ static bool needs_method(const struct statement *statement)
 }
 
 /*
- * Add a setting with keepalived's default value, unless the virtual server has it.
+ * Add a setting with keepalived's default value, unless the virtual server already sets it.
  * @param[in,out] told The text that lists the defaults added so far, for the report.
  */
 static void add_default(const struct server *server, const char *keyword, const char *synonym,

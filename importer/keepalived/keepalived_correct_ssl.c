@@ -1,6 +1,6 @@
 /*
- * Drop the files of keepalived's SSL block that the agent could not open, because it would reject
- * the commit.
+ * Drop the files of keepalived's SSL block that the agent could not open. The agent would reject a
+ * commit that names such a file.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -8,7 +8,10 @@
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/program.h"
 
-/* The sandbox of noriad.service hides these folders. */
+/*
+ * Return whether a path is in a folder that the systemd sandbox of noriad.service hides from the
+ * agent.
+ */
 static bool is_hidden(const char *path)
 {
     static const char *const folders[] = {"/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/"};
@@ -44,8 +47,8 @@ static bool correct_file(struct import *import, const struct statement *statemen
 }
 
 /*
- * Drop the unusable files of an SSL block. If the certificate or the key goes, drop both: a
- * certificate without its key would fail every check.
+ * Drop the unusable files of an SSL block. If either the certificate or the key is unusable, drop
+ * both: a certificate without its key would fail every check.
  */
 static void correct_block(struct import *import, struct statement *block)
 {

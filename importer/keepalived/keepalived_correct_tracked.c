@@ -12,10 +12,12 @@
 
 /* The definition of something that can be tracked. */
 struct defined {
-    const char *kind;               /* the keyword that tracks it, such as "track_script" */
-    char *name;                     /* owned by this struct */
-    bool usable;                    /* If false, the reason has already been reported. */
-    const struct statement *weight; /* NULL means the default weight */
+    const char *kind; /* the keyword that tracks it, such as "track_script" */
+    char *name;       /* owned by this struct */
+    /* Whether the definition can be used. If not, the reason has already been reported. */
+    bool usable;
+    /* The definition's "weight" statement. NULL means the default weight. */
+    const struct statement *weight;
 };
 
 /* The definitions found so far. */
@@ -55,11 +57,11 @@ static void add(struct tracking *tracking, const char *kind, const char *name, b
     import_need(tsearch(defined, &tracking->names, compare));
 }
 
-/* Definitions. */
+/* Recording the definitions of what can be tracked. */
 
 /*
- * The blocks that define something to track: the block's keyword, the keyword that tracks it, and
- * the setting that it requires, with that setting's synonym.
+ * The blocks that define something to track. Each row has the block's keyword, the keyword of the
+ * track_* block that refers to it, the setting that the block requires, and that setting's synonym.
  */
 static const struct definition {
     const char *keyword, *kind, *needs, *synonym;
@@ -114,8 +116,8 @@ static bool take_definition(struct tracking *tracking, const struct definition *
 /* The track_* blocks of instances and groups. */
 
 /*
- * Correct a tracking weight. keepalived takes 254, its former maximum, as 253, except for files and
- * processes.
+ * Correct a tracking weight. keepalived reduces a weight of 254 (the maximum in its older versions)
+ * to 253, except when tracking files and processes.
  */
 static void correct_weight(struct import *import, struct statement *line, const char *kind)
 {
@@ -135,8 +137,8 @@ static void correct_weight(struct import *import, struct statement *line, const 
 }
 
 /*
- * Copy the weight, and its 'reverse' or 'noreverse', from the definition to a tracking line that
- * does not give them.
+ * If a tracking line gives no weight, or no 'reverse' or 'noreverse', copy the missing words from
+ * the definition of the tracked item.
  */
 static void take_weight(struct statement *line, const struct statement *weight)
 {
@@ -200,7 +202,10 @@ static void correct_trackers(struct tracking *tracking, struct statement *of)
                 correct_lines(tracking, one);
 }
 
-/* Health checks that follow a tracked file or a BFD session. */
+/*
+ * Correcting the health checks FILE_CHECK and BFD_CHECK, which refer to a tracked file or a BFD
+ * session.
+ */
 
 /* Return whether the file or BFD session that a check refers to is defined and usable. */
 static bool correct_check(struct tracking *tracking, const struct statement *check)

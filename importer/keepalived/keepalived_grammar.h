@@ -31,11 +31,15 @@ struct rule {
     /** The range of a number or a time. For a time, a max of 0 means no limit. */
     int64_t min, max;
     const char *words; /**< The allowed words of RULE_WORD, separated by blanks. */
-    /** The value that replaces an invalid one. NULL means that the statement is ignored. */
+    /**
+     * The value that replaces an invalid value. NULL means that a statement with an invalid value
+     * is ignored.
+     */
     const char *otherwise;
     /**
-     * The effect of an invalid value, as a message, if more than this statement is lost. The
-     * statement is then kept without a value, so that the code that needs it knows of the error.
+     * A message that describes the effect of an invalid value, such as "the check is left out". It
+     * is set only if more than this statement is lost. The statement is then kept without a value,
+     * which tells later code that the error has been reported.
      */
     const char *consequence;
     const struct rule *block; /**< The rules for the keyword's block, ending with a NULL keyword. */

@@ -1,6 +1,6 @@
 /*
- * Import the addresses, routes and rules of keepalived: those that a VRRP instance sets up on its
- * master, and the static ones.
+ * Import keepalived's IP addresses, routes and routing rules. This covers those that a VRRP
+ * instance sets up on its master, and the static ones.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_PLACE_H
 #define NORIA_IMPORT_KEEPALIVED_PLACE_H

@@ -21,7 +21,10 @@ struct statement {
     char **words; /**< At least one word, and then NULL. Owned by this struct. */
     size_t count;
     bool block; /**< Whether the statement opens a block. */
-    /** The statement has been reported as left out. It remains only so that its name is known. */
+    /**
+     * The statement has been reported as left out of the import. It stays in the list only so that
+     * other statements can still look up its name.
+     */
     bool left;
     struct statement *child; /**< The first statement in the block, owned by this struct. */
     struct statement *next;  /**< The next statement, owned by this struct. */

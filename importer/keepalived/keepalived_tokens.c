@@ -90,8 +90,8 @@ bool words_plain(const char *line, size_t length, struct words *words)
 }
 
 /*
- * Parse the digits of a numeric escape, and return the character. most limits the number of digits;
- * -1 means no limit.
+ * Parse the digits of a numeric escape, and return the character. `most` limits the number of
+ * digits; -1 means no limit.
  * @param[in,out] text Points to the first digit, and is advanced past the last.
  */
 static char take_digits(const char **text, int base, int most)

@@ -7,8 +7,8 @@
 #include "importer/keepalived/keepalived.h"
 
 /**
- * Create the entry in a list of the vrrp container for a named block. The block's name is converted
- * into one that Noria accepts.
+ * Create an entry in the list `list` of the container `vrrp`, for a named block such as a
+ * vrrp_instance. The block's name is converted into a name that Noria accepts.
  */
 struct lyd_node *keepalived_vrrp_entry(struct import *import, const struct statement *statement,
                                        struct lyd_node *vrrp, const char *list);
@@ -19,7 +19,10 @@ struct lyd_node *keepalived_vrrp_entry(struct import *import, const struct state
  */
 struct account keepalived_vrrp_runner(const struct lyd_node *node);
 
-/** Import a hook's command into a leaf, in a form that runs as the hook's own user. */
+/**
+ * Import a hook's command into a leaf. If necessary, the command is wrapped so that it runs as the
+ * user that the hook names.
+ */
 void keepalived_vrrp_command(const struct reading *reading, const struct statement *statement,
                              const char *leaf);
 

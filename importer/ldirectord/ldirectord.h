@@ -39,7 +39,7 @@ void ldirectord_look_up(const struct import *import, struct section *section);
 const struct setting *ldirectord_setting(const struct section *section, const char *key);
 
 /**
- * Return the value of the setting that ldirectord_setting() finds, or fallback if there is none.
+ * Return the value of the setting that ldirectord_setting() finds, or `fallback` if there is none.
  */
 const char *ldirectord_value(const struct section *section, const char *key, const char *fallback);
 
@@ -63,8 +63,9 @@ void ldirectord_port(struct import *import, struct place place, const struct sec
                      const char *port, struct lyd_node *real);
 
 /**
- * Import the files in ldirectord's maintenancedir that take a real server out of service.
- * @param port The real server's port in the file, or "0" if it has none.
+ * Import ldirectord's maintenance state. A file in its maintenancedir takes a real server out of
+ * service.
+ * @param port The real server's port in the configuration file, or "0" if it has none.
  */
 void ldirectord_maintenance(struct import *import, const struct section *section, const char *port,
                             struct lyd_node *real);

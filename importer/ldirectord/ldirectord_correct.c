@@ -13,7 +13,7 @@ enum kind {
     NUMBER,   /* the first number in the value, which must be above 0 */
     NUMBER_0, /* like NUMBER, but 0 is allowed */
     YES_NO,   /* yes or no */
-    WORD,     /* one of the rule's words */
+    WORD,     /* one of the words that the key's rule lists */
     CAPITALS, /* like WORD, but converted to upper case */
 };
 
@@ -22,7 +22,7 @@ static const struct rule {
     enum kind kind;
     const char *words; /* the allowed words, separated by blanks */
     /*
-     * A message that says what applies in place of an invalid value, or NULL if the setting is
+     * A message that says what is used instead of an invalid value, or NULL if the setting is
      * simply left out.
      */
     const char *then;

@@ -23,8 +23,8 @@ static size_t host_length(const char *text)
 }
 
 /*
- * Write the host at the start of a text, as its address if /etc/hosts has one. Return the text
- * after the host.
+ * Write the host name at the start of a text to `out`, replaced by its address if /etc/hosts has
+ * one. Return the text after the host name.
  */
 static const char *put_host(const struct import *import, const char *text, int family, FILE *out)
 {

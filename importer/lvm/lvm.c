@@ -25,7 +25,7 @@ struct mount {
     bool taken;
 };
 
-/* The contents of a node's lvm.conf and fstab. */
+/* The parsed lvm.conf and fstab of the machine whose volumes are imported. */
 struct node {
     struct import *import;
     struct lvm_node *conf; /* the parsed lvm.conf, or NULL */
@@ -179,7 +179,7 @@ static void report_skipped_mounts(const struct node *node)
     }
 }
 
-/* Logical volumes. */
+/* Importing logical volumes. */
 
 static uint64_t number_at(const struct lvm_node *first, const char *path)
 {
@@ -257,7 +257,7 @@ static void take_volume(const struct node *node, const struct lvm_node *group,
         import_leaf(import, volume->place, entry, "activation", "shared");
 }
 
-/* Volume groups. */
+/* Importing volume groups. */
 
 static bool has_system(const struct node *node, const struct lvm_node *group)
 {
@@ -328,7 +328,7 @@ static bool take_groups(const struct node *node, const struct lvm_node *first)
     return found;
 }
 
-/* Files. */
+/* Finding and reading the input files. */
 
 static int compare_names(const struct dirent **a, const struct dirent **b)
 {
@@ -359,7 +359,10 @@ static void take_folder(const struct node *node, const char *folder)
                     "'noriad --adopt' asks LVM itself");
 }
 
-/* Store the parsed lvm.conf in node, which takes ownership of it, and warn if it uses clvmd. */
+/*
+ * Store the parsed lvm.conf in `node`, which takes ownership of it. Warn if the file selects clvmd
+ * for locking.
+ */
 static void take_conf(struct node *node, struct lvm_node *conf)
 {
     node->conf = conf;
@@ -415,7 +418,10 @@ void import_lvm(struct import *import, const char *text, const char *file)
     if (is_copy) {
         take_groups(&node, first);
         for (size_t i = 0; i < node.count; i++)
-            /* Do not report other groups' mounts: only this group was requested. */
+            /*
+             * Mark every mount as handled. Only one volume group is being imported, so the mounts
+             * of other groups must not be reported as skipped.
+             */
             node.mounts[i].taken = true;
     } else {
         take_conf(&node, first);

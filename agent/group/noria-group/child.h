@@ -1,6 +1,7 @@
 /*
- * The program noria-group is this node's end of the ring. It runs a private corosync, and relays
- * messages between corosync and the agent (agent/group/frames.h). It has a single thread.
+ * The program noria-group is this node's end of the device group's corosync ring. It runs a private
+ * corosync, and relays messages between corosync and the agent (agent/group/frames.h). It has a
+ * single thread.
  *
  * Any failure ends the process, and the agent restarts it.
  */
@@ -12,27 +13,27 @@
 
 #include "agent/group/frames.h"
 
-/* main.c */
+/* The following functions are defined in main.c. */
 
 /**
- * Report a fatal error to the agent, stop corosync, and exit. @param format The reason, as a
- * sentence.
+ * Report a fatal error to the agent, stop corosync, and exit.
+ * @param format The reason, as a sentence.
  */
 _Noreturn void child_fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /** Send a frame to the agent, blocking until the socket has accepted it. */
 void child_send(struct ring_frame frame, const void *body);
 
-/* confine.c */
+/* The following function is defined in confine.c. */
 
 /**
  * Switch to a private root file system that holds only the node's programs, then drop root
- * privileges. In this root, libqb's sockets are files, so they do not collide with those of
- * pacemaker's corosync.
+ * privileges. In this root, libqb uses socket files for corosync's IPC. They are private, so they
+ * do not collide with the sockets of a second corosync that pacemaker uses.
  */
 void child_confine(void);
 
-/* corosync.c */
+/* The following functions are defined in corosync.c. */
 
 /** Exit through child_fail() unless corosync is installed. */
 void corosync_find(void);
@@ -60,7 +61,7 @@ void corosync_reap(void);
 /** Stop corosync, which notifies the other members as it leaves. */
 void corosync_end(void);
 
-/* client.c */
+/* The following functions are defined in client.c. */
 
 /** Load corosync's client libraries, or exit through child_fail(). */
 void client_open_libraries(void);
@@ -73,8 +74,8 @@ void client_open_libraries(void);
 int client_poll(int *fd);
 
 /**
- * Stay out of corosync's process group (held), or join it now. Call this only before the node has
- * joined.
+ * If `held` is true, postpone joining corosync's process group (CPG). If it is false, allow the
+ * join. Call this only before the node has joined.
  */
 void client_hold(bool held);
 

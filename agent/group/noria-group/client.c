@@ -97,8 +97,9 @@ static void look_at_links(void)
 }
 
 /*
- * Whether the links need polling. They do not if there is only one link and all nodes are in the
- * ring, because a failure of that link would break the ring anyway.
+ * Whether the state of the links must be polled. Polling is unnecessary if there is only one link
+ * and all nodes are in the corosync ring, because corosync would report a failure of that link as a
+ * change of the ring.
  */
 static bool links_may_change(void)
 {
@@ -190,7 +191,8 @@ void client_queue(uint32_t channel, void *data, size_t size)
 }
 
 /*
- * Send the queued packets that may be sent now. Return false if corosync is busy and some remain.
+ * Send the queued packets, as far as flow control allows. Return false if corosync is busy and some
+ * packets remain.
  */
 static bool send_packets(void)
 {

@@ -61,8 +61,8 @@ static void share(const char *path)
     else
         make_file(place);
     /*
-     * Fall back to a recursive bind mount: in a container, the mounts below a folder cannot be left
-     * out.
+     * If a plain bind mount fails, try a recursive one. Inside a container, the kernel refuses a
+     * bind mount that would leave out the mounts below the folder.
      */
     need(mount(path, place, NULL, MS_BIND, NULL) &&
              mount(path, place, NULL, MS_BIND | MS_REC, NULL),
@@ -106,10 +106,13 @@ void child_confine(void)
     const uid_t uid = user ? user->pw_uid : 65534;
     const gid_t gid = user ? user->pw_gid : 65534;
     enter_new_root();
-    limit(RLIMIT_CORE, 0);    /* a core file would hold the key */
+    limit(RLIMIT_CORE, 0);    /* a core file would expose corosync's key */
     limit(RLIMIT_MEMLOCK, 0); /* otherwise corosync locks all its buffers in memory */
     limit(RLIMIT_NOFILE, 1024);
-    /* EINVAL means a user namespace that has no other users; keep the current user there. */
+    /*
+     * EINVAL means that the process runs in a user namespace where the target ids are not mapped.
+     * In that case, keep the current user.
+     */
     if (!setresgid(gid, gid, gid) || errno != EINVAL)
         need(getegid() != gid || setgroups(0, NULL) || setresuid(uid, uid, uid), "change its user");
     need(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), "give up its rights");

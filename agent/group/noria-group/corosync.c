@@ -31,7 +31,7 @@
 
 static char program[PATH_MAX];
 static pid_t corosync, reloader;
-/* when to reload; 0 if corosync has its configuration or is reading it */
+/* When to make corosync reload. 0 if no reload is needed, or if one is already running. */
 static int64_t reload_due;
 static unsigned failed_reloads;
 
@@ -103,8 +103,8 @@ static pid_t start(char *const *arguments)
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
     /*
-     * The child must not outlive noria-group or inherit its stdin, the agent's socket. That socket
-     * must close when noria-group exits.
+     * The child must not outlive noria-group. It must also not inherit stdin, which is the socket
+     * to the agent, because that socket must close when noria-group exits.
      */
     if (!prctl(PR_SET_PDEATHSIG, SIGKILL) && getppid() == parent &&
         dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO) == STDIN_FILENO)
@@ -113,7 +113,10 @@ static pid_t start(char *const *arguments)
     _exit(127);
 }
 
-/* corosync-cfgtool -R makes all members reread their own files, which is harmless. */
+/*
+ * corosync-cfgtool -R makes corosync reload on all members, not only on this node. That is
+ * harmless, because each member rereads its own file.
+ */
 int corosync_poll(void)
 {
     const int64_t rest = reload_due - milliseconds_now();

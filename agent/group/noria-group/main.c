@@ -53,7 +53,10 @@ void child_fail(const char *format, ...)
 void child_send(struct ring_frame frame, const void *body)
 {
     struct iovec parts[] = {{&frame, sizeof(frame)}, {(void *)body, frame.size}};
-    /* The socket blocks and no signal has a handler, so all is sent unless the agent has gone. */
+    /*
+     * The socket is blocking and no signal has a handler, so sendmsg() sends everything unless the
+     * agent has closed its end.
+     */
     ssize_t sent = sendmsg(AGENT, &(struct msghdr){.msg_iov = parts, .msg_iovlen = 2}, 0);
     if (sent < (ssize_t)sizeof(frame))
         end(0);
@@ -138,7 +141,7 @@ static _Noreturn void run(void)
         child_fail("noria-group cannot wait for signals: %s.", strerror(errno));
     for (;;) {
         const unsigned client_ms = (unsigned)client_poll(&ready[2].fd);
-        /* as unsigned, -1 is the longest wait */
+        /* Converting to unsigned turns -1 ("no deadline") into the largest value. */
         const unsigned corosync_ms = (unsigned)corosync_poll();
         const unsigned due_ms = client_ms < corosync_ms ? client_ms : corosync_ms;
         if (poll(ready, 3, due_ms < TASK_WAKE_MS ? (int)due_ms : TASK_WAKE_MS) <= 0)

@@ -50,7 +50,10 @@ static void list_files(const char *folder, struct text *list)
     const int64_t deadline = milliseconds_now() + STORE_MS;
     for (size_t i = 0; i < files.gl_pathc && milliseconds_now() < deadline; i++) {
         const char *path = files.gl_pathv[i];
-        /* read this before the checksum, as rrdcached may still write */
+        /*
+         * Read the time of the last update before computing the checksum. If rrdcached writes in
+         * between, the file then counts as updated, not as damaged.
+         */
         const long long last = last_update(path);
         if (strncmp(path, folder, strlen(folder)) != 0 || !sum_file(path, &sum))
             continue;
@@ -77,8 +80,9 @@ void checksums_store(const char *folder)
 }
 
 /*
- * Verify the file that one line describes. A file with newer values is not damaged: rrdcached or an
- * earlier release has written it.
+ * Verify the RRD file that one line of the checksum list describes. If the file has been updated
+ * since, a different checksum is no sign of damage: rrdcached or an earlier release of this program
+ * has written to it.
  */
 static void verify_line(const char *folder, char *line, void (*damaged)(const char *path))
 {

@@ -9,8 +9,8 @@
 void checksums_store(const char *folder);
 
 /**
- * Report each file whose checksum has changed although it has no newer values. Then remove the
- * stored checksums.
+ * Verify the RRD files against the stored checksums, and then remove the checksums. Call `damaged`
+ * for each file whose checksum has changed even though its time of last update has not advanced.
  */
 void checksums_verify(const char *folder, void (*damaged)(const char *path));
 

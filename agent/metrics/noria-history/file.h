@@ -19,7 +19,8 @@ enum file_state {
 };
 
 /**
- * Check whether an RRD file has the wanted layout. @param[out] last The time of its last update.
+ * Check whether an RRD file has the wanted layout.
+ * @param[out] last The time of the file's last update.
  */
 enum file_state file_look(const char *path, const struct store_options *options,
                           char (*metrics)[METRIC_NAME_SIZE], size_t count, time_t *last);

@@ -2,9 +2,9 @@
  * The journal holds the samples that are not in an RRD file yet, so that they survive an exit of
  * the program.
  *
- * The RRD files are written only every few minutes, and each sample is appended to the journal at
- * once; both are cheap. Each round of writing the files starts a new journal. The previous journal
- * is removed when the round has finished. One thread.
+ * The RRD files are flushed only every few minutes, and each sample is appended to the journal at
+ * once; both are cheap. Each flush of the RRD files starts a new journal file. The previous journal
+ * file is removed when the flush has finished. One thread.
  */
 #ifndef NORIA_HISTORY_JOURNAL_H
 #define NORIA_HISTORY_JOURNAL_H
@@ -15,9 +15,13 @@
 struct journal {
     const char *folder; /**< Borrowed. */
     int fd;             /**< -1 if the journal cannot be written. */
-    struct text groups; /**< The "group" lines with which every journal file begins. */
+    /**
+     * The "group" requests, which name the metrics of later samples. Every journal file begins with
+     * them.
+     */
+    struct text groups;
     struct text sample; /**< The lines of the current sample, buffered until it is complete. */
-    bool begun;         /**< The "group" lines have been written to the current file. */
+    bool begun;         /**< The text in `groups` has been written to the current file. */
 };
 
 /** Open the journal for appending, keeping its contents. Call it after journal_read(). */
@@ -43,8 +47,8 @@ void journal_turn(struct journal *journal);
 void journal_drop(const struct journal *journal);
 
 /**
- * Close the journal. @param whole True if all its samples are in the RRD files; the journal is then
- * removed.
+ * Close the journal.
+ * @param whole True if all its samples are in the RRD files. The journal is then removed.
  */
 void journal_close(struct journal *journal, bool whole);
 

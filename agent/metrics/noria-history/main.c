@@ -53,12 +53,16 @@ struct client {
 static struct store *store;
 static struct journal journal;
 static bool replaying; /* Samples are being replayed from the journal. */
-/* A round of writing the files is under way, a few at a time between requests. */
+/*
+ * True while the buffered samples are being flushed to the RRD files, a few files at a time between
+ * requests.
+ */
 static bool writing;
 static struct client clients[CLIENTS_MAX];
 static size_t client_count;
 static volatile sig_atomic_t ending, hangs;
-static char told[512] = "?"; /* The trouble that was last reported; "?" before the first report. */
+/* The problem that was last reported to the agent; "?" before the first report. */
+static char told[512] = "?";
 
 static void on_signal(int number)
 {
@@ -205,8 +209,8 @@ static bool run_request(struct client *client, char **words, size_t count)
 }
 
 /*
- * Return whether a request belongs in the journal. Queries do not. Nor does a rename: it must not
- * be replayed, and it writes the affected samples to their files itself.
+ * Return whether a request must be written to the journal. Queries are not. Nor is a rename: it
+ * must not be replayed, and it flushes the affected samples to their RRD files anyway.
  */
 static bool is_for_journal(const char *line)
 {

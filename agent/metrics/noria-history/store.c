@@ -18,7 +18,7 @@
 #define GROUPS_MAX 64
 #define HELD_MAX 360     /* the most samples buffered for one resource while it cannot be written */
 #define RETRY_SECONDS 60 /* the delay before retrying a file that could not be written */
-#define LEAP_SECONDS 60  /* a clock that is off by more than this has jumped */
+#define LEAP_SECONDS 60  /* a wall-clock change of more than this counts as a jump */
 #define TROUBLE_SIZE 512
 #define TURN_MS 20         /* the time slice for writing files between requests */
 #define FREE_PART 16       /* a clean-up frees 1/FREE_PART of the size limit */
@@ -32,7 +32,10 @@ struct kind {
     char metrics[METRICS_MAX][METRIC_NAME_SIZE];
 };
 
-/* A set of values that arrive together, and their columns in the files of their kind. */
+/*
+ * The metrics that one "put" request carries, as declared by store_define(). `columns` maps each to
+ * its data source in the RRD file.
+ */
 struct group {
     struct kind *kind; /* NULL if the group is not defined. */
     size_t count, columns[METRICS_MAX];
@@ -46,7 +49,7 @@ struct series {
     bool checked;   /* The file has the right layout. */
     time_t last;    /* When the file was last written to. */
     time_t retry;   /* Do not try to write before this time. */
-    unsigned round; /* The last round of writing that has handled this file. */
+    unsigned round; /* The number of the last flush that has handled this file. */
     enum { NO_TROUBLE, NO_ROOM, NOT_WRITTEN } trouble; /* The result of the last write. */
     size_t width;                                      /* The number of metrics in each sample. */
     size_t count, room; /* The number of buffered samples, and the capacity. */
@@ -64,11 +67,11 @@ struct store {
     time_t search; /* Do not search for removable files before this time. */
     time_t now;    /* The time of the current samples. */
     time_t opened; /* When the store was opened, from steady(). */
-    time_t offset; /* The accepted wall-clock time minus steady(). */
+    time_t offset; /* The wall-clock time that is currently trusted, minus steady(). */
     /* When a jump of the clock was first seen, from steady(); 0 if none is pending. */
     time_t jumped;
-    unsigned round;           /* Counts the rounds of writing all files. */
-    time_t written;           /* When the last round began, in the samples' time. */
+    unsigned round;           /* The number of the current flush of all files. */
+    time_t written;           /* When the last flush began, on the clock of `now`. */
     char wrong[TROUBLE_SIZE]; /* The last error of any file. */
     char trouble[TROUBLE_SIZE];
 };
@@ -192,8 +195,8 @@ static const char *prepare_file(struct store *store, struct series *series)
     if (state == FILE_MISSING && !has_room(store))
         return "";
     /*
-     * If the file has values from the future, wait: a clock that is wrong when the node boots is
-     * soon corrected.
+     * If the file has values that are newer than the current time, wait before giving the file up.
+     * The clock might merely be wrong after a boot, and would then soon be corrected.
      */
     if (later && steady() - store->opened < 2 * (time_t)store->options.patience)
         return "The clock is before the last values that have been kept";
@@ -293,8 +296,8 @@ static struct kind *find_kind(struct store *store, const char *name)
 }
 
 /*
- * Prepare for a change of a kind's metrics. Write the buffered samples to the files in their old
- * layout, and mark the files to be rebuilt.
+ * Call this before a metric is added to a kind of resource. It writes the buffered samples to the
+ * RRD files in their old layout, and marks the files to be rebuilt.
  */
 static void forget_layout(struct store *store, const struct kind *kind)
 {
@@ -332,9 +335,9 @@ bool store_define(struct store *store, unsigned number, const char *name, char *
 }
 
 /*
- * A jump of the clock is accepted only after the clock has stayed there for a while. Until then,
- * the samples' time runs on as before. So neither a wrong clock at boot nor its correction pushes
- * values out of the archives.
+ * A jump of the wall clock is accepted only after it has persisted for options.patience seconds.
+ * Until then, sample times continue from the old clock. This keeps a temporarily wrong clock, such
+ * as at boot, from pushing values out of the RRD archives.
  */
 void store_begin(struct store *store, time_t now, bool again)
 {
@@ -615,6 +618,10 @@ bool store_close(struct store *store)
     }
     hash_table_clear(&store->series);
     hash_table_clear(&store->kinds);
-    free(store); /* keep the lock until exit, because the journal has yet to be removed */
+    /*
+     * The folder's lock is kept until the process exits, because the caller has yet to remove the
+     * journal.
+     */
+    free(store);
     return whole;
 }

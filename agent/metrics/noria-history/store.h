@@ -33,10 +33,15 @@ struct store_options {
     const char *folder;
     const char *rrdcached; /**< The address of rrdcached, or NULL to write the files directly. */
     uint64_t size_max;     /**< The limit for the total size of all files, in bytes. */
-    unsigned gather;       /**< The seconds between two rounds of writing all files. */
-    unsigned patience;     /**< The seconds after which a clock that has jumped is accepted. */
+    /** The seconds between two flushes of the buffered samples to the RRD files. */
+    unsigned gather;
+    /** How many seconds a jump of the clock must persist before the new time is accepted. */
+    unsigned patience;
     size_t archive_count;
-    /** The finest comes first; its resolution is the RRD step. */
+    /**
+     * The RRD archives, sorted from the finest resolution to the coarsest. The first one's
+     * resolution is the RRD step.
+     */
     struct archive archives[ARCHIVES_MAX];
 };
 
@@ -47,8 +52,8 @@ struct store;
 struct store *store_open(const struct store_options *options);
 
 /**
- * Define the metrics to which a group's values in store_put() belong. @param names The metrics'
- * names, separated by spaces.
+ * Declare which metrics later calls of store_put() with the same `group` number will carry.
+ * @param names The metrics' names, separated by spaces.
  */
 bool store_define(struct store *store, unsigned group, const char *kind, char *names);
 
@@ -60,8 +65,8 @@ bool store_define(struct store *store, unsigned group, const char *kind, char *n
 void store_begin(struct store *store, time_t now, bool again);
 
 /**
- * Buffer the values of one resource. @param values Numbers, or "U" for unknown, separated by
- * spaces.
+ * Buffer the values of one resource.
+ * @param values Numbers, or "U" for unknown, separated by spaces.
  */
 bool store_put(struct store *store, unsigned group, const char *resource, char *values);
 
@@ -69,14 +74,14 @@ bool store_put(struct store *store, unsigned group, const char *resource, char *
 void store_end(struct store *store);
 
 /**
- * Whether it is time to write all files. If so, a new round begins, which store_write() carries
- * out.
+ * Whether it is time to flush the buffered samples to all RRD files. If so, a new flush begins, and
+ * the caller must carry it out with store_write().
  */
 bool store_is_due(struct store *store);
 
 /**
- * Write some of the files, for a short time only. @return false when the round has tried every
- * file.
+ * Continue the current flush: write the buffered samples of some RRD files, for a short time only.
+ * @return false when the flush has tried every file.
  */
 bool store_write(struct store *store);
 
@@ -101,8 +106,8 @@ const char *store_read(struct store *store, const char *kind, const char *resour
                        unsigned long resolution, struct values *values);
 
 /**
- * Flush a resource's buffered samples, so that its file can be read. @return The file's path, or
- * NULL if the kind or resource is not a valid name.
+ * Flush a resource's buffered samples, so that its file can be read.
+ * @return The file's path, or NULL if the kind or resource is not a valid name.
  */
 const char *store_file(struct store *store, const char *kind, const char *resource, char *path,
                        size_t size);

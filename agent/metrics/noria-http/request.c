@@ -16,9 +16,10 @@
 
 #define STREAMS_MOST 256
 #define STREAM_BLOCK 256
-#define ANSWER_MS 60000 /* the time to wait for the agent, which may check other passwords first   \
-                         */
-#define TEXT_MAX 4096   /* the most bytes of a path or header that are passed to the agent */
+#define ANSWER_MS                                                                                  \
+    60000             /* the time to wait for the agent, which may check other passwords first     \
+                       */
+#define TEXT_MAX 4096 /* the most bytes of a path or header that are passed to the agent */
 
 struct request {
     struct requests *all;
@@ -29,7 +30,11 @@ struct request {
     unsigned status; /* 0 until the agent has replied. */
     struct MHD_Response *response; /* Owned. */
     bool stream;
-    int64_t told, changed; /* For a stream: the last change number sent, and the newest. */
+    /*
+     * For an event stream: the number of the last change sent to the client, and the number of the
+     * newest change.
+     */
+    int64_t told, changed;
 };
 
 /*

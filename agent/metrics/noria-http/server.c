@@ -19,7 +19,8 @@
 #define REQUEST_MS 30000   /* the time limit for sending a request, and for reading its reply */
 #define CUT_MS 5000        /* the interval between checks for slow clients */
 #define NEVER INT64_MAX    /* the value of 'since' for endless streams */
-#define SERVERS_MAX 8      /* the current server and the retired ones */
+/* the most servers at once: the current one, and old ones that still have clients */
+#define SERVERS_MAX 8
 #define IDENTITY_MAX ((size_t)2 << 20)
 #define MESSAGES_MAX 64 /* the most messages from the agent before clients are served again */
 
@@ -148,7 +149,11 @@ static void begin_server(int agent, struct ipc_message *message)
     struct server *server = find_server(0);
     size_t size = 0;
     if (!server || find_server(message->number) || message->files[0] < 0)
-        return; /* a server is announced twice if a previous process left the message unread */
+        /*
+         * Ignore a duplicate or unusable request. The agent announces a server twice if the
+         * previous noria-http exited without reading the first message.
+         */
+        return;
     char *identity = message->files[1] >= 0 ? read_identity(message->files[1], &size) : NULL;
     *server = (struct server){.number = message->number,
                               .socket = message->files[0],

@@ -12,7 +12,8 @@
 #include <stdint.h>
 
 /**
- * Run the servers that the agent orders, until the agent's socket closes. @return The exit status.
+ * Run the HTTP servers whose sockets the agent passes in, until the socket to the agent closes.
+ * @return The exit status.
  */
 int serve(int agent);
 
@@ -25,7 +26,7 @@ struct requests {
     int64_t server; /**< The server's number. */
     bool ending;    /**< The server is stopping, so connections are not suspended any more. */
     struct request *first;
-    unsigned streams; /**< The number of clients that follow /events. */
+    unsigned streams; /**< The number of clients that are connected to /events. */
 };
 
 /**

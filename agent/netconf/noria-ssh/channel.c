@@ -20,8 +20,8 @@
 #define CHANNELS_MAX 8
 
 /*
- * The most bytes passed to libssh at once. libssh itself would buffer the client's whole window, up
- * to 4 GB.
+ * The most bytes passed to libssh at once. Without this limit, libssh would buffer as much as the
+ * client's SSH window allows, up to 4 GB.
  */
 #define PIECE_MAX ((size_t)256 << 10)
 
@@ -42,7 +42,7 @@ struct channel {
     struct ssh_channel_callbacks_struct callbacks;
     struct channel *next;
     char rest[32768]; /* Input that was read from libssh but not yet accepted by the session. */
-    size_t from, to;  /* The range of pending bytes in rest[]. */
+    size_t from, to;  /* The range of pending bytes in `rest`. */
 };
 
 /* The socket to the agent's session. */
@@ -161,7 +161,10 @@ static int on_data(ssh_session ssh, ssh_channel ssh_channel, void *data, uint32_
     struct channel *channel = arg;
     if (channel->session < 0 || channel->ended || is_stderr)
         return (int)length;
-    /* Bytes that are not consumed stay in libssh's buffer, which closes the client's window. */
+    /*
+     * Bytes that this callback does not consume stay in libssh's buffer. The SSH window then
+     * shrinks, which makes the client stop sending.
+     */
     size_t took = channel->held ? 0 : give_session(channel, data, length);
     channel->held = took < length;
     return (int)took;
@@ -189,8 +192,10 @@ static int on_subsystem(ssh_session ssh, ssh_channel ssh_channel, const char *su
     return channel->session >= 0 ? SSH_OK : SSH_ERROR;
 }
 
-/* Clients ask for a terminal and for variables out of habit, and some give up at a refusal. These
- * requests are granted, and have no effect. */
+/*
+ * Clients routinely request a terminal and environment variables, and some disconnect if that is
+ * refused. These requests are therefore granted, but have no effect.
+ */
 
 static int on_terminal(ssh_session ssh, ssh_channel ssh_channel, const char *kind, int columns,
                        int rows, int width, int height, void *arg)

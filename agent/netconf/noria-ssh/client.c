@@ -126,7 +126,7 @@ static ssh_bind make_bind(const struct ipc_message *message)
     for (size_t i = 1; (text = ipc_text(message, i)); i++) {
         ssh_key key = NULL;
         if (ssh_pki_import_privkey_base64(text, NULL, NULL, NULL, &key) == SSH_OK)
-            /* the bind takes over the key */
+            /* The ssh_bind takes ownership of the key. */
             ssh_bind_options_set(bind, SSH_BIND_OPTIONS_IMPORT_KEY, key);
     }
     return bind;
@@ -157,8 +157,8 @@ static bool exchange_keys(struct client *client, struct ipc_message *message)
 }
 
 /*
- * The agent never sends unasked, so an event on its socket means that it has exited. End the
- * connection.
+ * The agent sends only replies, so an event on its socket at any other time means that the agent
+ * has exited. End the connection.
  */
 static int on_agent(socket_t socket, int events, void *arg)
 {
@@ -169,8 +169,8 @@ static int on_agent(socket_t socket, int events, void *arg)
 static void serve(struct client *client)
 {
     /*
-     * Check the connection here: libssh reports its loss as an error only if it polls no other
-     * descriptor.
+     * Check ssh_is_connected() explicitly. ssh_event_dopoll() reports a lost connection as an error
+     * only if it is polling no other descriptor.
      */
     while (!client->over && ssh_is_connected(client->ssh)) {
         bool waits = !client->channels || !client->logged_in;

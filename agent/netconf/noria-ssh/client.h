@@ -56,7 +56,7 @@ void client_too_slow(const struct client *client, const char *what);
  */
 int64_t client_ask(struct client *client, uint32_t question, const char *const *texts, int *file);
 
-/* channel.c */
+/* The following functions are defined in channel.c. */
 
 /**
  * Handle the client's request to open a channel (libssh's

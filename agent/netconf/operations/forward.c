@@ -38,8 +38,9 @@ static bool take_input(int tunnel, struct frame_reader *reader)
 }
 
 /*
- * Exchange hellos with the member, and return the id of its session, or 0 on failure. The reader
- * can be discarded, since the member sends nothing after its hello until it gets a request.
+ * Exchange hellos with the other member, and return the id of the session there, or 0 on failure.
+ * The local frame reader can be discarded afterwards without losing data, because the member sends
+ * nothing after its hello until it gets a request.
  */
 static unsigned long greet(const struct session *session, int tunnel, enum obstacle *obstacle)
 {
@@ -128,7 +129,8 @@ static bool pass_request(struct session *session)
                file_write(session->tunnel, request->data, request->length) &&
                file_write(session->tunnel, END, strlen(END));
     struct text reply = {0};
-    const bool answered = rpc_serve(session, &reply); /* replies with an error */
+    /* The request is not forwarded; this replies with an error. */
+    const bool answered = rpc_serve(session, &reply);
     if (answered)
         link_reply(session->link, &reply);
     text_free(&reply);

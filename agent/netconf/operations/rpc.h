@@ -13,7 +13,8 @@
 #define NETCONF_BASE "urn:ietf:params:xml:ns:netconf:base:1.0"
 
 /**
- * Serve the request that is waiting in the session's link. Runs on the session's thread.
+ * Serve the request that is waiting in the session's message channel (session->link). Runs on the
+ * session's thread.
  * @param[out] reply The complete reply, or a text marked as failed. Free it with text_free().
  * @return false if there is no reply, in which case the session must end.
  */
@@ -74,7 +75,7 @@ enum outcome rpc_restore(struct rpc *rpc);
  */
 enum outcome monitoring_read(struct rpc *rpc, struct lyd_node **tree);
 
-/* rpc_place.c */
+/* The following names belong to rpc_place.c. */
 
 /**
  * Get the datastore that the child of a parameter such as <source> or <target> names.
@@ -127,7 +128,7 @@ enum outcome rpc_datastore_named(struct rpc *rpc, const struct lyd_node *leaf, c
  */
 enum outcome rpc_refuse_datastore(struct rpc *rpc, const struct lyd_node *leaf, const char *good);
 
-/* reply.c */
+/* The following functions are defined in reply.c. */
 
 /**
  * Write the reply to a request, whether it succeeded or failed.

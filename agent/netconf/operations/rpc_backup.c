@@ -15,8 +15,8 @@
 #include "base/log.h"
 
 /*
- * Allow only root. Access rules cannot cover reading the private keys, or replacing all access
- * rules.
+ * Allow only root to make or restore a backup. Access rules cannot grant this safely, because a
+ * backup contains the private keys, and a restore replaces all access rules.
  */
 static enum outcome check_asker(struct rpc *rpc)
 {

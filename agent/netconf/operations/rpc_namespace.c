@@ -6,12 +6,18 @@
 #include "agent/rpc/selection/elements.h"
 #include "base/xml_scan.h"
 
-/* Corrected names get this prefix, so the default namespace stays as it is. */
+/*
+ * The XML prefix for elements whose namespace is corrected. Using a prefix leaves the default
+ * namespace unchanged for their children.
+ */
 #define PREFIX "noria-corrected"
 
 #define SPACES " \t\r\n"
 
-/* Longer requests are edits, which are not worth parsing a second time. */
+/*
+ * The maximum size of a request that is checked for wrong namespaces. Longer requests are edits,
+ * which are not worth parsing a second time.
+ */
 #define MESSAGE_MAX 65536
 
 #define PRIVATE_CANDIDATE "urn:ietf:params:xml:ns:yang:ietf-netconf-private-candidate"
@@ -19,9 +25,10 @@
 enum depth { AT_RPC, AT_OPERATION, AT_PARAMETER, AT_DATASTORE };
 
 struct correction {
-    const struct lyd_node *element;    /* The operation's element, parsed without a schema. */
-    const struct lysc_node *operation; /* The rpc that the element is taken to mean. */
-    bool moved[AT_DATASTORE + 1];      /* Whether the open element of each depth is corrected. */
+    const struct lyd_node *element; /* The operation's element, parsed without a schema. */
+    /* The schema node of the rpc that the client most likely means. */
+    const struct lysc_node *operation;
+    bool moved[AT_DATASTORE + 1]; /* Whether the open element of each depth is corrected. */
     bool any;
     struct text text;
 };
@@ -85,8 +92,9 @@ static bool is_bare_format(const struct correction *correction, const struct lyd
 }
 
 /*
- * Whether the tag is a <candidate> in the base namespace as the target of delete-config. RFC 6241
- * has no such target, but clients write it as they do in other operations.
+ * Whether the tag is a <candidate> in the base namespace, used as the target of delete-config. RFC
+ * 6241 does not allow that target, which belongs to the namespace of private candidates. Clients
+ * nevertheless write it in the base namespace, as they do in other operations.
  */
 static bool is_deleted_candidate(const struct correction *correction, size_t depth, const char *tag,
                                  const char *end)

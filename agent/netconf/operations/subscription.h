@@ -27,7 +27,7 @@ enum outcome subscription_begin(struct session *session, struct subscription_ter
                                 struct error *err);
 
 /**
- * Send a few of the pending notifications, as far as the link has room.
+ * Send a few of the pending notifications, as far as the session's output queue has room.
  * @return Milliseconds until the next call is due, unless link->bell wakes the session earlier.
  */
 int64_t subscription_work(struct session *session);

@@ -24,9 +24,9 @@ struct frame_reader {
     size_t position; /**< The offset up to which the input has been scanned. */
     /** Chunked framing: the end of the part of the message that is assembled so far. */
     size_t message;
-    size_t remaining; /**< Chunked framing: bytes of the present chunk still to come. */
-    bool beyond;      /**< Chunked framing: the present chunk makes the message too long. */
-    bool skipping;    /**< The rest of a message that is too long is dropped. */
+    size_t remaining; /**< Chunked framing: bytes still missing from the current chunk. */
+    bool beyond;      /**< Chunked framing: the current chunk makes the message too long. */
+    bool skipping;    /**< True while the rest of an oversized message is being discarded. */
 };
 
 /** Append bytes received from the client. */
@@ -38,8 +38,8 @@ size_t frame_waiting(const struct frame_reader *reader);
 /** What frame_next() found. */
 enum frame_result {
     FRAME_MORE,      /**< No whole message yet. */
-    FRAME_MESSAGE,   /**< A message. */
-    FRAME_BROKEN,    /**< Wrong framing: the session has to end. */
+    FRAME_MESSAGE,   /**< A complete message has been extracted. */
+    FRAME_BROKEN,    /**< The framing is invalid, so the session must end. */
     FRAME_NO_MEMORY, /**< Out of memory: the session has to end. */
     FRAME_TOO_LONG, /**< The start of a message that exceeds the limit. The rest will be skipped. */
 };
@@ -63,9 +63,9 @@ enum frame_result frame_next(struct frame_reader *reader, bool chunked, struct t
 bool frame_is_safe(const char *message, size_t length, bool (*well_formed)(void *arg), void *arg);
 
 /**
- * Copy a message's outermost element without its content, "<rpc .../>". This allows a reply to a
- * message that must not be parsed.
- * @param[in,out] envelope Must be empty. Free it with text_free().
+ * Copy a message's outermost element without its content, "<rpc .../>". With this copy, the caller
+ * can reply to a message that is unsafe to parse.
+ * @param[in,out] envelope Must be empty, and receives the copy. Free it with text_free().
  * @return false if the start tag is incomplete or longer than XML_TAG_MAX.
  */
 bool frame_envelope(const struct text *message, struct text *envelope);

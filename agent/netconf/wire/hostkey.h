@@ -22,7 +22,7 @@ enum hostkey_algorithm { HOSTKEY_ED25519, HOSTKEY_ECDSA, HOSTKEY_RSA, HOSTKEY_AL
 /** The algorithms' names in the YANG model. */
 extern const char *const hostkey_algorithm_names[HOSTKEY_ALGORITHMS];
 
-/* hostkey.c: any thread. */
+/* Functions of hostkey.c. Any thread. */
 
 /**
  * Generate a private key. A long RSA key takes seconds.
@@ -42,7 +42,10 @@ enum outcome hostkey_read(const char *file, const char *where, ssh_key *key, str
 /** Replace a file with a private key, with mode 0600, and sync it to stable storage. */
 enum outcome hostkey_write(ssh_key key, const char *folder, const char *file, struct error *err);
 
-/** Add a checksum to a key file that an earlier release wrote without one, if the disk allows. */
+/**
+ * Add a checksum to a key file that an earlier release wrote without one. If the file cannot be
+ * rewritten, it stays as it is.
+ */
 void hostkey_add_checksum(const char *folder, const char *file);
 
 /** Return a key's algorithm, or HOSTKEY_ALGORITHMS if the server does not offer that algorithm. */
@@ -55,17 +58,17 @@ enum hostkey_algorithm hostkey_algorithm_of(ssh_key key);
  */
 enum outcome hostkey_describe(ssh_key key, char **line, char **fingerprint, struct error *err);
 
-/* hostkey_set.c: any thread, but only one thread at a time for each set. */
+/* Functions of hostkey_set.c. Any thread, but only one thread at a time may use a given set. */
 
-/** A key of a set. */
+/** One SSH host key in a struct hostkey_set. */
 struct hostkey {
     char *name;
     /** The key's path in the configuration, or NULL for one of the agent's default keys. */
     char *where;
     char *file;
-    /** The agent generates and stores the key. If false, the administrator provides it. */
+    /** True if the agent generates and stores the key, false if the administrator provides it. */
     bool made;
-    /** HOSTKEY_ALGORITHMS if it is unknown until the key is loaded. */
+    /** The key's algorithm, or HOSTKEY_ALGORITHMS if that is known only once the key is loaded. */
     enum hostkey_algorithm algorithm;
     int bits;    /**< The key size, or 0 for the default. */
     ssh_key key; /**< NULL if the key is not loaded or is unusable. */
@@ -88,8 +91,8 @@ void hostkey_clear(struct hostkey *key);
 void hostkey_set_free(struct hostkey_set *set);
 
 /**
- * Fill in a key from an entry of the list host-key, without loading it. Call hostkey_clear()
- * afterwards, even on failure.
+ * Fill in `key` from one instance of the YANG list host-key, without loading the key file. Call
+ * hostkey_clear() afterwards, even on failure.
  */
 enum outcome hostkey_read_entry(const char *state_dir, const struct entry *entry,
                                 struct hostkey *key, struct error *err);
@@ -116,8 +119,8 @@ bool hostkey_set_same(const struct hostkey_set *a, const struct hostkey_set *b);
 enum outcome hostkey_set_load(struct hostkey_set *set, struct error *err);
 
 /**
- * Load the usable keys. Each unusable key is logged and gets its field reason set, so that one bad
- * key does not lock out the clients that know the others.
+ * Load the usable keys and skip the others, so that one bad key does not lock out the clients that
+ * know another key. Each unusable key is logged, and its field `reason` is set.
  * @return The number of usable keys.
  */
 size_t hostkey_set_load_some(struct hostkey_set *set);
@@ -125,12 +128,15 @@ size_t hostkey_set_load_some(struct hostkey_set *set);
 /** Write the newly generated keys to their files. */
 enum outcome hostkey_set_write(const char *folder, struct hostkey_set *set, struct error *err);
 
-/** Add the private keys of a set to a message, as PEM. @return false if there is no room. */
+/**
+ * Append the private keys of a set to an IPC message, as PEM. Return false if the message has no
+ * room for them.
+ */
 bool hostkey_set_add(const struct hostkey_set *set, struct ipc_message *message);
 
-/* hostkeys.c */
+/* Functions of hostkeys.c. */
 
-/** The keys of the server. */
+/** The host keys that the SSH server is using. */
 struct hostkeys;
 /** A planned change from one set of host keys to another. */
 struct hostkeys_plan;
@@ -150,7 +156,7 @@ enum outcome hostkeys_new(const struct schema *schema, const char *state_dir,
  */
 void hostkeys_free(struct hostkeys *keys);
 
-/** Called when a step of a plan has finished. Core thread. */
+/** Called when hostkeys_prepare() or hostkeys_apply() has finished its work. Core thread. */
 typedef void hostkeys_done(struct hostkeys_plan *plan, enum outcome outcome, void *arg);
 
 /**
@@ -173,7 +179,7 @@ void hostkeys_revert(struct hostkeys_plan *plan);
 /** Free a plan, which may be NULL. */
 void hostkeys_release(struct hostkeys_plan *plan);
 
-/** Run the YANG action 'generate'. */
+/** Run the YANG action 'generate', which generates a new host key. */
 void hostkeys_generate(struct hostkeys *keys, struct backend_call *call);
 
 /** Add the host keys' operational state to the node "state". Any thread. */

@@ -11,7 +11,7 @@ bool libnetconf2_start(struct ly_ctx *ctx)
 {
     if (nc_server_init(ctx))
         return false;
-    nc_server_set_hello_timeout(UINT16_MAX); /* our server has its own, shorter timeout */
+    nc_server_set_hello_timeout(UINT16_MAX); /* the agent enforces a shorter timeout itself */
     return true;
 }
 

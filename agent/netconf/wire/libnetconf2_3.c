@@ -3,13 +3,18 @@
  */
 #include "agent/netconf/wire/libnetconf2.h"
 
-/* ctx is unused: version 3 takes the modules with each session. */
+/*
+ * `ctx` is unused here, because libnetconf2 3 takes the YANG context separately for each session.
+ */
 bool libnetconf2_start(struct ly_ctx *ctx)
 {
     return !nc_server_init();
 }
 
-/* Version 3 takes timeouts only from its own YANG modules. Without them it waits forever. */
+/*
+ * This call has no timeout. libnetconf2 3 reads timeouts only from its own YANG modules, and waits
+ * forever without them.
+ */
 NC_MSG_TYPE libnetconf2_greet(int socket, const char *user, struct ly_ctx *ctx,
                               struct nc_session **session)
 {

@@ -20,7 +20,10 @@
 
 #include "agent/netconf/wire/frame.h"
 
-/** A link between a transport and a session. Other files may read only its descriptors. */
+/**
+ * The connection between a transport (SSH channel or local socket) and the thread of its NETCONF
+ * session. Code outside link.c only reads the descriptors and some of the transport's flags.
+ */
 struct link {
     atomic_uint refs;
     int near; /**< The transport's socket. Readable when a hello arrives or the link ends. */
@@ -29,25 +32,25 @@ struct link {
     int bell; /**< Wakes the session for a message, an event, or room for more events. */
     atomic_uint *too_long; /**< Counts the messages that are too long. Borrowed. */
     atomic_bool cut;
-    atomic_bool dropped; /**< Nothing more is to be sent. */
+    atomic_bool dropped; /**< Pending and future output is to be discarded. */
     pthread_mutex_t lock;
     /* Only the transport's thread uses these fields: */
     struct frame_reader in;
     struct text out;      /**< The output buffer. */
-    size_t sent;          /**< How many bytes of out have been sent. */
+    size_t sent;          /**< How many bytes of `out` have been sent. */
     bool input_ended;     /**< The client sends no more. */
     bool hello_in_chunks; /**< The client's hello uses chunked framing. */
     bool greeted;         /**< The transport has seen that the hellos were exchanged. */
     bool gone;            /**< The session has hung up. */
     /* Guarded by the lock: */
-    bool greeting;        /**< True until the hellos have been exchanged. */
-    bool chunked;         /**< base:1.1 framing. */
+    bool greeting;        /**< True until the NETCONF hellos have been exchanged. */
+    bool chunked;         /**< The session uses chunked framing (base:1.1). */
     bool busy;            /**< The session is working on a message. The transport sets this. */
     bool done;            /**< The session has finished with the message. */
     struct xml_look look; /**< The result of scanning the message before parsing. */
     struct text message;  /**< The message that the session is working on. */
     struct text said;     /**< The session's framed output that the transport has not taken yet. */
-    bool starved;         /**< The session waits for room for notifications. */
+    bool starved;         /**< The session is waiting for buffer space to send notifications. */
 };
 
 /**
@@ -79,8 +82,9 @@ void link_drop(struct link *link);
 /* Functions for the transport's thread: */
 
 /**
- * Whether the link accepts more input. While the session has enough work, further input is left
- * unread, so the client may pipeline as many requests as it likes.
+ * Whether the link accepts more input from the client. While the session has enough requests
+ * pending, further input is left unread. This backpressure lets a client pipeline any number of
+ * requests.
  */
 bool link_wants_input(const struct link *link);
 
@@ -108,10 +112,15 @@ void link_sent(struct link *link, size_t count);
 
 /* Functions for the session's thread: */
 
-/** Whether a message is waiting for the session. Call it after link_heard(). */
+/**
+ * Whether a client's message is waiting for the session to handle it. Call it after link_heard().
+ */
 bool link_waits(struct link *link);
 
-/** Return the message that the session is working on. It is borrowed until link_reply(). */
+/**
+ * Return the message that the session is working on. It is borrowed until link_reply().
+ * `without_id` is set to true if the message has no message-id.
+ */
 const struct text *link_message(struct link *link, bool *without_id);
 
 /** Return the result of scanning the current message. It is borrowed until link_reply(). */
@@ -129,7 +138,7 @@ void link_reply(struct link *link, const struct text *xml);
 /** Whether there is room for a notification. If not, link->bell becomes readable once there is. */
 bool link_has_room(struct link *link);
 
-/** Send a notification. @param xml A whole message. */
+/** Send a notification to the client. `xml` is the complete message. */
 void link_notify(struct link *link, const struct text *xml);
 
 /** Clear link->bell after it has woken the session. */

@@ -15,31 +15,34 @@
 /** Kinds of messages. */
 enum ssh_question {
     /**
-     * A new connection. The number is the seconds allowed for key exchange, login and channel. The
-     * texts are the client's address, then the private host keys in PEM. The files are the client's
-     * socket and the socket for queries.
+     * Hands a new client connection to noria-ssh. The message's number is the time limit in seconds
+     * for key exchange, login and opening a channel. Its strings are the client's address, then the
+     * private host keys in PEM. Its descriptors are the client's socket and the socket for queries
+     * to the agent.
      */
     SSH_CLIENT = 1,
     SSH_CLIENT_TRACED, /**< Like SSH_CLIENT, but libssh's own trace is logged too. */
     /**
-     * The agent's reply. The number is an enum ssh_answer. For SSH_SESSION, the file is the
-     * session's socket.
+     * The agent's reply to a query. The message's number is an enum ssh_answer. A reply to
+     * SSH_SESSION also carries the descriptor of the session's socket.
      */
     SSH_ANSWER,
-    SSH_PASSWORD,   /**< Check a password. The texts are user and password. */
-    SSH_KEY,        /**< Check a public key. The texts are user, key type and base64. */
+    SSH_PASSWORD, /**< Check a password. The message's strings are user name and password. */
+    /** Check a public key. The message's strings are user name, key type and key in base64. */
+    SSH_KEY,
     SSH_KEY_SIGNED, /**< Like SSH_KEY, but the client has signed with the key. */
     /** The client requests the subsystem netconf, so start a session and return its socket. */
     SSH_SESSION,
     SSH_MET_TIME, /**< Report that the client took too long. There is no reply. */
-    SSH_LOG,      /**< Log the text as a line; the number is a level of log.h. There is no reply. */
+    /** Log the message's string at the level (log.h) that its number gives. There is no reply. */
+    SSH_LOG,
 };
 
 /** The agent's replies to the queries of noria-ssh. */
 enum ssh_answer {
     SSH_NO,
     SSH_YES,
-    SSH_OVER, /**< No, and the client has no more attempts. */
+    SSH_OVER, /**< Refused, and the client has no login attempts left. */
 };
 
 #endif

@@ -13,7 +13,10 @@
 #define SERVICES_MAX (1 << 20)
 #define BUFFER_SIZE (4 << 20)
 
-/* A raw IPv4 socket also delivers the IP header, which has no options in a beacon. */
+/*
+ * The most header bytes before a received datagram's payload. A raw IPv4 socket also delivers the
+ * IP header, which has no options in these datagrams.
+ */
 #define HEADERS_MAX (sizeof(struct iphdr) + sizeof(struct udphdr))
 
 static const struct family {
@@ -29,8 +32,8 @@ static struct {
 } heard;
 
 /*
- * Open a raw UDP socket. Its filter on the cookie keeps the node's other UDP traffic out of the
- * buffer.
+ * Open a raw UDP socket. A BPF filter accepts only datagrams that start with our cookie, which
+ * keeps the node's other UDP traffic out of the buffer.
  */
 static int open_socket(const struct family *family)
 {
@@ -57,7 +60,10 @@ bool beacons_open(uint64_t cookie)
     return heard.sockets[0].fd >= 0; /* a node may lack IPv6 */
 }
 
-/* Receive one packet, and record its services if it is a beacon. Return whether it was one. */
+/*
+ * Receive one packet. If it is a beacon (another member's list of the services that it can take
+ * over), record those services and return true.
+ */
 static bool receive_packet(int fd, const struct family *family)
 {
     char headers[HEADERS_MAX];

@@ -1,6 +1,7 @@
 /*
- * Receives the beacons of other members. It uses raw sockets, because the corosync of a hung agent
- * still holds the UDP port, and the next agent's corosync will need it.
+ * Receives beacons: the UDP datagrams in which other members list the services that they are ready
+ * to take over. It uses raw sockets, because the corosync of a hung agent still holds the UDP port,
+ * and the next agent's corosync will need that port.
  */
 #ifndef NORIA_GUARD_BEACONS_H
 #define NORIA_GUARD_BEACONS_H
@@ -9,14 +10,21 @@
 #include <stdint.h>
 
 /**
- * Start receiving the beacons that carry the given cookie. On failure, return false with errno set.
+ * Start receiving the other members' beacon datagrams that carry the given cookie. On failure,
+ * return false with errno set.
  */
 bool beacons_open(uint64_t cookie);
 
-/** Discard the earlier beacons, and receive new ones for one second. Return whether any arrived. */
+/**
+ * Discard the earlier beacon datagrams, and receive new ones for one second. Return whether any
+ * arrived.
+ */
 bool beacons_receive(void);
 
-/** Whether a beacon received by the last beacons_receive() listed the service. */
+/**
+ * Whether another member is ready to take over a service, according to the datagrams of the last
+ * beacons_receive(). `service` is the service's hash.
+ */
 bool beacons_name(uint64_t service);
 
 #endif

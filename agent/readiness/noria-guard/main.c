@@ -1,12 +1,13 @@
 /*
- * noria-guard: while the agent is dead or hangs, it gives up the services that another member of
- * the device group reports ready for. It takes them back when no member does so any more.
+ * noria-guard watches the agent. While the agent is dead or hangs, noria-guard gives up each
+ * service that another member of the device group is ready to take over. It resumes the service
+ * when no member is ready for it any more.
  *
  *     noria-guard FILE TOKEN
  *
- * ../guard_file.h describes the file, which is in the working folder. Standard input is the socket
- * for netlink requests. The guard counts its polls of the file, not elapsed time, so a pause of the
- * whole node does no harm.
+ * ../guard_file.h describes FILE, which is in the working folder. Standard input is the socket for
+ * netlink requests. Timeouts are counted in polls of FILE, not in elapsed time, so a pause of the
+ * whole node does not trigger them.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -28,7 +29,7 @@
 
 enum agent_state { AGENT_RUNS, AGENT_SILENT, AGENT_DISMISSES };
 
-/* How far an item has been given up. */
+/* The progress of giving up one item (a route, an address or a file that keepalived tracks). */
 struct progress {
     enum { KEPT, STEPS_DOWN, GIVEN_UP } stage;
     uint64_t untaken; /* Consecutive seconds in which no member was ready to take the item. */
@@ -81,7 +82,10 @@ static enum agent_state look_at_file(void)
                : AGENT_RUNS;
 }
 
-/* Load the items from the guard's file. On failure, return false with errno set. */
+/*
+ * Load the items to give up from the input file that the agent wrote. On failure, return false with
+ * errno set.
+ */
 static bool read_items(void)
 {
     static char *data;
@@ -93,7 +97,7 @@ static bool read_items(void)
     return (guard.progress = calloc(guard.count + 1, sizeof(*guard.progress)));
 }
 
-/* The guard's actions. Each returns whether it succeeded. */
+/* The actions that give up or resume a service. Each returns whether it succeeded. */
 
 static bool send_request(const struct guard_request *request)
 {
@@ -115,17 +119,20 @@ static bool write_number(const char *path, int number)
 }
 
 /*
- * Give an item up or take it back, depending on whether another member is ready for it (taken).
- * @param heard A beacon has arrived, so another member's agent is running.
- * @return -1 if the item was given up, 1 if it was taken back, otherwise 0.
+ * Give up an item (a route, address or tracked file) if another member is ready to take it over,
+ * and resume the item if no member has been ready for some time.
+ * @param taken Another member is ready for the item.
+ * @param heard A beacon datagram has arrived, so another member's agent is running.
+ * @return -1 if the item was given up, 1 if it was resumed, otherwise 0.
  */
 static int follow_taker(const struct guard_item *item, struct progress *progress, bool taken,
                         bool heard)
 {
     const bool tracked = item->kind == GUARD_TRACKED;
     /*
-     * For VRRP, a second without any beacon does not count. VRRP itself detects a dead master, and
-     * a master that has only lost its agent should stay master.
+     * For VRRP, a second in which no other agent was heard does not count towards resuming the
+     * item. VRRP itself detects a dead master, and a master that has only lost its agent should
+     * stay master.
      */
     progress->untaken = taken ? 0 : progress->untaken + (heard || !tracked);
     if (progress->stage == STEPS_DOWN && write_number(item->tracked.path, item->tracked.give_up))
@@ -165,7 +172,10 @@ static void follow_beacons(bool heard)
         report(LOG_WARNING, "services taken back, as no member is ready for them: %zu", taken_back);
 }
 
-/* Act on the beacons until the agent is back. The agent then starts a new guard. */
+/*
+ * Give up and resume services according to the other members' beacon datagrams, until the agent is
+ * back. This process then exits, and the agent starts a new one.
+ */
 static int stand_in(void)
 {
     if (!read_items() || !beacons_open(guard.head.cookie)) {

@@ -1,26 +1,33 @@
 /*
- * Admission: whether a client's round may begin, and which members vote in it.
+ * Decides whether a client's request may start a commit round (one commit across the group), and
+ * which members vote in that round.
  */
 #include <stdio.h>
 #include <string.h>
 
 #include "agent/replica/protocol/internal.h"
 
-/* The time, in milliseconds, within which this member learns that another has released a lock. */
+/*
+ * How long a commit waits, in milliseconds, before it is refused because of another member's lock.
+ * The lock may already be released, with the message about that still on its way.
+ */
 #define UNLOCK_MS 200
 
 /*
- * How long commits wait for a member that is arriving or catching up, after each sign of its
- * progress.
+ * How long a commit waits for a member that has just arrived or is catching up. The wait restarts
+ * whenever that member makes progress.
  */
 #define CATCH_UP_MS 3000
 
-/* The longest wait of a commit that cannot begin without a catch-up. */
+/*
+ * The longest time that a commit waits for members to catch up before it is refused or goes ahead
+ * without them.
+ */
 #define WAIT_MS 15000
 
 /*
- * A member with a lock answers a probe every second. If it is silent for this long, it may be
- * hanging.
+ * A member that holds a lock answers a liveness probe every second. If no message has come from it
+ * for this long, it may be hanging.
  */
 #define ALIVE_MS 1500
 
@@ -40,7 +47,8 @@ static bool is_passed_over(const struct protocol_request *request, uint32_t memb
 }
 
 /*
- * Decide whether a peer's lock or unconfirmed commit blocks the request. They apply on all members.
+ * Decide whether the request must wait or be refused because a peer has a datastore lock or an
+ * unconfirmed commit. Either one blocks commits on all members.
  */
 static enum admission judge_holder(const struct protocol *protocol, const struct peer *peer,
                                    uint64_t waited, struct error *err)

@@ -1,8 +1,8 @@
 /*
  * Catching up and merging: a member that lacks commits of another member pulls them.
  *
- * If both sides have commits that the other lacks, one member merges. It then has all commits, and
- * the other members catch up with it.
+ * If two sets of members (sides) each have commits that the other lacks, one member merges the two
+ * configurations. That member then has all commits, and the other members catch up with it.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,11 +10,14 @@
 
 #include "agent/replica/protocol/internal.h"
 
-/* The retry intervals in milliseconds: for a held member, and for one that was only busy. */
+/*
+ * The intervals in milliseconds for retrying a catch-up: HELD_MS after this member failed to apply
+ * the commits, and BUSY_MS after a transient obstacle.
+ */
 #define HELD_MS 10000
 #define BUSY_MS 200
 
-/* The timeout for the reply to a pull. */
+/* The timeout for the reply to a PULL message, which requests missing commits. */
 #define PULL_MS 20000
 
 static void set_held(struct protocol *protocol, const char *reason)
@@ -49,7 +52,10 @@ static void hold_unreadable(struct protocol *protocol)
 
 /* Choosing the member that merges. */
 
-/* Whether a member acts for its side: it has the lowest id among those that are not held. */
+/*
+ * Whether `leader` represents the members that have the same commits as it. The representative has
+ * the lowest id, ignoring members that are unresponsive or cannot apply commits.
+ */
 static bool leads_side(const struct protocol *protocol, const struct peer *leader)
 {
     for (size_t i = 0; i < protocol->peer_count; i++) {
@@ -64,8 +70,8 @@ static bool leads_side(const struct protocol *protocol, const struct peer *leade
 }
 
 /*
- * Whether this member is the one that merges with the peer. A member can merge if its log reaches
- * back to the commits that both have.
+ * Whether this member, rather than the diverged peer, is to perform the merge. A member can merge
+ * if its commit log reaches back to the commits that both have.
  */
 static bool merges_with(const struct protocol *protocol, const struct peer *peer)
 {
@@ -85,8 +91,8 @@ static bool merges_with(const struct protocol *protocol, const struct peer *peer
 }
 
 /*
- * Choose the peer to pull from: one that is ahead, or else one to merge with. Set *lacks if any
- * peer has something that this member lacks.
+ * Choose the peer to pull commits from: preferably a peer that is ahead of this member, or else a
+ * diverged peer to merge with. Set *lacks if any peer has changes that this member lacks.
  */
 static const struct peer *choose_source(const struct protocol *protocol, bool *lacks)
 {
@@ -132,8 +138,8 @@ static void pull(struct protocol *protocol, const struct peer *source)
 }
 
 /*
- * Start the transaction that applies a package. plan is the plan of a merge, or NULL for a plain
- * catch-up.
+ * Start the transaction that applies `package`, the commits and entries pulled from another member.
+ * `plan` holds the decisions of a merge, or is NULL for a plain catch-up.
  */
 static void begin_job(struct protocol *protocol, const struct peer *source,
                       const struct package *package, const struct merge_plan *plan)
@@ -231,7 +237,10 @@ void catch_up_receive_pull(struct protocol *protocol, uint32_t sender, struct wi
     vector_clear(&checkpoint);
 }
 
-/* Start a merge or a plain catch-up with a received package. A merge takes the package over. */
+/*
+ * Start a merge or a plain catch-up with `package`, the commits and entries received from `source`.
+ * A merge takes ownership of the package's contents.
+ */
 static void reconcile_package(struct protocol *protocol, const struct peer *source,
                               struct package *package)
 {
@@ -261,7 +270,10 @@ void catch_up_receive_package(struct protocol *protocol, struct wire_reader *rea
     else if (vector_same(&package.log.vector, &source->status.vector))
         reconcile_package(protocol, source, &package);
     else
-        /* the source's new status is still on its way */
+        /*
+         * The reply does not match the source's last known status, so retry once its new status has
+         * arrived.
+         */
         catch_up->not_before = protocol_now(protocol) + BUSY_MS;
     package_close(&package);
 }

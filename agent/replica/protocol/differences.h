@@ -1,21 +1,28 @@
 /*
- * The differences between the two sides of a merge, both for the protocol and for display to users.
+ * The differences between the two sides of a merge, both for the replication protocol and for
+ * display to users.
  *
- * The protocol treats entries as named texts, which only its host can parse. These are plain
- * values. Any thread.
+ * To the protocol, a configuration entry is a name and an opaque string, which only the agent's
+ * callbacks can parse. The structs here are plain values. Any thread.
  */
 #ifndef NORIA_REPLICA_PROTOCOL_DIFFERENCES_H
 #define NORIA_REPLICA_PROTOCOL_DIFFERENCES_H
 
 #include "agent/replica/protocol/wire.h"
 
-/** A side of a merge, as the member that merges sees it. */
+/**
+ * One of the two diverged configurations in a merge. SIDE_OURS is that of the member that performs
+ * the merge.
+ */
 enum side { SIDE_OURS, SIDE_THEIRS, SIDE_BOTH };
 
 /** One data node that differs, for display. The strings are owned. */
 struct shown_setting {
     char *path;
-    /** Indexed by side. NULL if the side lacks the node; "" if it has no value to show. */
+    /**
+     * The node's value on each side of the merge, indexed by enum side. It is NULL if that side
+     * lacks the node, and "" if the node has no value to show.
+     */
     char *values[2];
     /** The side whose value the merge takes, unless the setting is in a conflict. */
     enum side taken;
@@ -31,22 +38,31 @@ struct shown_settings {
 bool shown_settings_add(struct shown_settings *settings, const char *path, const char *ours,
                         const char *theirs, enum side taken);
 
-/** A part of an entry that a merge takes as a whole from one side. */
+/**
+ * One difference between the two versions of a configuration entry. A merge takes it as a whole
+ * from one side.
+ */
 struct difference {
     char *path; /**< Owned. An entry's differences with the same path are decided together. */
-    enum side changed; /**< Which side has changed the part since the common version. */
-    struct shown_settings settings; /**< Each node in the part that differs. */
-    char *subtree; /**< Member rows at or below this path follow the part. Owned, or NULL. */
-    size_t choice; /**< The index of the plan's choice that decides this difference. */
+    enum side changed; /**< Which side has made this change since the common base version. */
+    struct shown_settings settings; /**< The data nodes that differ, for display. */
+    /**
+     * Per-member overrides at or below this path are taken from the same side as this difference.
+     * Owned. May be NULL.
+     */
+    char *subtree;
+    size_t choice; /**< The index in merge_plan.choices of the decision on this difference. */
 };
 
-/** The differences of one entry. All zero is an empty list. */
+/**
+ * The differences between the two versions of one configuration entry. All zero is an empty list.
+ */
 struct differences {
     struct difference *list; /**< Owned. */
     size_t count, room;
 };
 
-/** Append a difference without settings. Return NULL if out of memory. */
+/** Append a difference whose list `settings` is still empty. Return NULL if out of memory. */
 struct difference *differences_add(struct differences *differences, const char *path,
                                    const char *subtree, enum side changed);
 
@@ -54,55 +70,66 @@ struct difference *differences_add(struct differences *differences, const char *
 void differences_clear(struct differences *differences);
 
 /**
- * An entry's text on both sides, and their common version. All strings are borrowed, and a text may
- * be NULL.
+ * The three versions of a configuration entry in a merge, as XML: the common base and one for each
+ * side. All strings are borrowed, and a version may be NULL.
  */
 struct entry_versions {
     const char *name, *base, *texts[2];
 };
 
 /**
- * The host's callbacks for this member's shared entries. They do not show an unconfirmed commit.
+ * The callbacks through which the replication protocol reads and merges this member's shared
+ * configuration entries. They do not show the changes of an unconfirmed commit.
  */
 struct entry_store {
-    /** The text of an entry, or NULL. Borrowed until the entries change. */
+    /** Return the XML of the named entry, or NULL. It is borrowed until the entries change. */
     const char *(*text)(void *arg, const char *name);
     /** Call a function for each entry. Return false if out of memory. */
     bool (*each)(void *arg, void (*function)(void *context, const char *name, const char *text),
                  void *context);
-    /** List an entry's differences. Return false if a text cannot be parsed or if out of memory. */
+    /**
+     * List the differences between the two sides' versions of an entry. Return false if the XML
+     * cannot be parsed or if out of memory.
+     */
     bool (*compare)(void *arg, const struct entry_versions *entry, struct differences *found);
     /**
-     * Combine both sides' versions into one entry.
+     * Merge both sides' versions of an entry.
      * @param taken The side to take for each difference, in the order of compare().
-     * @param[out] text The result, to be freed, or NULL if the entry is deleted.
-     * @return The same as compare().
+     * @param[out] text The merged XML, to be freed, or NULL if the entry is deleted.
+     * @return false if the XML cannot be parsed or if out of memory.
      */
     bool (*combine)(void *arg, const struct entry_versions *entry, const enum side *taken,
                     char **text);
     /**
-     * Find what a member row (a member value or a placement) refers to.
-     * @param[out] node, owner The path of the node that the row names, and the name of that node's
-     *     entry. The caller frees them. Both stay NULL if name is not a row.
+     * If the entry `name` is a per-member override, find the data node that it overrides.
+     * @param[out] node, owner The path of that data node, and the name of the entry that contains
+     *     it. The caller frees them. Both stay NULL if `name` is not an override.
      * @return false if out of memory.
      */
     bool (*row_target)(void *arg, const char *name, char **node, char **owner);
     void *arg;
 };
 
-/** A choice in a merge that an operator must make. The strings are owned. */
+/** A merge conflict, which an operator must resolve. The strings are owned. */
 struct conflict {
-    char *name;     /**< The entry's name. */
+    char *name;     /**< The name of the configuration entry that has the conflict. */
     char *notes[2]; /**< Who last changed the entry on each side, or NULL. */
     /**
-     * The settings that the choice decides, at least one. The conflict is named after the first.
+     * The settings that resolving this conflict decides. There is at least one, and its path serves
+     * as the conflict's name.
      */
     struct shown_settings settings;
-    enum side advised; /**< The only side that is known to give a valid merge, or SIDE_BOTH. */
-    size_t choice;     /**< The index of the choice in the merging member's plan. */
+    /**
+     * The only side whose values are known to give a valid merge, or SIDE_BOTH if there is no such
+     * advice.
+     */
+    enum side advised;
+    size_t choice; /**< The conflict's index in merge_plan.choices on the member that merges. */
 };
 
-/** What an operator is shown of a merge. All zero is empty. */
+/**
+ * The summary of a merge for the operator: its conflicts and its other changes. All zero is empty.
+ */
 struct conflicts {
     struct conflict *list; /**< Owned. */
     size_t count, room;
@@ -111,14 +138,17 @@ struct conflicts {
      * Full length of the list `merged`. If it exceeds merged.count, the list has not arrived yet.
      */
     size_t merged_total;
-    /** False if the list comes from an earlier version, which gives only one setting per entry. */
+    /**
+     * False if the conflicts were reported by an earlier release, which gives only one setting per
+     * entry.
+     */
     bool detailed;
 };
 
 /** Append an empty conflict. Return NULL if out of memory. */
 struct conflict *conflicts_add(struct conflicts *conflicts);
 
-/** Append to a message the fields of the conflicts that every version of Noria reads. */
+/** Append the conflicts to a message, with only those fields that every release of Noria reads. */
 void conflicts_write(struct text *out, const struct conflicts *conflicts);
 
 /**
@@ -128,22 +158,22 @@ void conflicts_write(struct text *out, const struct conflicts *conflicts);
 void conflicts_write_details(struct text *out, const struct conflicts *conflicts, bool merged);
 
 /**
- * Parse what the two functions above write, in the same order. Running out of memory also sets
- * reader->bad.
+ * Parse what conflicts_write() and conflicts_write_details() have written, respectively. Call them
+ * in that order. Running out of memory also sets reader->bad.
  */
 void conflicts_read(struct wire_reader *reader, struct conflicts *conflicts);
 void conflicts_read_details(struct wire_reader *reader, struct conflicts *conflicts);
 
 /**
- * If a message has left out the list `merged`, move that list over from an earlier message about
- * the same conflicts.
+ * If the message that `conflicts` came from omitted the list `merged`, move that list over from
+ * `earlier`, which came from an earlier message about the same merge.
  */
 void conflicts_keep_merged(struct conflicts *conflicts, struct conflicts *earlier);
 
 /** Free the conflicts, and empty the list. */
 void conflicts_clear(struct conflicts *conflicts);
 
-/** Whether path equals the path `node`, or lies below it. */
+/** Whether `path` equals the path `node`, or lies below it. */
 bool path_is_within(const char *path, const char *node);
 
 #endif

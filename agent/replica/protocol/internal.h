@@ -8,8 +8,8 @@
 #include "agent/replica/protocol/search.h"
 
 /**
- * Each message begins with this number, followed by its kind. New fields are only ever added at the
- * end.
+ * Each message begins with this version number, followed by the message's kind. New fields are only
+ * ever added at the end of a message.
  */
 #define PROTOCOL_VERSION 1
 
@@ -30,29 +30,41 @@ enum message_kind {
 enum stage { STAGE_PREPARING, STAGE_PREPARED, STAGE_APPLIED, STAGE_STORED, STAGE_RELEASED };
 
 /**
- * The confirmed commit that a member holds while it is unconfirmed. All zero if there is none. It
- * enters a version vector only once it is confirmed.
+ * Identifies the confirmed commit (RFC 6241) that is still unconfirmed on a member. All zero if
+ * there is none. The commit is added to the member's version vector only once it is confirmed.
  */
 struct confirmed_commit {
-    /** The round that began the commit, and the last round that extended it. */
+    /**
+     * The id of the commit round that began the confirmed commit, and of the last round that
+     * extended it.
+     */
     struct commit_id first, last;
-    uint32_t owner; /**< The member where the last round originated. */
+    uint32_t owner; /**< The id of the member that started the round `last`. */
 };
 
 /** The status that a member reports about itself. */
 struct member_status {
-    /** Owned. For this member itself, the log has them instead. */
+    /**
+     * The version vectors of the member's commits, and of the checkpoint at which its commit log
+     * begins. Owned. For this member itself, they are in protocol->log instead.
+     */
     struct vector vector, checkpoint;
     struct confirmed_commit confirmed_commit;
-    /** The last unconfirmed commit that the member has confirmed or rolled back. */
+    /**
+     * The id of the last confirmed commit that the member has finished, by confirming it or rolling
+     * it back.
+     */
     struct commit_id ended_unconfirmed;
     struct protocol_local local;
-    char *held; /**< Why the member's engines refuse its catch-up, or NULL. Owned. */
+    char *held; /**< Why the member cannot apply the commits that it lacks, or NULL. Owned. */
     struct conflicts conflicts; /**< The conflicts of the member's merge with `opponent`. */
     size_t conflict_total;
-    uint64_t edition; /**< Identifies this list of conflicts. */
+    uint64_t edition; /**< A version number that identifies this list of conflicts. */
     uint32_t opponent;
-    /** The status_of_sides() that the conflicts were listed for, or 0 if not reported. */
+    /**
+     * A fingerprint (status_of_sides()) of both members' commits when the conflicts were listed, or
+     * 0 if not reported.
+     */
     uint64_t sides;
     char *cause; /**< Why the merge is invalid, or NULL. Owned. */
 };
@@ -61,29 +73,35 @@ struct member_status {
 struct peer {
     struct protocol_member member;
     struct member_status status;
-    bool known;       /**< A status has arrived since the member became present. */
-    bool silent;      /**< The member has kept a round waiting, and has sent nothing since. */
-    bool reviewing;   /**< The peer has not yet answered our last request for a review. */
-    uint64_t token;   /**< Equal for members that hold the same commits. */
+    bool known;     /**< A status has arrived since the member became present. */
+    bool silent;    /**< The member has timed out in a commit round, and has sent nothing since. */
+    bool reviewing; /**< The peer has not yet answered our last request to check a merge result. */
+    /**
+     * A fingerprint of the member's commits. It is equal for members that have the same commits.
+     */
+    uint64_t token;
     uint64_t heard;   /**< When the last message from the member arrived. */
-    uint64_t changed; /**< When the member arrived, or when its token or ours last changed. */
+    uint64_t changed; /**< When the member arrived, or when its commits or ours last changed. */
 };
 
 /** A commit that another member proposes. */
 struct proposal {
     struct proposal *next;
-    struct wire_reader reader; /**< Owns the strings that `job` has from the message. */
+    /** The received message, which owns the strings that `job` points to. */
+    struct wire_reader reader;
     struct commit_id id;
     uint64_t token;
     bool checkpoint;
-    uint32_t voters[PROTOCOL_MEMBERS_MAX]; /**< The members that vote, the origin first. */
+    /** The members that vote on the commit. voters[0] is the proposer. */
+    uint32_t voters[PROTOCOL_MEMBERS_MAX];
     size_t count;
-    uint32_t common; /**< The origin's mask of changed engines whose state nodes share. */
+    /** The proposer's bit mask of the changed engines whose state is shared between nodes. */
+    uint32_t common;
     char member[65];
     struct protocol_job job;
 };
 
-/** The round that this member takes part in. */
+/** The commit round (one commit across the group) that this member is taking part in. */
 struct round {
     bool active, own;
     struct commit_id id;
@@ -92,27 +110,33 @@ struct round {
     struct voter {
         uint32_t id, common;
         enum stage stage;
-    } voters[PROTOCOL_MEMBERS_MAX]; /**< The members that vote, the origin first. */
+        /** The members that vote on the commit. voters[0] is the proposer. */
+    } voters[PROTOCOL_MEMBERS_MAX];
     size_t count, self;
-    bool waiting; /**< The transaction waits for the protocol. */
-    bool ended;   /**< The transaction has ended. */
-    /** Our own proposal has come back over the ring, so no other can be ahead of it. */
+    bool waiting; /**< The local transaction is paused until the protocol starts its next phase. */
+    bool ended;   /**< The local transaction has ended. */
+    /**
+     * The group's totally ordered broadcast has delivered our own proposal back to us, so no other
+     * proposal can come before it.
+     */
     bool ordered;
-    bool decided; /**< The origin writes, or has written, its journal. */
+    /** The commit is decided: the proposer is writing, or has written, its journal. */
+    bool decided;
     bool aborted; /**< The round ends without a commit. It is retried unless `error` is set. */
     struct error error;
     enum stage told; /**< The last stage that this member has reported to the others. */
     uint64_t began, patience;
-    struct proposal *proposal; /**< The proposal, if another member is the origin. Owned. */
+    /** The proposal, if another member has proposed the commit. Owned. */
+    struct proposal *proposal;
 };
 
 /** The state of this member's catch-up or merge. */
 struct catch_up {
     enum { CATCH_UP_IDLE, CATCH_UP_PULLING, CATCH_UP_RUNNING } state;
     uint32_t source;
-    /** The id of the pull, which distinguishes its reply from earlier ones. */
+    /** The id of our PULL message, which distinguishes its reply from earlier replies. */
     struct commit_id pull;
-    uint64_t token; /**< This member's token when it sent the pull. */
+    uint64_t token; /**< The fingerprint of this member's commits when it sent the PULL message. */
     bool unrelated;
     uint64_t since;
     uint64_t not_before; /**< The earliest time for a retry. */
@@ -125,40 +149,51 @@ struct catch_up {
 struct merging {
     enum { MERGING_NONE, MERGING_PLANNED, MERGING_SEARCHING, MERGING_SHOWN } stage;
     uint32_t source;
-    uint64_t sides; /**< The status_of_sides() that the plan is valid for. */
+    /** The fingerprint (status_of_sides()) of both members' commits that `plan` is valid for. */
+    uint64_t sides;
     struct package package;
     struct merge_plan plan;
     struct merge_search search;
-    bool asked;        /**< A review of the plan is under way. */
+    /** The members have been asked to check the merge result, and their replies are pending. */
+    bool asked;
     char *cause;       /**< Why the merge was last refused, or NULL. Owned. */
-    uint64_t retry_at; /**< When to request another review, or 0. */
-    char *decider;     /**< The user who made the last decision, or NULL. Owned. */
+    uint64_t retry_at; /**< When to ask the members again to check the merge result, or 0. */
+    char *decider;     /**< The user who last resolved a conflict, or NULL. Owned. */
 };
 
 /** A request to review a merge, that is, to check it without changing anything. */
 struct review_request {
     struct review_request *next;
     struct protocol_member sender;
-    struct wire_reader reader; /**< Owns the strings that `job` has from the message. */
+    /** The received message, which owns the strings that `job` points to. */
+    struct wire_reader reader;
     struct commit_id id;
     struct protocol_job job;
 };
 
-/** The last review that this member has requested, and the reviews that it has been asked for. */
+/**
+ * The state of reviews, which are dry runs of a merge result: the last review that this member has
+ * requested, and the reviews that it has been asked to run.
+ */
 struct review {
     struct commit_id id;
     uint64_t since;
-    char *refusal; /**< The first refusal of our request, or NULL. Owned. */
+    /** The first refusal that a member has sent in reply to our request, or NULL. Owned. */
+    char *refusal;
     struct review_request *requests, *running; /**< Owned. */
 };
 
-/** A sync that an operator has requested. */
+/**
+ * The state of the rpc sync-from, which replaces this member's shared configuration with another
+ * member's.
+ */
 struct sync {
-    uint32_t source;       /**< The member to sync from, or 0 if no package is awaited. */
-    struct commit_id pull; /**< The id of the pull, or {0} if it has not been sent yet. */
+    uint32_t source;       /**< The member whose configuration is being fetched, or 0 if none is. */
+    struct commit_id pull; /**< The id of the PULL message, or {0} if it has not been sent yet. */
     uint64_t since;
-    struct error error; /**< Why the last sync ended before its job could start. */
-    char *orders;       /**< The orders of the last sync's job. Owned. */
+    struct error error; /**< Why the last sync failed before its transaction could start. */
+    /** The operator orders (such as drains) received in the last sync, serialised. Owned. */
+    char *orders;
 };
 
 struct protocol {
@@ -168,40 +203,52 @@ struct protocol {
     struct peer self;
     struct peer peers[PROTOCOL_MEMBERS_MAX]; /**< The other members. */
     size_t peer_count;
-    bool broken;         /**< The log lacks a stored delta, because memory ran out. */
+    /** The commit log in memory lacks a change that is on disk, because memory ran out. */
+    bool broken;
     bool status_changed; /**< This member's status has changed and has not been sent yet. */
-    /** Version of the conflict list whose merged settings were last sent to the other members. */
+    /**
+     * The version of the conflict list for which the merge's non-conflicting changes were last sent
+     * to the other members.
+     */
     uint64_t told_edition;
     bool taking_back;
     uint64_t spoke; /**< When this member last sent a vote. */
-    uint64_t echo;  /**< The send time of our last vote that has come back over the ring. */
+    uint64_t echo;  /**< The send time of our last vote that the group has delivered back to us. */
     /**
-     * When one of our votes last came back late. The silence of others counts only from then on.
+     * When the group last delivered one of our own votes back to us late. Timeouts for other
+     * members count only from this time, since their messages may have been delayed too.
      */
     uint64_t late_echo;
-    bool requested; /**< A client waits for its round. */
+    bool requested; /**< A client's request is waiting to be committed. */
     struct protocol_request request;
     uint64_t requested_at;
-    unsigned attempts; /**< How many rounds in a row members have left without giving a reason. */
-    struct proposal *proposals; /**< The queue of proposals that wait for their turn. Owned. */
-    uint64_t differ_since; /**< Since when a responsive peer has differed from this member, or 0. */
+    /** How many commit rounds in a row other members have left without giving a reason. */
+    unsigned attempts;
+    /** The queue of other members' proposed commits that wait to be run. Owned. */
+    struct proposal *proposals;
+    /** Since when a responsive peer has been out of sync with this member, or 0. */
+    uint64_t differ_since;
     /**
-     * When this member last sent a probe that asks for replies, and when it last sent any probe.
+     * `asked` is when this member last sent a PROBE message that requests replies. `probed` is when
+     * it last sent any PROBE.
      */
     uint64_t asked, probed;
-    uint64_t probe_echo; /**< The send time of our last probe that has come back over the ring. */
-    uint64_t probing_since; /**< Since when our probes have come back without a gap. */
+    /** The send time of our last PROBE that the group has delivered back to us. */
+    uint64_t probe_echo;
+    /** Since when the group has been delivering our PROBE messages back to us without a gap. */
+    uint64_t probing_since;
     struct sync sync;
     struct round round;
-    struct text deltas; /**< The log deltas that the transaction stores. */
+    /** The changes to the commit log that the transaction writes to the journal. */
+    struct text deltas;
     struct catch_up catch_up;
     struct merging merging;
     struct review review;
 };
 
-/* protocol.c */
+/* Functions of protocol.c. */
 
-/** Return the host's monotonic time in milliseconds. */
+/** Return the monotonic time in milliseconds, from the callback host.now(). */
 uint64_t protocol_now(const struct protocol *protocol);
 
 /** Return the other member with that id, or NULL. */
@@ -219,23 +266,29 @@ struct text protocol_message(enum message_kind kind);
 /** Send a message and free it. Return whether it was sent. */
 bool protocol_send(struct protocol *protocol, struct text *message);
 
-/** Apply a transaction's deltas to the log, after they have been stored. */
+/**
+ * Apply a transaction's changes (deltas) to the commit log in memory, after they have been written
+ * to the journal.
+ */
 void protocol_take_deltas(struct protocol *protocol, const char *deltas);
 
-/* status.c */
+/* Functions of status.c. */
 
 /** Whether a peer is present and holds some version of the group's configuration. */
 bool status_is_known(const struct peer *peer);
 
-/** Return a fingerprint of what a merging member and its opponent hold. It is never 0. */
+/** Return a fingerprint of the commits that the two members of a merge have. It is never 0. */
 uint64_t status_of_sides(const struct peer *merger, const struct peer *opponent);
 
-/** Recompute this member's token, and schedule its status to be sent. */
+/**
+ * Recompute the fingerprint of this member's commits (self.token), and schedule a STATUS message.
+ */
 void status_changed(struct protocol *protocol);
 
 /**
  * Send this member's status to the other members now.
- * @param round The round whose end the status reports, with the stage it reached, or {0} for none.
+ * @param round The id of the commit round whose end the status reports, or {0} for none.
+ * @param stage How far this member got in that round.
  * @param error Why that round has failed, or NULL.
  */
 void status_send(struct protocol *protocol, struct commit_id round, enum stage stage,
@@ -247,31 +300,34 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
 /** Free what a status owns, and empty it. */
 void status_clear(struct member_status *status);
 
-/** Return the present member that has found conflicts, which may be this one, or NULL. */
+/** Return the present member that has found merge conflicts, or NULL. It may be this member. */
 const struct peer *status_with_conflicts(const struct protocol *protocol);
 
-/* admission.c */
+/* Functions of admission.c. */
 
-/** Whether the client's round may begin. */
+/** Whether the commit of a client's request may begin now, must wait, or is refused. */
 enum admission { ADMISSION_GO, ADMISSION_WAIT, ADMISSION_REFUSE };
 
 /**
- * Decide whether the client's request may start a round.
- * @param[out] round Receives the voters if it may.
- * @param[out] err Receives the reason if it is refused.
+ * Decide whether the client's request may start a commit round (one commit across the group).
+ * @param[out] round Receives the members that vote, if the result is ADMISSION_GO.
+ * @param[out] err Receives the reason, if the result is ADMISSION_REFUSE.
  */
 enum admission admission_judge(const struct protocol *protocol, struct round *round,
                                struct error *err);
 
-/** Whether this many voters are enough for the client's request. */
+/** Whether this many voting members are a quorum for the client's commit. */
 bool admission_has_enough(const struct protocol *protocol, size_t voters);
 
-/* round.c */
+/* Functions of round.c. A round is one commit across the group. */
 
-/** Continue the current round, or start the next one. */
+/** Continue the current commit round, or start the next one. */
 void round_advance(struct protocol *protocol);
 
-/** Handle protocol_prepared(), protocol_applied() and protocol_ended() for a round. */
+/**
+ * Handle protocol_prepared(), protocol_applied() and protocol_ended() when the transaction belongs
+ * to a commit round.
+ */
 void round_prepared(struct protocol *protocol, uint32_t common, const char *changes,
                     const char *terms);
 void round_applied(struct protocol *protocol);
@@ -284,27 +340,33 @@ void round_receive_proposal(struct protocol *protocol, uint32_t sender, struct w
 void round_receive_vote(struct protocol *protocol, uint32_t sender, struct wire_reader *reader);
 
 /**
- * Handle another member's report that a round has ended there.
- * @param error Its outcome is DONE if there was no error.
+ * Handle another member's report that the commit round `id` has ended on that member.
+ * @param error The reason for a failure. error->outcome is DONE if there was no error.
  */
 void round_receive_end(struct protocol *protocol, uint32_t sender, struct commit_id id,
                        enum stage stage, const struct error *error);
 
-/** Update the round for a member that has left the ring or fallen silent. */
+/** Update the current commit round after a member has left the group or stopped responding. */
 void round_lose(struct protocol *protocol, uint32_t member);
 
-/** Free the current round and the queued proposals. */
+/** Free the current commit round and the queue of proposed commits. */
 void round_clear(struct protocol *protocol);
 
-/* sync.c */
+/* Functions of sync.c. */
 
-/** Send the pull for a sync, if one is due. */
+/**
+ * If the rpc sync-from is pending, send the PULL message that requests the other member's
+ * configuration.
+ */
 void sync_advance(struct protocol *protocol);
 
-/** Handle a PACKAGE message while a sync is waiting for one. */
+/**
+ * Handle a PACKAGE message, which carries another member's configuration, while the rpc sync-from
+ * is waiting for it.
+ */
 void sync_receive_package(struct protocol *protocol, struct wire_reader *reader);
 
-/* probe.c */
+/* Functions of probe.c. */
 
 /** Send a probe that asks the other members for a sign of life, if one is due. */
 void probe_advance(struct protocol *protocol);
@@ -312,59 +374,71 @@ void probe_advance(struct protocol *protocol);
 /** Handle a PROBE message. */
 void probe_receive(struct protocol *protocol, uint32_t sender, struct wire_reader *reader);
 
-/* merging.c */
+/* Functions of merging.c. */
 
-/** Start planning a merge with the member `source`. The function takes over the package. */
+/**
+ * Start planning a merge with the member `source`. The function takes ownership of the contents of
+ * `package`, the commits and entries pulled from that member.
+ */
 void merging_begin(struct protocol *protocol, uint32_t source, uint64_t sides,
                    struct package *package);
 
-/** Advance the merge, and return whether its plan is to be carried out now. */
+/** Advance the merge in progress, and return whether its result is ready to be committed. */
 bool merging_advance(struct protocol *protocol, const struct peer *source);
 
-/** Handle a RESOLVE message, which carries an operator's decision. */
+/** Handle a RESOLVE message, which carries an operator's decision on merge conflicts. */
 void merging_receive_resolve(struct protocol *protocol, struct wire_reader *reader);
 
 /** Remove the conflicts from this member's status. */
 void merging_hide_conflicts(struct protocol *protocol);
 
 /**
- * Discard the merge and all decisions on it. Its conflicts stay shown until others replace them.
+ * Discard the merge in progress and all decisions on its conflicts. The conflicts stay in this
+ * member's status until a new list replaces them.
  */
 void merging_clear(struct protocol *protocol);
 
-/* review.c */
+/* Functions of review.c. A review is a dry run of a merge result on each member. */
 
-/** Ask all members to check the result of a plan. Return whether the request was sent. */
+/**
+ * Ask all members to check, without applying it, the configuration that a planned merge would
+ * produce. Return whether the request was sent.
+ */
 bool review_ask(struct protocol *protocol, const struct peer *source,
                 const struct merge_plan *plan);
 
-/** Whether all members have answered the review, or it has timed out. */
+/**
+ * Whether all members have replied to our request to check a merge result, or the request has timed
+ * out.
+ */
 bool review_has_ended(const struct protocol *protocol);
 
 /**
- * Handle a REVIEW message, taking ownership of its reader, or an OPINION message, which is the
- * reply. The sender may be this member.
+ * Handle a REVIEW message, which asks for a dry run of a merge result, or an OPINION message, which
+ * is the reply. review_receive() takes ownership of the reader. The sender may be this member.
  */
 void review_receive(struct protocol *protocol, const struct peer *sender,
                     struct wire_reader *reader);
 void review_receive_opinion(struct protocol *protocol, struct peer *sender,
                             struct wire_reader *reader);
 
-/** Start the next requested review, unless a transaction is running. */
+/** Start the next queued dry run of a merge result, unless a transaction is running. */
 void review_advance(struct protocol *protocol);
 
-/** Handle the end of a review's transaction. */
+/** Handle the end of the transaction that checked a merge result. */
 void review_ended(struct protocol *protocol, enum job_end end, const struct error *error);
 
-/** Free what reviews own. */
+/** Free the memory that protocol->review owns. */
 void review_clear(struct protocol *protocol);
 
-/* catch_up.c */
+/* Functions of catch_up.c. */
 
 /** Begin a catch-up or a merge, if one is due. */
 void catch_up_advance(struct protocol *protocol);
 
-/** Handle a PULL message, which requests a package, or the PACKAGE message that answers it. */
+/**
+ * Handle a PULL message, which requests missing commits, or the PACKAGE message that delivers them.
+ */
 void catch_up_receive_pull(struct protocol *protocol, uint32_t sender, struct wire_reader *reader);
 void catch_up_receive_package(struct protocol *protocol, struct wire_reader *reader);
 

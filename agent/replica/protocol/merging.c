@@ -1,10 +1,14 @@
 /*
- * Drives a merge, from the other side's package to a plan that all members accept.
+ * Drives the merge of two diverged configurations, from the data pulled from the other side to a
+ * result that all members accept.
  *
- *     plan -- no open choice --- review -- accepted -- the catch-up stores it
- *       +-- conflicts -- operator --+  +-- refused -- search -- conflicts
+ * 1. The differences are listed in a plan. If some are conflicts, an operator resolves them.
+ * 2. All members check the result in a dry run (review).
+ * 3. If all accept it, catch_up.c commits it. If a member refuses it, a search finds the changes at
+ * fault, and these become conflicts.
  *
- * An operator decides on the versions that were shown, so a commit on either side ends the merge.
+ * An operator's decisions hold only for the versions that were shown, so a commit on either side
+ * aborts the merge.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -12,8 +16,8 @@
 #include "agent/replica/protocol/internal.h"
 
 /*
- * A refused merge is reviewed again after this many milliseconds, since an engine may have been
- * repaired.
+ * A merge result that a member has refused is checked again after this many milliseconds, since an
+ * engine may have been repaired meanwhile.
  */
 #define RETRY_MS 10000
 
@@ -70,7 +74,9 @@ void merging_begin(struct protocol *protocol, uint32_t source, uint64_t sides,
         make_plan(protocol, true);
 }
 
-/* Process the result of a finished review, and return whether to carry out the merge. */
+/*
+ * Process the members' replies to a dry run of the merge, and return whether to commit the merge.
+ */
 static bool take_review(struct protocol *protocol)
 {
     struct merging *merging = &protocol->merging;
@@ -174,8 +180,8 @@ enum outcome protocol_resolve(struct protocol *protocol, uint32_t winner, const 
 }
 
 /*
- * Read which conflicts a RESOLVE message decides. An earlier version sends only entry names, which
- * select all conflicts of those entries.
+ * Read which conflicts a RESOLVE message decides. An earlier release sends only the names of
+ * configuration entries, and each name selects all conflicts in that entry.
  */
 static void read_chosen(struct wire_reader *reader, const struct conflicts *conflicts, bool *chosen)
 {
@@ -216,7 +222,7 @@ void merging_receive_resolve(struct protocol *protocol, struct wire_reader *read
     }
     free(chosen);
     free(merging->decider);
-    /* An earlier version names no user. */
+    /* An earlier release sends no user name. */
     merging->decider = wire_copy(wire_string(reader), &merging->plan.failed);
     merging->stage = MERGING_PLANNED;
     merging->asked = false;

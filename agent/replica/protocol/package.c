@@ -1,6 +1,7 @@
 /*
- * A package is what a member sends in reply to a pull: a delta of its log. If that is the whole
- * log, the names and texts of all shared entries follow.
+ * Serialises and parses a package, which is the reply to a member that requests missing commits. It
+ * holds the part of the sender's commit log that the receiver lacks. If it holds the whole log, the
+ * names and XML of all shared configuration entries follow.
  */
 #include <stdlib.h>
 

@@ -19,7 +19,7 @@ static struct entry_versions versions_of(const struct planned_entry *entry, cons
         entry->name, base, {entry->texts[SIDE_OURS], entry->texts[SIDE_THEIRS]}};
 }
 
-/* Entries. */
+/* Adding and finding the entries that differ. */
 
 void merge_plan_add(struct merge_plan *plan, const struct entry_versions *entry, enum side changed,
                     const char *const notes[2])
@@ -77,7 +77,7 @@ static const struct planned_entry *find_entry(const struct merge_plan *plan, con
                : NULL;
 }
 
-/* Iterate over the plan's entries, with the member rows last. Start with *at = 0. */
+/* Iterate over the plan's entries, with the per-member overrides last. Start with *at = 0. */
 static const struct planned_entry *next_entry(const struct merge_plan *plan, size_t *at)
 {
     while (plan->entry_count && *at < 2 * plan->entry_count) {
@@ -89,9 +89,12 @@ static const struct planned_entry *next_entry(const struct merge_plan *plan, siz
     return NULL;
 }
 
-/* Choices. */
+/* Grouping the differences that must be taken from the same side. */
 
-/* An earlier difference that must come from the same side as this one, or NULL. */
+/*
+ * Return an earlier difference that the merge must take from the same side as `difference`, or
+ * NULL.
+ */
 static const struct difference *find_partner(const struct merge_plan *plan,
                                              const struct planned_entry *entry,
                                              const struct difference *difference)
@@ -142,7 +145,7 @@ size_t merge_plan_open(const struct merge_plan *plan)
     return count;
 }
 
-/* The result. */
+/* Computing the merged configuration. */
 
 static char *merged_text(const struct merge_plan *plan, const struct planned_entry *entry,
                          bool *failed)
@@ -155,7 +158,10 @@ static char *merged_text(const struct merge_plan *plan, const struct planned_ent
         *failed = true;
         return NULL;
     }
-    /* If the entry has no differences, both texts mean the same, so either will do. */
+    /*
+     * If the comparison found no differences, the two XML strings are equivalent, so either side
+     * will do.
+     */
     taken[0] = entry->changed == SIDE_THEIRS ? SIDE_THEIRS : SIDE_OURS;
     for (size_t i = 0; i < entry->differences.count; i++) {
         const struct merge_choice *choice = &plan->choices[entry->differences.list[i].choice];
@@ -206,7 +212,10 @@ static bool copy_settings(struct shown_settings *to, const struct shown_settings
     return true;
 }
 
-/* Return the time at the end of a note. It is in UTC, so it sorts as text. */
+/*
+ * Return the timestamp at the end of `note`, a text that says who made a change and when. The
+ * timestamp is in UTC, so it can be compared as a string.
+ */
 static const char *time_of_note(const char *note)
 {
     const char *time = note ? strrchr(note, ' ') : NULL;
@@ -214,8 +223,9 @@ static const char *time_of_note(const char *note)
 }
 
 /*
- * Keep the later of two notes. An entry, its member values and its placements each have a note, and
- * a conflict shows the latest.
+ * Replace *kept with a copy of `note` if `note` has the later timestamp. Each note says who made a
+ * change and when. A conflict may cover an entry and its per-member overrides, and it shows the
+ * latest of their notes.
  */
 static void keep_later_note(char **kept, const char *note, bool *failed)
 {

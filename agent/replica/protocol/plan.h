@@ -1,10 +1,12 @@
 /*
- * The plan of a merge: all differences between two sides, and the side that each is taken from.
+ * The plan of a merge of two diverged configurations: all differences between the two sides, and
+ * the side that each is taken from.
  *
- * Differences that must come from the same side form a "choice": the cases of a YANG choice, or a
- * list entry with its member values and placements. If only one side has changed a choice, that
- * side is taken. If both have, the choice is open until an operator decides it. The result of the
- * merge and the list of conflicts are both derived from the plan, so they cannot disagree.
+ * Differences that must come from the same side form a "choice". Examples are the cases of a YANG
+ * choice, or a list entry together with its per-member overrides. If only one side has changed
+ * anything in a choice, that side is taken. If both have, the choice is a conflict, and is open
+ * until an operator decides it. The result of the merge and the list of conflicts are both derived
+ * from the plan, so they cannot disagree.
  *
  * The functions are pure. Any thread.
  */
@@ -13,30 +15,45 @@
 
 #include "agent/replica/protocol/differences.h"
 
-/** An entry whose text differs between the sides. It owns all its strings. */
+/**
+ * A configuration entry whose XML differs between the two sides of a merge. The struct owns all its
+ * strings.
+ */
 struct planned_entry {
     char *name, *base, *texts[2], *notes[2];
-    /** For a member row: the node that it names, and that node's entry. Otherwise NULL. */
+    /**
+     * If the entry is a per-member override: the path of the data node that it overrides, and the
+     * name of the entry that contains that node. Otherwise NULL.
+     */
     char *node, *owner;
     enum side changed;
     struct differences differences;
 };
 
-/** Differences that are taken from one side together. */
+/** A set of differences that a merge must take from the same side. */
 struct merge_choice {
     enum side changed;
-    /** The side to take. If both have changed, it is SIDE_BOTH until an operator decides. */
+    /**
+     * The side to take. If both sides have made changes, it is SIDE_BOTH until an operator decides.
+     */
     enum side side;
-    bool open;         /**< The choice waits for an operator's decision. */
-    enum side advised; /**< See `advised` in struct conflict. */
-    bool reversed;     /**< The search (search.h) is trying the merge with the other side taken. */
+    bool open;         /**< This is a conflict that waits for an operator's decision. */
+    enum side advised; /**< The only side known to give a valid merge, or SIDE_BOTH. */
+    /**
+     * Take the opposite of `side`. The search for the cause of an invalid merge (search.h) sets
+     * this temporarily.
+     */
+    bool reversed;
 };
 
-/** The plan of a merge. Set store and detailed, and free it with merge_plan_clear(). */
+/**
+ * The plan of a merge: all differences, and the side that each is taken from. Set `store` and
+ * `detailed` first, and free the plan with merge_plan_clear().
+ */
 struct merge_plan {
     const struct entry_store *store;
     /**
-     * If false, an entry that only one side has changed counts as one difference, and its text is
+     * If false, an entry that only one side has changed counts as one difference, and its XML is
      * not parsed.
      */
     bool detailed;
@@ -44,33 +61,37 @@ struct merge_plan {
     size_t entry_count, entry_room;
     struct merge_choice *choices; /**< Owned. */
     size_t choice_count, choice_room;
-    bool failed; /**< A text could not be parsed, or memory ran out. */
+    bool failed; /**< An entry's XML could not be parsed, or memory ran out. */
 };
 
 /**
- * Add an entry that differs to the plan.
+ * Add to the merge plan a configuration entry that differs between the two sides.
  * @param changed Which side has changed the entry.
- * @param notes Who made each side's version, and when. Each may be NULL.
+ * @param notes For each side, a text that says who made its version and when. Each may be NULL.
  */
 void merge_plan_add(struct merge_plan *plan, const struct entry_versions *entry, enum side changed,
                     const char *const notes[2]);
 
 /**
- * Compare the entry added last with another common version. If the common versions disagree on
- * which side has changed a part, both sides count as having changed it.
- * @param base The version's text. VERSION_FORGOTTEN disagrees on every part.
+ * Compare the entry that was added last with a further common ancestor. If two ancestors disagree
+ * on which side made a change, both sides count as having made it.
+ * @param base The ancestor's XML. With VERSION_FORGOTTEN, every difference counts as a change of
+ *     both sides.
  */
 void merge_plan_add_base(struct merge_plan *plan, const char *base);
 
-/** Group the differences into choices. Call it after adding the last entry. */
+/**
+ * Group the differences that must be taken from the same side into plan->choices. Call it after
+ * adding the last entry.
+ */
 void merge_plan_finish(struct merge_plan *plan);
 
-/** Return how many choices wait for an operator's decision. */
+/** Return how many conflicts wait for an operator's decision. */
 size_t merge_plan_open(const struct merge_plan *plan);
 
 /**
- * Return the merged text of one of the plan's entries, to be freed. No choice may still be
- * SIDE_BOTH.
+ * Return the merged XML of the plan's entry `name`, to be freed. All conflicts must have been
+ * decided.
  */
 char *merge_plan_text(const struct merge_plan *plan, const char *name, bool *failed);
 
@@ -78,8 +99,8 @@ char *merge_plan_text(const struct merge_plan *plan, const char *name, bool *fai
 void merge_plan_changes(const struct merge_plan *plan, struct text changes[2]);
 
 /**
- * List a merge's conflicts for the operator: the first conflicts, each with all its settings, and
- * all settings that merge without a decision. plan->detailed must be set.
+ * List a merge for the operator: the conflicts, each with all its settings, and all settings that
+ * merge without a conflict. A long list of conflicts is truncated. plan->detailed must be set.
  * @return false if out of memory.
  */
 bool merge_plan_show(const struct merge_plan *plan, struct conflicts *conflicts);

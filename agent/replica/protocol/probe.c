@@ -1,13 +1,13 @@
 /*
- * Probes detect members that hang. They are sent while members differ, or while one has a lock or
- * an unconfirmed commit. Without them, all could wait forever for a hung member to merge, send a
- * package or unlock.
+ * PROBE messages detect members that hang. They are sent while members are out of sync, or while a
+ * member has a lock or an unconfirmed commit. Without probes, the others could wait forever for a
+ * hung member to merge, send its commits or unlock.
  */
 #include "agent/replica/protocol/internal.h"
 
 /*
- * In milliseconds: the interval between probes, and the silence after which a member counts as
- * hung.
+ * In milliseconds: PROBE_MS is the interval between liveness probes. A member that sends nothing
+ * for SILENCE_MS counts as hung.
  */
 #define PROBE_MS 1000
 #define SILENCE_MS 5000
@@ -52,8 +52,8 @@ void probe_receive(struct protocol *protocol, uint32_t sender, struct wire_reade
         return;
     }
     /*
-     * Silence counts only while the ring delivers messages, so from the first of our probes that
-     * came back.
+     * A peer's silence counts only while the group delivers messages. So measure it from when our
+     * own probes began to come back without a gap.
      */
     if (sent - protocol->probe_echo > 2 * (uint64_t)PROBE_MS || !protocol->probing_since)
         protocol->probing_since = protocol_now(protocol);

@@ -6,7 +6,10 @@
 
 #include "agent/replica/protocol/internal.h"
 
-/* How long the member with the session of an unconfirmed commit may be away, in milliseconds. */
+/*
+ * How long, in milliseconds, the member whose session made an unconfirmed commit may be absent
+ * before the other members roll that commit back.
+ */
 #define ORPHAN_MS 5000
 
 uint64_t protocol_now(const struct protocol *protocol)
@@ -62,8 +65,8 @@ void protocol_take_deltas(struct protocol *protocol, const char *deltas)
 }
 
 /*
- * Whether the unconfirmed commit has lost its session on another member. Without a persist token it
- * must then end (RFC 6241, 8.4.1).
+ * Whether the unconfirmed commit was made by a session on another member, and that member is gone
+ * or unresponsive. Without a persist token, the commit must then be rolled back (RFC 6241, 8.4.1).
  */
 static bool is_orphaned(const struct protocol *protocol)
 {
@@ -76,7 +79,8 @@ static bool is_orphaned(const struct protocol *protocol)
 }
 
 /*
- * Roll back the unconfirmed commit if it has ended on another member, or if its owner has lost it.
+ * Roll back the unconfirmed commit if it has ended on another member, if the member that made it no
+ * longer has it, or if its session is gone.
  */
 static void follow_unconfirmed(struct protocol *protocol)
 {
@@ -170,8 +174,8 @@ void protocol_set_members(struct protocol *protocol, uint32_t self,
         memcpy(protocol->peers, peers, peer_count * sizeof(*peers));
     protocol->peer_count = peer_count;
     /*
-     * Messages may have been lost when the ring re-formed, so repeat any sync request and resend
-     * the full conflict details.
+     * Messages may have been lost while the membership changed. So repeat the PULL of a pending
+     * sync, and resend the full details of any merge conflicts.
      */
     protocol->sync.pull = (struct commit_id){0};
     protocol->told_edition = 0;
@@ -265,8 +269,8 @@ void protocol_prepared(struct protocol *protocol, uint32_t common, const char *c
                        const char *terms)
 {
     /*
-     * In a catch-up, the other members have already changed the engines that they share with this
-     * one.
+     * In a catch-up, the other members have already applied the change. So tell apply() that they
+     * come first for every engine (UINT32_MAX).
      */
     if (protocol->catch_up.state == CATCH_UP_RUNNING)
         protocol->host.apply(protocol->host.arg, UINT32_MAX, 0);
@@ -288,7 +292,10 @@ void protocol_ended(struct protocol *protocol, enum job_end end, struct error *e
                     const struct protocol_local *local)
 {
     note_local(protocol, local);
-    /* A failed sync is passed on as JOB_STALE, so that it does not make the member held. */
+    /*
+     * A failed protocol_sync() is passed on as JOB_STALE, so that this member is not marked as
+     * unable to apply the group's commits (MEMBER_HELD).
+     */
     if (protocol->review.running)
         review_ended(protocol, end, error);
     else if (protocol->catch_up.state == CATCH_UP_RUNNING)

@@ -1,19 +1,19 @@
 /*
  * The protocol by which the members of a device group keep one configuration. One commit across the
- * members is a "round":
+ * members is a "round", and the member that starts it is the "origin":
  *
  *     origin    prepare - PROPOSE ------------ apply ------- journal - STATUS ------------ reply
  *     member              prepare - VOTE ----- apply - VOTE            journal - STATUS
  *
  * The write to the origin's journal decides the commit. Any failure before that ends the round for
- * all. A member that misses the decision rolls back its part and catches up, so nobody waits in
- * doubt. Members learn from their STATUS messages that they differ. One of them then PULLs a
- * PACKAGE and reconciles it with its own entries (reconcile.h), and the others catch up with that
- * member.
+ * all members. A member that misses the decision rolls back and catches up later, so nobody waits
+ * in doubt. Members learn from the STATUS messages that they are out of sync. One member then sends
+ * a PULL, receives the missing commits in a PACKAGE, and reconciles them with its own configuration
+ * (reconcile.h). The others catch up with that member.
  *
  * This is pure logic, so a simulation can run the same code. Events come in through the functions
  * below, and actions go out through the callbacks of the host (the agent or the simulation). Use it
- * from one thread. No callback may call into the protocol before it returns.
+ * from one thread. A callback must not call into the protocol before it returns.
  */
 #ifndef NORIA_REPLICA_PROTOCOL_H
 #define NORIA_REPLICA_PROTOCOL_H
@@ -36,16 +36,17 @@ struct protocol_member {
     char name[65];
 };
 
-/** What a round is for. */
+/** The purpose of a round, which is one transaction across the group. */
 enum round_kind {
-    ROUND_COMMIT, /**< A commit; it confirms the unconfirmed commit, if there is one. */
+    ROUND_COMMIT, /**< An ordinary commit. It also confirms a pending confirmed commit. */
     /** A commit that must be confirmed later, or that extends an unconfirmed one. */
     ROUND_CONFIRMED_COMMIT,
-    ROUND_LOCK,    /**< No change: the origin locks running. */
-    ROUND_CATCH_UP /**< Only for jobs: apply changes that other members already have. */
+    ROUND_LOCK, /**< A client locks running; nothing is changed. */
+    /** Apply changes that other members already have. Only struct protocol_job uses this kind. */
+    ROUND_CATCH_UP
 };
 
-/** What a client of this member asks for. */
+/** A commit or lock that a client of this member requests. */
 struct protocol_request {
     enum round_kind kind;
     bool alone;     /**< Commit even with fewer than half of the members. */
@@ -55,22 +56,33 @@ struct protocol_request {
 };
 
 /**
- * A job: a transaction that the host must run for other members. The strings are valid until it
- * ends.
+ * A job: a local transaction that applies or checks changes from other members. The protocol asks
+ * its host (the agent) to run it. The strings are valid until the job ends.
  */
 struct protocol_job {
     enum round_kind kind;
     const char *member; /**< The member that the changes come from. */
-    /** Pairs of an entry's name and its new text, encoded as wire.h strings. */
+    /** Pairs of a configuration entry's name and its new XML, encoded as wire.h strings. */
     const char *changes;
-    /** The terms that the origin's host passed to protocol_prepared(), or NULL. */
+    /**
+     * The commit's parameters, opaque to the protocol, as the proposing member passed them to
+     * protocol_prepared(). May be NULL.
+     */
     const char *terms;
-    const char *decider; /**< For a merge: the user who made the last decision. Otherwise NULL. */
-    bool merges;         /**< A catch-up in which this member has commits of its own. */
-    bool replaces;       /**< A catch-up started by protocol_sync(). */
-    bool founds;         /**< The job is a sync from a member that has lost all its commits. */
-    const char *orders;  /**< For a sync: the other member's orders, or NULL if it sends none. */
-    /** Only validate the changes for all members and prepare them. Change nothing. */
+    const char *decider; /**< For a merge: the user who last resolved a conflict. Otherwise NULL. */
+    bool merges;         /**< The job merges the changes with commits that only this member has. */
+    bool replaces;       /**< The job replaces the shared configuration (protocol_sync()). */
+    /**
+     * The job copies the configuration of a member that has lost its commit log, and so begins a
+     * new log.
+     */
+    bool founds;
+    /**
+     * If `replaces` is set: the other member's operator orders (such as drains), or NULL if it
+     * sends none.
+     */
+    const char *orders;
+    /** A dry run: validate the changes for all members and prepare them, but apply nothing. */
     bool only_check;
 };
 
@@ -84,41 +96,47 @@ enum job_end {
 /** The result of a client's request. */
 struct protocol_answer {
     bool again; /**< Nothing was done: rebuild the change and submit it again. */
-    /** Its outcome is DONE if the commit succeeded. The host may take the error over. */
+    /**
+     * error->outcome is DONE if the commit succeeded. The callback may take ownership of the
+     * error's contents.
+     */
     struct error *error;
     const char *holders; /**< The names of the members that have the commit, separated by spaces. */
     const char *lacking; /**< The names of the members that lack the commit. */
 };
 
 /**
- * The callbacks that the protocol needs from its host. One transaction runs at a time: the client's
- * or a job.
+ * The callbacks through which the replication protocol acts on its host, which is the agent or a
+ * simulation. One transaction runs at a time: either a local client's, or a job that applies
+ * changes from other members.
  */
 struct protocol_host {
     /**
-     * Send a message to all present members, including this one. Return false if there is no ring.
+     * Send a message to all present members, including this one. Return false if the group's
+     * messaging is down.
      */
     bool (*send)(void *arg, const char *data, size_t size);
     /** Return the time of a monotonic clock, in milliseconds. */
     uint64_t (*now)(void *arg);
     /**
-     * Start a job, or the client's transaction if job is NULL. Call protocol_prepared() when it is
-     * prepared.
+     * Start a transaction for the changes in `job`, or for the local client's request if `job` is
+     * NULL. Call protocol_prepared() when it is prepared.
      */
     void (*begin)(void *arg, const struct protocol_job *job);
     /**
-     * Apply the transaction, then call protocol_applied(). before and after are masks of the
-     * engines that other members change before and after this member.
+     * Apply the transaction, then call protocol_applied(). `before` is the bit mask of the engines
+     * that other members change before this member, and `after` of those that they change after it.
      */
     void (*apply)(void *arg, uint32_t before, uint32_t after);
     /**
-     * Write the delta of the transaction's commit with delta_of_commit(). It covers all changes
-     * since the last commit that is final, so also those of an unconfirmed commit.
+     * Write the commit log's record of the transaction to `out`, using delta_of_commit(). The
+     * record covers all changes since the last final commit, so it includes those of an unconfirmed
+     * commit.
      */
     void (*describe)(void *arg, struct text *out, enum delta_kind kind, struct commit_id id);
     /**
-     * Store the transaction, then call protocol_ended().
-     * @param deltas The log deltas to store with it, or NULL. Borrowed.
+     * Write the transaction to the journal, then call protocol_ended().
+     * @param deltas The changes to the commit log to store with it, or NULL. Borrowed.
      */
     void (*store)(void *arg, const char *deltas);
     /**
@@ -135,12 +153,13 @@ struct protocol_host {
     struct entry_store store_of_entries;
     void *arg;
     /**
-     * Return this member's orders for another member's sync, as a string to be freed. May be NULL.
+     * Serialise this member's operator orders (such as drains) for a member that copies its
+     * configuration. Return a string to be freed. May be NULL.
      */
     char *(*orders)(void *arg);
 };
 
-/** The state of this member that the host must supply to the protocol. */
+/** The local state of this member that the agent must report to the replication protocol. */
 struct protocol_local {
     bool locked;      /**< A session has locked running. */
     bool unconfirmed; /**< A commit waits for its confirmation. */
@@ -168,8 +187,8 @@ void protocol_free(struct protocol *protocol);
 struct commit_id protocol_next_id(struct protocol *protocol);
 
 /**
- * Set the list of members. Call it when the members or their presence change, and after the host
- * has changed the log.
+ * Set the list of members. Call it when the members or their presence change, and after the caller
+ * itself has changed the commit log.
  * @param self This member's id.
  */
 void protocol_set_members(struct protocol *protocol, uint32_t self,
@@ -188,16 +207,16 @@ void protocol_tick(struct protocol *protocol);
 bool protocol_is_busy(const struct protocol *protocol);
 
 /**
- * Submit a client's request for a round. Submit the next one only after host.answer() has been
- * called.
+ * Submit a client's request for a group-wide commit or lock. Submit the next request only after
+ * host.answer() has been called.
  */
 void protocol_request(struct protocol *protocol, const struct protocol_request *request);
 
 /**
  * Report that the transaction is prepared.
- * @param common A bit for each engine that the transaction changes and whose state nodes share.
- * @param changes, terms For the client's transaction: what the other members' jobs get. NULL for a
- *     job.
+ * @param common A bit for each changed engine whose state is shared between nodes.
+ * @param changes, terms For a local client's transaction: the values that the other members receive
+ *     in the same fields of struct protocol_job. Otherwise NULL.
  */
 void protocol_prepared(struct protocol *protocol, uint32_t common, const char *changes,
                        const char *terms);
@@ -214,21 +233,22 @@ void protocol_ended(struct protocol *protocol, enum job_end end, struct error *e
                     const struct protocol_local *local);
 
 /**
- * Replace the shared entries with those of the member `source`, in a job that has `replaces` set.
- * This member keeps the ids of its own commits, so the members that have those commits catch up
- * with it.
- * @return REFUSED if the source cannot send its entries, or this member cannot change at present.
+ * Replace this member's shared configuration with that of the member `source`, in a job that has
+ * `replaces` set. The ids of the discarded commits stay in this member's version vector. So other
+ * members that have those commits catch up with this member, and do not bring the commits back.
+ * @return REFUSED if the source cannot send its configuration, or this member's configuration
+ *     cannot be changed at present.
  */
 enum outcome protocol_sync(struct protocol *protocol, uint32_t source, struct error *err);
 
 /**
- * Return whether a sync is still waiting for the other member's configuration, so that its job has
- * not begun. The wait ends after a timeout.
+ * Return whether protocol_sync() is still waiting for the other member's configuration, so that its
+ * transaction has not begun. The wait ends after a timeout.
  */
 bool protocol_awaits_sync(const struct protocol *protocol);
 
 /**
- * Cancel a sync whose job has not begun.
+ * Cancel a protocol_sync() whose transaction has not begun.
  * @param[out] err Receives the reason if the sync has failed.
  */
 void protocol_end_sync(struct protocol *protocol, struct error *err);
@@ -240,7 +260,8 @@ void protocol_end_sync(struct protocol *protocol, struct error *err);
 const char *protocol_fresh_source(const struct protocol *protocol);
 
 /**
- * Return whether a member is known to run a version of Noria that supports merge reviews and syncs.
+ * Return whether a member is known to run a release of Noria that supports dry runs of merges and
+ * the rpc sync-from.
  */
 bool protocol_can_sync(const struct protocol *protocol, const char *member);
 
@@ -253,13 +274,13 @@ const char *protocol_sync_source(const struct protocol *protocol, uint32_t membe
  */
 const char *protocol_holder(const struct protocol *protocol, bool *locked);
 
-/** Make this member retry its catch-up at once if it is held. */
+/** Retry this member's catch-up at once, without waiting for the retry interval after a failure. */
 void protocol_retry(struct protocol *protocol);
 
 /**
- * Resolve conflicts, whichever member has found them.
- * @param winner A member of the side whose versions are taken.
- * @param chosen Indexes into the list of protocol_conflicts(). If count is 0, the whole list is
+ * Resolve merge conflicts, whichever member has found them.
+ * @param winner The id of a member on the side whose versions are to be taken.
+ * @param chosen Indexes into the list of protocol_conflicts(). If `count` is 0, the whole list is
  *     resolved.
  * @param user The user who decides, for the history.
  * @return REFUSED if there is no conflict, or the winner is on neither side.
@@ -277,13 +298,13 @@ enum sync_state {
     MEMBER_IN_SYNC
 };
 
-/** The reason that is given for a member that counts as held because it hangs. */
+/** The reason that protocol_sync_state() gives with MEMBER_HELD if the member's agent hangs. */
 #define PROTOCOL_SILENT "Its agent does not answer."
 
 /**
- * Return a member's sync state.
- * @param[out] reason Why the member is held, or NULL. It is borrowed until the protocol's next
- *     event.
+ * Return whether a member is in sync, and if not, in which state it is.
+ * @param[out] reason For MEMBER_HELD, why the member cannot apply the group's commits. Otherwise
+ *     NULL. It is borrowed until the protocol's next event.
  */
 enum sync_state protocol_sync_state(const struct protocol *protocol, uint32_t member,
                                     const char **reason);
@@ -293,19 +314,24 @@ enum sync_state protocol_sync_state(const struct protocol *protocol, uint32_t me
  * next event.
  */
 struct open_conflicts {
-    const struct conflicts *conflicts; /**< The first conflicts, or NULL if there are none. */
-    uint64_t edition; /**< Identifies this list of conflicts. 0 if there is none. */
+    /**
+     * The conflicts, or NULL if there are none. A long list is truncated; `total` is the full
+     * count.
+     */
+    const struct conflicts *conflicts;
+    /** A version number that identifies this list of conflicts, or 0 if there is no list. */
+    uint64_t edition;
     size_t total;
     const char *members[2]; /**< The name of one member of each side. */
     const char *cause;      /**< Why the merge is invalid, or NULL. */
 };
 
-/** The conflicts that a present member has found. */
+/** Return the unresolved merge conflicts that any present member has found. */
 struct open_conflicts protocol_conflicts(const struct protocol *protocol);
 
 /**
- * Whether the list from protocol_conflicts() is about to be replaced, because a side has changed or
- * is changing.
+ * Whether the list from protocol_conflicts() is about to be replaced, because the configuration on
+ * one side of the merge has changed or is changing.
  */
 bool protocol_conflicts_are_outdated(const struct protocol *protocol);
 

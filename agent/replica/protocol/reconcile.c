@@ -7,12 +7,13 @@
 struct walk {
     struct reconciliation *work;
     const struct vector *theirs;
-    bool related;            /* our log reaches back to what both sides have */
+    bool related; /* True if our commit log reaches back to the commits that both members have. */
     struct merge_plan *plan; /* the plan to fill, or NULL to compute the results */
-    struct text versions;    /* the versions that we add to theirs */
+    /* The entry versions that this member adds to the other member's commit log. */
+    struct text versions;
 };
 
-/* One entry on both sides. */
+/* One configuration entry, as this member and the other member have it. */
 struct sides {
     const char *name;
     const char *texts[2];
@@ -21,12 +22,13 @@ struct sides {
     enum side changed;
 };
 
-/* Marks for the versions of a history. */
+/* Flags that mark_common() sets for each version of an entry. */
 enum { COMMON = 1, SUPERSEDED = 2 };
 
 /*
- * Mark the versions of a history. The latest versions that both sides have get only the mark
- * COMMON. Return the marks, to be freed.
+ * Find the latest common ancestors among an entry's versions. Return an array of flags, one per
+ * version, to be freed. Versions that both members have get COMMON, and their parents also get
+ * SUPERSEDED. So the latest common ancestors are those with COMMON alone.
  */
 static unsigned char *mark_common(const struct version_history *history,
                                   const struct vector *theirs)
@@ -49,8 +51,8 @@ static unsigned char *mark_common(const struct version_history *history,
 }
 
 /*
- * Plan an entry against each of its last common versions. There are several if both sides have
- * merged the same changes independently.
+ * Add an entry to the merge plan, comparing it with each of its latest common ancestors. There are
+ * several if both sides have merged the same changes independently.
  */
 static void plan_against_common(struct walk *walk, const struct version_history *history,
                                 struct entry_versions *entry, const char *const notes[2])
@@ -93,8 +95,8 @@ static void plan_entry(struct walk *walk, const struct sides *sides)
 }
 
 /*
- * Carry our own versions of an entry over into their whole log, which replaces ours. References to
- * the root of our log are dropped.
+ * The other member's complete commit log is about to replace ours. Copy into it the versions of an
+ * entry that only this member has. Parent references to the start of our log are cleared.
  */
 static void keep_own_versions(struct walk *walk, const struct sides *sides)
 {
@@ -135,8 +137,8 @@ static void take(struct walk *walk, const struct sides *sides, const char *text)
 }
 
 /*
- * Find the other side's version of an entry. If the package's delta lacks the entry, it is the last
- * version in our log that they have.
+ * Find the other member's current version of an entry. If the received commits do not mention the
+ * entry, use the latest version in our own log that the other member has.
  */
 static void find_theirs(const struct walk *walk, struct sides *sides)
 {
@@ -182,7 +184,10 @@ static void reconcile_entry(struct walk *walk, const char *name)
     find_theirs(walk, &sides);
     const bool differ = !wire_same(sides.texts[SIDE_OURS], sides.texts[SIDE_THEIRS]);
     sides.changed = !ours_changed ? SIDE_THEIRS : theirs_changed ? SIDE_BOTH : SIDE_OURS;
-    /* Keep our change, since the text that they have is forgotten here. */
+    /*
+     * Our log no longer has the content of the other member's version. Only we have changed the
+     * entry, so keep our version.
+     */
     if (!theirs_changed && wire_same(sides.texts[SIDE_THEIRS], VERSION_FORGOTTEN))
         return;
     if (!walk->plan)
@@ -192,8 +197,9 @@ static void reconcile_entry(struct walk *walk, const char *name)
 }
 
 /*
- * Whether either log has a history for an entry. This lets the walk visit each name once: first
- * their histories, then ours, then their entries, then ours.
+ * Whether either member's commit log has versions of an entry. walk_entries() uses this to visit
+ * each name only once. It visits the other member's log, then our log, then the other member's
+ * remaining entries, then ours.
  */
 static bool has_history(const struct walk *walk, const char *name)
 {

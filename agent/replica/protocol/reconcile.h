@@ -2,12 +2,13 @@
  * Reconciling works out what a member must change so that it also has everything that another
  * member has committed.
  *
- * The other member sends a package. It holds the versions that this member lacks or, if their
- * checkpoints differ, the whole log and all shared entries. A member without commits of its own
- * simply takes them. Otherwise it first makes a merge plan (plan.h), against the last common
- * version of each entry.
+ * The other member sends a package. It holds the versions of the configuration entries that this
+ * member lacks. If the two commit logs begin at different checkpoints, it holds the whole log and
+ * all shared entries instead. A member without commits of its own simply takes the received
+ * versions. Otherwise it first makes a merge plan (plan.h), against the last common version of each
+ * entry.
  *
- * Entries are named texts here. The functions are pure. Any thread.
+ * Here an entry is only a name and an opaque string. The functions are pure. Any thread.
  */
 #ifndef NORIA_REPLICA_RECONCILE_H
 #define NORIA_REPLICA_RECONCILE_H
@@ -15,63 +16,82 @@
 #include "agent/replica/protocol/plan.h"
 #include "agent/replica/protocol/versions.h"
 
-/** A parsed package. Free it with package_close(). */
+/**
+ * A parsed package: the commits and configuration entries that another member has sent so that this
+ * member can catch up. Free it with package_close().
+ */
 struct package {
     struct wire_reader reader;
     const char *delta;
-    struct version_log log; /**< The sender's version vector, and the versions in the delta. */
+    /** The sender's version vector, and the entry versions that it has sent. */
+    struct version_log log;
     bool whole;
     struct packed_entry {
         struct hash_link link;
         const char *text;
-    } *entries; /**< All shared entries, if the package is whole. Owned. */
+    } *entries; /**< All shared configuration entries if `whole` is set. Owned. */
     size_t entry_count;
     struct hash_table names; /**< An index of the entries by name. */
 };
 
 /**
- * Serialise a package.
- * @param known The receiver's version vector, or NULL to write a whole package.
+ * Serialise the commits that another member needs to catch up.
+ * @param known The receiver's version vector. With NULL, write the whole commit log and all shared
+ *     configuration entries.
  */
 void package_write(struct text *out, const struct version_log *log, const struct entry_store *store,
                    const struct vector *known);
 
-/** Parse a package, and return false if that fails. Call package_close() in either case. */
+/**
+ * Parse what package_write() has written, and return false if that fails. Call package_close() in
+ * either case.
+ */
 bool package_open(struct package *package, const char *data, size_t size);
 
-/** The text of an entry in a whole package, or NULL. Borrowed. */
+/**
+ * Return the XML of the configuration entry `name`, or NULL if the package lacks it. Only a package
+ * with `whole` set has entries. The string is borrowed.
+ */
 const char *package_text(const struct package *package, const char *name);
 
 /** Free what a package owns. */
 void package_close(struct package *package);
 
-/** The inputs and results of a reconciliation. */
+/**
+ * The inputs and results of reconcile(), which combines another member's commits with this
+ * member's.
+ */
 struct reconciliation {
     const struct version_log *log;
     const struct entry_store *store;
     const struct package *package;
-    /** The plan of a merge. If NULL, the other side's entries are taken. */
+    /** The decisions of a merge. If NULL, the other member's entries are taken. */
     const struct merge_plan *plan;
     struct commit_id id; /**< An unused commit id for the merged versions. */
-    const char *note;    /**< The note for the merged versions. */
+    const char *note; /**< The description to record in the commit log with the merged versions. */
     /**
-     * The vectors are equal but the contents are not, so every entry that differs is a conflict.
+     * True if both members have equal version vectors but different configurations. Every entry
+     * that differs is then a conflict.
      */
     bool unrelated;
 
     /* The results. Initialise them to zero, and free them with reconciliation_clear(). */
-    /** Pairs of an entry's name and its new text, encoded as wire.h strings. */
+    /** Pairs of a configuration entry's name and its new XML, encoded as wire.h strings. */
     struct text changes;
-    struct text deltas; /**< The deltas to apply to the log once the changes are stored. */
-    bool failed;        /**< A text could not be parsed, or memory ran out. */
+    struct text deltas; /**< The updates to apply to the commit log once `changes` are stored. */
+    bool failed;        /**< An entry's XML could not be parsed, or memory ran out. */
 };
 
 /**
- * Fill an empty plan with the entries in which the sides differ. The results in work stay empty.
+ * Fill an empty merge plan with the configuration entries in which the two members differ. The
+ * result fields of `work` stay empty.
  */
 void reconcile_plan(struct reconciliation *work, struct merge_plan *plan);
 
-/** Compute work->changes and work->deltas. */
+/**
+ * Compute the changes to this member's configuration (work->changes) and to its commit log
+ * (work->deltas) that bring in another member's commits.
+ */
 void reconcile(struct reconciliation *work);
 
 /** Free the results of a reconciliation. */

@@ -1,21 +1,22 @@
 /*
  * Reviews: before a merge is stored, each member of both sides checks the result without changing
- * anything.
+ * anything. The request and the reply are these messages:
  *
  *     REVIEW   ID, and for each side: TOKEN DIGEST CHANGES
  *     OPINION  ID REFUSAL
  *
- * Only a refusal counts. A member that fails, hangs or runs an earlier version has no opinion.
+ * TOKEN and DIGEST identify a side's commits and configuration. Only a refusal stops the merge. A
+ * member that fails, hangs or runs an earlier release is ignored.
  */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "agent/replica/protocol/internal.h"
 
-/* The timeout for the members' opinions, in milliseconds. */
+/* How long to wait for the members' replies to a dry run of a merge, in milliseconds. */
 #define REVIEW_MS 30000
 
-/* The side of the member that merges. */
+/* Code for the member that merges and asks the others to check the result. */
 
 bool review_ask(struct protocol *protocol, const struct peer *source, const struct merge_plan *plan)
 {
@@ -48,7 +49,10 @@ void review_receive_opinion(struct protocol *protocol, struct peer *sender,
     struct review *review = &protocol->review;
     const struct commit_id id = commit_id_read(reader);
     const char *refusal = wire_string(reader);
-    /* An opinion shows that the merge makes progress, so let commits wait for it. */
+    /*
+     * This reply shows that a merge is making progress. Record the time, so that clients' commits
+     * keep waiting for the merge.
+     */
     if (!status_with_conflicts(protocol) && !sender->status.held && !protocol->self.status.held)
         sender->changed = protocol_now(protocol);
     if (reader->bad || !commit_id_same(id, review->id))
@@ -67,7 +71,7 @@ bool review_has_ended(const struct protocol *protocol)
     return !waits || protocol_now(protocol) - protocol->review.since > REVIEW_MS;
 }
 
-/* The side of each member that reviews. */
+/* Code for each member that checks a merge result. */
 
 static void free_request(struct review_request *request)
 {
@@ -80,7 +84,10 @@ void review_receive(struct protocol *protocol, const struct peer *sender,
                     struct wire_reader *reader)
 {
     struct review_request **at = &protocol->review.requests;
-    /* A new request replaces the sender's earlier one, since a member has one review at a time. */
+    /*
+     * A new request replaces the sender's earlier one, since each member has only one request
+     * outstanding.
+     */
     while (*at && (*at)->sender.id != sender->member.id)
         at = &(*at)->next;
     if (!*at && !(*at = calloc(1, sizeof(**at))))

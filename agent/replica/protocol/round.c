@@ -1,5 +1,6 @@
 /*
- * A round makes one commit on all members that take part, or on none.
+ * Runs a round, which is one atomic commit across the group: it takes effect on all members that
+ * take part, or on none.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,20 +8,27 @@
 
 #include "agent/replica/protocol/internal.h"
 
-/* The interval at which a member in a round repeats its vote, in milliseconds. */
+/*
+ * The interval, in milliseconds, at which a member repeats its vote during a commit, as a sign of
+ * life.
+ */
 #define HEARTBEAT_MS 500
 
 /*
- * A member counts as hung if it is silent for SILENCE_MS while the ring delivers. A proposal adds
- * one millisecond per BYTES_PER_MS bytes.
+ * During a commit, a member counts as hung if it sends nothing for SILENCE_MS while the group is
+ * delivering messages. The timeout grows by one millisecond per BYTES_PER_MS bytes of proposed
+ * changes.
  */
 #define SILENCE_MS 2000
 #define BYTES_PER_MS 1000
 
-/* A round is aborted if the ring delivers nothing for this long. */
+/* A commit is aborted if the group's messaging delivers nothing for this long. */
 #define STALL_MS 15000
 
-/* How many rounds in a row members may leave without a reason before the client gets an error. */
+/*
+ * How many attempts at a commit in a row other members may abandon without a reason before the
+ * client gets an error.
+ */
 #define ATTEMPTS_MAX 20
 
 static struct voter *find_voter(struct round *round, uint32_t id)
@@ -31,7 +39,7 @@ static struct voter *find_voter(struct round *round, uint32_t id)
     return NULL;
 }
 
-/* Whether all other voters have reached a stage. */
+/* Whether all other members that vote on the commit have reached at least `stage`. */
 static bool others_reached(const struct round *round, enum stage stage)
 {
     for (size_t i = 0; i < round->count; i++)
@@ -55,8 +63,8 @@ static void send_vote(struct protocol *protocol)
 }
 
 /*
- * End the round without a commit. The origin announces that at once; any other member does so after
- * it has rolled back.
+ * Abort the current commit. The member that proposed it tells the others at once. Any other member
+ * reports the abort only after it has rolled back.
  */
 static void abort_round(struct protocol *protocol)
 {
@@ -100,8 +108,9 @@ static void end_round(struct protocol *protocol)
 /* The steps of the transaction. */
 
 /*
- * Apply the transaction once it is this member's turn. Members change an engine whose state they
- * share one after the other.
+ * Apply the transaction once all members have prepared it and it is this member's turn. If an
+ * engine's state is shared between nodes, the members change that engine one after the other, in
+ * the order of voters[].
  */
 static void apply_in_turn(struct protocol *protocol)
 {
@@ -156,8 +165,9 @@ static void step(struct protocol *protocol)
     else if (round->own ? others_reached(round, STAGE_APPLIED) : round->decided)
         store(protocol);
     /*
-     * With two members, the non-origin is the last to prepare. It applies at once, and reports both
-     * stages in one vote.
+     * Report this member's progress in a vote. With only two members, the one that received the
+     * proposal is the last to prepare. It applies at once, so it skips the vote for "prepared" and
+     * reports both stages in its next vote.
      */
     const bool applying = stage == STAGE_PREPARED && !round->waiting;
     const bool awaited = !round->own || round->voters[0].common;
@@ -232,7 +242,7 @@ void round_lose(struct protocol *protocol, uint32_t member)
     abort_round(protocol);
 }
 
-/* Starting a round. */
+/* Starting a commit round. */
 
 static void begin_proposed(struct protocol *protocol)
 {
@@ -281,7 +291,10 @@ static void begin_own(struct protocol *protocol)
 bool protocol_takes_part(const struct protocol *protocol, uint32_t member)
 {
     const struct round *round = &protocol->round;
-    /* Until the proposal has an id, the voters are those that begin_own() has found. */
+    /*
+     * Before the commit is proposed, it has no id and `count` is 1. The expected voters that
+     * begin_own() has found are still in voters[], so search the whole array.
+     */
     const size_t count = round->id.author ? round->count : PROTOCOL_MEMBERS_MAX;
     for (size_t i = 0; round->active && i < count; i++)
         if (round->voters[i].id == member)
@@ -435,7 +448,7 @@ void round_receive_proposal(struct protocol *protocol, uint32_t sender, struct w
     }
     struct proposal *proposal = calloc(1, sizeof(*proposal)), **last = &protocol->proposals;
     if (!proposal)
-        return; /* the origin will find this member silent */
+        return; /* The proposer will time out waiting for this member. */
     proposal->reader = *reader;
     *reader = (struct wire_reader){.bad = true};
     if (!read_proposal(proposal, sender, protocol->self.member.id)) {
@@ -444,14 +457,17 @@ void round_receive_proposal(struct protocol *protocol, uint32_t sender, struct w
     }
     snprintf(proposal->member, sizeof(proposal->member), "%s", protocol_name(protocol, sender));
     proposal->job.member = proposal->member;
-    /* An origin has one round at a time, so its new proposal ends its earlier ones. */
+    /* A member proposes only one commit at a time, so its new proposal cancels its earlier ones. */
     drop_proposals(protocol, sender);
     if (round->active && !round->own && round->voters[0].id == sender)
         abort_round(protocol);
     while (*last)
         last = &(*last)->next;
     *last = proposal;
-    /* The first proposal in the ring's order wins. Ours has not come back yet, so it loses. */
+    /*
+     * Of two concurrent proposals, the one that the group's ordered broadcast delivers first wins.
+     * Ours has not been delivered yet, so abort it.
+     */
     if (round->active && round->own && !round->ordered)
         abort_round(protocol);
 }
@@ -467,7 +483,10 @@ void round_receive_vote(struct protocol *protocol, uint32_t sender, struct wire_
     if (sender == protocol->self.member.id) {
         const uint64_t now = protocol_now(protocol);
         protocol->echo = sent <= now ? sent : protocol->echo;
-        /* The ring has delayed our vote, and may still be delaying the votes of the others. */
+        /*
+         * The group's messaging has delivered our own vote late, so it may be delaying the other
+         * members' votes too.
+         */
         if (now - protocol->echo > SILENCE_MS / 2)
             protocol->late_echo = now;
     } else if (voter && commit_id_same(id, protocol->round.id) && stage > voter->stage) {
@@ -477,14 +496,18 @@ void round_receive_vote(struct protocol *protocol, uint32_t sender, struct wire_
 }
 
 /*
- * Return " --alone" if a commit without one of the voters would need that option too, otherwise "".
+ * For advice in an error message: return " --alone" if leaving one member out of this commit would
+ * lose the quorum, and otherwise "".
  */
 static const char *alone_option(const struct protocol *protocol)
 {
     return admission_has_enough(protocol, protocol->round.count - 1) ? "" : " --alone";
 }
 
-/* Make a member's error the round's error for the client, prefixed with the member's name. */
+/*
+ * Use another member's error as the error that the client gets for this commit, prefixed with the
+ * member's name.
+ */
 static void take_veto(struct protocol *protocol, uint32_t member, const struct error *error)
 {
     struct error *own = &protocol->round.error;
@@ -494,8 +517,8 @@ static void take_veto(struct protocol *protocol, uint32_t member, const struct e
         return;
     const char *name = protocol_name(protocol, member);
     /*
-     * Advise --without only for a failure, which is the member's own problem. A refusal needs a
-     * different configuration.
+     * Suggest --without only for FAILED, which is a problem of that one member. REFUSED means that
+     * the configuration itself must be changed.
      */
     if (error->outcome == REFUSED)
         fail(own, error->tag, error->path, "On %s: %s", name, error_message(error));

@@ -3,7 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* After this many tries in a pass, all remaining suspects become conflicts. */
+/*
+ * After this many attempts in one pass of the search, all changes that are still suspected become
+ * conflicts.
+ */
 #define TRIES_MAX 128
 
 static void reverse(const struct merge_search *search, struct merge_plan *plan, size_t first,
@@ -14,8 +17,8 @@ static void reverse(const struct merge_search *search, struct merge_plan *plan, 
 }
 
 /*
- * Start the next pass, from the given one on, that has choices to reverse. If there is none, finish
- * the search and return false.
+ * Start the first pass, numbered `pass` or higher, that has any changes to leave out of the merge.
+ * If there is no such pass, finish the search and return false.
  */
 static bool begin_pass(struct merge_search *search, struct merge_plan *plan, unsigned pass)
 {
@@ -88,7 +91,10 @@ bool merge_search_next(struct merge_search *search, struct merge_plan *plan, boo
     }
     if (search->width > search->count - search->at)
         search->width = search->count - search->at;
-    /* Never restore all suspects, since that gives the merge that is known to be invalid. */
+    /*
+     * Never add back all suspected changes at once, since that gives the merge that is known to be
+     * invalid.
+     */
     if (search->width == search->count)
         search->width /= 2;
     if (!search->width || search->tries >= TRIES_MAX)

@@ -1,12 +1,13 @@
 /*
- * Searches for the changes that make a merge invalid. It works by trying merges, and parses no
- * error text.
+ * Searches for the changes that make a merge invalid. It works by trying variants of the merge, and
+ * parses no error text. The unit of the search is a "choice" (plan.h), a set of differences that is
+ * taken from one side.
  *
- * A pass reverses all choices of one side, which gives the other side's configuration. If that is
- * valid, the pass restores by bisection as many choices as stay valid. The remaining choices are
- * conflicts: deciding them for the other side gives a merge that was tried. If neither side's
- * configuration is valid on all members, a third pass starts without the changes of both. If that
- * is invalid too, all choices are conflicts.
+ * A pass first leaves out all changes of one side, which gives the other side's configuration. If
+ * that is valid, the pass adds back, by bisection, as many choices as stay valid. The remaining
+ * choices become conflicts. Deciding them for the other side gives a merge that was tried and is
+ * valid. If neither side's configuration is valid on all members, a third pass starts without the
+ * changes of both. If that is invalid too, all choices become conflicts.
  *
  * The functions are pure. Any thread.
  */
@@ -15,30 +16,37 @@
 
 #include "agent/replica/protocol/plan.h"
 
-/** The state of a search. Its fields are private. */
+/** The state of a search for the changes that make a merge invalid. Its fields are private. */
 struct merge_search {
-    enum side pass;   /**< The side whose choices this pass reverses. */
-    unsigned found;   /**< How many passes have found conflicts. */
-    unsigned tries;   /**< How many merges this pass has tried. */
-    size_t *suspects; /**< The choices that this pass has not yet restored permanently. Owned. */
-    size_t count;
-    size_t at, width; /**< The range of suspects that is restored for the current try. */
+    enum side pass; /**< The side whose changes this pass leaves out of the merge. */
+    unsigned found; /**< How many passes have found conflicts. */
+    unsigned tries; /**< How many merges this pass has tried. */
     /**
-     * Try the suspects again: one may have failed only because it needs another that was restored
-     * later.
+     * The indexes in merge_plan.choices of the changes that are still left out, since they may be
+     * at fault. Owned.
+     */
+    size_t *suspects;
+    size_t count;
+    /** The range of `suspects` that the current attempt adds back to the merge. */
+    size_t at, width;
+    /**
+     * Go through `suspects` once more. A change may have failed only because it depends on another
+     * change that was added back later.
      */
     bool again;
 };
 
 /**
- * Start a search on a plan that is invalid and has no open choice.
- * @return true if the plan now holds a merge to try. false if the search has ended; the choices
- *     that it has found are then open.
+ * Start searching for the changes that make a merge invalid. The plan must have no unresolved
+ * conflicts.
+ * @return true if the plan now holds a variant of the merge to try. false if the search has ended;
+ *     the changes that it has found are then marked as conflicts.
  */
 bool merge_search_begin(struct merge_search *search, struct merge_plan *plan);
 
 /**
- * Continue the search with the result of a try. The return value is as for merge_search_begin().
+ * Continue the search, given whether the last variant of the merge was valid. The return value is
+ * as for merge_search_begin().
  */
 bool merge_search_next(struct merge_search *search, struct merge_plan *plan, bool valid);
 

@@ -30,7 +30,10 @@ void status_changed(struct protocol *protocol)
 {
     const uint64_t token =
         token_of(&protocol->log->vector, &protocol->self.status.confirmed_commit);
-    /* A peer that was in sync with this member is behind from now on. */
+    /*
+     * If our commits have changed, the peers that were in sync with us have just fallen behind.
+     * Record the time.
+     */
     for (size_t i = 0; i < protocol->peer_count; i++)
         if (token != protocol->self.token && protocol->peers[i].token == protocol->self.token)
             protocol->peers[i].changed = protocol_now(protocol);
@@ -123,8 +126,8 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
     if (!peer->known || token != peer->token)
         peer->changed = protocol_now(protocol);
     /*
-     * Resend our status to a new peer. It may have dropped the earlier one if it did not know this
-     * member yet.
+     * Resend our status to a newly seen peer. That peer may have dropped our earlier status, if it
+     * did not know this member yet.
      */
     if (!peer->known) {
         protocol->status_changed = true;
@@ -185,7 +188,10 @@ static bool answers(const struct protocol *protocol, const struct peer *peer)
     return peer == &protocol->self || (status_is_known(peer) && !peer->silent);
 }
 
-/* Whether a member is behind another one and is free to catch up. */
+/*
+ * Whether a member lacks commits of another member, and nothing (a lock, an unconfirmed commit or a
+ * failure) keeps it from catching up.
+ */
 static bool is_catching_up(const struct protocol *protocol, const struct peer *peer)
 {
     const struct member_status *status = &peer->status;

@@ -1,8 +1,9 @@
 /*
- * Sync: at an operator's request, a member replaces its shared entries with those of another
- * member.
+ * The rpc sync-from: at an operator's request, a member replaces its shared configuration with that
+ * of another member.
  *
- * It is a merge that the other member wins in every entry. Catch-ups and merges pause meanwhile.
+ * This is a merge that the other member wins in every entry. Ordinary catch-ups and merges pause
+ * meanwhile.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,8 +11,8 @@
 #include "agent/replica/protocol/internal.h"
 
 /*
- * Timeout for receiving the other member's configuration, in milliseconds. That member may be
- * silent or absent for part of this time.
+ * The timeout for receiving the other member's configuration, in milliseconds. The wait continues
+ * even if that member is unresponsive or absent for a while.
  */
 #define SYNC_MS 25000
 
@@ -33,8 +34,8 @@ const char *protocol_fresh_source(const struct protocol *protocol)
 }
 
 /*
- * Return whether this member can sync from a peer. A peer without commits qualifies only if it is
- * not about to catch up with another member.
+ * Return whether this member can copy the configuration of `peer`. A peer that has lost its commits
+ * qualifies only if it is not about to recover them from another member.
  */
 static bool is_source(const struct protocol *protocol, const struct peer *peer)
 {
@@ -121,7 +122,7 @@ void sync_advance(struct protocol *protocol)
     sync->pull = protocol_next_id(protocol);
     wire_add_number(&out, sync->source);
     commit_id_write(&out, sync->pull);
-    wire_add_number(&out, true); /* request a whole package */
+    wire_add_number(&out, true); /* request the whole log and all entries */
     vector_write(&out, &protocol->log->vector);
     vector_write(&out, &protocol->log->checkpoint);
     if (!protocol_send(protocol, &out))
@@ -129,10 +130,10 @@ void sync_advance(struct protocol *protocol)
 }
 
 /*
- * Add a first commit to the package (the configuration and log) of a member that has no commits, as
- * founding a group does. A member that later returns with the old commits then has no commit in
- * common with the new log, so all differences become conflicts.
- * @param[out] delta Receives the text of the first commit. The package borrows it.
+ * The source of the sync has lost its commit log, so start a new log in the data received from it
+ * (`package`), with a first commit as for a new group. A member that later returns with the old
+ * commits then has no commit in common with the new log, so all differences become conflicts.
+ * @param[out] delta Receives the serialised first commit. `package` borrows it.
  */
 static bool begin_log(struct protocol *protocol, struct package *package, struct text *delta)
 {

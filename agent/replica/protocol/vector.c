@@ -17,7 +17,10 @@ struct commit_id commit_id_read(struct wire_reader *reader)
     return (struct commit_id){author, wire_number(reader)};
 }
 
-/* Return the index at which an author is, or would be inserted. */
+/*
+ * Return the index in vector->ids of the id with this author, or the index at which it would be
+ * inserted.
+ */
 static size_t place_of(const struct vector *vector, uint64_t author)
 {
     size_t low = 0, high = vector->count;

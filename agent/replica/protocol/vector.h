@@ -1,8 +1,9 @@
 /*
  * Version vectors record which commits a member of a device group has.
  *
- * A commit's "author" is a random number that an agent picks at each start. So no id is used twice,
- * even with a state folder restored from a backup. The functions are pure. Any thread.
+ * A commit id consists of an "author" and a counter. The author is a random number that an agent
+ * picks at each start, so no id is used twice, even if the agent's state is restored from a backup.
+ * The functions are pure. Any thread.
  */
 #ifndef NORIA_REPLICA_VECTOR_H
 #define NORIA_REPLICA_VECTOR_H
@@ -26,13 +27,16 @@ static inline bool commit_id_same(struct commit_id one, struct commit_id other)
     return one.author == other.author && one.counter == other.counter;
 }
 
-/** Append a commit id in the format of wire.h. */
+/** Serialise a commit id into `out`, in the format of wire.h. */
 void commit_id_write(struct text *out, struct commit_id id);
 
 /** Read a commit id that commit_id_write() has written. */
 struct commit_id commit_id_read(struct wire_reader *reader);
 
-/** Whether a vector includes a commit. Every vector includes the ids whose author is 0. */
+/**
+ * Whether a version vector includes a commit. An id whose field `author` is 0 counts as included in
+ * every vector.
+ */
 bool vector_has(const struct vector *vector, struct commit_id id);
 
 /** Whether a vector has all commits of another. */
@@ -50,7 +54,7 @@ bool vector_join(struct vector *vector, const struct vector *other);
 /** Return a hash of a vector, for comparing it with others. */
 uint64_t vector_hash(const struct vector *vector);
 
-/** Append a vector in the format of wire.h. */
+/** Serialise a version vector into `out`, in the format of wire.h. */
 void vector_write(struct text *out, const struct vector *vector);
 
 /**

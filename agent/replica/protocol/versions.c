@@ -1,6 +1,7 @@
 /*
- * The format of a delta: its kind, the checkpoint (only for DELTA_WHOLE), a vector, and a list of
- * versions that a NULL name ends. Each version is:
+ * Writes and applies deltas, the serialised updates of the commit log. A delta consists of its
+ * kind, the checkpoint (only for DELTA_WHOLE), a version vector, and a list of entry versions that
+ * is terminated by a NULL name. Each version is:
  *
  *     NAME ROOT-TEXT ID PARENT PARENT NOTE TEXT
  */
@@ -187,8 +188,8 @@ static void forget_former_texts(struct version_log *log)
 bool version_log_apply(struct version_log *log, const char *deltas)
 {
     /*
-     * Drop old texts before adding new ones, so that a single commit keeps what it has replaced,
-     * however large.
+     * Enforce the size limit before applying the update, not after. This way the versions that the
+     * latest commit has replaced are kept, however large they are.
      */
     if (log->size > VERSION_LOG_SIZE)
         forget_former_texts(log);

@@ -18,7 +18,8 @@ void wire_add_number(struct text *out, uint64_t number);
 void wire_add_string(struct text *out, const char *string);
 
 /**
- * A parser that works on its own copy of a text. The first malformed field sets `bad` permanently.
+ * A parser for serialised numbers and strings. It works on its own copy of the input. The first
+ * malformed field sets `bad`, which stays set.
  */
 struct wire_reader {
     char *copy; /**< Owned. The strings that have been read point into it. */
@@ -26,28 +27,34 @@ struct wire_reader {
     bool bad;
 };
 
-/** Start parsing a text. If out of memory, the reader is marked bad. Free it with wire_close(). */
+/**
+ * Start parsing `data`. If out of memory, the reader's field `bad` is set. Free the reader with
+ * wire_close().
+ */
 struct wire_reader wire_open(const void *data, size_t size);
 
 /** Free the reader's copy, and with it all strings that were read. */
 void wire_close(struct wire_reader *reader);
 
-/** Read the next number. Return 0 if the reader is bad. */
+/** Read the next number. Return 0 after a parse error (reader->bad). */
 uint64_t wire_number(struct wire_reader *reader);
 
 /**
- * Read a count of the fields that follow. A count larger than the remaining bytes marks the reader
- * bad.
+ * Read a count of the fields that follow. A count larger than the number of remaining bytes sets
+ * reader->bad.
  */
 size_t wire_count(struct wire_reader *reader);
 
 /**
- * Read the next string, which is borrowed from the reader. Return NULL for "-" or if the reader is
- * bad.
+ * Read the next string, which is borrowed from the reader. Return NULL if NULL was serialised, or
+ * after a parse error (reader->bad).
  */
 const char *wire_string(struct wire_reader *reader);
 
-/** Like wire_string(), but a NULL string marks the reader bad. Return "" if the reader is bad. */
+/**
+ * Like wire_string(), but treat a serialised NULL as a parse error. Return "" after a parse error
+ * (reader->bad).
+ */
 const char *wire_word(struct wire_reader *reader);
 
 /** Whether two strings are equal; either may be NULL. */

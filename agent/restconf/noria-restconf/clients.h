@@ -17,7 +17,10 @@
 /** How long a connection may be silent, or wait for its next request. */
 #define CLIENT_IDLE_SECONDS 60
 
-/** The time limit, in milliseconds, for each of the upload, the agent's work and the download. */
+/**
+ * The time limit, in milliseconds, that applies separately to each phase of a request: the upload,
+ * the agent's work and the download.
+ */
 #define CLIENT_WORK_MS 600000
 
 /** A connection. */
@@ -25,10 +28,14 @@ struct client {
     struct client *next;
     int socket; /**< Owned by libmicrohttpd. */
     char host[INET6_ADDRSTRLEN];
-    unsigned char bucket;      /**< A hash of the address. */
-    struct identity *identity; /**< The connection's TLS identity. Holds one reference. */
-    int64_t login_deadline;    /**< The deadline for logging in, by milliseconds_now(). */
-    /** The deadline that applies instead once the client has logged in or waits for the agent. */
+    unsigned char bucket; /**< A hash of the address. */
+    /** The connection's TLS certificate and key. Holds one reference. */
+    struct identity *identity;
+    int64_t login_deadline; /**< The deadline for logging in, by milliseconds_now(). */
+    /**
+     * The deadline that replaces `login_deadline` once the client has logged in, or while its
+     * request waits for the agent.
+     */
     int64_t deadline;
     bool logged_in;
     bool waiting; /**< A request is waiting for the agent's reply. */
@@ -37,16 +44,17 @@ struct client {
 
 /** All connections. Zero-initialise it. */
 struct clients {
-    struct client *first;      /**< The list of connections, newest first. */
-    unsigned count;            /**< The number of connections that have not been shut down. */
-    unsigned most;             /**< The most connections allowed. */
-    int64_t login_ms;          /**< How long a client may take to log in. */
-    struct identity *identity; /**< The TLS identity for new connections. Holds one reference. */
+    struct client *first; /**< The list of connections, newest first. */
+    unsigned count;       /**< The number of connections that have not been shut down. */
+    unsigned most;        /**< The most connections allowed. */
+    int64_t login_ms;     /**< How long a client may take to log in. */
+    /** The TLS certificate and key for new connections. Holds one reference. */
+    struct identity *identity;
 };
 
 /**
- * Make room for one more connection. Return false if the limit is reached and no stranger can be
- * disconnected.
+ * Make room for one more connection, if necessary by disconnecting a client that has not logged in.
+ * Return false if the limit is reached and there is no such client.
  */
 bool clients_make_room(struct clients *clients);
 

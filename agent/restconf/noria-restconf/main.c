@@ -22,7 +22,10 @@
 
 /* Bytes for a request's line and headers, including libmicrohttpd's bookkeeping. */
 #define HEAD_MAX 32768
-/* Higher than any max-connections, since clients.c enforces the real limit. */
+/*
+ * The connection limit for libmicrohttpd. It is higher than any max-connections, since clients.c
+ * enforces the real limit.
+ */
 #define SOCKETS_MAX 20000
 /* The most new clients, or messages, that are handled in one pass of the loop. */
 #define TURN_MAX 32
@@ -30,9 +33,12 @@
 #define PRIORITIES "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"
 
 static struct {
-    struct MHD_Daemon *daemon; /* NULL until the first TLS identity has arrived */
+    struct MHD_Daemon *daemon; /* NULL until the agent has sent the first TLS certificate. */
     int listener;
-    /* Out of descriptors or memory: accept no client until the next check of deadlines. */
+    /*
+     * Set when out of descriptors or memory. No client is accepted until the periodic check of
+     * deadlines clears it.
+     */
     bool resting;
     struct clients clients;
     struct relay relay;
@@ -153,7 +159,7 @@ static void accept_clients(void)
         socklen_t size = sizeof(address);
         const int socket =
             accept4(server.listener, (struct sockaddr *)&address, &size, SOCK_NONBLOCK);
-        if (socket < 0 && errno == EINVAL) /* the agent has shut it down */
+        if (socket < 0 && errno == EINVAL) /* the agent has shut the listening socket down */
             set_listener(-1);
         if (socket < 0) {
             server.resting = errno == EMFILE || errno == ENFILE || errno == ENOMEM;
@@ -205,8 +211,8 @@ int main(void)
     }
     server.listener = -1;
     /*
-     * Base the request numbers on the pid, since replies meant for an earlier process may still
-     * arrive.
+     * Base the request numbers on the pid. The agent's replies to an earlier noria-restconf process
+     * may still arrive, and must not match a request of this one.
      */
     server.relay = (struct relay){
         .agent = STDIN_FILENO, .clients = &server.clients, .last = (int64_t)getpid() << 32};

@@ -22,7 +22,8 @@ struct relayed {
     enum stage stage;
     bool unsent;        /* This stage's message has not been sent to the agent yet. */
     const char *method; /* Owned by libmicrohttpd. */
-    uint64_t length;    /* The body's declared length at first, then the bytes received so far. */
+    /* The body's Content-Length until the upload starts, then the bytes received so far. */
+    uint64_t length;
     uint64_t limit;
     struct text body;
     int file;        /* If not -1, this file receives the body instead of `body`. */
@@ -89,7 +90,10 @@ static void let_go(struct relayed *request)
     MHD_resume_connection(request->connection);
 }
 
-/* Send a request or its announcement to the agent. On failure, return false with errno set. */
+/*
+ * Send a request to the agent, or only its headers if the body is still to come. On failure, return
+ * false with errno set.
+ */
 static bool send_request(const struct relay *relay, const struct relayed *request)
 {
     static const char *const headers[ASK_TEXTS] = {
@@ -226,9 +230,9 @@ static enum MHD_Result respond(struct relayed *request)
 }
 
 /*
- * Continue after the agent's reply to an announcement. A refusal is sent at once only if it is a
- * 413 or the client has sent Expect. An early refusal closes the connection, so a client that is
- * still sending would miss it.
+ * Continue after the agent has replied to a request's headers, before the body is read. A refusal
+ * is sent at once only if it is a 413 or the client has sent Expect. Otherwise the body is read
+ * first: an early refusal closes the connection, so a client that is still sending would miss it.
  */
 static enum MHD_Result after_announcement(struct relayed *request)
 {

@@ -11,10 +11,10 @@
 #include "agent/restconf/noria-restconf/clients.h"
 #include "base/ipc.h"
 
-/** One request. */
+/** One HTTP request that is being relayed to the agent. */
 struct relayed;
 
-/** All requests. */
+/** All HTTP requests that are being relayed to the agent. */
 struct relay {
     int agent;                     /**< The socket to the agent. */
     const struct clients *clients; /**< Borrowed. */

@@ -21,8 +21,9 @@ struct identity {
 };
 
 /**
- * Load an identity from a file that the agent's identity_read() has made.
- * @return The identity with one reference, or NULL after the reason is printed to stderr.
+ * Load the TLS certificate, key and client CAs from a file that the agent's identity_read() has
+ * created.
+ * @return The result with one reference, or NULL after the reason is printed to stderr.
  */
 struct identity *identity_load(int file);
 
@@ -30,8 +31,8 @@ struct identity *identity_load(int file);
 void identity_unref(struct identity *identity);
 
 /**
- * Make a TLS session use the identity. Call it before the handshake.
- * @return The identity, with a new reference that the caller must release.
+ * Make a TLS session use the certificate and key in `identity`. Call it before the handshake.
+ * @return `identity`, with a new reference that the caller must release.
  */
 struct identity *identity_attach(struct identity *identity, gnutls_session_t session);
 

@@ -2,8 +2,8 @@
  * Parses a request body into a tree of schema-less elements, which has the same form for JSON and
  * XML.
  *
- * Wrappers (input, data, yang-patch) and data therefore each need only one parser. A body has no
- * lock, and belongs to one thread.
+ * So the code that interprets the tree, whether it holds data, an rpc's input or a YANG Patch, is
+ * written only once for both formats. A parsed body has no lock, and belongs to one thread.
  */
 #ifndef NORIA_RESTCONF_BODY_H
 #define NORIA_RESTCONF_BODY_H

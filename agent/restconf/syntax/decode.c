@@ -89,8 +89,8 @@ static enum outcome read_value(struct lyd_node *parent, const struct lysc_node *
 }
 
 /*
- * Reject the element unless its value equals that of `term`, a key or leaf-list entry that the path
- * or the body has given already.
+ * Reject the element unless its value equals that of `term`. `term` is a list key or leaf-list
+ * entry that was already created from the URL or the body.
  */
 static enum outcome expect_same(struct lyd_node *term, const struct element *element,
                                 struct error *err)

@@ -15,9 +15,9 @@ unsigned decode_kinds(const struct lysc_type *type);
 bool decode_is_target(const struct target *target, const struct element *element);
 
 /**
- * Fill the target with the content of the element that represents it. The target must not be a
- * whole list. The element may omit the target's keys, but cannot change them. If the target is the
- * datastore, the top-level nodes become siblings in target->tree.
+ * Decode `element` into the request's target, the resource that the URL names. The target must not
+ * be a whole list. The element may omit the target's keys, but cannot change them. If the target is
+ * the datastore, the top-level nodes become siblings in target->tree.
  */
 enum outcome decode_target(const struct models *models, struct target *target,
                            const struct element *element, struct error *err);

@@ -32,7 +32,7 @@ const struct fields *fields_find(const struct fields *parent, const struct lysc_
 
 /**
  * Free the nodes below `node` that are not selected, except list keys. Each node that is selected
- * as a whole is marked with filter_name().
+ * with its whole subtree is marked with filter_name() as explicitly requested.
  */
 void fields_apply(const struct fields *fields, struct lyd_node *node);
 

@@ -77,8 +77,8 @@ size_t node_key_count(const struct lysc_node *list)
 }
 
 /*
- * Error reports. As in a NETCONF edit, an opaque node stands in for the node that cannot be
- * created.
+ * Error reports. As in a NETCONF edit, an invalid value is put into an opaque (schema-less) libyang
+ * node, from which edit_refuse_opaque() builds the error.
  */
 
 static struct lyd_node *add_opaque(struct lyd_node *parent, const struct lysc_node *schema,

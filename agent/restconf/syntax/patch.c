@@ -19,8 +19,8 @@ static const struct operation {
 };
 
 /*
- * The children of yang-patch, and those of an edit. In each list, all but the last child are
- * leaves.
+ * Indexes and names of the children of "yang-patch" and of "edit". In each array, all names but the
+ * last are leaves.
  */
 enum { PATCH_ID, PATCH_COMMENT, PATCH_EDIT };
 static const char *const patch_names[] = {"patch-id", "comment", "edit", NULL};
@@ -155,8 +155,8 @@ static enum outcome read_edit(const struct models *models, const char *resource,
 /* The patch. */
 
 /*
- * Allocate the steps, and add the first: an edit that changes nothing, but is rejected if the
- * resource is missing (RFC 8072, 2.1).
+ * Allocate patch->steps, and add the first step: an edit that changes nothing, but is rejected if
+ * the resource in the URL is missing (RFC 8072, 2.1).
  */
 static enum outcome begin_steps(const struct models *models, const char *resource, size_t edits,
                                 struct patch *patch, struct error *err)

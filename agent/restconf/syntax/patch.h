@@ -26,11 +26,13 @@ struct patch {
     const char *id;      /**< The patch-id; NULL if the body is not a patch at all. */
     const char *comment; /**< May be NULL. */
     /**
-     * The first step only checks that the request's resource exists. The patch owns the array and
-     * the edit trees in it.
+     * The edits to apply, in order. steps[0] only checks that the resource in the request's URL
+     * exists. The patch owns the array and the data trees in it.
      */
     struct edit_step *steps;
-    /** The edit-id of each step, NULL for the first. The patch owns the array. */
+    /**
+     * The edit-id of each element of `steps`. It is NULL for steps[0]. The patch owns the array.
+     */
     const char **edit_ids;
     size_t count;
     const char *refused; /**< The edit-id of the rejected edit, or NULL. */

@@ -1,8 +1,9 @@
 /*
- * Paths of resources (RFC 8040, 3.5.3).
+ * Parses and writes the URL paths of resources (RFC 8040, 3.5.3).
  *
- * A path is split first, and each piece is then percent-decoded once. Keys become values of nodes,
- * and never part of an XPath. Any thread may call the functions on targets that it owns.
+ * A path is split first, and each piece is then percent-decoded once. A list key from the URL is
+ * only ever stored as the value of a data node, and never inserted into an XPath expression. Any
+ * thread may call the functions on targets that it owns.
  */
 #ifndef NORIA_RESTCONF_PATH_H
 #define NORIA_RESTCONF_PATH_H
@@ -25,7 +26,7 @@ struct target {
     struct lyd_node *node;
 };
 
-/** Whether target->node is the target itself. */
+/** Whether target->node is the resource that the URL names, rather than that resource's parent. */
 bool target_is_instance(const struct target *target);
 
 /** Return whether the target is a whole list or leaf-list, rather than one entry. */

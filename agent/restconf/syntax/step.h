@@ -1,9 +1,9 @@
 /*
- * Converts an edit of one target, from an HTTP method or from a YANG Patch, to an edit of the
- * datastore.
+ * Converts an edit of one target resource, from an HTTP method or from a YANG Patch, to an edit of
+ * the datastore.
  *
- * The ancestors of the target get the operation "none": they must exist, and stay unchanged. Any
- * thread may call the functions on targets that it owns.
+ * The ancestors of the target get the NETCONF operation "none": they must exist, and stay
+ * unchanged. Any thread may call the functions on targets that it owns.
  */
 #ifndef NORIA_RESTCONF_STEP_H
 #define NORIA_RESTCONF_STEP_H
@@ -24,9 +24,9 @@ struct step_order {
 enum outcome step_check_target(const struct target *target, struct error *err);
 
 /**
- * Build the datastore edit for a target.
- * @param target Must already have its new content, unless it is to be deleted. The step borrows the
- *     target's tree, so the target must outlive the step.
+ * Build the datastore edit for a target resource.
+ * @param target Must already have its new content, unless it is to be deleted. `step` borrows the
+ *     target's tree, so the target must outlive `step`.
  */
 enum outcome step_make(struct target *target, const struct step_order *order,
                        struct edit_step *step, struct error *err);

@@ -1,9 +1,10 @@
 /*
  * The filters of get and get-config (RFC 6241, 6 and 8.9), which select a part of the data.
  *
- * A filter first determines which entries it can match at all, so that a request for one of ten
- * thousand entries touches only that one. It then determines what to show of each entry. A filter
- * has no lock, and belongs to one thread.
+ * The configuration is stored as many small trees, called entries. A filter first determines which
+ * entries it can match at all, so that a request for one of ten thousand entries touches only that
+ * one. It then determines what to show of each entry. A filter has no lock, and belongs to one
+ * thread.
  */
 #ifndef NORIA_RPC_FILTER_H
 #define NORIA_RPC_FILTER_H
@@ -21,14 +22,14 @@ struct filter {
     const struct lyd_node *first; /**< The first element of the subtree filter, or NULL. */
     char *xpath; /**< The XPath expression, with module names as prefixes. Owned. */
     /**
-     * For each unit of the schema, indexed by its rank, the entries that the filter can match.
-     * Owned.
+     * The configuration entries that the filter can match, with one element for each list or
+     * container in schema->units. Owned.
      */
     struct entry_choice *units;
     /** The LYD_PRINT_WD_* mode that decides which defaults the filter treats as data (RFC 6243). */
     uint32_t defaults;
-    char *xpath_top; /**< The only top-level node that the XPath or path can match, or NULL for any.
-                        Owned. */
+    /** The only top-level node that the XPath or path can match, or NULL for any. Owned. */
+    char *xpath_top;
 };
 
 /**
@@ -68,21 +69,21 @@ enum outcome filter_read_path(const struct schema *schema, const struct lysc_nod
                               struct error *err);
 
 /**
- * Return whether the filter treats a node as data. Validated trees contain default values that
- * nobody has set, while a candidate's trees do not. A filter therefore sees only the nodes that its
- * reply can show.
+ * Return whether the filter may match a node. A default value that nobody has set is matched only
+ * if the reply would show it. This makes filters behave the same on validated trees, which contain
+ * such defaults, and on the candidate's trees, which do not.
  */
 bool filter_sees(const struct filter *filter, const struct lyd_node *node);
 
 /**
- * Return whether the filter can match a top-level node that lies outside the configuration's
- * entries.
+ * Return whether the filter can match a top-level node of server state that has no configuration,
+ * such as the YANG library.
  */
 bool filter_wants_top(const struct filter *filter, const struct lysc_node *top);
 
 /**
- * Return whether the filter has selected this node itself, and so its whole subtree. The node is in
- * a partial copy or in a pruned tree, whose other nodes are only there to lead to selected nodes.
+ * Return whether the filter has selected this node itself, and so its whole subtree. The node must
+ * be in a filter's result tree, which also holds the unselected ancestors of the selected nodes.
  */
 bool filter_named(const struct lyd_node *node);
 
@@ -102,7 +103,7 @@ struct filter_set {
 
 /**
  * Collect the filter elements that apply to the children of a top-level container.
- * @param container The container's data, without the lists whose instances are separate entries.
+ * @param container The container's data, without those lists whose instances are stored separately.
  *     Content match nodes are compared with it.
  * @param[out] set The caller frees it with filter_set_free().
  * @return SELECT_PART if there are such elements, or SELECT_ALL if the filter selects the whole
@@ -125,7 +126,10 @@ void filter_set_free(struct filter_set *set);
 
 /* XPath filters (filter_xpath.c): */
 
-/** Determine which entries the filter's XPath expression can match. */
+/**
+ * Determine which configuration entries the filter's XPath expression can match, and record them in
+ * filter->units.
+ */
 enum outcome filter_xpath_units(struct filter *filter, struct error *err);
 
 /**

@@ -1,5 +1,6 @@
 /*
- * Path filters, which read only the entries on the way to one node.
+ * Path filters, which read only the parts of the configuration that lie on the path to one node, as
+ * in a RESTCONF URL.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,8 +21,8 @@ static const struct lysc_node *child_towards(const struct lysc_node *parent,
 }
 
 /*
- * Narrow the choice of entries to one instance of a list directly below the unit's container.
- * Return false if out of memory.
+ * Narrow `choice`, the set of configuration entries to read, to one instance of a list directly
+ * below the top-level container. Return false if out of memory.
  */
 static bool want_instance(const struct unit *unit, const struct lyd_node *instance,
                           struct entry_choice *choice)

@@ -13,7 +13,7 @@
 
 #include "base/outcome.h"
 
-/** A number of levels that means no depth limit. */
+/** The value of view_levels() that means no depth limit. */
 #define VIEW_UNBOUNDED UINT32_MAX
 
 /**
@@ -47,9 +47,9 @@ bool view_shows_defaults(const struct view *view);
 uint32_t view_levels(const struct view *view, uint32_t above);
 
 /**
- * Reduce a private copy of a tree to what the view shows, and add the view's annotations.
- * @param levels The result of view_levels(). 0 keeps only what is below nodes marked with
- *     filter_name().
+ * Prune a private copy of a tree to what the view shows, and add the view's annotations.
+ * @param levels How many levels to keep, from view_levels(). With 0, only the subtrees of nodes
+ *     marked with filter_name() are kept.
  * @param[in,out] node Is set to NULL if nothing is left of the tree.
  */
 enum outcome view_apply(const struct view *view, uint32_t levels, struct lyd_node **node,

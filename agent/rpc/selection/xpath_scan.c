@@ -21,8 +21,8 @@ static bool begins_name(char letter)
 }
 
 /*
- * Read the next token. A word after an operand is an operator (XPath 1.0, 3.7). Like libyang, do
- * not check where that word ends, so "1 modtype" contains the operator mod.
+ * Read the next token. A word after an operand is an operator (XPath 1.0, 3.7). To match libyang,
+ * do not check where that word ends: "1 modtype" is read as "1 mod type".
  */
 static struct token read_token(const char *at, bool after_operand)
 {
@@ -120,7 +120,8 @@ struct xpath_facts xpath_scan(const char *expression, struct text *plain)
                        (*at == '/' && (!*next || *next == '|' || *next == ')')));
         if (plain && !depth && steps && (before == '|' || before == '('))
             text_add_string(plain, "/");
-        if (plain && text) /* libyang treats "//self::" as "/self::". */
+        /* After "//", use descendant-or-self, because libyang treats "//self::" as "/self::". */
+        if (plain && text)
             text_add_string(plain, descends ? "descendant-or-self::node()[" : "self::node()[");
         if (plain)
             text_add(plain, at, (size_t)(next - at));

@@ -18,8 +18,8 @@ struct xpath_facts {
 
 /**
  * Scan an XPath expression, which need not be valid.
- * @param[out] plain Receives the expression rewritten for libyang; may be NULL. Outside predicates,
- *     relative paths are made to start at the root, and a final step text() is made to select the
+ * @param[out] plain Receives the expression rewritten for libyang. May be NULL. Outside predicates,
+ *     the rewrite makes relative paths start at the root, and makes a final step text() select the
  *     leaf that holds the text.
  */
 struct xpath_facts xpath_scan(const char *expression, struct text *plain);

@@ -1,8 +1,8 @@
 /*
- * Net-SNMP has no hook for the mount table, and its rows are a private structure. Its own loader
- * therefore fills the rows, and this file overrides the two libc functions that the loader calls,
- * getmntent() and statfs64(). This works because the dynamic linker prefers the agent's symbols to
- * those of libraries.
+ * Net-SNMP has no hook for replacing the mount table, and it stores the mounts in a private
+ * structure. This file therefore lets Net-SNMP's own loader run, but overrides the two libc
+ * functions that the loader calls, getmntent() and statfs64(). This works because the dynamic
+ * linker prefers the agent's symbols to those of libraries.
  */
 #include "agent/snmp/library/host_mounts.h"
 

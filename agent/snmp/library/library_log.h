@@ -2,8 +2,8 @@
  * Writes Net-SNMP's messages to the agent's log, with a rate limit so that they do not crowd out
  * other lines.
  *
- * The limit is needed because Net-SNMP logs a line for each of certain datagrams, which anybody can
- * send. Call the functions on the SNMP thread.
+ * The limit is needed because anybody can send datagrams that make Net-SNMP log one line each. Call
+ * the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_LIBRARY_LOG_H
 #define NORIA_SNMP_LIBRARY_LOG_H

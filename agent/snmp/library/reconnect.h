@@ -1,13 +1,14 @@
 /*
  * Restarts the AgentX subagent within one process. This is needed after the master agent's socket
- * has changed, or after the mode has changed and changed back.
+ * has changed, or after the SNMP mode has changed from subagent to another mode and back.
  *
- * Net-SNMP starts to look for a master agent when the library is initialised. It does so a second
- * time only if it was connected when the library was shut down. It also keeps a pointer to a
- * session that the shutdown has freed. No public function fixes either problem, so this code
- * repeats the work of subagent_init(), using four symbols that no installed header declares. They
- * are looked up at run time. If one is missing, the first start works, and a later start is
- * rejected. Call the functions on the SNMP thread.
+ * Net-SNMP has two problems with a restart. First, it normally starts connecting to the master
+ * agent when the library is initialised, but after a shutdown it does so only if it was connected
+ * at that shutdown. Second, it keeps a pointer to a session that the shutdown has freed. No public
+ * function fixes either problem, so this code repeats the work of subagent_init(), using four
+ * symbols that no installed header declares. The symbols are looked up at run time. If a symbol is
+ * missing, the first start works, and a later start is rejected. Call the functions on the SNMP
+ * thread.
  */
 #ifndef NORIA_SNMP_RECONNECT_H
 #define NORIA_SNMP_RECONNECT_H

@@ -1,8 +1,8 @@
 /*
  * Decides whether a host may send requests at all, according to TCP wrappers (hosts_access(5)).
  *
- * It is the agent that reads /etc/hosts.allow and /etc/hosts.deny. Its decision about a host is
- * cached for a second.
+ * This process, noria-snmp, does not read /etc/hosts.allow and /etc/hosts.deny itself. It queries
+ * the agent, and caches the agent's decision about a host for a second.
  */
 #ifndef NORIA_SNMP_CHILD_ADMISSION_H
 #define NORIA_SNMP_CHILD_ADMISSION_H

@@ -24,7 +24,10 @@
 #define AHEAD_MIN 100
 #define AHEAD_GROWTH 4
 
-/* Read-ahead starts after this many requests have each continued the previous reply. */
+/*
+ * Read-ahead starts after this many consecutive requests have each started at the OID where the
+ * previous reply ended.
+ */
 #define ROW_MIN 2
 
 /* How long variables that were read ahead may be served, in milliseconds. */
@@ -35,7 +38,7 @@ struct name {
     oid numbers[MAX_OID_LEN];
 };
 
-/* The state of a walk that a manager may be making. */
+/* The state of one manager's possible walk, which is a series of GETNEXT or GETBULK requests. */
 struct walk {
     struct octets manager; /* Identifies the manager and the size of its requests. */
     int64_t used;          /* The time of the last request, in milliseconds. */
@@ -46,8 +49,9 @@ struct walk {
     size_t last;                   /* The offset of the last row in `kept`. */
     int64_t read;                  /* When `kept` was last filled. */
     long size;                     /* The number of variables in the last read-ahead. */
-    unsigned row; /* The number of consecutive requests that continued the previous reply. */
-    bool more;    /* The last query to the agent read beyond the current request. */
+    /* The number of consecutive requests that started where the previous reply ended. */
+    unsigned row;
+    bool more; /* The last query to the agent read beyond the current request. */
 };
 
 static struct walk walks[WALKS_MAX];
@@ -56,8 +60,8 @@ static struct walk *asking; /* The walk that waits for a read-ahead from the age
 static struct walk *current;
 
 /*
- * Subtract variables from snmpInTotalReqVars. The agent has counted them, but no manager has
- * requested them.
+ * Subtract `count` variables that were read ahead in vain from the counter snmpInTotalReqVars. The
+ * agent has counted them, but no manager has requested them.
  */
 static void discount(size_t count)
 {
@@ -121,8 +125,8 @@ static void write_manager(struct octets *octets, const netsnmp_pdu *request)
 }
 
 /*
- * Return the walk of the request's manager. If it has none, reset and return the least recently
- * used walk.
+ * Return the walk that is tracked for the manager who sent the request. If no walk is tracked for
+ * that manager, reset and return the least recently used walk.
  */
 static struct walk *find_walk(const netsnmp_pdu *request)
 {
@@ -195,8 +199,8 @@ static void keep(struct walk *walk, const struct octets *variables)
 }
 
 /*
- * Take the agent's reply to the pending read-ahead, and buffer it for the walk that is waiting for
- * it, if any.
+ * Receive the agent's reply to the pending read-ahead query. If a walk is still waiting for the
+ * reply, append the variables to that walk's buffer.
  */
 static void take_asked(void)
 {
@@ -286,9 +290,12 @@ struct question {
 };
 
 /*
- * Return the maximum number of variables to read ahead. Whatever is read beyond the end of a walk
- * is wasted, and a variable of the host's MIBs can cost a thousand times as much as one of Noria's.
- * In those MIBs, two replies' worth is enough to keep the agent busy.
+ * Return the maximum number of variables to read ahead. `once` is the number of variables in one
+ * reply.
+ *
+ * Whatever is read beyond the end of a walk is wasted, and a variable of the host's standard MIBs
+ * can cost a thousand times as much as a variable of Noria's MIB. In the host's MIBs, the limit is
+ * therefore two replies' worth, which is enough to keep the agent busy.
  */
 static long most_ahead(const netsnmp_pdu *request, long once)
 {

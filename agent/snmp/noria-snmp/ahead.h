@@ -3,9 +3,9 @@
  * noria-snmp fetches several replies' worth of variables from the agent at once, and answers the
  * following requests from the surplus.
  *
- * The buffered variables are at most a second old, like the agent's own tables. They serve only the
- * manager that caused the read: the SNMP version, the user or community, and the socket must be the
- * same.
+ * The buffered variables are at most a second old, like the agent's own cached tables. They are
+ * served only to the manager whose request caused the read-ahead: the SNMP version, the user or
+ * community, and the socket must be the same.
  */
 #ifndef NORIA_SNMP_CHILD_AHEAD_H
 #define NORIA_SNMP_CHILD_AHEAD_H
@@ -34,8 +34,8 @@ size_t ahead_take(const netsnmp_pdu *request, struct octets *variables);
 void ahead_write(netsnmp_pdu *request);
 
 /**
- * Return the maximum number of variables in the agent's reply that belong to the request itself.
- * Call it after ahead_write().
+ * Return how many variables of the agent's reply, at most, answer the manager's request. Any
+ * further variables were read ahead. Call it after ahead_write().
  */
 size_t ahead_count(const netsnmp_pdu *request);
 

@@ -34,8 +34,9 @@ static int encode(const struct message *message)
 }
 
 /*
- * Turn a reply into tooBig without variables (RFC 3416, 4.2.1). For SNMPv1, RFC 1157, 4.1.2 wants
- * the request's variables, so they are dropped only if they are too large.
+ * Turn a reply into tooBig without variables (RFC 3416, 4.2.1). In SNMPv1, tooBig should repeat the
+ * request's variables (RFC 1157, 4.1.2), so an SNMPv1 reply gets here only if it is too large with
+ * them.
  */
 static void make_too_big(netsnmp_pdu *pdu)
 {

@@ -1,5 +1,6 @@
 /*
- * Fetches the agent's instructions one by one, and carries them out.
+ * Fetches the instructions that the agent has queued for noria-snmp, such as new settings or a
+ * notification to send, and carries them out one by one.
  */
 #ifndef NORIA_SNMP_CHILD_INSTRUCTIONS_H
 #define NORIA_SNMP_CHILD_INSTRUCTIONS_H

@@ -6,17 +6,18 @@
 #include <unistd.h>
 
 static struct {
-    int64_t number; /* The number of the last question. */
+    int64_t number; /* The sequence number of the last request to the agent. */
     struct octets question, statement, answer;
     struct octets_head head; /* The header of the last message received. */
     int file;
     bool woken;
     struct {
-        int64_t number; /* 0 means that no such question is pending. */
+        /* The request's sequence number. 0 means that no asynchronous request is pending. */
+        int64_t number;
         bool answered;
         enum snmp_message kind;
         struct octets answer;
-    } ahead; /* The question from link_ask_ahead(). */
+    } ahead; /* The asynchronous request from link_ask_ahead(). */
     struct ipc_message message;
 } own = {.file = -1, .woken = true};
 
@@ -32,7 +33,10 @@ struct octets *link_begin_statement(void)
     return &own.statement;
 }
 
-/* Send a message to the agent, or exit. The agent copies standard error to its log. */
+/*
+ * Send a message to the agent. On failure, print the error and exit; the agent copies standard
+ * error to its log.
+ */
 static void send_message(enum snmp_message kind, int64_t number, const struct octets *octets)
 {
     const struct octets_head head = {.kind = kind, .number = number, .file = -1};
@@ -79,8 +83,8 @@ static void take_ahead(void)
 }
 
 /*
- * Receive one message, and return whether it is the reply to the last question. A reply meant for a
- * previous noria-snmp process is ignored.
+ * Receive one message from the agent, and return whether it is the reply to the last request. A
+ * reply meant for a previous noria-snmp process is ignored.
  */
 static bool receive_answer(void)
 {
@@ -94,8 +98,8 @@ static bool receive_answer(void)
 }
 
 /*
- * Return the next question number. The numbers start from the process ID, so they differ from those
- * of a previous process.
+ * Return the sequence number for the next request to the agent. The upper half of the number is the
+ * process ID, so the numbers differ from those of a previous process.
  */
 static int64_t next_number(void)
 {

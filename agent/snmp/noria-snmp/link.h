@@ -12,44 +12,47 @@
 #include "agent/snmp/messages.h"
 
 /**
- * Start a new question to the agent.
- * @return The buffer to write the question into. It is valid until the next link_begin().
+ * Start building a request to the agent.
+ * @return The buffer to write the request into. It is valid until the next link_begin().
  */
 struct octets *link_begin(void);
 
 /**
- * Send the question that was written after link_begin(), and wait for the reply.
+ * Send the request that was written after link_begin() to the agent, and wait for the reply.
  * @return The kind of the reply. link_answer() gives its content.
  */
 enum snmp_message link_ask(enum snmp_message question);
 
 /**
- * Send the question that was written after link_begin(), without waiting for the reply. Only one
- * such question may be pending.
+ * Send the request that was written after link_begin() to the agent, without waiting for the reply.
+ * Only one such asynchronous request may be pending.
  */
 void link_ask_ahead(enum snmp_message question);
 
-/** Return whether link_ask_ahead() has sent a question whose reply has not been taken yet. */
+/** Return whether link_ask_ahead() has sent a request whose reply has not been collected yet. */
 bool link_is_ahead(void);
 
 /** Return whether the reply to link_ask_ahead() has arrived. */
 bool link_has_ahead(void);
 
 /**
- * Take the reply to link_ask_ahead(), waiting for it if necessary.
- * @param[out] answer The content of the reply, valid until the next such reply arrives.
+ * Collect the reply to link_ask_ahead(), waiting for it if necessary.
+ * @param[out] answer The content of the reply. It is valid until the reply to the next
+ *     link_ask_ahead() arrives.
  */
 enum snmp_message link_take_ahead(struct octets **answer);
 
-/** Return the content of the agent's last reply. It is valid until the next question. */
+/**
+ * Return the content of the agent's last reply. It is valid until the next request to the agent.
+ */
 struct octets *link_answer(void);
 
 /** Return the descriptor that came with the last reply, or -1. The caller takes ownership of it. */
 int link_file(void);
 
 /**
- * Start a statement, which is a message without a reply. It has its own buffer, so a question may
- * be half written at the same time.
+ * Start building a statement, which is a message to the agent that gets no reply. Statements have
+ * their own buffer, so a request from link_begin() may be half written at the same time.
  * @return The buffer to write the statement into.
  */
 struct octets *link_begin_statement(void);
@@ -58,8 +61,8 @@ struct octets *link_begin_statement(void);
 void link_say(enum snmp_message statement);
 
 /**
- * Receive a message that the agent has sent between questions. The socket to the agent is standard
- * input.
+ * Receive a message that the agent has sent while no call was waiting for a reply. The socket to
+ * the agent is standard input.
  */
 void link_read(void);
 

@@ -82,7 +82,8 @@ static bool serve(void)
 int main(void)
 {
     signal(SIGPIPE, SIG_IGN);
-    background_enter(BACKGROUND_ANSWERS); /* Lower the priority, so that commits go first. */
+    /* Lower this process's priority, so that SNMP reads do not delay configuration commits. */
+    background_enter(BACKGROUND_ANSWERS);
     if (!begin()) {
         fprintf(stderr, "noria-snmp is started by noriad.\n");
         return 2;

@@ -38,7 +38,10 @@ struct manager {
     netsnmp_transport *transport; /* Net-SNMP owns it. */
     void *session;                /* Net-SNMP's session handle. */
     bool answered;                /* The last read has led to a request being answered. */
-    /* The last request if it was a step of a walk over UDP, and otherwise NULL. Owned. */
+    /*
+     * A copy of the last request if it was a GETNEXT or GETBULK of a table walk over UDP, and
+     * otherwise NULL. Owned.
+     */
     netsnmp_pdu *step;
 };
 
@@ -50,8 +53,9 @@ static struct {
 } managers;
 
 /*
- * Return whether the socket is closed, on the agent's instruction or because the connection has
- * ended. That can happen in the middle of a read, so managers_forget() frees the struct later.
+ * Return whether the socket has been closed, either on the agent's instruction or because the
+ * connection has ended. A socket can be closed in the middle of a read, so the struct is not freed
+ * until managers_forget() runs.
  */
 static bool is_over(const struct manager *manager)
 {
@@ -66,8 +70,8 @@ static void send_answer(struct manager *manager, const netsnmp_pdu *request, net
         return;
     bool too_long = snmp_sess_session(manager->session)->s_snmp_errno == SNMPERR_TOO_LONG;
     /*
-     * Send an error instead. It repeats the request's variables (RFC 1157, 4.1.2), which are known
-     * to be valid.
+     * The reply could not be sent, so send an error reply instead. The error reply repeats the
+     * request's variables (RFC 1157, 4.1.2), which are known to be valid.
      */
     snmp_free_varbind(answer->variables);
     answer->variables = snmp_clone_varbind(request->variables);
@@ -173,8 +177,8 @@ static void answer_ahead(struct manager *manager, netsnmp_pdu *request, struct o
 }
 
 /*
- * Answer a request. Return whether it was a step of a walk that could be answered from the
- * read-ahead buffer.
+ * Answer a request. Return true if the answer came from the read-ahead buffer, which happens only
+ * during a table walk.
  */
 static bool answer_request(struct manager *manager, netsnmp_pdu *request)
 {
@@ -323,8 +327,8 @@ static void read_step(struct manager *manager)
 }
 
 /*
- * Serve a readable socket. A manager in a walk sends its next request immediately, so after each
- * reply a blocking read waits briefly for the next, without a poll().
+ * Serve a readable socket. A manager that walks a table sends its next request immediately. After
+ * each reply, a blocking read therefore waits briefly for the next request, which saves a poll().
  */
 static void serve(struct manager *manager)
 {

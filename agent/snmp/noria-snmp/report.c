@@ -11,8 +11,8 @@
 #include "base/log.h"
 
 /*
- * Send a log line to the agent. It uses a separate buffer, because Net-SNMP may log while a
- * question to the agent is being written.
+ * Send a log line to the agent. The line is built in a separate buffer, because Net-SNMP may log
+ * while a request to the agent is being built in the main buffer.
  */
 static void say(enum snmp_message statement, int level, const char *line)
 {

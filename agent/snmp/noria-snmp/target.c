@@ -26,7 +26,10 @@ struct target {
     void *session; /* Net-SNMP's session handle. */
     netsnmp_transport *transport;
     char *name; /* Owned. */
-    /* The session's parameters as text, from identity_of(). It is a secret. Owned. */
+    /*
+     * The session's parameters as a string, from identity_of(). It is a secret, because it includes
+     * the community. Owned.
+     */
     char *identity;
     bool inform;
     bool lost;        /* The last notification is known to be lost. This is logged only once. */
@@ -124,8 +127,9 @@ static int level_of(const struct snmp_user *user)
 }
 
 /*
- * Return the parameters of a destination's session as text. Destinations with equal texts can use
- * the same session. The users' keys are not included, because they are looked up for each message.
+ * Return the parameters of a destination's session as one string. Destinations with equal strings
+ * can use the same session. The users' keys are not included, because they are looked up for each
+ * message.
  */
 static char *identity_of(const struct snmp_destination *destination,
                          const struct snmp_settings *settings)

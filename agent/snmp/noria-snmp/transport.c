@@ -13,21 +13,25 @@
 #define WAIT 5000
 
 /*
- * The number of bytes to read from a connection at once. It is small because all requests in these
- * bytes are answered before another manager is served, and before checking whether this manager
- * accepts the replies.
+ * The number of bytes to read from a TCP connection at once. The number is small because all
+ * requests in one read are answered in one go: meanwhile no other manager is served, and nothing
+ * checks whether this manager is reading its replies.
  */
 #define PIECE 512
 
-/* The maximum UDP payload over IPv4. For IPv6, whose header is longer, 20 bytes less are used. */
+/*
+ * The maximum UDP payload over IPv4. The limit for IPv6 is 20 bytes lower, because its header is
+ * longer.
+ */
 #define UDP_MAX 65507
 
 /* The private data of a transport. */
 struct own {
     bool waits;
     bool resends;
-    struct transport_ends to; /* The fixed peer. Its family is 0 if there is none. */
-    struct unsent unsent;     /* The buffered replies of a TCP connection. */
+    /* The socket's fixed peer. Its address family is 0 if the socket has no fixed peer. */
+    struct transport_ends to;
+    struct unsent unsent; /* The buffered replies of a TCP connection. */
     /* A pushed-back datagram for Net-SNMP's next read, or NULL. */
     const struct transport_datagram *returned;
 };

@@ -78,7 +78,7 @@ void transport_set_resends(netsnmp_transport *transport);
 int transport_unsent(const netsnmp_transport *transport);
 
 /**
- * Send buffered replies. Disconnect a manager that has accepted nothing for too long.
+ * Send buffered replies. Disconnect a manager that has not read any data for too long.
  * @return Whether the buffer is now empty.
  */
 bool transport_resume(netsnmp_transport *transport);

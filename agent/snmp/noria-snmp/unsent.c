@@ -7,7 +7,7 @@
 
 #include "base/milliseconds.h"
 
-/* A manager is disconnected if it accepts no data for this many milliseconds. */
+/* A manager is disconnected if it reads no data for this many milliseconds. */
 #define PATIENCE 5000
 
 /* No further reply is buffered once more than this many bytes are waiting. */

@@ -127,7 +127,8 @@ void octets_append(struct octets *octets, const struct octets *more)
 /* --- messages --- */
 
 /*
- * The payload of one IPC message. One byte is reserved for the NUL that must terminate its texts.
+ * The maximum payload of one IPC message. One byte is reserved for the NUL that must terminate the
+ * message's `texts` field.
  */
 #define PART_MAX (IPC_TEXT_MAX - 1)
 
@@ -160,7 +161,10 @@ int octets_receive(int socket, struct octets_head *head, struct octets *octets,
     int got = ipc_receive(socket, message);
     if (got <= 0)
         return got;
-    /* Another thread sends probes, so one can arrive between two parts. */
+    /*
+     * Liveness probes are sent by another thread, so a probe can arrive between two parts of a
+     * message.
+     */
     if (message->kind == IPC_PROBE) {
         ipc_close(message);
         head->file = -1;

@@ -15,8 +15,8 @@
 #include "base/ipc.h"
 
 /**
- * The maximum size of a message. It leaves room for a request of 1 MiB in BER, which is larger in
- * this encoding.
+ * The maximum size of a message between the agent and noria-snmp. It leaves room for an SNMP
+ * request of 1 MiB in BER, which grows when it is converted to this internal encoding.
  */
 #define OCTETS_MAX ((size_t)32 << 20)
 

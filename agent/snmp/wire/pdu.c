@@ -67,7 +67,9 @@ static bool is_sound(unsigned type, size_t length)
     }
 }
 
-/* Read one variable; the caller has read the mark before it. */
+/*
+ * Read one variable. The caller has already read the flag that says that another variable follows.
+ */
 static bool read_variable(struct octets *octets, struct pdu_variable *variable)
 {
     size_t size;
@@ -158,7 +160,8 @@ void pdu_put_request(struct octets *octets, const netsnmp_pdu *pdu)
     octets_put(octets, (uint32_t)pdu->command);
     octets_put(octets, (uint32_t)pdu->version);
     octets_put(octets, (uint32_t)pdu->reqid);
-    octets_put(octets, (uint32_t)pdu->errstat); /* In GETBULK, this is non-repeaters. */
+    /* In GETBULK, errstat holds the non-repeaters count. */
+    octets_put(octets, (uint32_t)pdu->errstat);
     octets_put(octets, (uint32_t)pdu->errindex);
     octets_put(octets, (uint32_t)pdu->msgMaxSize);
     octets_put(octets, (uint32_t)pdu->securityModel);

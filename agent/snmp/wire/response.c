@@ -2,7 +2,9 @@
 
 #include <string.h>
 
-/* Room for a name, a number, and all tags and lengths around them. */
+/*
+ * An upper bound in bytes for an encoded OID, a number, and all BER tags and lengths around them.
+ */
 #define SPARE (5 * MAX_OID_LEN + 64)
 
 #define SEQUENCE (ASN_SEQUENCE | ASN_CONSTRUCTOR)
@@ -20,7 +22,10 @@ static size_t begin_element(struct response *response, unsigned tag)
     return response->length;
 }
 
-/* Fill in an element's length; the content moves if the length needs more than one octet. */
+/*
+ * Fill in the length of a BER element. If the length needs more than one byte, the content is moved
+ * up to make room.
+ */
 static void end_element(struct response *response, size_t begin)
 {
     unsigned char *content = response->octets + begin;

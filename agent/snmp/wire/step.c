@@ -5,8 +5,8 @@
 #define SEQUENCE (ASN_SEQUENCE | ASN_CONSTRUCTOR)
 
 /*
- * The unparsed rest of a message. The pointer is not const because Net-SNMP's parsers require that,
- * although they do not write.
+ * The unparsed rest of a message. Net-SNMP's parsers require a non-const pointer, although they do
+ * not write through it.
  */
 struct rest {
     u_char *at; /* NULL after a parse error. */
@@ -20,7 +20,10 @@ bool step_can_follow(const netsnmp_pdu *request)
            (request->command == SNMP_MSG_GETNEXT || request->command == SNMP_MSG_GETBULK);
 }
 
-/* Enter an element that fills the rest of the message. */
+/*
+ * Parse the header of a BER element. Return whether the element has the given tag and extends to
+ * the end of the message.
+ */
 static bool enter(struct rest *rest, int tag)
 {
     const u_char *end = rest->at + rest->length;

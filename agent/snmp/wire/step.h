@@ -9,14 +9,14 @@
 
 #include "agent/snmp/wire/pdu.h"
 
-/** Whether a request is a GETNEXT or GETBULK of SNMPv2c with one variable. */
+/** Return whether a request is an SNMPv2c GETNEXT or GETBULK with exactly one variable. */
 bool step_can_follow(const netsnmp_pdu *request);
 
 /**
- * Parse a message by updating the previous request in place. step_can_follow() must be true of that
- * request.
+ * Parse the next request of a table walk by updating the previous request, `request`, in place.
+ * step_can_follow() must be true of `request`.
  * @return false if the message is malformed, or differs in more than the request ID and the OID.
- *     The request is then unchanged.
+ *     `request` is then unchanged.
  */
 bool step_read(netsnmp_pdu *request, const unsigned char *octets, size_t length);
 

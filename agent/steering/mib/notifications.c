@@ -1,5 +1,5 @@
 /*
- * NORIA-MIB: notifications about operators' orders.
+ * NORIA-MIB: notifications about operators' orders, which are temporary overrides such as drains.
  */
 #include "agent/steering/mib/notifications.h"
 

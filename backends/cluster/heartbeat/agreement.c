@@ -10,7 +10,10 @@
 #include "backends/cluster/heartbeat/directives.h"
 #include "backends/cluster/heartbeat/haresources.h"
 
-/* A cursor on one word of a file. Initialise it with {file}. */
+/*
+ * A cursor on one word of a file's text. Initialise it with `text` pointing to the start of the
+ * file.
+ */
 struct word {
     const char *text;
     size_t length;

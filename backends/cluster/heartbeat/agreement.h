@@ -1,7 +1,7 @@
 /*
  * Checks the settings on which both Heartbeat nodes must agree. If only one node changes such a
- * setting, it stops hearing the other node, or starts resources that the other node is running. The
- * functions are pure. Any thread.
+ * setting, it no longer receives the other node's heartbeats, or it starts resources that the other
+ * node is running. The functions are pure. Any thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_AGREEMENT_H
 #define NORIA_CLUSTER_HEARTBEAT_AGREEMENT_H
@@ -15,12 +15,12 @@
 bool heartbeat_text_differs(const char *a, const char *b);
 
 /**
- * Find a difference that would prevent a node with the new `files` from hearing a node with the
- * current ones.
+ * Find a difference that would prevent a node with the new `files` from exchanging heartbeats with
+ * a node that has the current files.
  * @param ha_cf, authkeys The text of the current files. If either is NULL, Heartbeat has not run
  *     with them, and there is no disagreement.
- * @return A static phrase for what differs, such as "the key", or NULL if the nodes will still hear
- *     each other.
+ * @return A static phrase for what differs, such as "the key", or NULL if the nodes can still
+ *     communicate.
  */
 const char *heartbeat_disagreement(const char *ha_cf, const char *authkeys,
                                    const struct heartbeat_files *files);

@@ -57,8 +57,9 @@ static bool matches(const char *pattern, const char *name)
 }
 
 /*
- * Refuse a group's key that also matches another resource's name as a regular expression.
- * Heartbeat's ResourceManager looks a group up with egrep, and starts all lines that match.
+ * Reject a configuration in which the name that identifies a group in haresources, read as a
+ * regular expression, also matches another resource's name. Heartbeat's ResourceManager looks a
+ * group up with egrep, and would start all lines that match.
  */
 static enum outcome check_keys(const struct heartbeat_files *files, struct error *err)
 {

@@ -29,11 +29,12 @@ static const char *const set_names[] = {"none", "local", "foreign", "all"};
 struct heartbeat_command {
     struct heartbeat_commands *commands;
     struct heartbeat_command *next;
-    struct cluster_command order; /**< A copy, with its strings set to NULL. */
-    unsigned set;                 /**< The SET_* of resources to move, or 0 for none. */
-    bool here;                    /**< The resources move to this node, not away from it. */
-    struct program *program;      /**< The running program, or NULL. */
-    uv_timer_t due;               /**< The timeout for the resources to settle. */
+    /** A copy of the operator's command, with its strings set to NULL. */
+    struct cluster_command order;
+    unsigned set;            /**< The SET_* of resources to move, or 0 for none. */
+    bool here;               /**< The resources move to this node, not away from it. */
+    struct program *program; /**< The running program, or NULL. */
+    uv_timer_t due;          /**< The timeout for the resources to settle. */
 };
 
 static void on_closed(uv_handle_t *handle)
@@ -111,7 +112,7 @@ static void start(struct heartbeat_command *command)
     command_start(command->commands->watch->host->loop, options, &command->program);
 }
 
-/* The state of a search in haresources for the resource that an order names. */
+/* The state of a search in haresources for the resource that an operator's command names. */
 struct search {
     const char *name;
     /** The resource's preferred node and its group; "" if it is not found. */
@@ -146,8 +147,8 @@ static void each_resource(struct search *search,
 }
 
 /*
- * Plan the move of a resource's group. Refuse it if another group prefers the same node, because
- * Heartbeat would move both.
+ * Plan the move of a resource's group. Reject the move if another group prefers the same node,
+ * because Heartbeat would move both groups.
  */
 static enum outcome plan_move(struct heartbeat_command *command,
                               const struct cluster_command *order, const char *local,
@@ -170,7 +171,7 @@ static enum outcome plan_move(struct heartbeat_command *command,
     return DONE;
 }
 
-/* Refuse an order that Heartbeat does not support, and suggest an alternative. */
+/* Reject an operator's command that Heartbeat does not support, and suggest an alternative. */
 static enum outcome lacks(enum cluster_verb verb, struct error *err)
 {
     const char *instead =
@@ -194,7 +195,8 @@ static enum outcome plan(struct heartbeat_command *command, const struct cluster
         local = state->nodes[i].local ? state->nodes[i].name : local;
     }
     if (order->verb == CLUSTER_SETTLE || order->verb == CLUSTER_START)
-        return DONE; /* No order can stop a resource here, so there is nothing to start. */
+        /* With Heartbeat, no command can stop a resource, so "start" has nothing to do. */
+        return DONE;
     if (order->verb != CLUSTER_STANDBY && order->verb != CLUSTER_ONLINE &&
         order->verb != CLUSTER_MOVE && order->verb != CLUSTER_CLEAR)
         return lacks(order->verb, err);

@@ -1,5 +1,6 @@
 /*
- * Carries out operators' orders with Heartbeat's hb_standby and hb_takeover.
+ * Carries out operators' commands, such as standby or move, with Heartbeat's hb_standby and
+ * hb_takeover.
  *
  * Heartbeat can move only two sets of resources: those that prefer this node, and those that prefer
  * the other node. Core thread.
@@ -9,7 +10,7 @@
 
 #include "backends/cluster/heartbeat/watch.h"
 
-/** The orders in progress. */
+/** The operators' commands, such as standby or move, that are in progress. */
 struct heartbeat_commands {
     struct heartbeat_watch *watch;
     struct heartbeat_command *first;
@@ -18,14 +19,20 @@ struct heartbeat_commands {
     void *arg;
 };
 
-/** Start an order. If Heartbeat cannot carry it out, refuse it and suggest an alternative. */
+/**
+ * Start an operator's command, such as standby or move. If Heartbeat does not support the command,
+ * reject it and suggest an alternative.
+ */
 void heartbeat_commands_begin(struct heartbeat_commands *commands,
                               const struct cluster_command *order);
 
-/** Complete the orders that are done. Call it when Heartbeat has reported a change. */
+/**
+ * Complete the operators' commands whose resources have finished moving. Call it when Heartbeat has
+ * reported a change.
+ */
 void heartbeat_commands_follow(struct heartbeat_commands *commands);
 
-/** Abort all orders in progress, and report them as failed. */
+/** Abort all operators' commands in progress, and report them as failed. */
 void heartbeat_commands_end(struct heartbeat_commands *commands);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * All nodes must have the same files. Each agent generates them from its own configuration, and so
- * can detect a file that somebody has changed on its node.
+ * Both nodes must have the same Heartbeat files. Each agent generates the expected files from its
+ * own configuration, and compares them with those on its node to detect changes made by hand.
  */
 #include "backends/cluster/heartbeat/compare.h"
 

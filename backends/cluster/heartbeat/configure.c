@@ -30,7 +30,10 @@
 #define GIVE "givegroup"
 #define TAKE "takegroup"
 
-/* The timeout of each command. Resources may take long to start and to stop. */
+/*
+ * The timeout of each command. It is generous, because resources can take a long time to start and
+ * to stop.
+ */
 #define LIMIT_MS 120000
 
 /*
@@ -41,7 +44,10 @@
 #define NOTED_MS 100
 #define NOTED_TRIES 50
 
-/* The interval for polling whether the clock has passed the second of the last write. */
+/*
+ * The polling interval while waiting for the next whole second, so that rewritten files get a new
+ * modification time.
+ */
 #define SECOND_POLL_MS 20
 
 #define DAEMON NORIA_HEARTBEAT_DAEMON
@@ -61,22 +67,27 @@ struct configuration {
     bool back;        /**< The change reverts a commit. */
     bool interrupted; /**< The change reverts the unfinished work of an earlier run of the agent. */
     bool starts;      /**< Heartbeat was not running, and the change starts it. */
-    bool stays_stopped;          /**< Heartbeat was not running, and an operator must start it. */
-    unsigned tries;              /**< The number of failed attempts to stop Heartbeat. */
-    struct heartbeat_undo *undo; /**< Where the state before the first commit is kept. */
+    bool stays_stopped; /**< Heartbeat was not running, and an operator must start it. */
+    unsigned tries;     /**< The number of failed attempts to stop Heartbeat. */
+    /** Receives Heartbeat's state from before the first commit that configures it. */
+    struct heartbeat_undo *undo;
     struct heartbeat_files files;
     /** The previous text of each file, or NULL if it did not exist. */
     char *former[HEARTBEAT_FILES];
     struct heartbeat_groups old, new;
     /**
-     * The groups of the interrupted change. That change may have stopped other groups before it
-     * wrote any file.
+     * The resource groups of the commit that an earlier run of the agent left unfinished. That
+     * commit may have stopped the groups that it changes before it wrote any file.
      */
     struct heartbeat_groups tried;
     struct command_runner runner;
     struct command_queue *queues[STAGES]; /**< The queues that have not run yet. Owned. */
     enum stage stage;
-    bool started; /**< The first commit, which is being rolled back, had started Heartbeat. */
+    /**
+     * The commit that is being rolled back was the first to configure Heartbeat, and had started
+     * it.
+     */
+    bool started;
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
@@ -235,7 +246,10 @@ static bool compare(struct configuration *configuration)
                                  &configuration->new);
 }
 
-/* Restore the previous configuration after a failure. Takes over the error. */
+/*
+ * Restore the previous configuration after a failure. The function takes ownership of the error in
+ * `err`.
+ */
 static void restore(struct configuration *configuration, struct error *err)
 {
     struct error ignored = {0};
@@ -244,7 +258,11 @@ static void restore(struct configuration *configuration, struct error *err)
         return;
     }
     configuration->restores = true;
-    if (configuration->interrupted) { /* Do not restore: an interrupted change is retried later. */
+    /*
+     * This change itself undoes a commit of an earlier run of the agent. Do not restore anything,
+     * because the change is retried later.
+     */
+    if (configuration->interrupted) {
         error_move(&configuration->failure, err);
         finish(configuration, FAILED, err);
         return;
@@ -282,8 +300,8 @@ static char *explain(const char *name, const struct program_result *result)
 
 /*
  * Return whether to continue after a failed command. A group that fails to start is tolerated,
- * because Heartbeat then tries it on the other node. A restore always continues, to do as much as
- * it can.
+ * because Heartbeat then tries it on the other node. While the previous configuration is being
+ * restored, always continue, to restore as much as possible.
  */
 static bool on_failed(void *arg, const struct command_fault *fault)
 {
@@ -312,8 +330,8 @@ static void run_next_stage(struct configuration *configuration)
 }
 
 /*
- * Write the files, but first wait until the second of their last change has passed. Heartbeat
- * notices a new file only by its modification time, in whole seconds.
+ * Write the files, but not within the same second as their last modification. Heartbeat notices a
+ * new file only by its modification time, in whole seconds.
  */
 static void write_in_new_second(void *arg)
 {
@@ -353,8 +371,9 @@ static void run(struct configuration *configuration)
 }
 
 /*
- * Return whether a group must be stopped or, with `takes`, started, because the other version of
- * the files lacks it or has it differently.
+ * If `takes` is false, return whether an old resource group must be stopped, because the new files
+ * lack it or define it differently. If `takes` is true, return whether a new group must be started,
+ * because the old files lack it or define it differently.
  */
 static bool is_changed(const struct configuration *configuration,
                        const struct heartbeat_group *group, bool takes)
@@ -366,8 +385,8 @@ static bool is_changed(const struct configuration *configuration,
 }
 
 /*
- * Queue the commands that stop the changed old groups or, with `takes`, start the new ones. Only
- * groups that this node holds are affected.
+ * Queue the commands that stop the changed old resource groups or, if `takes` is true, start the
+ * changed new ones. Only groups that belong on this node at present are affected.
  */
 static void add_groups(struct configuration *configuration, bool takes)
 {
@@ -429,8 +448,8 @@ static void plan_start(struct configuration *configuration)
 }
 
 /*
- * Fill the queues with the change's commands. Running out of memory is not checked here, because
- * such a queue fails when it is run.
+ * Fill the queues with the change's commands. Running out of memory is not checked here, because a
+ * queue that has run out of memory fails when it is run.
  */
 static void plan(struct configuration *configuration)
 {
@@ -449,7 +468,7 @@ static void plan(struct configuration *configuration)
     add_groups(configuration, true);
 }
 
-/* Rolling back the first commit. */
+/* Rolling back the first commit that configured Heartbeat. */
 
 static void end_undo(struct configuration *configuration, enum outcome outcome, struct error *err)
 {
@@ -496,7 +515,10 @@ static void run_undo(void *arg)
     command_start(configuration->runner.loop, options, NULL);
 }
 
-/* Stop Heartbeat if the first commit has started it, and restore its previous files. */
+/*
+ * Roll back the first commit that configured Heartbeat: stop Heartbeat if that commit has started
+ * it, and restore the previous files.
+ */
 static void undo_first(struct configuration *configuration)
 {
     struct heartbeat_undo *undo = configuration->undo;

@@ -9,8 +9,8 @@
 #include "backends/cluster/model/peers.h"
 
 /**
- * The state before the first commit that configured Heartbeat, kept for rolling that commit back. A
- * zeroed struct means that it is unknown.
+ * Heartbeat's state and files from before the first commit that configured it, kept for rolling
+ * that commit back. A zeroed struct means that the earlier state is unknown.
  */
 struct heartbeat_undo {
     bool started; /**< The commit has started Heartbeat. */
@@ -29,9 +29,9 @@ enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct 
 /**
  * Apply a change, or revert it if `back` is set. This implements `configure` of struct
  * cluster_engine.
- * @param undo Must outlive the watch.
- * @param interrupted The change reverts what an earlier run of the agent has done, perhaps only in
- *     part (struct cluster_review).
+ * @param undo Must outlive `watch`.
+ * @param interrupted True if the change reverts a commit that an earlier run of the agent has
+ *     applied, perhaps only in part (struct cluster_review).
  */
 void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_undo *undo,
                          const struct change_set *changes, struct cluster_peers peers, bool back,

@@ -1,6 +1,7 @@
 /*
- * The Heartbeat 3 engine. It combines the reports of noria-heartbeat (watch.h), operators' orders
- * (commands.h), and the writing of Heartbeat's files (configure.h).
+ * The cluster engine for Heartbeat 3. It combines the state reports of the child process
+ * noria-heartbeat (watch.h), operators' commands such as standby (commands.h), and the writing of
+ * Heartbeat's files (configure.h).
  */
 #include "backends/cluster/heartbeat/engine.h"
 
@@ -20,11 +21,15 @@ struct heartbeat {
     struct heartbeat_commands commands;
     struct heartbeat_undo undo;
     struct heartbeat_probe probe;
-    bool interrupted; /**< The flag `interrupted` of the last struct cluster_review. */
+    /**
+     * The next change undoes a commit that an earlier run of the agent left unfinished. Copied from
+     * the last struct cluster_review.
+     */
+    bool interrupted;
     /** The callback of the change in progress. */
     void (*configured)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
-    unsigned handles; /**< The number of open libuv handles of the watch and the probe. */
+    unsigned handles; /**< The number of open libuv handles in `watch` and `probe`. */
 };
 
 static void end(void *arg)

@@ -33,8 +33,8 @@ static size_t count_of(const struct making *making, const char *list)
 }
 
 /*
- * Start a group's line with its preferred node. Heartbeat allows only one, so the group must have
- * exactly one location.
+ * Start a group's line in haresources with its preferred node. Heartbeat allows only one preferred
+ * node, so the group must have exactly one location constraint.
  */
 static enum outcome put_location(struct making *making, const char *resource)
 {

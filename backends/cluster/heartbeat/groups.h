@@ -19,7 +19,8 @@
 struct heartbeat_group {
     char *node; /**< The group's preferred node. */
     char *key;  /**< The group's first resource, by which ResourceManager finds the group. */
-    char *text; /**< The names and script texts of all its resources, for comparing groups. */
+    /** The names and script contents of all the group's resources, for comparing groups. */
+    char *text;
 };
 
 /** A list of groups. A zeroed struct is empty. */

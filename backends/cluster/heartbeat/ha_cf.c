@@ -66,7 +66,10 @@ static enum outcome put_settings(const struct schema *schema, const struct snaps
     for (size_t i = 0; i < sizeof(times) / sizeof(*times); i++)
         if (!option_find(schema, snapshot, times[i].name))
             fprintf(stream, "%s %lums\n", times[i].name, times[i].value);
-    /* This lets the nodes exchange checksums of their files. */
+    /*
+     * This line allows noria-heartbeat to send Heartbeat messages, by which the nodes exchange
+     * checksums of their files.
+     */
     fputs("apiauth noria uid=root\n", stream);
     if (!option_find(schema, snapshot, "logfacility"))
         fputs("logfacility daemon\n", stream);

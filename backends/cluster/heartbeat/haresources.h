@@ -18,7 +18,7 @@ struct haresource {
     const char *node;  /**< The node that the resource's group prefers. */
     const char *name;  /**< The resource as it is written in the file. */
     const char *group; /**< The group's first resource, which Heartbeat uses as the group's name. */
-    bool alone;        /**< It is the only resource of its group. */
+    bool alone;        /**< This resource is the only one in its group. */
 };
 
 /**

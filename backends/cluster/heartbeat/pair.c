@@ -9,8 +9,9 @@
 #include "backends/cluster/model/paths.h"
 
 /*
- * The minimum deadtime for a key change without a stop. The second node may wait a second before it
- * writes the file.
+ * The minimum deadtime that allows changing the authentication key while Heartbeat runs. The
+ * deadtime must cover the delay between the nodes, and the second node may wait a second before it
+ * writes authkeys.
  */
 #define REKEY_TOKEN_MS 2000
 
@@ -37,8 +38,9 @@ static bool changes_only_key(const struct heartbeat_pair_change *change)
 }
 
 /*
- * Allow a new key only if both nodes load it in the same group commit. Heartbeat accepts only the
- * key that it signs with itself. The members of a device group load the key right after one
+ * Allow a new authentication key only if both nodes load it in the same commit of a device group.
+ * Heartbeat accepts only packets that are signed with its own current key, so the nodes cannot
+ * communicate while their keys differ. The members of a device group load the key right after one
  * another, long before either declares the other dead.
  */
 static enum outcome check_new_key(const struct heartbeat_pair_change *change, const char *peer,
@@ -57,8 +59,8 @@ static enum outcome check_new_key(const struct heartbeat_pair_change *change, co
 }
 
 /*
- * Reject a change after which the nodes would not hear each other, because both would then run all
- * resources.
+ * Reject a change after which the nodes would not receive each other's heartbeats, because both
+ * would then run all resources.
  */
 static enum outcome check_agreement(const struct heartbeat_pair_change *change, struct error *err)
 {

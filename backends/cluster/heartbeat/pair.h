@@ -1,6 +1,5 @@
 /*
- * Guards against a commit after which both Heartbeat nodes would run the same resources. Core
- * thread.
+ * Prevents a commit after which both Heartbeat nodes would run the same resources. Core thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_PAIR_H
 #define NORIA_CLUSTER_HEARTBEAT_PAIR_H
@@ -13,15 +12,15 @@ struct heartbeat_pair_change {
     const struct heartbeat_watch *watch;
     const struct change_set *changes;
     struct cluster_peers peers;
-    /** The texts of the current files, in the order of heartbeat_file_names. */
+    /** The contents of the current files, in the order of heartbeat_file_names. */
     char *const *former;
     const struct heartbeat_files *files; /**< The new files. */
 };
 
 /**
  * Check that a change cannot make both nodes run the same resources.
- * @return FAILED with TAG_IN_USE and a message with the steps to take, if it can. FAILED is also
- *     returned if out of memory.
+ * @return FAILED with TAG_IN_USE if the change is unsafe; the message then gives the steps to take.
+ *     FAILED is also returned if out of memory.
  */
 enum outcome heartbeat_pair_check(const struct heartbeat_pair_change *change, struct error *err);
 

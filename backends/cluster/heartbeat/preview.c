@@ -11,15 +11,18 @@ struct preview {
     const struct heartbeat_watch *watch;
     bool grouped; /* The commit also reaches the other node. */
     struct heartbeat_groups old, new;
-    /* Their strings point into the old and new haresources, and into the state. */
+    /*
+     * The planned resource moves. Their strings point into the old and new haresources, and into
+     * the cluster state.
+     */
     struct cluster_move *moves;
     size_t count, room;
     bool failed;
 };
 
 /*
- * Return the node on which the commit starts or stops a resource's group, or NULL if it leaves the
- * group alone.
+ * Return the node on which the commit starts or stops a resource's group, or NULL if the commit
+ * does not affect that group.
  */
 static const char *find_node(const struct preview *preview, const struct haresource *resource,
                              const struct heartbeat_groups *own,

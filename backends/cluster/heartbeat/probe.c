@@ -1,6 +1,7 @@
 /*
- * Resources are reported as stopped only when two consecutive rounds find any. One round is not
- * enough, because Heartbeat reports that a node holds its groups a moment before it starts them.
+ * Resources are reported as stopped only when two consecutive passes of the status check find
+ * stopped resources. One pass is not enough, because Heartbeat reports that a node owns its groups
+ * a moment before it starts them.
  */
 #include "backends/cluster/heartbeat/probe.h"
 
@@ -15,8 +16,9 @@
 #include "base/process.h"
 
 /*
- * The intervals between rounds: after a change or a first finding, while a resource is stopped, and
- * normally. LIMIT_MS is the timeout of one check.
+ * The intervals between passes over the resources. SOON_MS applies after a change, or after a
+ * resource was first found stopped. STOPPED_MS applies while a resource stays stopped, and USUAL_MS
+ * otherwise. LIMIT_MS is the timeout of one check.
  */
 #define SOON_MS 2000
 #define STOPPED_MS 10000
@@ -42,7 +44,7 @@ bool heartbeat_is_running(const struct heartbeat_probe *probe)
     return found;
 }
 
-/* Add a name to a list, which may be NULL. Without memory the list stays as it is. */
+/* Add a name to a list, which may be NULL. If out of memory, the list stays unchanged. */
 static void append(char **list, const char *name)
 {
     char *longer;
@@ -100,8 +102,8 @@ static void on_answer(void *arg, const struct program_result *result)
 }
 
 /*
- * Add a resource to the round if this node holds it and the agent has written its script. The
- * status action of other scripts may be unreliable.
+ * Add a resource to the list to check, if this node owns the resource and the agent has written its
+ * script. The status action of other scripts may be unreliable.
  */
 static void add_name(void *arg, const struct haresource *resource)
 {

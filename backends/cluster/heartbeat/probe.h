@@ -1,42 +1,59 @@
 /*
  * Checks whether resources really run, by calling the status action of the scripts that the agent
- * has written. Heartbeat reports only which groups a node holds, and keeps reporting a group after
- * one of its resources has stopped. Core thread.
+ * has written. This is needed because Heartbeat reports only which groups a node owns, and keeps
+ * reporting a group after one of its resources has stopped. Core thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_PROBE_H
 #define NORIA_CLUSTER_HEARTBEAT_PROBE_H
 
 #include "backends/cluster/heartbeat/watch.h"
 
-/** The state of the probe, which checks the resources one after the other, in rounds. */
+/**
+ * The state of the periodic status check of Heartbeat's resources. Each pass checks the resources
+ * one after the other.
+ */
 struct heartbeat_probe {
     struct heartbeat_watch *watch; /**< Receives the results. */
-    uv_timer_t due;          /**< The timer for the next round. The probe's owner closes it. */
+    /** The timer for the next pass over the resources. The owner of this struct closes it. */
+    uv_timer_t due;
     struct program *program; /**< The running program, or NULL. */
-    char held[16]; /**< Which groups the node held at the last report; "" while resources move. */
-    /** The resources of this round, in the form " a b " (owned), and the next one to check. */
+    /**
+     * Which groups this node owned at Heartbeat's last report, such as "all" or "local". It is ""
+     * while resources move.
+     */
+    char held[16];
+    /**
+     * The resources to check in this pass, in the form " a b " (owned), and the next one to check.
+     */
     char *names, *next;
-    /** The resources that this round has found stopped, in the form " a b ". Owned. */
+    /** The resources that this pass has found stopped, in the form " a b ". Owned. */
     char *found;
     bool paused;
-    bool suspects; /**< The last round found stopped resources. */
+    bool suspects; /**< The previous pass found stopped resources. */
 };
 
-/** Initialise a zeroed probe. */
+/** Initialise the periodic status check of resources. `probe` must be zeroed. */
 void heartbeat_probe_begin(struct heartbeat_probe *probe, struct heartbeat_watch *watch);
 
-/** Handle a report from Heartbeat: restart the round if the node now holds other groups. */
+/**
+ * Handle a report from Heartbeat. If the set of groups that this node owns has changed, restart the
+ * status check of its resources.
+ */
 void heartbeat_probe_follow(struct heartbeat_probe *probe);
 
-/** Stop probing until heartbeat_probe_resume(), and free the current round. */
+/**
+ * Stop checking the resources' status until heartbeat_probe_resume(), and abort the pass in
+ * progress.
+ */
 void heartbeat_probe_pause(struct heartbeat_probe *probe);
 
-/** Resume probing, with a new round that starts soon. */
+/** Resume checking the resources' status. A new pass starts soon. */
 void heartbeat_probe_resume(struct heartbeat_probe *probe);
 
 /**
- * Return whether a ResourceManager process other than the probe's own is running. Heartbeat may
- * have started it, or an earlier run of the agent may have left it.
+ * Return whether a ResourceManager process is running, other than the one that `probe` has started
+ * for a status check. Heartbeat may have started the process, or an earlier run of the agent may
+ * have left it behind.
  */
 bool heartbeat_is_running(const struct heartbeat_probe *probe);
 

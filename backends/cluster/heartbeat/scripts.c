@@ -28,8 +28,8 @@ static const struct {
 };
 
 /*
- * Write a user's text as a shell word in single quotes, followed by a newline. Only the quote
- * character needs escaping there.
+ * Write a user's text as a shell word in single quotes, followed by a newline. Inside single
+ * quotes, only the quote character needs escaping.
  */
 static void put_quoted(FILE *stream, const char *text)
 {

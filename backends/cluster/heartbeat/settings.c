@@ -48,7 +48,7 @@ static const char *const advice[][2] = {
 struct check {
     const struct schema *schema;
     const struct change_set *changes;
-    bool all; /* Unchanged entries are checked, too. */
+    bool all; /* Check unchanged configuration entries too. */
     struct error *err;
 };
 
@@ -149,8 +149,8 @@ static enum outcome check_node(const struct lyd_node *node, struct error *err)
 }
 
 /*
- * Return the entries of a list in the cluster's container. The name "" gives the entry for the rest
- * of that container.
+ * Return the configuration entries of the YANG list `list` in the cluster's container. If `list` is
+ * "", return the single entry that holds the container's settings outside any list.
  */
 static struct entry *const *entries_of(const struct check *check, const struct snapshot *snapshot,
                                        const char *list, size_t *count)

@@ -8,9 +8,9 @@
 #include "agent/datastore/snapshot.h"
 
 /**
- * Check the entries that a commit changes, or gives to Heartbeat for the first time. Other entries
- * are not checked, because they may hold settings that an earlier version of the agent has
- * accepted.
+ * Check the configuration entries that a commit changes. If the commit configures Heartbeat for the
+ * first time, check all entries. Unchanged entries are otherwise skipped, because they may hold
+ * settings that an earlier version of the agent has accepted.
  * @return REFUSED, with the path of the first setting that Heartbeat does not support.
  */
 enum outcome heartbeat_check_settings(const struct schema *schema, const struct change_set *changes,

@@ -81,8 +81,8 @@ static int by_interface(const void *a, const void *b)
 }
 
 /*
- * Sort and number the nodes and their links by name. Heartbeat gives them neither numbers nor an
- * order, and names give the same result on all nodes.
+ * Sort the nodes and their links by name, and number them. Heartbeat provides neither numbers nor a
+ * fixed sequence, and sorting by name gives the same numbers on all nodes.
  */
 static void number(struct cluster_state *state)
 {
@@ -99,8 +99,8 @@ static void number(struct cluster_state *state)
 }
 
 /*
- * Return the node that holds the groups which prefer the node `preferred`. Return NULL if no node
- * does, or if that is unknown.
+ * Return the node that currently runs the groups whose preferred node is `preferred`. Return NULL
+ * if no node does, or if that is unknown.
  */
 static struct cluster_node *active_node(const struct reading *reading, const char *preferred)
 {

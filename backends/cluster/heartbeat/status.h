@@ -11,8 +11,8 @@
  * @param report The report's lines up to "end". It is split in place.
  * @param haresources The text of haresources, which is split in place, or NULL if there is no such
  *     file.
- * @param[in,out] held Which groups this node held when resources were last at rest: "none",
- *     "local", "foreign", "all", or "".
+ * @param[in,out] held Which groups this node owned at the last report in which no resources were
+ *     moving: "none", "local", "foreign", "all", or "".
  */
 void heartbeat_status_add(char *report, char *haresources, char held[16],
                           struct cluster_state *state);

@@ -1,5 +1,5 @@
 /*
- * Runs the program noria-heartbeat, and handles the cases where it goes silent, exits or is not
+ * Runs the program noria-heartbeat, and handles the cases where it hangs, exits or is not
  * installed.
  */
 #include "backends/cluster/heartbeat/watch.h"
@@ -24,13 +24,16 @@
 
 #define NAME "noria-heartbeat"
 
-/* The interval of attempts to find a stopped Heartbeat and sign on again. */
+/*
+ * The retry intervals: for checking whether a stopped Heartbeat has started, and for restarting
+ * noria-heartbeat.
+ */
 #define ABSENT_MS 2000
 #define AGAIN_MS 1000
 
 /*
- * noria-heartbeat prints a line every 10 s. If it is silent for this long, it hangs, because
- * Heartbeat does.
+ * noria-heartbeat prints a line at least every 10 s. If it prints nothing for this long, Heartbeat
+ * has hung and is blocking it.
  */
 #define SILENT_MS 15000
 
@@ -164,7 +167,10 @@ void heartbeat_watch_set_stopped(struct heartbeat_watch *watch, const char *name
     heartbeat_watch_refresh(watch);
 }
 
-/* A second program reports differing files, as only one client may send messages. */
+/*
+ * Handle a line from a second noria-heartbeat process, which reports the files that differ between
+ * the nodes. It is a separate process because only one Heartbeat client may send messages.
+ */
 static void on_files_line(void *arg, const char *line)
 {
     struct heartbeat_watch *watch = arg;

@@ -21,14 +21,23 @@ struct heartbeat_watch {
     struct program *program; /**< noria-heartbeat, or NULL. */
     struct program *files;   /**< The program that compares files, or NULL. */
     char differ[64];         /**< Names of files that differ between the nodes. */
-    /** The timer that polls for Heartbeat, or kills a noria-heartbeat that has gone silent. */
+    /**
+     * The timer that polls for a stopped Heartbeat, or kills a noria-heartbeat that has stopped
+     * printing reports.
+     */
     uv_timer_t due;
-    char *report; /**< The output since the last "end". Owned. */
+    char *report; /**< The output of noria-heartbeat since its last line "end". Owned. */
     size_t size, room;
-    char *last;    /**< The last complete report. Owned. */
-    char held[16]; /**< Which groups this node last held, as heartbeat_status_add() sets it. */
-    bool moves;    /**< Resources are moving between the nodes. */
-    /** The resources that the node holds but that do not run, in the form " a b ". Owned. */
+    char *last; /**< The last complete report. Owned. */
+    /**
+     * Which groups this node last owned, such as "all" or "local". heartbeat_status_add() sets it.
+     */
+    char held[16];
+    bool moves; /**< Resources are moving between the nodes. */
+    /**
+     * The resources that Heartbeat has assigned to this node but that are not running, in the form
+     * " a b ". Owned.
+     */
     char *stopped;
     struct cluster_state *state; /**< The last published state, or NULL if there is none yet. */
     void (*heard)(void *arg);    /**< Called after each report from Heartbeat. */
@@ -41,19 +50,19 @@ void heartbeat_watch_begin(struct heartbeat_watch *watch);
 /** Return whether Heartbeat is running, according to the last report. */
 bool heartbeat_runs(const struct heartbeat_watch *watch);
 
-/** Return whether this node holds the groups that prefer the node `preferred`. */
+/** Return whether this node currently owns the groups whose preferred node is `preferred`. */
 bool heartbeat_holds(const struct heartbeat_watch *watch, const char *preferred);
 
 /** Publish the state again. Call it after haresources has changed. */
 void heartbeat_watch_refresh(struct heartbeat_watch *watch);
 
 /**
- * Set watch->stopped to a copy of `names`, which may be NULL. If that changes it, publish the state
- * again.
+ * Set watch->stopped to a copy of `names`, which may be NULL. If the value has changed, publish the
+ * cluster state again.
  */
 void heartbeat_watch_set_stopped(struct heartbeat_watch *watch, const char *names);
 
-/** Stop watching. closed() is called later, and the watch may then be freed. */
+/** Stop monitoring Heartbeat. closed() is called later, and `watch` may then be freed. */
 void heartbeat_watch_end(struct heartbeat_watch *watch, uv_close_cb closed);
 
 #endif

@@ -46,8 +46,9 @@ static bool node(const struct lyd_node *event, struct snmp_value *value)
 }
 
 /*
- * Return the index of the last underscore in the first length bytes of text, or 0 if there is none.
- * Underscores part the resource, the operation and the interval, as in "web_monitor_10000".
+ * Return the index of the last underscore in the first `length` bytes of `text`, or 0 if there is
+ * none. Underscores separate the resource, the operation and the interval, as in
+ * "web_monitor_10000".
  */
 static size_t last_mark(const char *text, size_t length)
 {
@@ -93,8 +94,8 @@ static bool code(const struct lyd_node *event, struct snmp_value *value)
 }
 
 /*
- * Set the value to 0. This serves for the status and the expected exit code, because every reported
- * operation has finished and was expected to exit with 0.
+ * Set the value to 0. This function supplies the notification's status and its expected exit code,
+ * because every reported operation has finished and was expected to exit with 0.
  */
 static bool zero(const struct lyd_node *event, struct snmp_value *value)
 {

@@ -18,8 +18,8 @@
 #include "base/outcome.h"
 
 /**
- * The orders that an operator can give. Those before CLUSTER_STOP apply to nodes, and the rest
- * apply to resources.
+ * The commands that an operator can give to the cluster. Those before CLUSTER_STOP apply to nodes,
+ * and the rest apply to resources.
  */
 enum cluster_verb {
     CLUSTER_SETTLE = 0, /**< Change nothing, and only wait for the cluster to settle. */
@@ -29,62 +29,65 @@ enum cluster_verb {
     CLUSTER_FENCE,   /**< Switch a node off. */
     CLUSTER_RESTART, /**< Fence a node, and switch it on again. */
     CLUSTER_STOP,
-    CLUSTER_START, /**< Cancel a stop order. */
+    CLUSTER_START, /**< Cancel an earlier CLUSTER_STOP. */
     CLUSTER_MOVE,
     CLUSTER_BAN,
-    CLUSTER_CLEAR, /**< Cancel move and ban orders. */
+    CLUSTER_CLEAR, /**< Cancel an earlier CLUSTER_MOVE or CLUSTER_BAN. */
     CLUSTER_CLEANUP,
 };
 
-/** The size of the buffer for an order's warning. */
+/** The size of the buffer cluster_command.warning. */
 #define CLUSTER_WARNING_SIZE 768
 
-/** An order for an engine to carry out. The strings are borrowed for the duration of the call. */
+/**
+ * An operator's command, such as standby or move, for pacemaker or Heartbeat to carry out. The
+ * strings are borrowed for the duration of the call.
+ */
 struct cluster_command {
     enum cluster_verb verb;
     /** The name of a node, of a resource, or of a resource's group, clone or bundle. */
     const char *target;
     const char *node; /**< The node that a move or a ban refers to. */
-    uint32_t wait;    /**< The seconds to wait for all effects of the order. */
+    uint32_t wait;    /**< The seconds to wait for all effects of the command. */
     /**
-     * For a verb that cancels orders: cancel only this kind of order, because it has expired. 0
-     * cancels all kinds.
+     * For a `verb` that cancels earlier commands, such as CLUSTER_ONLINE: cancel only commands of
+     * this kind, typically because one has expired. 0 cancels all kinds.
      */
     enum cluster_verb ends;
     /**
-     * When the new order expires, or when the order to cancel has expired, in nanoseconds since
-     * 1970. 0 if there is no such time.
+     * The expiry time, in nanoseconds since 1970, or 0 if there is none. For a command that cancels
+     * an expired command, this is the time at which that command expired.
      */
     int64_t until;
     /**
-     * If true, this timed order does not replace a longer-lasting order of its kind, because
-     * somebody else gave that order.
+     * If true, this time-limited command does not replace a longer-lasting setting of the same kind
+     * in the cluster, because somebody else made that setting.
      */
     bool yields;
     /**
-     * The expired order was given under an earlier version of Noria, which did not write the expiry
-     * time into the CIB.
+     * The expired command that is being cancelled was given under an earlier version of Noria,
+     * which did not write the expiry time into the CIB.
      */
     bool unmarked;
     /**
-     * A buffer in which the engine describes other orders that it found on the target. May be NULL.
-     * It stays valid until done() is called.
+     * A buffer in which the engine describes other overrides, such as bans, that it found on the
+     * target. May be NULL. It stays valid until done() is called.
      */
     char *warning;
     /**
-     * Called once from the event loop, after the engine has accepted the order and either the
+     * Called once from the event loop, after the engine has accepted the command and either the
      * cluster has settled or the wait has timed out. By then, the published cluster state is newer
-     * than the order.
+     * than the command.
      * @param settled Whether the cluster has finished all resulting actions.
-     * @param err The callback may take over the error, or leave it.
+     * @param err The callback may take ownership of the error, but need not.
      */
     void (*done)(void *arg, enum outcome outcome, bool settled, struct error *err);
     void *arg;
 };
 
 /**
- * An action that the cluster is predicted to take. If resource is NULL, the action applies to the
- * node in 'from', or to the whole cluster.
+ * An action that the cluster is predicted to take. If `resource` is NULL, the action applies to the
+ * node in `from`, or to the whole cluster.
  */
 struct cluster_move {
     const char *resource, *action;
@@ -97,7 +100,8 @@ struct cluster_move {
  */
 struct cluster_question {
     const struct change_set *changes;
-    const char *without; /**< Also assume that this node has left the cluster. May be NULL. */
+    /** The name of a node that the preview assumes to have left the cluster. May be NULL. */
+    const char *without;
     /** The new nodes that the change starts, as a NULL-terminated array. */
     const char *const *joining;
     bool restores; /**< The change restores an old revision or a backup. */
@@ -109,7 +113,7 @@ struct cluster_question {
     void (*lacks_agent)(void *arg, const char *resource, const char *agent);
     /**
      * Called once with the predicted actions. The arguments are borrowed for the call, but the
-     * callback may take over the error.
+     * callback may take ownership of the error.
      */
     void (*done)(void *arg, enum outcome outcome, const struct cluster_move *moves, size_t count,
                  struct error *err);
@@ -132,13 +136,13 @@ struct cluster_review {
     bool interrupted;
     struct cluster_peers peers;
     /**
-     * What the engine's base() returned to the earlier run of the agent, or NULL. It stays valid
-     * until configure() has finished.
+     * The rollback data that the engine's base() callback returned in the earlier run of the agent,
+     * or NULL. The string stays valid until configure() has finished.
      */
     const char *base;
     /**
-     * Called once, either immediately or from the event loop. The callback may take over the error,
-     * or leave it.
+     * Called once, either immediately or from the event loop. The callback may take ownership of
+     * the error, but need not.
      */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
@@ -150,14 +154,21 @@ struct cluster_check {
     /**
      * Called once, either immediately or from the event loop, unless the engine is closed first.
      * @param differences A readable list of what is missing or different, or "" if nothing is.
-     * @param err The callback may take over the error, or leave it.
+     * @param err The callback may take ownership of the error, but need not.
      */
     void (*done)(void *arg, enum outcome outcome, const char *differences, struct error *err);
     void *arg;
-    struct cluster_gaps *gaps; /**< The engine may add to this list before it calls done(). */
+    /**
+     * Receives shortcomings of resources, such as a missing monitor operation. The engine may add
+     * to the list before it calls done().
+     */
+    struct cluster_gaps *gaps;
 };
 
-/** What the backend provides to an engine. */
+/**
+ * The services and callbacks that the cluster backend provides to an engine (pacemaker or
+ * Heartbeat).
+ */
 struct cluster_host {
     uv_loop_t *loop;
     const char *folder; /**< A folder for files that nobody else may read. */
@@ -171,7 +182,7 @@ struct cluster_host {
     /** The engine calls this after close(), once all its libuv handles are closed. */
     void (*closed)(struct cluster_host *host);
     void *arg; /**< Private data of the backend. */
-    /** The engine sets this to milliseconds_now() whenever the cluster really replies. */
+    /** The engine sets this to milliseconds_now() whenever it gets a reply from the cluster. */
     int64_t answered;
 };
 
@@ -182,13 +193,12 @@ struct cluster_engine {
     bool by_files;
     const char *key; /**< The path of the key file that the cluster's nodes share. */
     /**
-     * Convert the engine's own configuration into Noria's configuration, like adopt in struct
-     * backend_ops.
+     * Convert the engine's existing native configuration into Noria's configuration, like the
+     * `adopt` callback of struct backend_ops.
      */
     enum outcome (*adopt)(const struct schema *schema, struct lyd_node **tree, struct error *err);
     /**
-     * Start watching the cluster. The host's changed() is called later, and again after each
-     * change.
+     * Start monitoring the cluster. host->changed() is called later, and again after each change.
      * @return The engine's instance, or NULL if out of memory.
      */
     void *(*open)(struct cluster_host *host);
@@ -196,7 +206,7 @@ struct cluster_engine {
      * Query the cluster's state without waiting for an event. NULL if the engine polls by itself.
      */
     void (*ask)(void *engine);
-    /** Carry out an order. */
+    /** Carry out an operator's command, such as standby or move. */
     void (*command)(void *engine, const struct cluster_command *command);
     /**
      * Validate a change of the configuration without contacting the cluster. May reject the change.
@@ -210,8 +220,9 @@ struct cluster_engine {
     void (*review)(void *engine, const struct cluster_review *review);
     /**
      * Return the data that a later run of the agent needs, besides the old and the new
-     * configuration, to roll back the last reviewed change. This callback may be NULL.
-     * @return A string that is valid until the next review, or NULL if nothing is needed.
+     * configuration, to roll back the change that was last passed to review(). This callback may be
+     * NULL.
+     * @return A string that is valid until the next review(), or NULL if nothing is needed.
      */
     const char *(*base)(void *engine);
     /**
@@ -223,8 +234,8 @@ struct cluster_engine {
      * Apply a change to the cluster, either completely or not at all.
      * @param changes Valid until done() is called.
      * @param back Roll the change back instead.
-     * @param done Called once, either immediately or from the event loop. It may take over the
-     *     error, or leave it.
+     * @param done Called once, either immediately or from the event loop. It may take ownership of
+     *     the error, but need not.
      */
     void (*configure)(void *engine, const struct change_set *changes, bool back,
                       struct cluster_peers peers,
@@ -237,8 +248,8 @@ struct cluster_engine {
      */
     void (*compare)(void *engine, const struct cluster_check *check);
     /**
-     * Stop watching the cluster. Pending orders fail immediately. The host's closed() is called
-     * once, later.
+     * Stop monitoring the cluster. Pending commands fail immediately. The closed() callback of
+     * struct cluster_host is called once, later.
      */
     void (*close)(void *engine);
 };

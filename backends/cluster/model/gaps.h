@@ -18,13 +18,20 @@ struct cluster_gap {
     char *text; /**< A sentence that describes the gap to the operator. */
 };
 
-/** A list of gaps. Zero-initialise it, and end it with cluster_gaps_clear(). */
+/**
+ * A list of shortcomings in resources' configurations. Zero-initialise it, and free it with
+ * cluster_gaps_clear().
+ */
 struct cluster_gaps {
     struct cluster_gap *list;
     size_t count, room;
 };
 
-/** Add a gap to the list. The strings are copied. @return false if out of memory. */
+/**
+ * Add a shortcoming of a resource, such as a missing monitor operation, to the list. The strings
+ * are copied.
+ * @return false if out of memory.
+ */
 bool cluster_gaps_add(struct cluster_gaps *gaps, enum cluster_gap_kind kind, const char *resource,
                       const char *text);
 

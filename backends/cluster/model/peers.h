@@ -14,11 +14,14 @@
 struct cluster_peers {
     bool grouped;
     /**
-     * All nodes of the cluster are running and receive the change, and the commit is not an
-     * unconfirmed one.
+     * All nodes of the cluster are running and receive the change, and the commit needs no later
+     * confirmation.
      */
     bool together;
-    /** This node leaves the change of the resource manager to other members. */
+    /**
+     * This node does not update the resource manager's configuration, because another member does
+     * that.
+     */
     bool spares_manager;
     bool founds; /**< The change starts a new cluster with resources (founding.h). */
     /** Change only the resource manager in this step, and leave the nodes' configuration alone. */

@@ -72,8 +72,8 @@ const char *cluster_text(struct cluster_state *state, const char *text)
 }
 
 /*
- * Append a zeroed element to one of the state's arrays. Yields the element, or NULL if out of
- * memory.
+ * Append a zeroed element to one of the state's arrays. The macro evaluates to a pointer to the
+ * element, or to NULL if out of memory.
  */
 #define ADD(array, count, room)                                                                    \
     (array_grow(&(array), count, &(room), sizeof(*(array)))                                        \

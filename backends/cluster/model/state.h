@@ -96,7 +96,7 @@ struct cluster_resource {
     const char *member_of; /**< The group, clone or bundle that contains the resource, or NULL. */
     enum cluster_resource_state state;
     bool disabled, managed, failed, blocked, orphaned;
-    bool demoted;       /**< The resource is ordered to have no primary. */
+    bool demoted;       /**< An operator has requested that the resource have no primary. */
     bool twice;         /**< One instance runs on several nodes. */
     uint32_t instances; /**< How many instances the resource manager may run. 0 if not reported. */
     struct cluster_place *places;

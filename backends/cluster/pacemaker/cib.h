@@ -1,5 +1,6 @@
 /*
- * Converts configuration entries into XML fragments of pacemaker's CIB. Pure functions. Any thread.
+ * Converts configuration entries, such as resources and constraints, into XML fragments of
+ * pacemaker's CIB. Pure functions. Any thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_H
@@ -14,7 +15,8 @@ enum cib_match {
     CIB_MATCH_ID = 0, /**< Match by the ID, which the user has chosen. */
     CIB_MATCH_KIND,   /**< Match by the tag, since the parent has only one such element. */
     /**
-     * The element represents all name-value sets of its kind that have neither a name nor a rule.
+     * The element stands for all of its parent's nvpair sets with the same tag, such as
+     * meta_attributes, that have neither a user-given name nor a rule.
      */
     CIB_MATCH_PAIRS,
     /** Match by the operation's name and interval. The role decides between several matches. */
@@ -22,7 +24,7 @@ enum cib_match {
     CIB_MATCH_ROLE, /**< Match by the operation's name, interval and role. */
 };
 
-/** Return whether the entries of a configuration unit are stored in the CIB. */
+/** Return whether the instances of a configuration list (`unit`) are stored in the CIB. */
 bool cib_has(const struct unit *unit);
 
 /** Return whether any of the changes affects the CIB. */

@@ -11,15 +11,16 @@
 #include "backends/cluster/pacemaker/primitive.h"
 
 /*
- * The state of an iteration over the configured primitives. It stops at the first error, or at the
- * first agent whose metadata are missing.
+ * The state of an iteration over the configured primitives. The iteration stops at the first error,
+ * or at the first resource agent whose metadata are not in the cache.
  */
 struct walk {
     void (*visit)(struct walk *walk, struct primitive *primitive,
                   const struct lyd_node *configured);
     struct cib *cib;
     const struct cib_advice *advice;
-    struct cib before, base; /* Only their resources are indexed, by index_resources(). */
+    /* Two earlier versions of the CIB. Only their resources are indexed, by index_resources(). */
+    struct cib before, base;
     struct cluster_gaps *gaps;
     enum outcome outcome;
     struct error *err;
@@ -60,8 +61,8 @@ static bool is_promotable(const xmlNode *resource)
 }
 
 /*
- * Return whether op_defaults sets a timeout. A set that depends on a rule counts too, because an
- * advised timeout would override it.
+ * Return whether op_defaults sets a timeout. An attribute set with a rule counts too, because a
+ * timeout from the resource agent's advice would override that set as well.
  */
 static bool has_default_timeout(const struct cib *cib)
 {
@@ -125,7 +126,8 @@ static void check_parameters(struct walk *walk, struct primitive *primitive,
     char text[PRIMITIVE_TEXT_SIZE];
     if (!primitive_find_mistake(primitive, former, text))
         return;
-    look_up(walk, primitive, true); /* The resource agent may have been upgraded. */
+    /* Read the metadata again, since the resource agent may have been upgraded. */
+    look_up(walk, primitive, true);
     char *path = lyd_path(configured, LYD_PATH_STD, NULL, 0);
     walk->outcome = refuse(walk->err, TAG_INVALID_VALUE, path,
                            "%s If the agent's metadata are wrong, give the resource "

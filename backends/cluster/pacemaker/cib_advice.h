@@ -1,8 +1,9 @@
 /*
  * Checks the configured resources in a CIB against the metadata of their resource agents.
  *
- * A result is valid only if the metadata cache reports no missing agent afterwards (see
- * metadata.h). Core thread.
+ * A result is valid only if the metadata of all needed resource agents were in the cache. The
+ * caller must check afterwards that the cache reports none as missing (see metadata.h). Core
+ * thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_ADVICE_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_ADVICE_H
@@ -20,8 +21,8 @@ struct cib_advice {
     int64_t since;
     const xmlDoc *before; /**< The CIB before the change. */
     /**
-     * Another member has already made the change, so advised operations are added but never
-     * removed.
+     * Another group member has already made the change, so operations that the resource agents
+     * advise are only added, never removed.
      */
     bool follows;
     bool checks; /**< Reject the change if it introduces wrong parameters. */

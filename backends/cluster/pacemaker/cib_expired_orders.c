@@ -4,8 +4,8 @@
 #include "backends/cluster/pacemaker/cib_stop.h"
 
 /*
- * Return whether an order that expires at 'end' has expired by 'time'. If it expires later, update
- * *first, the earliest future expiry.
+ * Return whether the expiry time `end` has been reached at `time`. 0 means no expiry. If `end` is
+ * still in the future, update *first, the earliest future expiry.
  */
 static bool is_overdue(long long end, long long time, long long *first)
 {

@@ -13,7 +13,7 @@ struct cib_fencing {
     bool enabled;     /**< No cluster option turns fencing off. */
     bool watchdog;    /**< A lost node fences itself, through sbd. */
     size_t devices;   /**< The number of resources of the class stonith. */
-    size_t unstopped; /**< How many of the devices are meant to run. */
+    size_t unstopped; /**< How many of the fencing devices are not stopped by their target-role. */
 };
 
 /** Return the means of fencing that a CIB has. */

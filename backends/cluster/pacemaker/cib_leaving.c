@@ -77,8 +77,8 @@ static xmlNode *add_part(struct cib *cib, xmlNode *parent, const char *tag, cons
 }
 
 /*
- * Mark a resource to stop until the given end date. The mark also makes it managed, because
- * pacemaker stops an orphan even if it was unmanaged.
+ * Add a meta_attributes set that stops a resource until the given end date. The set also makes the
+ * resource managed, to match pacemaker, which stops an orphan even if it was unmanaged.
  */
 static void mark(struct cib *cib, xmlNode *resource, const char *end)
 {
@@ -97,7 +97,10 @@ static void mark(struct cib *cib, xmlNode *resource, const char *end)
     }
 }
 
-/* Remove all old stop marks below 'parent', and mark the resources that 'leaving' lists. */
+/*
+ * Below `parent`, remove all temporary stop settings that mark() has added earlier. Then add new
+ * ones to the resources that `leaving` lists.
+ */
 static void set_marks(struct cib *cib, const xmlNode *parent, const struct cib_leaving *leaving,
                       const char *end)
 {

@@ -3,9 +3,9 @@
  * arbitrary order, and probe new resources in the meantime. So they are first marked to stop, while
  * their constraints still apply.
  *
- * A mark is a separate set of options, which overwrites no order and no setting. Its rule has an
- * end date, so the resource starts again if the agent dies. Pure functions. Use each CIB on one
- * thread only.
+ * A mark is a separate meta_attributes set, so it overwrites neither an operator's stop nor a
+ * configured setting. Its rule has an end date, so the resource starts again if the agent dies.
+ * Pure functions. Use each CIB on one thread only.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_LEAVING_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_LEAVING_H
@@ -27,16 +27,16 @@ struct cib_leaving {
 };
 
 /**
- * Find the resources that a planned CIB removes. If they have to stop first, replace the plan with
- * one that only marks them to stop.
- * @param cib The planned CIB. An allocation failure is recorded in cib->failed.
- * @param before The CIB that the plan is based on.
+ * Find the resources that the planned new CIB removes. If they have to stop first, replace `cib`
+ * with a copy of `before` in which those resources are only marked to stop.
+ * @param cib The planned new CIB. An allocation failure is recorded in cib->failed.
+ * @param before The CIB before the change.
  * @param now The time in seconds since 1970 UTC.
  */
 void cib_leaving_mark(struct cib *cib, const xmlDoc *before, long long now,
                       struct cib_leaving *leaving);
 
-/** Remove from the CIB all marks that cib_leaving_mark() has set. */
+/** Remove from the CIB all temporary stop settings that cib_leaving_mark() has added. */
 void cib_leaving_unmark(struct cib *cib);
 
 /**

@@ -18,7 +18,7 @@ bool cib_same_attributes(const xmlNode *one, const xmlNode *other);
 bool cib_same_tree(const xmlNode *one, const xmlNode *other);
 
 /**
- * Return the child of 'parent' that corresponds to the fragment's element 'like'.
+ * Return the child of `parent` that corresponds to `like`, an element of a generated XML fragment.
  * @param parent May be NULL.
  * @return NULL if no child corresponds.
  */

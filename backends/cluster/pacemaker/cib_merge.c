@@ -49,7 +49,7 @@ static const char *value_of(const xmlNode *element, const char *attribute)
 
 /*
  * In a rollback, return an element as it was before the change. Return NULL if it did not exist
- * then, or if this is no rollback.
+ * then, or if this merge is not a rollback.
  */
 static const xmlNode *in_base(const struct cib_merge *merge, const xmlNode *live)
 {
@@ -66,8 +66,8 @@ static const xmlNode *in_base(const struct cib_merge *merge, const xmlNode *live
 }
 
 /*
- * Like in_base(), but return NULL unless the rollback restores the base CIB's values instead of the
- * configured ones.
+ * Like in_base(), but return NULL unless merge->exact is set, which means that the rollback
+ * restores the values of the earlier CIB rather than the configured ones.
  */
 static const xmlNode *original_of(const struct cib_merge *merge, const xmlNode *live)
 {
@@ -213,8 +213,8 @@ static void merge_pair(struct cib_merge *merge, xmlNode *owner, const xmlNode *s
 }
 
 /*
- * Return the value that a pair had in the base CIB, ignoring timed orders. Return NULL if it had
- * none.
+ * Return the value that an nvpair had in the CIB before the change that is being rolled back. An
+ * operator's time-limited stop or standby is ignored. Return NULL if the pair had no value.
  */
 static const char *former_value(const struct cib_merge *merge, const xmlNode *owner,
                                 const xmlNode *set, const char *name)
@@ -275,8 +275,8 @@ static void copy_element(struct cib *cib, xmlNode *target, const xmlNode *source
 }
 
 /*
- * When a rollback recreates a deleted resource, restore its orders and whatever other tools had set
- * on it.
+ * When a rollback recreates a deleted resource, restore the operators' stops, moves and bans on it,
+ * and whatever other tools had set on it.
  */
 static void revive(struct cib_merge *merge, xmlNode *live)
 {
@@ -334,8 +334,8 @@ static void remove_element(struct cib_merge *merge, xmlNode *live, const xmlNode
 }
 
 /*
- * Look up a resource by ID in an index of fragments, whichever entry contains it. Return NULL if it
- * is missing or of another kind.
+ * Look up a resource by ID in `resources`, an index of the resources in all old or all new XML
+ * fragments. Return NULL if the resource is missing or of another kind.
  */
 
 static const xmlNode *listed(xmlHashTable *resources, const xmlNode *like)
@@ -345,8 +345,8 @@ static const xmlNode *listed(xmlHashTable *resources, const xmlNode *like)
 }
 
 /*
- * Move a resource to a new parent. If its old group had stopped it, it stays stopped, unless that
- * stop came from the configuration.
+ * Move a resource to a new parent. If the resource was stopped through the target-role of its old
+ * group, keep it stopped, unless that target-role came from the configuration.
  */
 static void move_resource(struct cib_merge *merge, xmlNode *live, xmlNode *parent)
 {
@@ -386,8 +386,8 @@ static xmlNode *find_resource(const struct cib_merge *merge, xmlNode *parent, co
 }
 
 /*
- * Return whether a resource and all its members were absent from the base CIB. The rollback must
- * then not start them.
+ * Return whether a resource and all its members were absent from the CIB before the change that is
+ * being rolled back. The rollback must then not create and start them.
  */
 static bool was_absent(const struct cib_merge *merge, const xmlNode *resource)
 {
@@ -484,9 +484,10 @@ static bool is_plain_set(const xmlNode *element)
 }
 
 /*
- * In an exact rollback, restore a child element from the base CIB, or leave it absent if the base
- * lacks it too.
- * @return Whether the child has been dealt with. If not, the caller creates it from the fragment.
+ * In a rollback with merge->exact set, restore a child element from the earlier CIB (merge->base),
+ * or leave it absent if that CIB lacks it too.
+ * @return Whether the child has been dealt with. If not, the caller creates it from the XML
+ *     fragment.
  */
 static bool restore(struct cib_merge *merge, xmlNode *parent, const xmlNode *after)
 {

@@ -9,7 +9,7 @@
 
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** The ID prefix of the constraints that move and ban orders create. */
+/** The ID prefix of the constraints that an operator's move or ban creates. */
 #define CIB_ORDERED "cli-"
 
 /** The context for merging one or more configuration entries. All pointers are borrowed. */
@@ -21,19 +21,27 @@ struct cib_merge {
      */
     const struct cib *base;
     /**
-     * The base CIB contains no part of the change, so the rollback restores its values instead of
-     * the configured ones.
+     * `base` is known to predate the whole change. The rollback therefore restores the values from
+     * `base`, instead of those from the old configuration.
      */
     bool exact;
     /**
-     * The time in seconds since 1970. Stop orders in the base CIB that have expired by then are not
-     * restored.
+     * The current time in seconds since 1970. A rollback does not restore an operator's
+     * time-limited stop from `base` if it has expired by then.
      */
     long long now;
-    xmlHashTable *apart; /**< The IDs of the name-value sets that are configured by name. */
-    /** The resources of all old and of all new fragments, indexed by ID. NULL if there are none. */
+    /** The IDs of the nvpair sets that the configuration defines under names of their own. */
+    xmlHashTable *apart;
+    /**
+     * The resources in all old and in all new XML fragments, indexed by ID. NULL if there are no
+     * resources.
+     */
     xmlHashTable *before, *after;
-    bool dry;     /**< A dry run: change nothing, and ignore the values that orders set. */
+    /**
+     * A dry run: change nothing, and ignore values that operators' commands set, such as
+     * target-role and standby.
+     */
+    bool dry;
     bool differs; /**< The merge has changed something, or would have in a dry run. */
     /**
      * The first difference found, for a message to the operator. The strings are valid as long as
@@ -49,20 +57,20 @@ struct cib_merge {
 };
 
 /**
- * Merge the difference between an entry's old and new fragment into their CIB section or node
- * element. Either fragment may be NULL. This does not remove resources, because they may have moved
- * to another entry.
+ * Merge the difference between the old and the new XML fragment of a configuration entry into
+ * `section`, their CIB section or node element. Either fragment may be NULL. This does not remove
+ * resources, because they may have moved to another entry, such as another group.
  */
 void cib_merge(struct cib_merge *merge, xmlNode *section, const xmlNode *before,
                const xmlNode *after);
 
 /**
- * Remove from the CIB those resources of an old fragment that no entry contains after the change.
- * Call it after all entries are merged.
+ * Remove from the CIB those resources of an old XML fragment that are no longer configured anywhere
+ * after the change. Call it after all calls of cib_merge().
  */
 void cib_merge_remove_resources(struct cib_merge *merge, const xmlNode *before);
 
-/** Return whether a node attribute is one that orders set: standby or maintenance. */
+/** Return whether a node attribute is "standby" or "maintenance", which operators' commands set. */
 bool cib_is_node_order(const char *name);
 
 #endif

@@ -36,8 +36,8 @@ static bool is_clone(const xmlNode *element)
 #define STAYS "Somebody else has ordered that before: it stays so until that order has ended, too."
 
 /*
- * Append a sentence to the order's warning, unless it is already there. An order may be planned
- * several times.
+ * Append a sentence to the warning for the operator, unless the warning already contains it.
+ * Duplicates are possible because the same command may be applied to the CIB several times.
  */
 static void warn(const struct cluster_command *order, const char *sentence)
 {
@@ -82,8 +82,9 @@ static void end_timed_stop(struct cib *cib, xmlNode *resource, const struct clus
 }
 
 /*
- * Cancel the stop of a resource, or refuse if its container is stopped. The group inside a clone
- * takes no orders of its own, so it is handled through the clone.
+ * Cancel the stop of a resource, or reject the command if the resource's container is stopped.
+ * Operators cannot address the group inside a clone directly, so starting the clone also cancels
+ * that group's stop.
  */
 static enum outcome start(struct cib *cib, xmlNode *resource, struct error *err)
 {
@@ -109,7 +110,10 @@ static enum outcome start(struct cib *cib, xmlNode *resource, struct error *err)
 
 /* Moving and banning. */
 
-/* Format a time for the CIB. It is rounded up to a whole second, so that no order ends early. */
+/*
+ * Format a time for the CIB. It is rounded up to a whole second, so that no time-limited move or
+ * ban ends early.
+ */
 static const char *time_text(int64_t nanoseconds, char text[TIME_SIZE])
 {
     const time_t seconds = (time_t)(nanoseconds / SECOND + (nanoseconds % SECOND > 0));
@@ -120,8 +124,8 @@ static const char *time_text(int64_t nanoseconds, char text[TIME_SIZE])
 }
 
 /*
- * Return whether a constraint has an end date in this file's format that is at or before the given
- * time.
+ * Return whether a constraint has an end date at or before `time`. Only dates in the format of
+ * time_text() are recognised.
  */
 static bool ends_by(const xmlNode *constraint, int64_t time)
 {
@@ -140,8 +144,8 @@ static const char *node_of(const xmlNode *constraint)
 }
 
 /*
- * Return whether a new order replaces or cancels the constraint of an earlier order on the same
- * resource.
+ * Return whether an operator's new command (move, ban or clear) replaces or cancels the constraint
+ * of an earlier move or ban on the same resource.
  */
 static bool is_ended_by(const xmlNode *constraint, const struct cluster_command *order, int64_t now)
 {
@@ -154,7 +158,10 @@ static bool is_ended_by(const xmlNode *constraint, const struct cluster_command 
                             (!order->until || ends_by(constraint, order->until)));
 }
 
-/* Return whether a constraint already has the same effect as an order, and lasts longer. */
+/*
+ * Return whether a constraint already has the same effect as an operator's new move or ban, and
+ * lasts longer.
+ */
 static bool outlasts(const xmlNode *constraint, const struct cluster_command *order)
 {
     const bool moves = !strncmp(xml_value(constraint, "id"), PREFER, strlen(PREFER));
@@ -195,8 +202,8 @@ static void add_rule(struct cib *cib, xmlNode *constraint, const char *id, const
 }
 
 /*
- * Return the role that an order's constraint applies to. A move of a promotable clone moves its
- * primary.
+ * Return the role for the constraint of an operator's move or ban. A move of a promotable clone
+ * moves its primary.
  */
 static const char *role_of(const struct cib *cib, const xmlNode *resource, enum cluster_verb verb)
 {
@@ -248,9 +255,10 @@ static const xmlNode *placed_as(const xmlNode *resource)
 }
 
 /*
- * A move cancels an earlier move, and any ban from its destination. Add a warning about the
- * cancelled constraint. Reject a timed move that would cancel a longer-lasting constraint, because
- * its expiry would not restore that constraint.
+ * Check a constraint that a new move is about to cancel: an earlier move, or a ban from the
+ * destination node. Add a warning about the cancelled constraint. Reject a time-limited move that
+ * would cancel a longer-lasting constraint, because the move's expiry would not restore that
+ * constraint.
  */
 static enum outcome check_displaced(const xmlNode *constraint, const struct cluster_command *order,
                                     int64_t now, struct error *err)

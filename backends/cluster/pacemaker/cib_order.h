@@ -1,7 +1,8 @@
 /*
- * Carries out orders on resources, groups, clones and bundles by changing a CIB. The result is what
- * crm_resource(8) would write, so pacemaker's tools can show and cancel the orders. An order that
- * is already in force changes nothing. Use each CIB on one thread only.
+ * Carries out operators' commands (stop, start, move, ban and clear) on resources, groups, clones
+ * and bundles by changing a CIB. The result is what crm_resource(8) would write, so pacemaker's
+ * tools can show and cancel these settings. A command that is already in force changes nothing. Use
+ * each CIB on one thread only.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_ORDER_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_ORDER_H
@@ -10,15 +11,15 @@
 #include "backends/cluster/pacemaker/cib_tree.h"
 
 /**
- * Return whether an order is carried out by changing the CIB. This includes timed orders on nodes
- * (cib_node_order.h).
+ * Return whether an operator's command is carried out by editing the CIB with cib_order(). This
+ * includes a node's time-limited standby or maintenance (cib_node_order.h).
  */
 bool cib_takes_order(const struct cluster_command *order);
 
 /**
- * Apply an order to the CIB.
+ * Apply an operator's command, such as stop or move, to the CIB.
  * @param now The time in nanoseconds since 1970 UTC.
- * @return REFUSED if the order could have no effect. The error then says what to do.
+ * @return REFUSED if the command could have no effect. The error then says what to do.
  */
 enum outcome cib_order(struct cib *cib, const struct cluster_command *order, int64_t now,
                        struct error *err);

@@ -33,8 +33,8 @@ const char *cib_pair_value(const xmlNode *pair);
 xmlNode *cib_pairs_find(struct cib_sets sets, const char *name);
 
 /**
- * Return the effective value of an element's option, or NULL if it is not set. The owner may be
- * NULL.
+ * Return the effective value of an option of the element `owner`, or NULL if the option is not set.
+ * `owner` may be NULL.
  */
 const char *cib_option(const xmlNode *owner, const char *name);
 

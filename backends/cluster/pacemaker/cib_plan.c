@@ -18,12 +18,15 @@
 #include "backends/cluster/pacemaker/cib_verify.h"
 #include "backends/cluster/pacemaker/schema.h"
 
-/* The old and the new XML fragment of a changed entry. */
+/* The old and the new XML fragment of a changed configuration entry, such as a resource. */
 struct step {
     xmlNode *before, *after;
 };
 
-/* Index a fragment's named sets and its resources by ID. The table of resources may be NULL. */
+/*
+ * Walk an XML fragment, and add its user-named nvpair sets to `sets` and its resources to
+ * `resources`, both by ID. `resources` may be NULL.
+ */
 static void note(const xmlNode *parent, xmlHashTable *sets, xmlHashTable *resources)
 {
     CIB_EACH(child, parent) {
@@ -38,7 +41,10 @@ static void note(const xmlNode *parent, xmlHashTable *sets, xmlHashTable *resour
     }
 }
 
-/* Index the sets of cluster options and of defaults that are configured as separate entries. */
+/*
+ * Add to `sets` the IDs of those nvpair sets of cluster options and of defaults that the
+ * configuration defines under names of their own.
+ */
 static void note_named_sets(const struct schema *schema, const struct snapshot *snapshot,
                             xmlHashTable *sets)
 {

@@ -16,13 +16,16 @@ struct cib_change {
     bool back;    /**< Roll the change back instead of applying it. */
     bool guarded; /**< Refuse risky changes that lack explicit consent. */
     /**
-     * If the plan returns to an earlier configuration, this is the CIB from that time. Otherwise
+     * If the change returns to an earlier configuration, this is the CIB from that time. Otherwise
      * NULL.
      */
     const xmlDoc *base;
-    /** The time in seconds since 1970 UTC, to find the expired orders in the base CIB. */
+    /**
+     * The current time in seconds since 1970 UTC. It decides which operators' time-limited stops in
+     * `base` have expired.
+     */
     long long now;
-    /** The base CIB is known to contain no part of the change, so its values can be restored. */
+    /** `base` is known to predate the whole change, so its values can be restored. */
     bool exact;
 };
 
@@ -34,14 +37,15 @@ struct cib_change {
 enum outcome cib_plan(struct cib *cib, const struct cib_change *change, struct error *err);
 
 /**
- * Return whether a change adds or removes anything. If so, its rollback needs the earlier CIB as a
- * base.
+ * Return whether a change adds or removes anything in the CIB, rather than only changing values. If
+ * so, its rollback needs a copy of the earlier CIB (cib_change.base).
  */
 bool cib_needs_base(const struct change_set *changes);
 
 /**
- * Report each configuration entry that is missing from a CIB, or differs there. Additions by other
- * tools, and values that orders set, do not count as differences. The CIB is not changed.
+ * Report each configuration entry, such as a resource or a constraint, that is missing from a CIB
+ * or differs there. Additions by other tools do not count as differences, nor do values that
+ * operators' commands set, such as a standby. The CIB is not changed.
  * @param found Called with the entry and the name of its first differing setting, or "". It never
  *     gets the value, which may be secret.
  * @return false if out of memory.

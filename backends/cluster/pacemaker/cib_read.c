@@ -9,8 +9,8 @@
 #include "backends/cluster/pacemaker/cib_reader.h"
 
 /*
- * Read the sets of the <node> elements. The nodes themselves are not read, because corosync defines
- * them and pacemaker records them automatically.
+ * Read the nvpair sets of the <node> elements. The nodes themselves are not read, because corosync
+ * defines them and pacemaker records them automatically.
  */
 static void read_nodes(struct cib_reader *reader, const xmlNode *nodes,
                        const struct cib_pair_shape *shape)

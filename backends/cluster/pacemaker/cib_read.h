@@ -19,8 +19,8 @@
 struct cib_sink {
     void *arg;
     /**
-     * A running cluster is being adopted, so operators' orders in the CIB are left out of the
-     * configuration.
+     * The configuration of a running cluster is being imported. Settings that come from operators'
+     * commands, such as moves and standbys, are then left out.
      */
     bool adopts;
     /**

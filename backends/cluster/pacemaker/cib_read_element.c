@@ -1,6 +1,6 @@
 /*
- * Reads the CIB elements that the table of shapes (cib_shape.h) describes: resources, constraints,
- * rules and alerts.
+ * Reads the CIB elements that the YANG-to-XML mapping table (cib_shape.h) describes: resources,
+ * constraints, rules and alerts.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -107,7 +107,7 @@ static struct lyd_node *begin(struct cib_reader *reader, const xmlNode *element,
 }
 
 /*
- * Read those children of an element that have the given shape.
+ * Read those children of an element that the YANG-to-XML mapping `part` describes.
  * @return false if a member resource had to be left out.
  */
 static bool read_children(struct cib_reader *reader, const xmlNode *element, struct lyd_node *node,
@@ -158,8 +158,8 @@ static bool read_clone(struct cib_reader *reader, const xmlNode *element, struct
 }
 
 /*
- * Read the kinds of events that an alert selects. Names of attributes are not read, and without
- * them an alert applies to all attributes.
+ * Read the kinds of events that an alert selects. A list of attribute names in select_attributes is
+ * not imported, so the imported alert applies to all attributes.
  */
 static void read_events(struct cib_reader *reader, const xmlNode *element, struct lyd_node *alert)
 {

@@ -17,7 +17,8 @@ struct target {
     struct lyd_node *node;
     const char *list;
     const char *host; /* For node attributes, the node's name (the first key). Otherwise NULL. */
-    bool has_timeout; /* The option "timeout" is a leaf (see CIB_TIMEOUT). */
+    /* The option "timeout" is a YANG leaf of its own, not a list entry (see CIB_TIMEOUT). */
+    bool has_timeout;
 };
 
 /*
@@ -67,8 +68,8 @@ static bool take_as_leaf(struct cib_reader *reader, const xmlNode *pair, const c
 }
 
 /*
- * Import one name-value pair. When a running cluster is adopted, pairs that operators' orders have
- * set are not imported as configuration.
+ * Import one name-value pair. When the configuration of a running cluster is imported, pairs that
+ * operators' commands have set, such as a standby, are left out.
  */
 static void take_pair(struct cib_reader *reader, const xmlNode *pair, const struct target *target)
 {
@@ -150,9 +151,10 @@ static void read_named_set(struct cib_reader *reader, const xmlNode *set, struct
 }
 
 /*
- * Import an element's sets of one kind. If any of them has a rule, their precedence matters, so
- * they are imported as named sets. The leading sets with a score of 0 are the exception: they have
- * the precedence of the model's plain values, and are imported as plain values.
+ * Import an element's nvpair sets of one kind. If no set has a rule, all values are imported as
+ * plain parameters or options. Otherwise the precedence of the sets matters, so they are imported
+ * as named sets. Leading sets without a rule and with a score of 0 are still imported as plain
+ * values, because plain values have that same precedence.
  */
 static void read_sets(struct cib_reader *reader, const xmlNode *owner, const char *kind,
                       bool has_rule_sets, const struct target *target)
@@ -203,7 +205,8 @@ static void read_capacity(struct cib_reader *reader, const xmlNode *node,
     if (!entry)
         return;
     read_sets(reader, node, shape->kind, false, &(struct target){entry, shape->kind, NULL, false});
-    if (!lyd_child(entry)->next) /* Only the key is left, since its values were deleted. */
+    /* The entry has only its key, because the node's utilization values were deleted. */
+    if (!lyd_child(entry)->next)
         lyd_free_tree(entry);
 }
 

@@ -16,7 +16,8 @@ struct cib_reader {
     const struct cib_sink *sink;
     const xmlNode *configuration;
     struct lyd_node *top;
-    size_t left; /**< The number of things left out so far. */
+    /** The number of elements, attributes and values that could not be imported so far. */
+    size_t left;
 };
 
 /** Mark an element and its ID as read, and return the element. The element may be NULL. */

@@ -63,8 +63,8 @@ static const struct cib_shape operation_expression = {
 };
 
 /*
- * A rule without a score. The YANG module restricts which parts it may have in each place, and how
- * deeply it may nest.
+ * A rule without a score. The YANG module restricts which kinds of expression the rule may contain
+ * in each place, and how deeply rules may nest.
  */
 static const struct cib_shape condition = {
     .node = "rule",

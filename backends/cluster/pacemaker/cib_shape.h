@@ -37,7 +37,8 @@ enum cib_naming {
  */
 enum cib_lists {
     CIB_HAS_SETS = 1,
-    CIB_TIMEOUT = 2,  /**< The option 'timeout' is a leaf. */
+    /** The option 'timeout' maps to a YANG leaf of its own, not to a list entry. */
+    CIB_TIMEOUT = 2,
     CIB_IS_A_SET = 4, /**< The element is itself a set, and holds the pairs directly. */
 };
 
@@ -52,34 +53,39 @@ struct cib_shape {
     const char *within;
     enum cib_naming naming;
     unsigned lists; /**< Flags from enum cib_lists. */
-    /** Import the element completely or not at all, since a part would mean something else. */
+    /**
+     * Import the element completely or not at all, since a partial copy would mean something else.
+     */
     bool whole;
     const struct cib_attribute_shape *attributes; /**< May be NULL. */
-    /** The shapes of the children, as a NULL-terminated array. NULL if there are none. */
+    /**
+     * The mappings of the child elements, as a NULL-terminated array. NULL if there are no
+     * children.
+     */
     const struct cib_shape *const *parts;
 };
 
 /**
- * The shapes of the cluster's top-level lists whose entries map to named XML elements. The array is
- * NULL-terminated.
+ * The YANG-to-XML mappings of the cluster's top-level lists whose entries become named XML
+ * elements. The array is NULL-terminated.
  */
 extern const struct cib_shape *const cib_entries[];
 
-/** The shape of a member of a group, a clone or a bundle. */
+/** The YANG-to-XML mapping of a member of a group, a clone or a bundle. */
 extern const struct cib_shape cib_member;
 
-/** The shape of the group inside a clone, without its members. */
+/** The YANG-to-XML mapping of the group inside a clone, without its members. */
 extern const struct cib_shape cib_inner_group;
 
 /**
- * The shape of a resource's named name-value set. Its XML tag depends on whether it holds options
- * or parameters.
+ * The YANG-to-XML mapping of a resource's named nvpair set. The set's XML tag depends on whether it
+ * holds options or parameters.
  */
 extern const struct cib_shape cib_rule_set;
 
 /**
- * The shape of an operation that differs from another operation only in its role, and not in its
- * name or interval.
+ * The YANG-to-XML mapping of an operation that differs from another operation only in its role, and
+ * not in its name or interval.
  */
 extern const struct cib_shape cib_role_operation;
 
@@ -96,8 +102,9 @@ struct cib_pair_shape {
 extern const struct cib_pair_shape cib_pair_lists[];
 
 /**
- * Find the shape for a YANG node name in a NULL-terminated array. The array may be NULL.
- * @return NULL if no shape matches.
+ * Find the YANG-to-XML mapping for the YANG node name `node` in a NULL-terminated array. The array
+ * may be NULL.
+ * @return NULL if no mapping matches.
  */
 const struct cib_shape *cib_shape_find(const struct cib_shape *const *shapes, const char *node);
 

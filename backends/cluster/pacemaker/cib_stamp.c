@@ -11,8 +11,9 @@
 #define STAMP_SIZE 17
 
 /*
- * Return the digest of a subtree. The children's digests are summed, because members may store
- * siblings in different orders. The position is included only for user-ordered lists.
+ * Return the digest of a subtree. The children's digests are summed, so that the result does not
+ * depend on the sequence of siblings, which may differ between group members. A node's position
+ * counts only in YANG lists that are "ordered-by user".
  */
 static uint64_t digest_of(const struct lyd_node *node, uint64_t place)
 {

@@ -1,7 +1,7 @@
 /*
  * The stamp of a CIB is a digest of the configuration that a device group last wrote into it. From
- * the stamp, a member that is catching up can see that another member has already applied the
- * change.
+ * the stamp, a member that replays missed commits can see that another member has already applied
+ * the change to the CIB.
  *
  * Pure functions. Use each CIB on one thread only.
  */
@@ -11,7 +11,10 @@
 #include "agent/datastore/snapshot.h"
 #include "backends/cluster/pacemaker/cib_tree.h"
 
-/** The cluster option that holds the stamp. pacemaker ignores it. */
+/**
+ * The cluster option that holds a digest of the configuration that was last written into the CIB.
+ * pacemaker ignores this option.
+ */
 #define CIB_STAMP "noria-configuration"
 
 /** Store the digest of a configuration in a CIB. */

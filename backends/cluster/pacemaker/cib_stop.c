@@ -1,7 +1,8 @@
 /*
- * The ID of a stop order looks like "noria-stop.own.Started.web". It says whether the order is the
- * resource's own or inherited from its container, then the role that the order hides, and then the
- * resource. A timed order has its expiry after the role: "noria-stop.own.Started-1798282800.web".
+ * The nvpair of an operator's stop has an ID such as "noria-stop.own.Started.web". The ID says
+ * whether the stop is for the resource itself ("own") or inherited from its container ("all"). Then
+ * come the previous target-role and the resource's name. A time-limited stop has its expiry after
+ * the role: "noria-stop.own.Started-1798282800.web".
  */
 #include "backends/cluster/pacemaker/cib_stop.h"
 
@@ -52,7 +53,10 @@ const char *cib_stop_hidden(const xmlNode *pair)
     return known_role(xml_value(pair, "id") + strlen(OWN));
 }
 
-/* Return the expiry time in a stop order's ID, in seconds since 1970, or 0 if it has none. */
+/*
+ * Return the expiry time that is encoded in the nvpair ID of an operator's stop, in seconds since
+ * 1970, or 0 if the stop has no expiry.
+ */
 static long long end_of(const xmlNode *pair)
 {
     const char *behind = strpbrk(xml_value(pair, "id") + strlen(OWN), "-.");

@@ -1,6 +1,7 @@
 /*
- * An order is carried out either by changing the CIB (cib_order.h) or by running pacemaker's tools.
- * Afterwards, crm_resource --wait may wait for the cluster to settle.
+ * An operator's command, such as standby or move, is carried out either by changing the CIB
+ * (cib_order.h) or by running pacemaker's tools. If the command has a wait time, crm_resource
+ * --wait then waits for the cluster to settle.
  */
 #include "backends/cluster/pacemaker/commands.h"
 
@@ -12,12 +13,12 @@
 #include "backends/cluster/pacemaker/cib_order.h"
 #include "base/clock.h"
 
-/* The maximum number of programs for one order, and of arguments for one program. */
+/* The maximum number of programs for one operator's command, and of arguments for one program. */
 #define STEPS 4
 #define STEP_ARGUMENTS 5
 
 /*
- * The time limit for a tool. A tool that takes longer is hanging, along with pacemaker. Fencing
+ * The time limit for one of pacemaker's tools. If a tool takes longer, pacemaker has hung. Fencing
  * gets a longer limit.
  */
 #define LIMIT_MS 30000
@@ -32,18 +33,18 @@
 struct pacemaker_command {
     struct pacemaker_commands *commands;
     struct pacemaker_command *next;
-    struct cluster_command order; /**< A copy of the order, which owns its strings. */
+    struct cluster_command order; /**< A copy of the operator's command, which owns its strings. */
     /**
-     * The sequence number to await from pacemaker_commands_answer(), set once the order is carried
-     * out.
+     * The sequence number to await from pacemaker_commands_answer(). It is set once the command has
+     * been carried out.
      */
     unsigned number;
     bool carried_out, settled;
 };
 
 /*
- * The command lines of each order, where %t stands for the target. The target always follows "=",
- * so that it cannot be mistaken for an option.
+ * The command lines for each enum cluster_verb, where %t stands for the target node or resource.
+ * The target always follows "=", so that it cannot be mistaken for an option.
  */
 static const char *const steps[][STEPS][STEP_ARGUMENTS] = {
     [CLUSTER_STANDBY] = {{"crm_attribute", "--node=%t", "--name=standby", "--update=on"}},

@@ -22,8 +22,8 @@
 #define CONF_MAX ((size_t)1 << 20)
 
 /*
- * How long cached metadata of resource agents stay valid. Agents are rarely upgraded, and each
- * query costs a process.
+ * How long cached metadata of resource agents stay valid. The time is long because resource agents
+ * are rarely upgraded, and each query starts a process.
  */
 #define METADATA_MS 600000
 
@@ -39,8 +39,8 @@ static void note(struct comparison *comparison, const char *kind, const char *na
 }
 
 /*
- * Compare corosync.conf and the key file. If no nodes are configured, Noria does not manage these
- * files, and skips them.
+ * Compare corosync.conf and the key file with the configuration. If no nodes are configured, Noria
+ * does not manage these files, and the comparison is skipped.
  */
 static void compare_conf(struct comparison *comparison)
 {

@@ -21,7 +21,10 @@ struct comparison {
     size_t count;               /**< The number of differences. */
     char text[768];             /**< The names of the first few differences. */
     bool watchdog;              /**< The most recently read CIB uses watchdog fencing. */
-    /** The earliest expiry of a timed order in the CIB, in seconds since 1970, or 0. */
+    /**
+     * The earliest expiry of an operator's time-limited stop, standby or maintenance in the CIB, in
+     * seconds since 1970, or 0.
+     */
     long long first_end;
 };
 

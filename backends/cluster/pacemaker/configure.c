@@ -1,5 +1,6 @@
 /*
- * The review of a change and its application run the same planning function.
+ * The dry run of a change (cib_review()) and its real application (cib_configure()) compute the new
+ * CIB with the same function, plan().
  */
 #include "backends/cluster/pacemaker/configure.h"
 
@@ -21,8 +22,9 @@
 #define WAITING 2
 
 /*
- * The prefix of the stored base CIB of an unconfirmed commit, which is known to be exact. The base
- * of an ordinary commit may contain values from the previous commit, which had not been stored
+ * The prefix of a saved pre-commit CIB that belongs to an unconfirmed commit. A rollback may
+ * restore the values of such a CIB exactly. The saved CIB of an ordinary commit is not exact,
+ * because it may contain values from the previous commit, which had not been written to disk
  * either.
  */
 #define UNCONFIRMED_MARK "<!--trial-->"
@@ -32,9 +34,12 @@ struct configuration {
     struct cluster_review review;
     enum cib_purpose purpose;
     bool back;
-    xmlDoc *past;         /* The CIB that the change was planned against, or NULL. */
-    struct error failure; /* The original error, kept while a change with an unknown result is
-                             rolled back, or while its stop marks are removed. */
+    xmlDoc *past; /* The CIB that the change was planned against, or NULL. */
+    /*
+     * The original error, kept during the clean-up: while a change with an unknown result is rolled
+     * back, or while the temporary stops of its removed resources are undone.
+     */
+    struct error failure;
     struct cib_leaving leaving;
     struct stopping stopping;
     bool stopped; /* The resources that the change removes have stopped. */
@@ -101,8 +106,8 @@ static const xmlDoc *find_past(const struct cib_commits *commits, const struct s
 }
 
 /*
- * Save the current CIB as text, as the base for a rollback after a restart. Without it, a later run
- * of the agent would remove elements that the change has only taken over or overwritten.
+ * Save the current CIB as text, so that the change can be rolled back after a restart of the agent.
+ * Without that copy, the rollback would remove elements that already existed before the change.
  */
 static bool keep_base(struct configuration *configuration, const struct cib *cib)
 {
@@ -121,8 +126,9 @@ static bool keep_base(struct configuration *configuration, const struct cib *cib
 }
 
 /*
- * Save a copy of the CIB for a rollback. A member that applies the change after another member
- * finds it already made, so it saves the CIB from its review instead.
+ * Save a copy of the CIB for a rollback. On a group member that applies the change after another
+ * member, the live CIB already contains the change. That member saves the CIB that it read during
+ * cib_review() instead.
  */
 static void note_document(struct configuration *configuration, xmlDoc *document)
 {
@@ -139,8 +145,9 @@ static void note_document(struct configuration *configuration, xmlDoc *document)
 }
 
 /*
- * Plan the change, and add the advised operations. Later members add them too, since they may have
- * a resource agent that the first member lacks.
+ * Apply the change to the in-memory CIB, and add the operations that the resource agents advise.
+ * Group members that apply the change later add these operations too, since they may have a
+ * resource agent that the member which applied it first lacks.
  */
 static enum outcome make_change(const struct configuration *configuration, struct cib *cib,
                                 const struct cib_change *change, struct error *err)
@@ -203,8 +210,8 @@ static void finish(struct configuration *configuration, enum outcome outcome, st
     if (failure->outcome != DONE)
         err = failure;
     /*
-     * The review has passed, so a rejection means that somebody else has changed the cluster since
-     * then. Report it as a failure.
+     * The change has passed its dry run, so a rejection means that somebody else has changed the
+     * cluster since then. Report it as a failure.
      */
     if (configuration->purpose == CIB_CHANGE && err->outcome != DONE)
         outcome = err->outcome = FAILED;
@@ -227,8 +234,8 @@ static void on_unmarked(void *arg, enum outcome outcome, bool unsure, struct err
 }
 
 /*
- * Remove the stop marks after the change has failed, so that the resources that it stopped can run
- * again.
+ * After the change has failed, remove the temporary stop settings from cib_leaving_mark(), so that
+ * the resources that were to be removed can run again.
  */
 static void unmark(struct configuration *configuration, struct error *err)
 {
@@ -278,8 +285,8 @@ static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *
 static void begin(struct configuration *configuration)
 {
     /*
-     * An unconfirmed commit needs a freshly read CIB, because its rollback base must include the
-     * latest changes by others.
+     * An unconfirmed commit needs a freshly read CIB, because the copy that is saved for its
+     * rollback must include the latest changes by others.
      */
     const bool looks = configuration->purpose == CIB_TRY && configuration->review.unconfirmed;
     const struct cib_request request = {looks ? CIB_LOOK : configuration->purpose, plan, on_done,
@@ -312,8 +319,8 @@ void cib_review(struct cib_commits *commits, const struct cluster_review *review
     xmlFreeDoc(commits->seen);
     commits->seen = NULL;
     /*
-     * Drop the cached CIB. It may lack elements that the change takes over, and a rollback would
-     * then remove those.
+     * Drop the cached CIB, which may be stale. If it lacked an existing element that the change
+     * also configures, a rollback would wrongly remove that element.
      */
     if (review->peers.grouped && cib_has_changes(review->changes))
         cib_live_forget(commits->live);

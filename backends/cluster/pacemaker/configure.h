@@ -14,9 +14,9 @@
 #define CIB_PASTS 8
 
 /**
- * The state that is kept between commits. A commit may take over elements that the cluster already
- * has, and its rollback must not remove those. So the previous CIB is kept for each commit that can
- * still be rolled back.
+ * The state that is kept between commits. A commit may configure elements that already exist in the
+ * cluster, and its rollback must not remove those. So the previous CIB is kept for each commit that
+ * can still be rolled back.
  */
 struct cib_commits {
     struct cib_live *live;
@@ -24,16 +24,22 @@ struct cib_commits {
     struct pacemaker_commands *commands;
     /** Points to where the engine keeps the latest output of crm_mon. */
     struct lyd_node *const *status;
-    /** The latest review. Its 'changes' pointer is only compared, never dereferenced. */
-    struct cluster_review reviewed;
-    int64_t reviewed_at; /**< The time of the latest review, from milliseconds_now(). */
     /**
-     * The CIB at the latest review, as text, if a rollback would need it. Otherwise NULL. The
-     * struct owns it.
+     * The latest request to cib_review(), the dry run of a change. Its `changes` pointer is only
+     * compared, never dereferenced.
+     */
+    struct cluster_review reviewed;
+    int64_t reviewed_at; /**< When cib_review() was last called, from milliseconds_now(). */
+    /**
+     * The CIB as text at the time of the latest cib_review(), if a rollback would need it.
+     * Otherwise NULL. The struct owns the string.
      */
     char *base;
-    xmlDoc *seen; /**< In a device group, the CIB at the latest review, before any member patched
-                     it. The struct owns it. */
+    /**
+     * In a device group, the CIB at the time of the latest cib_review(), before any member patched
+     * it. The struct owns the document.
+     */
+    xmlDoc *seen;
     struct cib_past {
         /** The configuration before a commit. A reference is held. */
         struct snapshot *configuration;
@@ -42,7 +48,10 @@ struct cib_commits {
     size_t past_count;
 };
 
-/** Plan a change without applying it. This implements review() of struct cluster_engine. */
+/**
+ * Check a change by a dry run on a copy of the CIB. This implements review() of struct
+ * cluster_engine.
+ */
 void cib_review(struct cib_commits *commits, const struct cluster_review *review);
 
 /** Apply a change, or roll it back. This implements configure() of struct cluster_engine. */

@@ -41,8 +41,8 @@ static void on_key(cmap_handle_t handle, cmap_track_handle_t track, int32_t even
 }
 
 /*
- * Subscribe to the "connected" key of each link of each node, since corosync reports these changes
- * only for individual keys. Only the knet transport has these keys.
+ * Subscribe to the "connected" key of each link of each node, one key at a time: corosync reports a
+ * change of a link only to subscribers of that exact key. Only the knet transport has these keys.
  */
 static void track_links(struct corosync *corosync)
 {

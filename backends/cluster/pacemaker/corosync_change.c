@@ -22,7 +22,7 @@ struct conf_node {
 };
 
 struct conf {
-    char *text; /* An owned copy of the file, which the other strings point into. */
+    char *text; /* A heap copy of the file's text. The other strings point into it. */
     const char *settings[SETTINGS];
     struct conf_node *nodes;
     size_t count, room;
@@ -138,7 +138,8 @@ static unsigned long id_of(const struct conf_node *node)
 }
 
 /*
- * Find the matching node in another file, by name or else by node ID. Return NULL if there is none.
+ * Return the node in `conf` that has the same name as `like`, or else the same node ID. Return NULL
+ * if there is none.
  */
 static const struct conf_node *find_node(const struct conf *conf, const struct conf_node *like)
 {
@@ -232,8 +233,8 @@ static enum outcome check_totem(const struct corosync_change *change, const stru
 }
 
 /*
- * Return whether a member stays reachable: if the change removes one of its links, a working link
- * must remain that both files have.
+ * Return whether a member stays reachable after the change. If the change removes one of the
+ * member's links, another link must be working and be in both the old and the new file.
  */
 static bool stays_linked(const struct conf_node *present, const struct conf_node *wanted,
                          const struct cluster_node *member)
@@ -289,8 +290,8 @@ struct votes {
 
 /*
  * Compute the votes and the quorum after a reload, like calculate_quorum() and are_we_quorate() in
- * corosync's votequorum.c. A reload applies two_node, but auto_tie_breaker keeps its value from the
- * start.
+ * corosync's votequorum.c. A reload applies a new two_node, but auto_tie_breaker keeps the value
+ * that corosync was started with.
  * @param without A member whose votes are not counted, or NULL.
  */
 static struct votes count_votes(const struct corosync_change *change, const struct conf *present,

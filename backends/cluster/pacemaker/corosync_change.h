@@ -17,8 +17,12 @@ struct corosync_change {
     bool other_key;      /**< The key file at corosync's default path changes. */
     const struct cluster_state *members; /**< corosync's view of the nodes, or NULL. */
     const char *stop;                    /**< The command that stops the cluster on a node. */
-    struct cluster_peers peers; /**< If peers.together is set, the key and the cipher may change. */
-    bool adopts;                /**< The current file was not written by Noria. */
+    /**
+     * The other nodes' part in the commit. If `peers.together` is set, all nodes apply it at once,
+     * so the key and the cipher may change.
+     */
+    struct cluster_peers peers;
+    bool adopts; /**< The current file was not written by Noria. */
 };
 
 /**

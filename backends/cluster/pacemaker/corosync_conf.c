@@ -84,8 +84,8 @@ static void put_quorum(FILE *stream, const struct lyd_node *top)
     fputs("quorum {\n  provider: corosync_votequorum\n", stream);
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
         /*
-         * Only wait-for-all can be unset. It then follows two_node, which turns it on (see
-         * votequorum(5)).
+         * Of these leaves, only wait-for-all can be unset. It then takes the value of two-node,
+         * because two_node implies wait_for_all (see votequorum(5)).
          */
         const char *leaf = leaf_value(top, names[i][0]) ? names[i][0] : "quorum/two-node";
         fprintf(stream, "  %s: %d\n", names[i][1], leaf_is(top, leaf, "true"));

@@ -35,18 +35,22 @@
 #define RETRY_MS 10000
 
 /*
- * The long-running crm_mon first reads the state, and then subscribes to changes, so it misses a
- * change in between. The state is therefore queried again this long after pacemaker begins to
- * reply.
+ * The long-running crm_mon reads the state before it subscribes to changes, and misses any change
+ * in between. To catch such a change, the state is queried again this many milliseconds after
+ * pacemaker's first reply.
  */
 #define SUBSCRIBE_MS 3000
 
-/* The time limit for a query. A crm_mon that takes longer is hanging, along with pacemaker. */
+/*
+ * The timeout of a state query. If crm_mon takes longer, it is assumed to be blocked by a hung
+ * pacemaker.
+ */
 #define LIMIT_MS 15000
 
 /*
- * The agent that received a timed order has this many seconds after its expiry to end it. After
- * that, any agent ends it.
+ * An operator's order, such as standby, can have an expiry time. The agent that received the order
+ * has this many seconds after the expiry to cancel it. After that, the agent on any node may cancel
+ * it.
  */
 #define OVERDUE_S 5
 
@@ -61,7 +65,10 @@ struct pacemaker {
     struct membership *membership;
     enum cluster_service corosync; /**< corosync's state, as last reported. */
     struct program *watch;         /**< The long-running crm_mon, or NULL. */
-    /** crm_mon needs an interval and an output file to keep running (pacemaker 3). */
+    /**
+     * Whether crm_mon must be given an interval and an output file to keep running, as in pacemaker
+     * 3.
+     */
     bool to_file;
     /** The earliest time to restart the long-running crm_mon, on the clock of uv_now(). */
     uint64_t watch_due;
@@ -85,19 +92,24 @@ struct pacemaker {
     struct cib_live live;
     struct cib_commits commits;
     struct comparison comparison;
-    struct cluster_check check; /**< The request that started the comparison. */
-    bool lacks_device;          /**< No fencing device is running. */
-    bool by_watchdog;           /**< The latest comparison found watchdog fencing. */
-    bool quorate;               /**< The cluster has quorum and a coordinator. */
-    bool ordered;               /**< A node or a resource may have a timed order. */
-    struct program *manager;    /**< A pacemakerd that the agent has started itself, or NULL. */
+    /** The caller's request for the running comparison of the CIB with the configuration. */
+    struct cluster_check check;
+    bool lacks_device; /**< No fencing device is running. */
+    bool by_watchdog; /**< The latest check of the CIB found that watchdog fencing is configured. */
+    bool quorate;     /**< The cluster has quorum and a coordinator. */
+    /**
+     * A node or a resource may be under an operator's override that expires, such as a timed
+     * standby.
+     */
+    bool ordered;
+    struct program *manager; /**< A pacemakerd that the agent has started itself, or NULL. */
     struct nodes_undo undo;
     unsigned handles;
 };
 
 /*
- * The environment of pacemaker's tools. It makes them print times in UTC, and has no variable that
- * would redirect them to another CIB.
+ * The environment of pacemaker's tools. It makes them print times in UTC. It leaves out all
+ * variables that could point the tools to another CIB.
  */
 static const struct program_variable variables[] = {{"TZ", "UTC"}, {"LC_ALL", "C"}, {NULL, NULL}};
 
@@ -312,8 +324,8 @@ static void on_membership(void *arg)
 }
 
 /*
- * Called when an order has been carried out. Return the number of the next query, whose result the
- * order's reply has to wait for.
+ * Called when an operator's command, such as a move, has been carried out. Return the number of the
+ * next state query. The reply to the operator waits until that query has finished.
  */
 static unsigned on_command(void *arg)
 {
@@ -395,7 +407,10 @@ static const char *pacemaker_base(void *engine)
 struct configuring {
     struct cib_commits *commits;
     struct nodes_change nodes;
-    /** The original error while the nodes are rolled back, or the reason why they cannot be. */
+    /**
+     * The error that caused the rollback of corosync's files, or the reason why they cannot be
+     * rolled back.
+     */
     struct error failure;
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
@@ -522,9 +537,9 @@ static void on_overdue(void *arg, enum outcome outcome, bool unsure, struct erro
 }
 
 /*
- * End the expired orders that the latest comparison found, or schedule a query for the next expiry,
- * since each new state triggers a comparison. Do nothing without quorum, because the CIB may then
- * be stale.
+ * Cancel the expired operator overrides (orders) that the latest check of the CIB found. If none
+ * has expired yet, schedule a state query for the next expiry time; the query's result triggers
+ * another check. Do nothing without quorum, because the CIB may then be stale.
  */
 static void end_overdue(struct pacemaker *pacemaker)
 {

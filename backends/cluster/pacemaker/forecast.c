@@ -38,8 +38,8 @@ static struct cluster_move read_move(const struct lyd_node *element)
 }
 
 /*
- * Return whether a stop and a start concern the same resource instance. Clone instances are
- * renumbered in each step, so they are matched by their node.
+ * Return whether a stop and a start concern the same resource instance. Each run of crm_simulate
+ * renumbers the instances of a clone, so they are matched by node instead of by number.
  */
 static bool is_stop_before(const struct cluster_move *stop, const struct cluster_move *start)
 {
@@ -50,8 +50,9 @@ static bool is_stop_before(const struct cluster_move *stop, const struct cluster
 }
 
 /*
- * If the action is a start, merge it with a matching stop among the first 'earlier' actions.
- * @return Whether there was such a stop.
+ * If `move` is a start, merge it with a matching stop into a restart or a move. Only the actions at
+ * indexes below `earlier` are searched.
+ * @return Whether a matching stop was found.
  */
 static bool join(struct forecast *forecast, size_t earlier, const struct cluster_move *move)
 {
@@ -73,8 +74,8 @@ static bool names_node(const struct cluster_move *move, const char *node)
 }
 
 /*
- * Add the missing stops of a resource that runs on several nodes. It stops on all of them, but
- * crm_simulate's restart or move names only one.
+ * Add the missing stop actions for a resource that is active on several nodes. pacemaker stops the
+ * resource on all of these nodes, but crm_simulate's restart or move action names only one of them.
  */
 static bool add_other_stops(struct forecast *forecast, size_t first,
                             const struct lyd_node *resource)

@@ -1,6 +1,7 @@
 /*
- * Collects the actions that crm_simulate(8) predicts for the steps of one commit into a single
- * list. Only one thread may use a list at a time.
+ * Collects the resource actions that crm_simulate(8) predicts for a commit. A commit may change the
+ * CIB in two steps, and the actions of both go into one list. Only one thread may use a list at a
+ * time.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_FORECAST_H
 #define NORIA_CLUSTER_PACEMAKER_FORECAST_H
@@ -19,8 +20,9 @@ struct forecast {
 bool forecast_add(struct forecast *forecast, struct cluster_move move);
 
 /**
- * Add the actions that crm_simulate predicts for the first or the second step of a commit. A stop
- * followed by a start is merged into a restart or a move.
+ * Add the actions that crm_simulate predicts for one CIB update. A commit has at most two updates,
+ * so call this at most twice. A stop in the first update and a start in the second are merged into
+ * a restart or a move.
  * @param output The XML output of crm_simulate.
  */
 enum outcome forecast_read(struct forecast *forecast, const struct ly_ctx *context,

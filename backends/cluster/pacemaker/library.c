@@ -1,5 +1,5 @@
 /*
- * Opening the client libraries of corosync.
+ * Loads corosync's client libraries at run time.
  */
 #include "backends/cluster/pacemaker/library.h"
 

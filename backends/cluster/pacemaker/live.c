@@ -12,8 +12,8 @@
 #include "backends/cluster/pacemaker/patch.h"
 
 /*
- * The time limit for cibadmin, which waits for all nodes. One that takes longer is hanging, along
- * with pacemaker.
+ * The timeout for cibadmin, which waits for replies from all nodes. If cibadmin takes longer, it is
+ * assumed to be blocked by a hung pacemaker.
  */
 #define LIMIT_MS 30000
 #define OUTPUT_MAX ((size_t)64 << 20)
@@ -82,8 +82,8 @@ static void fail_by(struct cib_job *job, const char *what, const struct program_
 }
 
 /*
- * Cache the planned CIB with the next epoch. After a successful conditional patch, that is exactly
- * what the cluster has.
+ * Cache the locally edited CIB, with its epoch incremented. After a version-checked patch has
+ * succeeded, the cluster's CIB is identical to this copy, so no query is needed.
  */
 static void know_planned(struct cib_job *job)
 {
@@ -155,9 +155,9 @@ static void read_metadata(struct cib_job *job)
 /*
  * Run the request's plan() on the cached CIB, and send the resulting patch, if any.
  *
- * If a patch has failed although the CIB version is unchanged, then it has some other fault, or
- * pacemaker does not understand its version condition. It is then sent once more without the
- * condition, and that result is final.
+ * A patch normally requires a certain CIB version. If it has failed although the version is
+ * unchanged, then either the patch has another fault or pacemaker does not understand the version
+ * check. The patch is then sent once more without the check, and that result is final.
  * @param present The cached CIB is known to be current.
  */
 static void plan(struct cib_job *job, bool present)

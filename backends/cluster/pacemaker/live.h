@@ -1,9 +1,9 @@
 /*
  * Reads the CIB of the running cluster, and changes it with a single patch.
  *
- * A patch applies only to the CIB version that it was planned against, so a concurrent change by
- * somebody else is never lost. This also makes it safe to plan against the cached CIB, and to query
- * the cluster only if that plan fails or changes nothing.
+ * A patch applies only to the CIB version that it was computed from, so a concurrent change by
+ * somebody else is never lost. It is therefore safe to compute a patch from the cached CIB. The
+ * cluster is queried only if that attempt fails or finds nothing to change.
  *
  * Core thread.
  */
@@ -21,13 +21,13 @@ struct cib_live {
     uv_loop_t *loop;
     xmlDoc *known; /**< The cached CIB without its status section, or NULL. */
     uint64_t seen; /**< When the cached CIB was last known to be current, from uv_now(). */
-    /** The cluster has changed since the CIB was cached. The struct's owner sets this. */
+    /** The cluster has changed since the CIB was cached. The caller sets this flag. */
     bool stale;
     bool ended;
     struct cib_job *first;
     /**
-     * The cached metadata of resource agents. If a plan misses an agent here, its metadata are read
-     * and the plan is repeated.
+     * The cached metadata of resource agents. If a request's plan() callback needs metadata that
+     * are not cached, they are read and plan() is called again.
      */
     struct metadata metadata;
 };
@@ -36,8 +36,8 @@ struct cib_live {
 enum cib_purpose {
     CIB_LOOK, /**< Only read: plan() gets the current CIB. */
     /**
-     * A dry run: plan() may get a CIB that is some seconds old, but a refusal is rechecked against
-     * the current CIB.
+     * A dry run. The plan() callback may get a cached CIB that is a few seconds old. If plan() then
+     * rejects the change, it is called again with the current CIB.
      */
     CIB_TRY,
     CIB_CHANGE, /**< The changes that plan() makes are sent to the cluster. */
@@ -52,9 +52,9 @@ struct cib_request {
      */
     enum outcome (*plan)(void *arg, struct cib *cib, struct error *err);
     /**
-     * Called once, either immediately or from the event loop. The callback may take over the error,
-     * or leave it.
-     * @param unsure The cluster may have applied the patch, although it has not confirmed it.
+     * Called once, either immediately or from the event loop. The callback may take ownership of
+     * the contents of `err`, but need not.
+     * @param unsure cibadmin timed out, so the cluster may or may not have applied the patch.
      */
     void (*done)(void *arg, enum outcome outcome, bool unsure, struct error *err);
     void *arg;

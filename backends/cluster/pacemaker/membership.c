@@ -11,8 +11,8 @@
 #include "base/clock.h"
 
 /*
- * Polling intervals: for connecting while corosync is not running, for loading its libraries while
- * they are missing, and for checking that it replies.
+ * Polling intervals. ABSENT_MS: retry connecting while corosync is not running. MISSING_MS: retry
+ * loading its libraries while they are not installed. PING_MS: check that corosync still replies.
  */
 #define ABSENT_MS 2000
 #define MISSING_MS 60000
@@ -113,8 +113,8 @@ static bool wait_for_events(struct membership *membership, struct corosync *coro
 }
 
 /*
- * Called before each query to corosync, which may take long. Publish first any membership change
- * that has arrived in the meantime.
+ * Called before each query to corosync. The query may take long, so first publish any membership
+ * change that has arrived since the previous query.
  */
 static void on_question(struct corosync *corosync, void *arg)
 {
@@ -124,13 +124,14 @@ static void on_question(struct corosync *corosync, void *arg)
 }
 
 /*
- * Follow one connection to corosync until it ends. Membership changes are published at once. The
- * rest of the state takes many queries, so it is read once corosync has been quiet for a moment.
+ * Handle the events of one connection to corosync until it closes. Membership changes are published
+ * at once. Reading the rest of the state takes many queries, so it is put off until the events
+ * pause for a moment.
  */
 static void follow(struct membership *membership, struct corosync *corosync)
 {
     bool news = true, stands = true, stale = true;
-    uint64_t since = 0; /* 0 makes the first reading happen at once. */
+    uint64_t since = 0; /* 0 makes the loop read the state at once. */
     while (stands && !atomic_load(&membership->ending)) {
         if (stale && (!news || uv_hrtime() - since > GATHER_MAX_NS)) {
             publish(membership, corosync_read(corosync));

@@ -23,9 +23,9 @@ struct membership;
 struct membership *membership_open(uv_loop_t *loop, void (*changed)(void *arg), void *arg);
 
 /**
- * Return the latest state, which holds only corosync's data. Its field 'membership' is stopped if
- * corosync is not running, and unknown, with a reason, if corosync does not reply. Call it on the
- * loop's thread.
+ * Return the latest cluster state, filled in with corosync's data only. Its `membership` field is
+ * "stopped" if corosync is not running. It is "unknown", and `reason` is set, if corosync does not
+ * reply. Call this on the event loop's thread.
  * @return A new reference, or NULL if nothing is known yet.
  */
 struct cluster_state *membership_take(struct membership *membership);

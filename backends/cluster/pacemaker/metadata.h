@@ -1,8 +1,9 @@
 /*
  * A cache of the metadata of resource agents, as printed by 'crm_resource --show-metadata'.
  *
- * Planning code never waits for a program. Instead, the cache records the first agent whose
- * metadata are missing. The caller then reads those metadata, and plans again. Core thread.
+ * A lookup never blocks to run crm_resource. Instead, the cache records the first resource agent
+ * whose metadata are missing. The caller then reads those metadata asynchronously, and repeats its
+ * work. Core thread.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_METADATA_H
 #define NORIA_CLUSTER_PACEMAKER_METADATA_H

@@ -52,7 +52,10 @@ struct nodes {
     const char *device;
     enum stage stage;
     unsigned tries; /**< The number of failed attempts at STAGE_DEVICE. */
-    /** All nodes must reload their files at the same time, which the device group coordinates. */
+    /**
+     * All nodes must reload their corosync files at the same time. The members of the device group
+     * coordinate this.
+     */
     bool joint;
     bool written;         /**< corosync's files have been overwritten. */
     struct error failure; /**< The original error, kept during the rollback. */
@@ -311,8 +314,8 @@ static void on_manager_done(void *arg, const struct program_result *result)
 }
 
 /*
- * systemd starts both corosync and pacemaker. Without systemd, this starts only corosync, and the
- * agent then starts pacemakerd itself.
+ * The commands that start the cluster. With systemd, start_all starts both corosync and pacemaker.
+ * Without systemd, start_alone starts only corosync, and the agent then starts pacemakerd itself.
  */
 static char *start_all[] = {"systemctl", "start", "corosync.service", "pacemaker.service", NULL};
 static char *start_alone[] = {"corosync", NULL};
@@ -352,9 +355,10 @@ static bool try_again(struct nodes *nodes)
 }
 
 /*
- * Start the next stage after one has succeeded. A reload makes all nodes read their files, so for a
- * change that all nodes must apply together, only the last member triggers it. Members revert in no
- * fixed order, so a revert cannot do this.
+ * Start the next stage after the previous one has succeeded. A corosync reload makes all nodes read
+ * their files. If all nodes must apply a change together, only the last node to apply the commit
+ * triggers the reload. A rollback cannot do the same, because the nodes roll back in no fixed
+ * order.
  */
 static void go_on(struct nodes *nodes)
 {

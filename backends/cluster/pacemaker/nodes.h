@@ -23,7 +23,8 @@ struct nodes_change {
     bool back;    /**< Roll the change back. */
     bool running; /**< corosync is running on this node. */
     /**
-     * The change rolls back a commit from an earlier run of the agent (see struct cluster_review).
+     * The change rolls back a commit that was interrupted in an earlier run of the agent (see
+     * struct cluster_review).
      */
     bool interrupted;
     struct cluster_peers peers;
@@ -58,13 +59,16 @@ enum cluster_truth nodes_foresee_quorum(const struct schema *schema,
                                         const struct change_set *changes,
                                         const struct cluster_state *members, const char *without);
 
-/** Reject a confirmed commit that a single node could not roll back once corosync is running. */
+/**
+ * Reject a confirmed commit whose change all nodes must make together. A single node could not roll
+ * such a change back once corosync is running.
+ */
 enum outcome nodes_review_unconfirmed(const struct schema *schema, const struct change_set *changes,
                                       struct error *err);
 
 /**
- * Check whether corosync's files can be rolled back while corosync runs on this node. This applies
- * both to a revert and to the rollback of an unconfirmed commit.
+ * Check whether corosync's files can be rolled back while corosync runs on this node. Use it both
+ * when a commit has failed and when a confirmed commit is not confirmed.
  * @return FAILED, with the error tag rollback-failed, if the files must stay as they are.
  */
 enum outcome nodes_review_rollback(const struct nodes_change *change,
@@ -74,8 +78,8 @@ enum outcome nodes_review_rollback(const struct nodes_change *change,
 bool nodes_lack_key(const struct schema *schema, const struct snapshot *snapshot);
 
 /**
- * Write corosync's files, and make corosync load them. The request is copied, except for the change
- * set that it points to.
+ * Write corosync's files, and make corosync load them. `*change` is copied, but `change->changes`
+ * is not, and must stay valid until done() is called.
  */
 void nodes_configure(const struct nodes_change *change);
 

@@ -21,8 +21,9 @@
 #define LIMIT_MS 60000
 
 /*
- * A daemon that has just started does not accept commands yet, so the stop command is retried.
- * pacemaker exits only after its first election, which waits for 20 s (dc-deadtime).
+ * The stop command is retried, because a daemon that has just started does not accept commands yet.
+ * The retries must also outlast pacemaker's first election, which takes 20 s (dc-deadtime):
+ * pacemaker does not exit before that.
  */
 #define AGAIN_MS 250
 #define TRIES (LIMIT_MS / AGAIN_MS)

@@ -24,7 +24,10 @@ struct program;
 #define NODES_KEPT NODES_CONF ".kept"
 #define NODES_KEY "authkey"
 
-/** The state before the first commit that configures nodes. It is all zero if nothing was saved. */
+/**
+ * A backup of corosync's files from before the first commit that configures cluster nodes. It is
+ * all zero if nothing was saved.
+ */
 struct nodes_undo {
     bool started; /**< The commit has started corosync. */
     struct saved_file conf, key, kept;

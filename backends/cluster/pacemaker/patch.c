@@ -1,6 +1,7 @@
 /*
  * Generates CIB patches. Pacemaker applies the deletions and modifications first. It then applies
- * the creations in the order of their positions, which count XML comments too.
+ * the creations in the order of their positions. A position is an index among the parent's
+ * children, including XML comments.
  */
 #include "backends/cluster/pacemaker/patch.h"
 
@@ -109,8 +110,8 @@ static bool is_same_element(const xmlNode *one, const xmlNode *other)
 }
 
 /*
- * Return whether each changed child can be addressed by a path. An id-ref child has no ID, so the
- * number of such children must be unchanged.
+ * Return whether each changed child can be addressed by an XPath in the patch. A child with only an
+ * id-ref attribute has no ID to address it by, so the number of such children must be unchanged.
  */
 static bool has_paths(const xmlNode *before, const xmlNode *after)
 {
@@ -123,8 +124,9 @@ static bool has_paths(const xmlNode *before, const xmlNode *after)
 }
 
 /*
- * Find the old counterpart of a child, searching from 'old' onwards. Return NULL if there is none,
- * so that a moved element is deleted and created again.
+ * Find the element of the old CIB that corresponds to `child`, searching `old` and its following
+ * siblings. Return NULL if there is none. Earlier siblings are not searched, so a moved element is
+ * deleted and created again.
  */
 static const xmlNode *find_from(const xmlNode *old, const xmlNode *child)
 {

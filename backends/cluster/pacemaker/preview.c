@@ -32,12 +32,17 @@ struct preview {
     const struct cluster_host *host;
     struct cluster_question question;
     int64_t begun; /* The start time, from milliseconds_now(). */
-    /* The quorum after the change, or CLUSTER_UNTOLD if it is unchanged. */
+    /*
+     * Whether the cluster has quorum after the change, or CLUSTER_UNTOLD if that does not change.
+     */
     enum cluster_truth quorate;
     xmlDoc *document;        /* The CIB with its status section. The struct owns it. */
     struct agent_name agent; /* The resource agent whose metadata are being read. */
     char path[PATH_MAX];     /* The file with the copy of the CIB, or "". */
-    bool stops;              /* The current simulation is of the stop of the removed resources. */
+    /*
+     * The running simulation is the first step, which stops the resources that the commit removes.
+     */
+    bool stops;
     struct forecast forecast;
 };
 
@@ -164,8 +169,8 @@ static void simulate(struct preview *preview)
 }
 
 /*
- * Plan the next step and write the resulting CIB to the file, unless a resource agent's metadata
- * must be read first.
+ * Apply the commit's next step to the copy of the CIB, and write the result to the temporary file.
+ * Write nothing if a resource agent's metadata must be read first.
  */
 static enum outcome write_step(struct preview *preview, struct cib *cib, struct error *err)
 {

@@ -13,7 +13,7 @@
 /** The pending preview requests. To initialise the struct, set 'metadata' and zero the rest. */
 struct previews {
     struct preview *first;
-    struct metadata *metadata; /**< Borrowed. */
+    struct metadata *metadata; /**< The cache of resource agent metadata. Not owned. */
 };
 
 /**

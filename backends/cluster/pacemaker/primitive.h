@@ -34,7 +34,10 @@ bool primitive_find_mistake(const struct primitive *primitive, const struct prim
 
 /* The following functions are defined in primitive_operations.c. */
 
-/** Return whether primitive_advise() has added an operation to the primitive. */
+/**
+ * Return whether primitive_advise() has added a recommended operation, such as a monitor, to the
+ * primitive.
+ */
 bool primitive_is_advised(const struct primitive *primitive);
 
 /**

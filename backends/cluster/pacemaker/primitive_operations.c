@@ -1,6 +1,7 @@
 /*
- * Compares a primitive's operations with the actions that its resource agent advises. An operation
- * that Noria has added on that advice is recognised by the prefix of its ID.
+ * Compares a primitive's operations with the actions that its resource agent's metadata recommend.
+ * When Noria adds a recommended operation, it gives the operation an ID with the prefix MARK, to
+ * recognise it later.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -19,13 +20,20 @@
 /* The monitor interval to use if the resource agent advises none. pcs uses the same value. */
 #define USUAL_INTERVAL_S 60
 
-/* The purposes that an operation can have. A primitive needs at most one operation for each. */
+/*
+ * The kinds (purposes) of operation, such as start, or monitor of the promoted role. A primitive
+ * needs at most one operation of each kind.
+ */
 static const struct purpose {
     const char *name;
     bool recurs;
-    bool promoted;      /* Only a promotable clone needs the operation. */
-    bool rare;          /* The operation is left out if pacemaker's default timeout is enough. */
-    const char *option; /* The option without which pacemaker never runs the operation, or NULL. */
+    bool promoted; /* Only a promotable clone needs the operation. */
+    bool rare;     /* The operation is left out if pacemaker's default timeout is enough. */
+    /*
+     * pacemaker runs the operation only if the resource has this option set. NULL if none is
+     * needed.
+     */
+    const char *option;
 } purposes[] = {
     {.name = "monitor", .recurs = true},
     {.name = "monitor", .recurs = true, .promoted = true},
@@ -58,8 +66,9 @@ static void set_seconds(struct cib *cib, xmlNode *operation, const char *attribu
 }
 
 /*
- * Return whether an element has the given purpose.
- * @param element An operation in the CIB, or an action in the agent's metadata.
+ * Return whether an element is an operation of the kind that `purpose` describes, such as a start
+ * or a recurring monitor.
+ * @param element An operation in the CIB, or an action in the resource agent's metadata.
  */
 static bool serves(const xmlNode *element, const struct purpose *purpose)
 {
@@ -72,8 +81,8 @@ static bool serves(const xmlNode *element, const struct purpose *purpose)
 }
 
 /*
- * Return the action that the resource agent advises for a purpose, or NULL. Of several monitors,
- * the one with the lowest depth is chosen.
+ * Return the action in the resource agent's metadata for one kind of operation, or NULL. Of several
+ * monitors, the one with the lowest depth is chosen.
  */
 static const xmlNode *find_action(const struct primitive *primitive, const struct purpose *purpose)
 {
@@ -93,7 +102,7 @@ static const xmlNode *operations_of(const xmlNode *owner)
 }
 
 /*
- * Return the operation that the primitive or its template has for a purpose, or NULL.
+ * Return an operation of the given kind from the primitive or its template, or NULL.
  * @param except An operation to skip. May be NULL.
  */
 static const xmlNode *find_operation(const struct primitive *primitive,
@@ -135,8 +144,9 @@ static bool is_marked(const xmlNode *operation)
 }
 
 /*
- * Return the configured operation that matches an operation in the CIB, or NULL. A configured
- * operation may have taken over one that was added as advice.
+ * Return the operation in Noria's configuration that has the same name and interval as an operation
+ * in the CIB, or NULL. The CIB's operation may be one that Noria first added on the resource
+ * agent's recommendation.
  */
 static const struct lyd_node *find_setting(const struct lyd_node *configured,
                                            const xmlNode *operation)

@@ -8,7 +8,10 @@
 #include "backends/cluster/pacemaker/cib_value.h"
 #include "backends/cluster/pacemaker/primitive.h"
 
-/* The list of an agent's parameters in a message is cut off once the message is this long. */
+/*
+ * An error message lists a resource agent's parameters. The list is cut off once the message is
+ * this long.
+ */
 #define LIST_END 600
 
 static bool begins_with(const char *text, const char *prefix)
@@ -17,8 +20,8 @@ static bool begins_with(const char *text, const char *prefix)
 }
 
 /*
- * Return whether a parameter is valid for every agent, because pacemaker or the agents' shared
- * library reads or sets it.
+ * Return whether a parameter is valid for every resource agent. These are the parameters that
+ * pacemaker itself, or the library common to the agents, reads or sets.
  */
 static bool is_common(const struct primitive *primitive, const char *name)
 {
@@ -156,7 +159,10 @@ bool primitive_find_mistake(const struct primitive *primitive, const struct prim
     const xmlNode *parameters = xml_find(primitive->metadata, "parameters");
     const bool is_script = begins_with(primitive->agent.text, "ocf:") ||
                            begins_with(primitive->agent.text, "stonith:");
-    /* Many home-made agents read parameters without declaring any, so they are not checked. */
+    /*
+     * Skip a resource agent that declares no parameters: many home-made agents read parameters
+     * without declaring them.
+     */
     if (!primitive->metadata || (is_script && !xml_first(parameters)))
         return false;
     const char *unknown = find_unknown(primitive, former, primitive->element);

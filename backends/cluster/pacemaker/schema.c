@@ -44,9 +44,9 @@ static unsigned find_widest(void)
 }
 
 /*
- * Keep libxml2's first error message. IDREF errors are ignored, since the referenced elements are
- * not part of the check. libxml2 reports those errors only to a printf-style handler like this one,
- * or else to stderr.
+ * Store libxml2's first error message in `arg`. IDREF errors are ignored, because an element is
+ * validated without the elements that it refers to. The handler must be printf-style: otherwise
+ * libxml2 writes IDREF errors to stderr.
  */
 __attribute__((format(printf, 2, 3))) static void on_error(void *arg, const char *format, ...)
 {

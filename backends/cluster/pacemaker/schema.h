@@ -19,10 +19,16 @@
  */
 bool cib_schema_load(uv_loop_t *loop);
 
-/** Reject added or changed entries that even the most permissive schema does not allow. */
+/**
+ * Reject added or changed configuration items, such as resources, that even pacemaker's most
+ * permissive schema does not allow.
+ */
 enum outcome cib_check(const struct change_set *changes, struct error *err);
 
-/** Reject added or changed entries that contain control characters, which a CIB cannot preserve. */
+/**
+ * Reject added or changed configuration items that contain control characters, which a CIB cannot
+ * preserve.
+ */
 enum outcome cib_check_text(const struct change_set *changes, struct error *err);
 
 /**

@@ -1,5 +1,5 @@
 /*
- * Reading the output of crm_mon.
+ * Parses the XML output of crm_mon.
  */
 #include "backends/cluster/pacemaker/status.h"
 
@@ -38,8 +38,8 @@ static const char *time_of(struct cluster_state *state, const char *text)
 }
 
 /*
- * Return whether an attribute is true. Use its name from pacemaker 3.0.2 if that is present, and
- * otherwise its earlier name.
+ * Return whether an attribute is true. pacemaker 3.0.2 renamed some attributes, so try the new
+ * `name` first, and fall back to the `earlier` name.
  */
 static bool says_either(const struct lyd_node *element, const char *name, const char *earlier)
 {
@@ -158,7 +158,10 @@ static void add_resource(const struct lyd_node *element, const char *member_of, 
     resource->twice = resource->twice || document_number(element, "nodes_running_on") > 1;
     if (!says_either(element, "removed", "orphaned"))
         resource->instances++;
-    /* Stopped orphans are ignored, since a clone that has shrunk keeps some. */
+    /*
+     * Flag an orphan only if it is not stopped. A clone whose instance count was reduced leaves
+     * harmless stopped orphans.
+     */
     else if (found != CLUSTER_RESOURCE_STOPPED)
         resource->orphaned = true;
     LY_LIST_FOR(lyd_child(element), node)
@@ -312,8 +315,8 @@ static void add_fencings(const struct lyd_node *history, struct cluster_state *s
 }
 
 /*
- * Add the bans to the state. A ban comes from an order, of pacemaker's tools or of the agent, if
- * its ID begins with "cli-".
+ * Add the bans to the state. An ID that begins with "cli-" marks a ban that an operator has
+ * requested, through pacemaker's tools or through Noria.
  */
 static void add_bans(const struct lyd_node *bans, struct cluster_state *state)
 {

@@ -21,8 +21,8 @@ struct active {
 };
 
 /*
- * Return whether a resource has not fully stopped. The role and 'pending' are checked too, because
- * crm_mon shows no node while a stop or a probe is in progress.
+ * Return whether a resource has not fully stopped. crm_mon shows no node for a resource while a
+ * stop or a probe is in progress, so the attributes 'role' and 'pending' are checked too.
  */
 static bool is_active(const struct lyd_node *resource)
 {
@@ -50,8 +50,9 @@ static void find_active(const struct lyd_node *parent, const struct cib_leaving 
 static void look(struct stopping *stopping);
 
 /*
- * Check a new state, and either finish or poll again. A single resource that is blocked or in
- * maintenance may be removed while it runs, since no stop sequence has to be observed.
+ * Check the latest cluster state, and either finish or poll again. If only one resource is still
+ * running, and it is blocked or in maintenance, do not wait for it: a single resource has no stop
+ * order to respect.
  */
 static void on_state(void *arg, enum outcome outcome, bool settled, struct error *err)
 {

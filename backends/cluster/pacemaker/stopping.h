@@ -13,12 +13,12 @@
  */
 struct stopping {
     struct pacemaker_commands *commands;
-    /** Points to where the engine keeps the latest output of crm_mon. */
+    /** Points to the variable that holds the latest parsed output of crm_mon. */
     struct lyd_node *const *status;
     const struct cib_leaving *leaving;
     /**
      * Called once. If the outcome is FAILED, the resources must not be removed. The callback may
-     * take over the error.
+     * take ownership of the contents of `err`.
      */
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
@@ -27,7 +27,8 @@ struct stopping {
 };
 
 /**
- * Start waiting. Call it after the marks from cib_leaving_mark() have been written to the live CIB.
+ * Start waiting. Call it after cib_leaving_mark() has marked the resources for stopping, and that
+ * change has reached the live CIB.
  */
 void stopping_wait(struct stopping *stopping);
 

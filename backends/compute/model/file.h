@@ -1,10 +1,10 @@
 /*
  * Splits a slurm.conf into statements, and identifies those that the agent has written.
  *
- * The agent writes one block between two marker lines. Everything else belongs to others and is
- * preserved, except for settings that the configuration has taken over. The syntax follows Slurm's
- * parser (src/common/parse_config.c). Any thread, but conf_file_load() and conf_text_read() block
- * on disk I/O.
+ * The agent writes one block between two marker lines. The rest of the file belongs to the
+ * administrator and is preserved, except for settings that Noria's configuration replaces. The
+ * syntax follows Slurm's parser (src/common/parse_config.c). Any thread, but conf_file_load() and
+ * conf_text_read() block on disk I/O.
  */
 #ifndef NORIA_COMPUTE_MODEL_FILE_H
 #define NORIA_COMPUTE_MODEL_FILE_H
@@ -32,9 +32,10 @@ struct conf_statement {
      * it.
      */
     char *pairs;
-    bool ours;     /**< The statement is in the agent's block. */
+    bool ours;     /**< The statement is in the block that the agent writes. */
     bool included; /**< The statement comes from an included file. */
-    bool open;     /**< The statement ends with a continuation backslash at the end of the file. */
+    /** The statement is the last in the file, and ends with a continuation backslash. */
+    bool open;
     const char *file; /**< The path of the statement's file. The struct conf_file owns it. */
 };
 
@@ -50,7 +51,7 @@ struct conf_file {
 /** One Name=value setting of a statement. The pointers refer to the statement's text. */
 struct conf_pair {
     const char *name, *value;
-    size_t name_length, value_length; /**< The value excludes its quotes. */
+    size_t name_length, value_length; /**< `value` and `value_length` exclude any quotes. */
 };
 
 /**

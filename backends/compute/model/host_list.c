@@ -79,8 +79,9 @@ static enum outcome expand_range(struct expansion *expansion, const char *done, 
 }
 
 /*
- * Expand one item of a host list, recursively. 'done' is the prefix that is already expanded, and
- * 'rest' is the remaining 'length' bytes.
+ * Expand one item of a host list, recursively.
+ * @param done The prefix of the name that is already expanded.
+ * @param rest The part of the item that is still to be expanded, which has `length` bytes.
  */
 static enum outcome expand(struct expansion *expansion, const char *done, const char *rest,
                            size_t length)

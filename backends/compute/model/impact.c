@@ -85,8 +85,8 @@ bool conf_needs_restart(const struct conf_pool *from, const struct conf_pool *to
 /* Finding the affected jobs. */
 
 /*
- * The reasons why one job would be killed ('ended'), or needs something kept ('kept'). Each is ""
- * until a reason is found.
+ * Why a change affects one job. `ended` says why the job would be killed. `kept` says why a node or
+ * partition must stay in slurm.conf for the job. Each is "" until a reason is found.
  */
 struct causes {
     struct conf_impact *impact;
@@ -95,8 +95,8 @@ struct causes {
 
 /*
  * Record that the change of a node or a partition affects the current job.
- * @param kept The list to add the name to, if it is kept for the job. NULL if the job would be
- *     killed.
+ * @param kept If the node or partition stays in slurm.conf to save the job, the list that its name
+ *     is added to. NULL if the job would be killed.
  */
 static void note(struct causes *causes, struct host_names *kept, const char *kind, const char *name,
                  const char *impact)
@@ -128,7 +128,10 @@ static void judge_node(struct causes *causes, const char *name)
     if (cause)
         note(causes, former && node_impact(former, wanted) ? NULL : &impact->nodes, "node", name,
              cause);
-    /* With MaxNodeCount, the node may have registered itself dynamically. */
+    /*
+     * A node that is in neither file is only accepted if MaxNodeCount is set, because the node may
+     * then have registered itself dynamically.
+     */
     else if (!wanted && !conf_top(impact->wanted, "MaxNodeCount"))
         note(causes, NULL, "node", name, "is no longer in the file");
 }
@@ -173,7 +176,7 @@ void conf_impact_add(struct conf_impact *impact, const struct conf_job *job)
         count(&impact->ended, job, causes.ended);
     else if (*causes.kept)
         count(&impact->kept, job, causes.kept);
-    /* Cut the ID down to that of the whole job array. */
+    /* Strip a suffix such as "_3", to get the ID of the whole job array. */
     impact->ended.first[strcspn(impact->ended.first, "_+")] = '\0';
 }
 

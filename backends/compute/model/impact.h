@@ -25,33 +25,35 @@ struct conf_job {
 /** A summary of the jobs, or the reservations, that a change affects. */
 struct conf_jobs {
     size_t count, ending;
-    /** The ID of the first job, or the name of the first reservation. */
+    /** The ID of the first affected job, or the name of the first affected reservation. */
     char first[CONF_CAUSE_SIZE];
-    /** A list such as "12, 13". It ends with "..." if it is truncated. */
+    /** The IDs or names, as in "12, 13". The text ends with "..." if it is truncated. */
     char ids[CONF_CAUSE_SIZE];
-    /** Why the first one is affected, such as "the partition short is removed". */
+    /**
+     * Why the job or reservation in `first` is affected, such as "the partition short is removed".
+     */
     char cause[CONF_CAUSE_SIZE];
 };
 
 /**
- * The jobs that a change would kill. To initialise the struct, set the pools and zero the rest.
- * Free it with conf_impact_free().
+ * The jobs that a change of slurm.conf would kill. To initialise the struct, set `disk`, `wanted`
+ * and `former`, and zero the rest. Free it with conf_impact_free().
  */
 struct conf_impact {
     const struct conf_pool *disk, *wanted;
     /**
-     * For a user's commit, the pool as it was before the commit. Whatever differs from it was
-     * requested by the user. NULL if there is no such commit.
+     * For a user's commit, the pool as it was configured before the commit. Any difference between
+     * this and `wanted` was requested by the user. NULL if the change is not a user's commit.
      */
     const struct conf_pool *former;
     /**
-     * The jobs that would be killed because of what the user has requested, or that keeping lines
-     * of the current file cannot save.
+     * The jobs that the change would kill. Either the user has requested the harmful change, or
+     * preserving lines of the current slurm.conf would not save them.
      */
     struct conf_jobs ended;
     /**
-     * The other affected jobs. They survive if the 'nodes' and 'partitions' below stay in the file
-     * unchanged.
+     * The affected jobs that can be saved. They survive if the nodes and partitions in the fields
+     * `nodes` and `partitions` stay in slurm.conf unchanged.
      */
     struct conf_jobs kept;
     /**
@@ -74,8 +76,8 @@ void conf_impact_add_reservation(struct conf_impact *impact, const char *name,
                                  const char *partition, const char *nodes);
 
 /**
- * Sort the names of the kept nodes and partitions, and remove duplicates. Call it after the last
- * job.
+ * Sort the names in impact->nodes and impact->partitions, and remove duplicates. Call it after the
+ * last conf_impact_add().
  */
 void conf_impact_end(struct conf_impact *impact);
 

@@ -11,7 +11,7 @@
 
 #include "base/array.h"
 
-/* The maximum number of settings in one line. This is more than Slurm knows. */
+/* The maximum number of settings in one line. Slurm defines fewer settings than this. */
 #define SETTINGS_MAX 128
 
 /* Parsing values. */
@@ -197,8 +197,8 @@ static void drop(struct conf_entry *entry, const char *name)
 }
 
 /*
- * Add a setting to a line. It replaces an earlier setting of the same name, even if the value is a
- * list.
+ * Add a setting to a line. It replaces an earlier setting of the same name. Values that are lists
+ * are replaced too, not merged.
  */
 static enum outcome put(struct conf_entry *entry, struct conf_setting *setting, struct error *err)
 {
@@ -315,7 +315,8 @@ static enum outcome add_node(struct conf_pool *pool, const struct conf_entry *en
 
 /*
  * Add the nodes of one NodeName line to the pool.
- * @param[in,out] spare A running count of surplus addresses, which no node gets.
+ * @param[in,out] spare A running total of the addresses that are left over because a line lists
+ *     more addresses than nodes.
  */
 static enum outcome add_nodes(struct conf_pool *pool, const struct conf_entry *entry, size_t *spare,
                               struct error *err)

@@ -17,7 +17,10 @@ bool conf_resources_equal(const char *kinds, const char *one, const char *other)
 /** Return whether 'kinds', a value of GresTypes, includes every kind in a Gres list. */
 bool conf_resources_known(const char *kinds, const char *list);
 
-/** Remove the sockets that scontrol prints, in place: "gpu:4(S:0,1)" becomes "gpu:4". */
+/**
+ * Remove, in place, the CPU socket list that scontrol appends to a generic resource: "gpu:4(S:0,1)"
+ * becomes "gpu:4".
+ */
 void conf_resources_drop_sockets(char *list);
 
 #endif

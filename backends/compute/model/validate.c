@@ -92,7 +92,7 @@ static enum outcome check_partition(void *arg, const struct lyd_node *node, cons
     return outcome;
 }
 
-/* Checking the lines that others have written. */
+/* Checking the lines of slurm.conf that were not written by the agent. */
 
 static enum outcome lacks(const struct conf_setting *setting, const char *what, const char *name,
                           struct error *err)
@@ -104,8 +104,8 @@ static enum outcome lacks(const struct conf_setting *setting, const char *what, 
 }
 
 /*
- * Return whether the configuration accounts for a setting in the file, so that replacing the line
- * loses nothing by accident.
+ * Return whether the configuration covers a setting that is in slurm.conf. If it does, the agent
+ * can replace the setting's line without losing anything by accident.
  */
 static bool is_configured(const struct lyd_node *node, const struct conf_leaf *leaves,
                           const struct conf_setting *setting)

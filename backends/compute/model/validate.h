@@ -14,16 +14,16 @@ struct conf_subject {
     const struct schema *schema;
     const struct snapshot *running;
     /**
-     * The configuration before a user's commit. Entries that differ from it are checked for values
-     * that Slurm would misread. If NULL, no value is rejected, because the configuration has
-     * already been stored.
+     * The configuration before a user's commit. The entries that the commit changes are checked for
+     * values that Slurm would misread. NULL skips these checks; it is used for a configuration that
+     * has already been stored, and so must not be rejected.
      */
     const struct snapshot *former;
 };
 
 /**
- * Check that the configured names are consistent, and that no setting that somebody else has
- * written in the file would be lost.
+ * Check that the configured names are consistent, and that rewriting slurm.conf would not lose a
+ * setting that was written there by hand.
  */
 enum outcome conf_check(const struct conf_subject *subject, const struct conf_pool *disk,
                         struct error *err);
@@ -35,14 +35,14 @@ enum outcome conf_check(const struct conf_subject *subject, const struct conf_po
 enum outcome conf_check_result(const struct conf_subject *subject, const struct conf_pool *disk,
                                const struct conf_pool *wanted, struct error *err);
 
-/* The following are internal to validate.c and value_checks.c. */
+/* The following declarations are only for use by validate.c and value_checks.c. */
 
 /** A function that checks one entry of a list. @param path The YANG path of the entry. */
 typedef enum outcome (*conf_check_fn)(void *arg, const struct lyd_node *node, const char *path);
 
 /**
- * Call a check function for each entry of a configuration unit, and stop at the first result that
- * is not DONE.
+ * Call a check function for each configuration entry at the schema path `unit`, such as each
+ * partition. Stop at the first result that is not DONE.
  * @param changed Check only the entries that a user's commit changes.
  */
 enum outcome conf_check_each(const struct conf_subject *subject, const char *unit, bool changed,
@@ -52,8 +52,8 @@ enum outcome conf_check_each(const struct conf_subject *subject, const char *uni
 enum outcome conf_check_values(const struct conf_subject *subject, struct error *err);
 
 /**
- * Check that included files do not override the changed entries, and that Slurm can use those
- * entries.
+ * Check the settings that a user's commit changes: no file that slurm.conf includes may override
+ * them, and Slurm must be able to use them.
  */
 enum outcome conf_check_effect(const struct conf_subject *subject, const struct conf_pool *disk,
                                const struct conf_pool *wanted, struct error *err);

@@ -1,8 +1,8 @@
 /*
  * Rejects values that Slurm would misread or ignore.
  *
- * Only the entries that a user's commit changes are checked, because an earlier version of Noria
- * may have stored such values.
+ * Only the entries that a user's commit changes are checked. The unchanged ones must stay
+ * acceptable, even if an earlier version of Noria has stored a bad value in them.
  */
 #include <ctype.h>
 #include <limits.h>
@@ -188,8 +188,8 @@ static enum outcome check_default(void *arg, const struct lyd_node *node, const 
 }
 
 /*
- * Return whether a setting that somebody else has written lacks a word in its comma-separated
- * value, as in "GresTypes=gpu,mps".
+ * Return whether a hand-written setting with a comma-separated value, such as "GresTypes=gpu,mps",
+ * lacks the given word. Return false if the setting is NULL or was written by the agent.
  */
 static bool lacks_word(const struct conf_setting *setting, const char *word)
 {

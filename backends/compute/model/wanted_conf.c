@@ -38,8 +38,9 @@ const struct lyd_node *compute_top(const struct schema *schema, const struct sna
 /* Writing the agent's block of slurm.conf. */
 
 /*
- * Write a leaf-list as NAME=a,b. In a host list, Slurm accepts ALL only on its own. Items with a
- * count ("n[1-4]:2") are written first, because a count applies to all names before it.
+ * Write a leaf-list as NAME=a,b. If a host list contains ALL, write only ALL, since Slurm does not
+ * accept it beside other names. Items with a count ("n[1-4]:2") are written first, because Slurm
+ * applies a count to all names before it.
  */
 static void write_list(FILE *out, const char *before, const struct lyd_node *node,
                        const struct conf_leaf *leaf)
@@ -98,8 +99,8 @@ static void write_entries(FILE *out, const struct schema *schema, const struct s
 }
 
 /*
- * Return whether a line outside the agent's block has the setting `name`. With `included`, only the
- * lines of included files count.
+ * Return whether slurm.conf has the setting `name` outside the block that the agent writes. If
+ * `included` is true, only the lines of included files count.
  */
 static bool is_set(const struct conf_pool *pool, const char *name, bool included)
 {
@@ -116,7 +117,10 @@ static void write_top(FILE *out, const struct lyd_node *top, const struct conf_p
 {
     const struct lyd_node *saving = child_node(top, "power-saving");
     fprintf(out, "ClusterName=%s\n", leaf_value(top, "cluster-name"));
-    /* Skip the controllers if an included file names any: Slurm does not start with a duplicate. */
+    /*
+     * Write no SlurmctldHost lines if an included file has any: Slurm does not start if a
+     * controller is listed twice.
+     */
     CHILDREN(is_set(disk, "SlurmctldHost", true) ? NULL : top, "controller", controller) {
         const char *address = leaf_value(controller, "address");
         fprintf(out, "SlurmctldHost=%s%s%s%s\n", leaf_value(controller, "name"), address ? "(" : "",
@@ -155,9 +159,9 @@ bool conf_kinds(const struct conf_pool *pool, struct host_names *kinds)
 }
 
 /*
- * Write the GresTypes line. Slurm ignores generic resources whose kind is not in GresTypes. A kind
- * that the file on disk uses but does not list stays unlisted, because adopting the file into the
- * configuration must not change the pool.
+ * Write the GresTypes line, which lists the kinds of generic resources, such as gpu. Slurm ignores
+ * any kind that is not listed. If the current slurm.conf uses a kind without listing it, that kind
+ * stays unlisted: importing the file into the configuration must not change the pool's behaviour.
  */
 static bool write_kinds(FILE *out, const struct schema *schema, const struct snapshot *running,
                         const struct conf_pool *disk)
@@ -183,8 +187,9 @@ static bool write_kinds(FILE *out, const struct schema *schema, const struct sna
 }
 
 /*
- * Return whether the block must set EnableIPv6, without which Slurm ignores IPv6 addresses. If the
- * file on disk already has IPv6 addresses that Slurm ignores, they stay ignored.
+ * Return whether the agent must write EnableIPv6, without which Slurm ignores IPv6 addresses. If
+ * the current slurm.conf already has IPv6 addresses without enabling them, return false, so that
+ * the pool's behaviour does not change.
  */
 static bool needs_ipv6(const struct schema *schema, const struct snapshot *running,
                        const struct conf_pool *disk)
@@ -233,14 +238,15 @@ bool conf_is_replaced(const struct conf_setting *setting, const struct lyd_node 
 
 /* Where the agent's block goes among the other lines. Both fields are indexes of statements. */
 struct layout {
-    size_t block;    /* the agent's block goes before this statement */
-    size_t defaults; /* DEFAULT lines before this statement are kept */
+    size_t block;    /* The agent's block goes before the statement with this index. */
+    size_t defaults; /* DEFAULT lines before the statement with this index are kept. */
 };
 
 /*
- * The agent's block stays in place. A new block replaces the DEFAULT lines, except those before an
- * included file. The block goes before the remaining DEFAULT lines and all Includes, so that no
- * default reaches the block's nodes.
+ * Decide where the agent's generated block goes in slurm.conf. An existing block stays in place.
+ * When a block is first added, the DEFAULT lines are dropped, except those that precede an Include
+ * line. The new block goes before the remaining DEFAULT lines and all Include lines, so that no
+ * defaults apply to its nodes.
  */
 static struct layout layout_of(const struct conf_pool *disk)
 {

@@ -19,8 +19,8 @@ extern const char conf_new[];
 const struct lyd_node *compute_top(const struct schema *schema, const struct snapshot *running);
 
 /**
- * Return whether conf_make() drops the line that begins with this setting. This applies to lines
- * outside the agent's block that set something which the block sets instead.
+ * Return whether conf_make() drops the line of slurm.conf that begins with this setting. It drops a
+ * hand-written line if the agent's generated block has that setting instead.
  */
 bool conf_is_replaced(const struct conf_setting *setting, const struct lyd_node *top);
 

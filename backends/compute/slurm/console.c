@@ -1,9 +1,10 @@
 /*
- * Each command is followed by a numbered keyword that scontrol does not know. The error line about
- * that keyword marks the end of the reply. The prompt and the echo of commands are left out.
+ * Runs commands in a long-running scontrol. After each command, the agent sends an invalid keyword
+ * with a serial number. scontrol's error message about that keyword marks the end of the reply. The
+ * prompt and the echo of commands are left out.
  *
- * Replies go to a file in memory, and only error lines to a pipe. Through a pipe, the reply for
- * 10,000 nodes would wake the agent up 1,400 times.
+ * scontrol's replies go to an in-memory file, and only its error lines go to a pipe. Through a
+ * pipe, the reply for 10,000 nodes would wake the agent up 1,400 times.
  */
 #include "backends/compute/slurm/console.h"
 
@@ -25,7 +26,7 @@
 #define LIMIT_MS 25000
 #define LINE_MAX_SIZE 65536
 
-/* scontrol keeps a history of all commands, so it is restarted after this number of commands. */
+/* scontrol is restarted after this many commands, because its command history keeps growing. */
 #define COMMANDS_MAX 10000
 #define FAULT_SIZE 256
 #define ANSWER_MAX ((size_t)1 << 28)
@@ -44,7 +45,8 @@ struct console {
     unsigned number;         /* the serial number of the current command */
     /* The callbacks of the current command. `done` is NULL between commands. */
     struct program_options command;
-    char last_error[FAULT_SIZE]; /* scontrol's last error about itself */
+    /* scontrol's last error message of its own, not a command's reply. */
+    char last_error[FAULT_SIZE];
 };
 
 static void leave(struct console *console)
@@ -165,7 +167,10 @@ static bool begin(struct console *console)
     return console->program;
 }
 
-/* Send a command and its end marker. This never blocks: commands are far smaller than a pipe. */
+/*
+ * Send a command and its end marker to scontrol. This never blocks, because a command is far
+ * smaller than the pipe's buffer.
+ */
 static bool send_command(struct console *console, const char *command)
 {
     char *text;
@@ -236,7 +241,8 @@ void console_run_queue(struct console *console, const char *file, struct command
     }
     command_queue_free(queue);
     if (file)
-        command_queue_run(&console->runner, NULL, callbacks); /* reports out of memory */
+        /* A NULL queue makes this report "out of memory". */
+        command_queue_run(&console->runner, NULL, callbacks);
     else
         callbacks->done(callbacks->arg, &no_pool);
 }

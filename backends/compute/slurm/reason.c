@@ -4,10 +4,10 @@
 #include <string.h>
 
 /*
- * A pattern for the reasons that mean a failure: the texts that Slurm 22.05 and 24.11 pass to
- * drain_nodes(), set_node_down() and stepd_drain_node(), and the prefix of the usual
- * HealthCheckProgram. The reason's user is no help here, as it is root for slurmd and operators
- * alike.
+ * A pattern for the node reasons that mean a failure. It covers the texts that Slurm 22.05 and
+ * 24.11 pass to drain_nodes(), set_node_down() and stepd_drain_node(), and the prefix of the usual
+ * HealthCheckProgram. The user who set the reason cannot be used to recognise them, because it is
+ * root both for slurmd and for operators.
  */
 #define FAILURES                                                                                   \
     "@(Prolog error|Epilog error|Prolog/Epilog failure|Job env setup error|Kill task failed|"      \
@@ -35,8 +35,9 @@ bool compute_reason_is_failure(const struct compute_node *node, const char *slur
 }
 
 /*
- * Slurm 24.11 keeps the reason "reboot issued" after an ordered reboot, and a later unexpected
- * reboot does not replace it. Only then is a responding node down with that reason.
+ * "reboot issued" can also mean an unexpected reboot. Slurm 24.11 keeps this reason after a
+ * requested reboot, and does not replace it at a later unexpected one. That is the only case in
+ * which a responding node is down with this reason.
  */
 bool compute_reason_is_reboot(const struct compute_node *node)
 {

@@ -10,8 +10,9 @@
 #include "backends/compute/slurm/state.h"
 
 /**
- * The prefix of the reasons that the agent sets. Except for the three below, they mean that a
- * health check has failed.
+ * REASON_OURS is the prefix of every drain reason that the agent sets. A reason with this prefix
+ * means that a health check has failed, unless it is REASON_HOST, REASON_MAINTENANCE or
+ * REASON_LEAVING.
  */
 #define REASON_OURS "noria: "
 #define REASON_HOST REASON_OURS "host: "
@@ -25,7 +26,7 @@
  */
 bool compute_reason_is_failure(const struct compute_node *node, const char *slurm_user);
 
-/** Return whether a node that is down has the reason that it rebooted without an order. */
+/** Return whether the reason of a node that is down says that the node rebooted unexpectedly. */
 bool compute_reason_is_reboot(const struct compute_node *node);
 
 #endif

@@ -12,7 +12,7 @@
 #include "base/array.h"
 #include "base/clock.h"
 
-/* A setting to extract from scontrol's output, and the struct member that receives its value. */
+/* A setting to extract from scontrol's output, and the struct field that receives its value. */
 struct wanted {
     const char *name; /* includes the '=' */
     size_t length;
@@ -26,7 +26,7 @@ struct wanted {
         REASON,
         IGNORED
     } kind;
-    size_t place; /* the offset of the member in the row's struct */
+    size_t place; /* The field's offset in struct compute_node or struct compute_partition. */
 };
 
 #define NODE(member) offsetof(struct compute_node, member)
@@ -134,7 +134,10 @@ static enum compute_base base_of(const char *state)
     return COMPUTE_OTHER;
 }
 
-/* Slurm's node_state_flags[]. A node with a flag that is not here does not count as serving. */
+/*
+ * The node flags from Slurm's node_state_flags[]. A node with any flag that is missing from this
+ * table is treated as out of service.
+ */
 static const struct {
     const char *name;
     unsigned flag;
@@ -158,7 +161,11 @@ static const struct {
     {"dynamic-norm", 0},
     {"planned", 0},
     {"powering-up", 0},
-    {"reserved", 0}, /* Such a node takes the reservation's jobs. Maintenance has its own flag. */
+    /*
+     * A reserved node still runs the reservation's jobs. A maintenance reservation sets a separate
+     * flag.
+     */
+    {"reserved", 0},
     {"resume", 0},
 };
 
@@ -192,9 +199,10 @@ static void read_reason(struct compute_node *node, char *value)
 static void take_value(const struct wanted *wanted, void *row, char *value)
 {
     void *place = (char *)row + wanted->place;
-    if (wanted->kind == ADDRESS) /* real servers are matched to nodes by address */
+    /* Normalise, because real servers are matched to nodes by address. */
+    if (wanted->kind == ADDRESS)
         host_address_normalize(value);
-    /* scontrol does not accept socket lists as input */
+    /* Strip the CPU socket lists, because scontrol would reject them if the value is set again. */
     if (wanted->kind == RESOURCES && known(value))
         conf_resources_drop_sockets(value);
     if (wanted->kind == NUMBER)
@@ -203,16 +211,18 @@ static void take_value(const struct wanted *wanted, void *row, char *value)
         read_reason(row, value);
     else if (wanted->kind == STATE)
         *(const char **)place = read_state(value);
-    else if (wanted->kind != IGNORED) /* a name may be any word, even "None" */
+    /* Do not pass a name through known(): a node or partition may be called "None". */
+    else if (wanted->kind != IGNORED)
         *(const char **)place = wanted->kind == FIRST ? value : known(value);
 }
 
 /* The nodes or the partitions that have been parsed so far. */
 struct rows {
     const struct wanted *wanted;
-    bool initials[UCHAR_MAX + 1]; /* the first letters of the wanted settings */
+    /* For each character, whether the name of a wanted setting begins with it. */
+    bool initials[UCHAR_MAX + 1];
     void *array;
-    size_t size, count, room; /* `size` is the size of one row */
+    size_t size, count, room; /* `size` is the size of one array element. */
 };
 
 /* Return the wanted setting whose name begins at `at`, or NULL. */
@@ -244,8 +254,8 @@ static void *add_row(struct rows *rows)
 
 /*
  * Parse scontrol's output word by word. For 10,000 nodes it has 400,000 words, of which a third are
- * wanted. A row's first line begins with its name, and its other lines begin with spaces. Lines
- * that do neither are other messages of scontrol, and are skipped.
+ * needed. The first line of a node or partition begins with its name, and its other lines begin
+ * with spaces. Any other line is a message from scontrol, and is skipped.
  */
 static bool read_rows(struct rows *rows, char *at)
 {
@@ -289,7 +299,10 @@ static bool read_texts(struct compute_state *state)
     return whole;
 }
 
-/* Give each node the row number that it had in `before`, where it is usually in the same place. */
+/*
+ * Give each node the MIB row index that it had in the previous state, or else a new one. The search
+ * starts after the previous match, since the order of the nodes rarely changes.
+ */
 static void number_nodes(struct compute_state *state, const struct compute_state *before)
 {
     size_t count = before ? before->node_count : 0, hint = 0;
@@ -355,7 +368,8 @@ static bool is_sorted(const struct compute_state *state)
 }
 
 /*
- * Sort the nodes by address. Try the previous order first: it usually fits, which saves the sort.
+ * Build the index of nodes sorted by address. The previous state's order is tried first, because it
+ * is usually still correct, and qsort() can then be skipped.
  */
 static bool index_addresses(struct compute_state *state, const struct compute_state *before)
 {

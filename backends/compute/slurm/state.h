@@ -17,7 +17,7 @@ enum compute_flag {
     COMPUTE_DRAIN = 1,    /**< The node gets no new jobs: it is drained, or expected to fail. */
     COMPUTE_SILENT = 2,   /**< The node's slurmd does not respond. */
     COMPUTE_OFF = 4,      /**< The node is powered off, or a power change is pending. */
-    COMPUTE_REBOOT = 8,   /**< A reboot is ordered. */
+    COMPUTE_REBOOT = 8,   /**< A reboot has been requested. */
     COMPUTE_UNFIT = 16,   /**< The node has less hardware than is configured. */
     COMPUTE_BARRED = 32,  /**< The node takes no jobs for another reason, such as maintenance. */
     COMPUTE_STRANGE = 64, /**< The node has a flag that the agent does not know. */
@@ -110,7 +110,8 @@ struct compute_state {
 /**
  * Parse the output of "show node" and "show partition" into a state.
  * @param nodes, partitions The function takes ownership of both. `partitions` may be NULL.
- * @param before The previous state, or NULL. Nodes and partitions keep their row numbers from it.
+ * @param before The previous state, or NULL. Nodes and partitions keep the MIB row indexes that
+ *     they have there.
  * @return The state with one reference, or NULL if out of memory.
  */
 struct compute_state *compute_state_parse(char *nodes, char *partitions,

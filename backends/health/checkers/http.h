@@ -37,7 +37,7 @@ struct request {
     const EVP_MD *digest;
     unsigned char expected[EVP_MAX_MD_SIZE];
     EVP_MD_CTX *hash;
-    /* The remaining fields belong to the current run. */
+    /* The remaining fields hold the state of the request that is in progress. */
     char *body;
     size_t size, room;
     bool cut;       /**< The body is longer than the part that is examined. */
@@ -60,14 +60,14 @@ struct http_shared {
 };
 
 /**
- * Called when as much of a response has arrived as the check examines.
+ * A callback that is called once enough of the response has arrived for the check to evaluate it.
  * @param fault What is wrong with the response, or NULL.
  */
 typedef void http_answered(struct request *request, unsigned status, const char *fault);
 
-/** The state of a run that does not use libcurl. It is stored in job->state. */
+/** The state of a running HTTP check that does not use libcurl. It is stored in job->state. */
 struct http_run {
-    struct connection *connection; /* must be the first member */
+    struct connection *connection; /* Must be the first field (see connection_open()). */
     size_t sent;
     struct http_answer answer;
     http_answered *answered;

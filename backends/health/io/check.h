@@ -49,9 +49,9 @@ struct check_target {
     char interface[IF_NAMESIZE]; /**< If "", the kernel chooses. */
     uint32_t mark;               /**< The firewall mark of the packets, or 0 for none. */
     /**
-     * Where the packets really go if the check is addressed to a virtual address. The source
-     * address is then the one that the kernel selects for this destination. The family is AF_UNSPEC
-     * if the packets simply go to `address`.
+     * If the check is addressed to a virtual IP address, the address that its packets are really
+     * delivered to. The source address is then the one that the kernel selects for this
+     * destination. The family is AF_UNSPEC if the packets simply go to `address`.
      */
     union check_address toward;
     /** The path of the network namespace to use, or NULL for the agent's own. Borrowed. */
@@ -75,11 +75,15 @@ struct checker {
     const char *name; /**< The name of its container in noria-health.yang. */
     size_t state;     /**< The size of job->state, which is zeroed before start(). */
     bool portless;    /**< The check needs no port. */
-    /** The check is never shared: it runs for each real server of each virtual server. */
+    /**
+     * Identical checks of this kind are never merged: one runs for each real server of each virtual
+     * server.
+     */
     bool alone;
     /** A library opens the connection, so the check cannot go through a virtual address. */
     bool straight;
-    struct library *library; /**< A library to load before a run unless it is loaded, or NULL. */
+    /** A shared library that the checker needs and that is loaded on demand, or NULL. */
+    struct library *library;
     bool reads; /**< The check parses data from servers, so noria-checks runs it (child.h). */
 
     /**
@@ -124,7 +128,10 @@ struct check_result {
     const char *error; /**< The error message, or NULL. Borrowed for the call. */
 };
 
-/** The callbacks of whoever runs a check. check_end() and the functions after it call them. */
+/**
+ * The callbacks of the code that runs a check, in the agent or in noria-checks. They implement
+ * check_end(), check_again() and check_crowded().
+ */
 struct check_runner {
     void (*ended)(struct check_job *job, const struct check_result *result);
     void (*again)(struct check_job *job);   /**< Implements check_again(). */
@@ -148,7 +155,10 @@ struct check_job {
     /* The next two flags say why a run has failed, if that is known. Both are initially false. */
     bool unheard; /**< Nothing has been received from the server yet. */
     bool refused; /**< Nothing listens on the port. */
-    /* The configured names and addresses, for checkers that have the flag `alone`: */
+    /*
+     * The following fields hold the configured names and addresses. They are for checkers with the
+     * flag `alone`, whose checks are never shared between real servers.
+     */
     const char *server, *server_port; /**< The real server's address and port. */
     const char *virtual_name;
     /** The virtual server's address and port, or its firewall mark and "0". */
@@ -181,7 +191,8 @@ void check_again(struct check_job *job);
 void check_crowded(struct check_job *job);
 
 /**
- * Cancel a run that has timed out, and end it with a message about its phase. Only runners call it.
+ * Cancel a run that has timed out, and end it with a message that names job->phase. This is called
+ * by the code that schedules checks, never by a checker.
  */
 void check_time_out(struct check_job *job);
 

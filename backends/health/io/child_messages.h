@@ -1,7 +1,8 @@
 /*
  * The messages (ipc.h) between the agent and its child process noria-checks.
  *
- * The agent numbers the checks and all runs, so that it recognises a result that comes too late.
+ * The agent gives a number to each check and to each run of a check, so that it can recognise a
+ * result that comes too late.
  */
 #ifndef NORIA_HEALTH_CHILD_MESSAGES_H
 #define NORIA_HEALTH_CHILD_MESSAGES_H
@@ -9,17 +10,21 @@
 /** The kinds of messages. Each message carries a number and a list of texts. */
 enum child_message {
     /**
-     * Define a check. The message's number identifies it. The texts are:
+     * Define a check. The message's number identifies the check. The texts are:
      * - the checker's name, the address and the port
      * - the source address and port (or ""), and the interface (or "")
      * - the timeout in milliseconds
-     * - the milliseconds by which a result may be delayed if it is not awaited and has nothing new
-     * - the checker's container as XML
+     * - the milliseconds by which an unchanged, non-urgent result may be delayed for batching
+     * - the checker's YANG container as XML
      */
     CHILD_CHECK = 1,
     CHILD_FORGET, /**< Remove the check with the message's number. */
     CHILD_CANCEL, /**< Cancel the run of the check with the message's number. */
-    CHILD_RUN,    /**< Start runs. Each text is "CHECK RUN AWAITED", where AWAITED is 0 or 1. */
+    /**
+     * Run checks. Each text is "CHECK RUN AWAITED": the check's number, the run's number, and 1 if
+     * the result must be sent at once, or else 0.
+     */
+    CHILD_RUN,
     /**
      * Results from noria-checks. Each run has two texts: CHILD_RESULT_FORMAT, and the error message
      * or "".

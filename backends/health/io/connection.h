@@ -1,10 +1,11 @@
 /*
  * Cheap connections for plain TCP and HTTP checks, which connect thousands of times a second.
  *
- * Sockets are reused. connect(2) with AF_UNSPEC resets a socket's connection and makes it as good
- * as new. The socket also stays in the poller, which is edge-triggered (EPOLLET). A connection
- * therefore costs two system calls and a share of the others. Creating, watching and closing a
- * socket each time would cost five. Core thread.
+ * Sockets are reused. connect(2) with AF_UNSPEC resets a socket's connection, so that it can
+ * connect again. The socket also stays registered with epoll, in edge-triggered mode (EPOLLET). A
+ * connection therefore costs two system calls, plus a share of the calls that serve many
+ * connections at once. Creating, watching and closing a socket each time would cost five. Core
+ * thread.
  */
 #ifndef NORIA_HEALTH_CONNECTION_H
 #define NORIA_HEALTH_CONNECTION_H

@@ -1,7 +1,7 @@
 /*
- * Datagram I/O for checks. Each run has its own connected socket, so that the kernel reports every
- * ICMP error. If a function fails, it calls the checker's cancel(), which must close the watch, and
- * then ends the run. Core thread.
+ * Datagram I/O for health checks. Each run of a check has its own connected socket, so that the
+ * kernel reports every ICMP error. If a function fails, it first calls the checker's cancel(),
+ * which must close the socket, and then ends the run. Core thread.
  */
 #ifndef NORIA_HEALTH_DATAGRAM_H
 #define NORIA_HEALTH_DATAGRAM_H

@@ -21,7 +21,7 @@ struct dialogue_step {
     bool secures; /**< TLS starts after this step's reply. */
 };
 
-/** All steps, in their order. */
+/** A send/expect dialogue: its settings, and its steps in the order in which they run. */
 struct dialogue {
     size_t max_answer;        /**< How many bytes of a reply are examined. */
     struct tls_settings *tls; /**< Owned. NULL if the dialogue does not use TLS. */

@@ -34,8 +34,9 @@ void check_end_errno(struct check_job *job, const char *what, int error)
 }
 
 /*
- * Linux returns EADDRNOTAVAIL (TCP) or EAGAIN (UDP) if no source port is free, EADDRINUSE if the
- * configured port is in use, and ENODEV if the interface has disappeared since bind(2).
+ * These errors are local. Linux returns EADDRNOTAVAIL (TCP) or EAGAIN (UDP) if no source port is
+ * free, EADDRINUSE if the configured port is in use, and ENODEV if the interface has disappeared
+ * since bind(2).
  */
 bool check_network_is_ours(int error)
 {

@@ -42,7 +42,8 @@ int health_watch_start(struct health_poller *poller, struct health_watch *watch,
 int health_watch_change(struct health_poller *poller, struct health_watch *watch, uint32_t events);
 
 /**
- * Discard the watch's events that were already fetched: they belong to an earlier use of its fd.
+ * Discard the events that epoll has already returned for a watch but that are not dispatched yet.
+ * Call it when a socket is reused, since those events belong to its earlier use.
  */
 void health_watch_forget(struct health_poller *poller, const struct health_watch *watch);
 

@@ -13,13 +13,19 @@
 /* A route query for an address, and the kernel's reply. */
 struct route {
     struct in_addr address;
-    /* RTM_F_FIB_MATCH asks for the address's own route entry, not for the way to reach it. */
+    /*
+     * The query's flags. With RTM_F_FIB_MATCH, the kernel returns the routing table entry that
+     * matches the address, instead of the resolved route.
+     */
     unsigned flags;
     unsigned char type;
     struct ifreq interface; /* Receives the name of the route's interface. */
 };
 
-/* Parse the kernel's reply. `fd` is its socket, whose network namespace has the interface. */
+/*
+ * Parse the kernel's reply to a route query. `fd` is the netlink socket; it is used to look up the
+ * interface's name in the right network namespace.
+ */
 static bool read_route(int fd, const struct nlmsghdr *message, ssize_t size, struct route *route)
 {
     if (size < (ssize_t)NLMSG_LENGTH(sizeof(struct rtmsg)) || message->nlmsg_type != RTM_NEWROUTE ||
@@ -53,7 +59,7 @@ static bool find_route(int fd, struct route *route)
         struct nlmsghdr head;
         char room[4096];
     } answer;
-    /* The kernel answers at once, or not at all. */
+    /* No need to wait: the kernel replies during send(), or not at all. */
     ssize_t size = send(fd, &question, sizeof(question), 0) == sizeof(question)
                        ? recv(fd, &answer, sizeof(answer), MSG_DONTWAIT)
                        : -1;
@@ -87,7 +93,10 @@ static struct settings read_settings(const char *namespace, const char *interfac
     return (struct settings){values[0], values[1], values[2], values[3]};
 }
 
-/* Return whether the kernel drops the replies, and if so write the remedy to `why`. */
+/*
+ * Return whether accept_local or rp_filter makes the kernel drop the replies to a check. If so,
+ * write the sysctl command that fixes it to `why`.
+ */
 static bool judge(const struct route *back, const struct route *there, const char *namespace,
                   char why[CHECK_ERROR_SIZE])
 {

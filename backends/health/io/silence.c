@@ -5,16 +5,21 @@
 #define MS UINT64_C(1000000)
 
 /*
- * A machine reports a closed port at most once a second. The extra 200 ms allow for network delay.
+ * Linux's rate limit lets a machine send one ICMP "port unreachable" error a second. The extra 200
+ * ms allow for network delay.
  */
 #define RATE (1200 * MS)
 
-/* An ICMP error within this time after a datagram may have used up the error for that datagram. */
+/*
+ * If a machine sends an ICMP error for another port within this time after a datagram, its rate
+ * limit may have suppressed the error for that datagram.
+ */
 #define WAY (250 * MS)
 
 /*
- * The interval between retries of a machine's closed ports. It leaves half of the time to the other
- * ports, so that their silence can count.
+ * The interval between retries of a machine's closed UDP ports. These retries use up only half of
+ * the machine's ICMP rate limit, so that the lack of an error for its other ports is still
+ * meaningful.
  */
 #define TURN (2 * RATE)
 
@@ -24,7 +29,7 @@
 struct machine {
     union check_address address;
     uint64_t told; /* when the machine last reported a closed port */
-    uint64_t free; /* the first retry slot that is not booked */
+    uint64_t free; /* The earliest time that is not yet reserved for retrying a closed port. */
     struct machine *next;
 };
 
@@ -59,7 +64,10 @@ static struct machine **bucket_of(struct silences *all, const union check_addres
     return &all->machines[hash % BUCKETS];
 }
 
-/* Find a machine. Also remove those in its bucket that have reported nothing for a while. */
+/*
+ * Look up a machine in the hash table. On the way, evict the other machines in its bucket that have
+ * sent no ICMP error for a while.
+ */
 static struct machine *find(struct silences *all, const union check_address *address, uint64_t now)
 {
     struct machine **at = bucket_of(all, address), *found = NULL;

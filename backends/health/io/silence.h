@@ -1,12 +1,14 @@
 /*
- * Decides when silence shows that a UDP port is open, for checks that require no reply.
+ * Decides when the lack of any response (silence) shows that a UDP port is open, for checks that
+ * require no reply.
  *
  * A closed port is reported by an ICMP error, which may be missing or late:
  *
  * - After a burst of six, a machine sends each peer only one such error a second (Linux,
- *   icmp_ratelimit). So if many ports of one machine are dead, most stay silent. Silence therefore
- *   counts only if the machine has not reported another port at about the same time. A port that is
- *   known to be closed is retried only at a rate that leaves time for the others.
+ *   icmp_ratelimit). So if many ports of one machine are closed, most send no error. Silence
+ *   therefore counts only if the machine has not reported another closed port at about the same
+ *   time. A port that is known to be closed is retried only slowly, so that it does not use up all
+ *   the errors.
  * - A machine that is off is detected only after three seconds, when ARP has got no reply (arp(7)).
  *   Silence therefore counts only after SILENCE_LEAST_MS without an error, however short the
  *   timeout is.
@@ -18,7 +20,7 @@
 
 #include "backends/health/io/check.h"
 
-/** How long a port must have been silent to count as open. */
+/** How long a UDP port must have sent neither a reply nor an ICMP error to count as open. */
 #define SILENCE_LEAST_MS 4000
 
 /** The recent ICMP errors of all machines, shared by all checks. */
@@ -30,9 +32,15 @@ struct silence {
     const union check_address *address;
     uint64_t sent;  /**< When the last datagram was sent (uv_hrtime()). */
     uint64_t since; /**< When the first datagram after the last error was sent, or 0. */
-    uint64_t turn;  /**< When a closed port may be retried, or 0 if no slot is booked. */
-    bool refused;   /**< The last response said that the port is closed. */
-    /** The machine reported another closed port at about the time of the last datagram. */
+    /**
+     * The time that is reserved for the next retry of this closed port, or 0 if none is reserved.
+     */
+    uint64_t turn;
+    bool refused; /**< The last response said that the port is closed. */
+    /**
+     * The lack of an ICMP error proves nothing: the machine reported another closed port at about
+     * the time of the last datagram, and may have hit its rate limit.
+     */
     bool doubtful;
     struct silence *next, **link; /**< Links in the list of recently probed ports. */
 };
@@ -40,7 +48,9 @@ struct silence {
 /** Create the shared state. Return NULL if out of memory. */
 struct silences *silences_new(void);
 
-/** Free the shared state, which may be NULL. All ports must have been forgotten. */
+/**
+ * Free the shared state, which may be NULL. silence_forget() must have been called for all ports.
+ */
 void silences_free(struct silences *all);
 
 /** Record that a machine has reported a closed port. */
@@ -59,9 +69,9 @@ void silence_sent(struct silence *silence);
 void silence_broken(struct silence *silence, bool refused);
 
 /**
- * Return whether the silence so far shows that the port is open.
- * @param[out] wait If not, the milliseconds after which a retry is worthwhile. 0 means at the next
- *     regular run.
+ * Return whether the port has been free of ICMP errors for long enough to count as open.
+ * @param[out] wait If not, the milliseconds after which a retry is worthwhile. 0 means at the
+ *     check's next regular run.
  */
 bool silence_counts(const struct silence *silence, uint64_t *wait);
 

@@ -1,12 +1,12 @@
 /*
- * The TCP connection of a check's run, with optional TLS. Core thread.
+ * The TCP connection of a running health check, with optional TLS. Core thread.
  *
  * Any failure on the connection ends the run: the checker's cancel() is called to close everything,
  * and the run then ends with the error. The job must not be touched after a function has reported
- * that.
+ * that the run has ended.
  *
  * The connection is closed with a reset, so that it does not linger in TIME_WAIT. At thousands of
- * checks a second, that would use up the local ports.
+ * checks a second, TIME_WAIT would use up the local ports.
  */
 #ifndef NORIA_HEALTH_STREAM_H
 #define NORIA_HEALTH_STREAM_H
@@ -17,7 +17,7 @@
 
 /** A connection. It is embedded in a run's state. */
 struct stream {
-    struct health_watch watch; /**< Must be the first member. */
+    struct health_watch watch; /**< Must be the first field. */
     struct tls_session *tls;   /**< NULL until TLS has started. */
     void (*ready)(struct check_job *job);
 };

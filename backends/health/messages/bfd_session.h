@@ -57,7 +57,7 @@ struct bfd_session {
     enum bfd_state state, neighbor_state;
     uint8_t diagnostic, neighbor_diagnostic;
     uint32_t mine, yours;
-    /** The effective value. It is at least a second while the session is not up. */
+    /** The transmit interval in effect. It is at least a second while the session is not up. */
     uint32_t min_tx;
     uint32_t neighbor_min_tx, neighbor_min_rx;
     uint8_t neighbor_multiplier;

@@ -13,7 +13,10 @@
 /** The parser examines only this many bytes of a line. */
 #define HTTP_LINE_SIZE 128
 
-/** The limit in bytes for all lines before the body, and for a line after a chunk of the body. */
+/**
+ * The size limit in bytes for the status line and the headers together, and for the line that
+ * follows a chunk of the body.
+ */
 #define HTTP_HEAD_MAX 307200
 
 /** The part of the response that the parser expects next. */
@@ -35,10 +38,13 @@ struct http_answer {
     unsigned status;   /**< 0 until the status line has been read. */
     const char *fault; /**< A static string that explains HTTP_WRONG. */
     enum http_part part;
-    /** What the headers say about the body's framing. `strange` means that it is unsupported. */
+    /**
+     * How the headers say that the body is delimited: by Content-Length (`sized`), by chunks, or in
+     * an unsupported way (`strange`).
+     */
     bool sized, chunked, strange;
     uint64_t left; /**< The bytes that remain of the body or the chunk. */
-    uint32_t head; /**< The bytes of lines read so far, for HTTP_HEAD_MAX. */
+    uint32_t head; /**< The bytes of header lines read so far, limited by HTTP_HEAD_MAX. */
     uint8_t line_size;
     char line[HTTP_LINE_SIZE];
 };

@@ -15,9 +15,10 @@
 bool octets_unescape(const char *text, unsigned char **octets, size_t *size);
 
 /**
- * Decode hexadecimal digits, among which an x is a wildcard.
- * @param[out] octets The caller frees it. Wildcard digits are 0.
- * @param[out] mask The caller frees it. The significant bits are 1. Pass NULL to forbid wildcards.
+ * Decode a string of hexadecimal digits, in which an 'x' is a wildcard for one digit.
+ * @param[out] octets The decoded bytes, which the caller frees. Wildcard digits are 0.
+ * @param[out] mask A mask of the same size, which the caller frees. Its bits are 1 except under
+ *     wildcards. Pass NULL to forbid wildcards.
  * @return false if the text is malformed, or if out of memory.
  */
 bool octets_from_hex(const char *text, unsigned char **octets, unsigned char **mask, size_t *size);

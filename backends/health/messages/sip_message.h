@@ -35,8 +35,8 @@ enum sip_kind {
 /** A parsed response. */
 struct sip_answer {
     unsigned status; /**< 100 to 699. */
-    bool ours;       /**< The response belongs to the given call. */
-    size_t size;     /**< The size in octets, including the body. */
+    bool ours;   /**< The response matches the call number that was passed to sip_read_answer(). */
+    size_t size; /**< The size in octets, including the body. */
 };
 
 /** Parse the response at the start of `text`. `call` is the request's call number. */

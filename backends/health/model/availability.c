@@ -52,7 +52,7 @@ void availability_begin(struct availability *availability, const struct availabi
     }
 }
 
-/* Return how much of the time after `since` falls into pauses. */
+/* Return for how long the node has been off since the time `since`. */
 static uint64_t paused_since(const struct availability_pauses *pauses, uint64_t since)
 {
     uint64_t sum = 0;

@@ -30,7 +30,7 @@ struct availability {
     uint32_t buckets[AVAILABILITY_BUCKETS];
 };
 
-/** The maximum number of pauses that are remembered. */
+/** The maximum number of pauses (periods when the node was off) that are remembered. */
 #define AVAILABILITY_PAUSES 16
 
 /** The periods when the node was off, which do not count for availability. {0} means none. */
@@ -41,10 +41,14 @@ struct availability_pauses {
     } pauses[AVAILABILITY_PAUSES]; /**< The oldest first. */
 };
 
-/** Append a pause. If the list is full, the oldest pause is dropped. */
+/** Append a period when the node was off. If the list is full, the oldest period is dropped. */
 void availability_pause(struct availability_pauses *pauses, uint64_t begin, uint64_t end);
 
-/** Initialise the record of a service whose state has been `out` ever since monitoring began. */
+/**
+ * Initialise the availability record of a service whose state has not changed since monitoring
+ * began at `since`.
+ * @param out The service has been unavailable all that time.
+ */
 void availability_begin(struct availability *availability, const struct availability_pauses *pauses,
                         uint64_t since, bool out);
 

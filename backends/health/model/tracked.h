@@ -27,7 +27,10 @@ enum tracked_match {
 
 /** The description of a process to look for. */
 struct tracked_process {
-    /** The path that started the process if it contains a '/', otherwise the process name. */
+    /**
+     * The program to look for. If it contains a '/', it is compared with the path that the process
+     * was started by, and otherwise with the process name.
+     */
     char *command;
     size_t count;
     char **parameters;

@@ -26,7 +26,10 @@ struct verdict_check {
 /** Record whether a run has passed. Return whether the state has changed. */
 bool verdict_note(struct verdict_check *check, const struct verdict_rule *rule, bool passed);
 
-/** Return whether recent runs contradict the state, so that the next run should come soon. */
+/**
+ * Return whether the latest runs of a check disagree with its current result. The check should then
+ * be repeated soon.
+ */
 static inline bool verdict_is_changing(const struct verdict_check *check)
 {
     return check->streak > 0;
@@ -38,9 +41,10 @@ struct verdict_count {
 };
 
 /**
- * Combine the checks of a real server into one check result.
+ * Combine the results of a real server's checks into one.
  * @param needed How many checks must pass. 0 means all.
- * @param before The result to keep while the checks are undecided.
+ * @param before The previous combined result. It is kept while too few checks have a result to
+ *     decide.
  */
 enum steering_health verdict_of_checks(const struct verdict_count *count, unsigned needed,
                                        enum steering_health before);
@@ -49,8 +53,9 @@ enum steering_health verdict_of_checks(const struct verdict_count *count, unsign
 #define VERDICT_FLAPS_MAX 16
 
 /**
- * A server flaps after `changes` changes within `window`, until it has been steady for `hold`. The
- * times are in nanoseconds.
+ * The settings of flap detection. A server starts flapping when its check result changes `changes`
+ * times within `window`. It stops flapping when the result has not changed for `hold`. The times
+ * are in nanoseconds.
  */
 struct verdict_flap_rule {
     unsigned changes; /**< At most VERDICT_FLAPS_MAX. 0 disables flap detection. */
@@ -90,9 +95,9 @@ int32_t verdict_ramp(int32_t weight, uint64_t elapsed, uint64_t length);
  * @param health The check result. Pass STEERING_DOWN for a server that awaits its first result
  *     while the quorum is lost.
  * @param weight The configured weight.
- * @param order An operator's order. A server that is forced up counts whatever its check result,
- *     and one that is forced down or draining does not count.
- * @param order_weight The ordered weight, if the order sets a weight.
+ * @param order An operator's override. A server that is forced up counts whatever its check result.
+ *     A server that is forced down or draining does not count.
+ * @param order_weight The weight from the override, if it sets one.
  */
 uint32_t verdict_weight_up(enum steering_health health, uint32_t weight,
                            enum steering_order_kind order, int32_t order_weight);

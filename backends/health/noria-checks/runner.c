@@ -33,7 +33,8 @@ struct check {
     struct check_target target;
     void *parameters;
     uint32_t number, run;
-    uint32_t patience; /* The milliseconds by which a result with nothing new may be delayed. */
+    /* The milliseconds by which a routine pass may be delayed, to batch results. */
+    uint32_t patience;
     bool running, crowded, awaited;
     uint64_t started;
     max_align_t state[]; /* The memory for job.state. */
@@ -54,7 +55,7 @@ struct runner {
     struct ipc_message received, results;
 };
 
-/* Results. */
+/* Sending results to the agent. */
 
 static void send_results(struct runner *runner)
 {
@@ -106,7 +107,10 @@ static void on_ended(struct check_job *job, const struct check_result *result)
     send_within(runner, is_news(check, result) ? TOGETHER_MS : check->patience);
 }
 
-/* Do nothing: the agent does the scheduling, and checkers that call check_again() run there. */
+/*
+ * Do nothing. Only the agent schedules checks, and the checkers that call check_again() never run
+ * in this process.
+ */
 static void on_again(struct check_job *job)
 {
 }
@@ -118,7 +122,7 @@ static void on_crowded(struct check_job *job)
 
 static const struct check_runner callbacks = {on_ended, on_again, on_crowded};
 
-/* Checks. */
+/* Defining, running and removing checks. */
 
 static void on_time_out(struct health_timer *timer)
 {

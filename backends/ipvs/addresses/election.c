@@ -23,7 +23,10 @@
 #define PROBES 3      /* An address is free after this many unanswered probes. */
 #define PAUSE_MS 1000 /* The pause between announcements, and after an answered probe. */
 
-/* How long a member that is not ready leaves a free address to the others before it takes it. */
+/*
+ * How long a member that is not ready to serve waits before it takes a free address, so that a
+ * ready member can take it first.
+ */
 enum { WAIT_NOT_YET_MS = 2500, WAIT_NOT_READY_MS = 4000, WAIT_LAST_MS = 6000 };
 
 /* A virtual server that binds an address. */
@@ -41,18 +44,28 @@ struct seat {
     struct ipvs_address address;
     struct ipvs_address_facts facts;
     struct binder *binders; /* Owned. */
-    bool entered;           /* Entered since the last ipvs_election_decide(). */
-    bool yields; /* One of its virtual servers gives it up when not ready (track-readiness). */
+    /* ipvs_election_enter() was called for it since the last ipvs_election_decide(). */
+    bool entered;
+    /*
+     * One of its virtual servers has track-readiness: the node gives the address up when it is not
+     * ready to serve.
+     */
+    bool yields;
     enum ipvs_title title;
     bool contested; /* Another member has also held the address. */
     bool doubled;   /* This node holds the address, and a neighbour also answers for it. */
-    bool spurned;   /* The member with the gateway has not taken the address, so it stays here. */
     /*
-     * This and `next_packet` are in milliseconds_now() time. 0 means that the address is not free.
+     * The member that is the real servers' gateway has not taken the address, so this node keeps
+     * it.
+     */
+    bool spurned;
+    /*
+     * Since when no member has held the address, or 0 if it is not free. This and `next_packet` are
+     * in milliseconds_now() time.
      */
     int64_t free_since;
     int64_t next_packet;
-    unsigned announcements; /* The number still to be sent. */
+    unsigned announcements; /* The number of announcements still to be sent. */
     unsigned probes;        /* The number of unanswered probes. */
 };
 
@@ -63,7 +76,7 @@ struct ipvs_election {
     json_t *served; /* A set of the virtual servers that have an address on this node, or NULL. */
     struct neighbours neighbours;
     uv_timer_t timer;
-    bool grouped;   /* The node was in a device group at the last review. */
+    bool grouped;   /* The node was in a device group at the last ipvs_election_review(). */
     bool waits;     /* An address needs the timer to keep running. */
     size_t packets; /* The packets sent since the last tick. */
 };
@@ -151,8 +164,9 @@ static void on_heard(void *arg, struct link_address heard, uint64_t mac)
 }
 
 /*
- * Send the next probe, and return whether enough have gone unanswered. A probe that cannot be sent
- * counts as unanswered, so that some member ends up serving.
+ * Send the next ARP or neighbour discovery probe for an address, and return whether enough probes
+ * have gone unanswered to treat it as free. A probe that cannot be sent counts as unanswered,
+ * because otherwise no member might ever take the address.
  */
 static bool is_free_on_link(struct ipvs_election *election, struct seat *seat)
 {
@@ -164,9 +178,9 @@ static bool is_free_on_link(struct ipvs_election *election, struct seat *seat)
 }
 
 /*
- * Probe the link for a duplicate of a held address, which a member with an older version adds
- * without notice. The holder keeps the address, because that member would not announce it, and may
- * not be ready.
+ * Probe the link for a duplicate of an address that this node holds. A member that runs an older
+ * version of Noria adds the address without telling the others. This node keeps the address even
+ * then, because the other member would not announce it on the link, and may not be ready to serve.
  */
 static void look_for_double(struct ipvs_election *election, struct seat *seat, bool mute)
 {
@@ -180,9 +194,13 @@ static void look_for_double(struct ipvs_election *election, struct seat *seat, b
     seat->probes++;
 }
 
-/* Readiness. */
+/* Taking the members' readiness to serve into account. */
 
-/* Whether another member has the real servers' gateway, and the move harms no virtual server. */
+/*
+ * Return whether an address should move to another member, because that member holds the gateway
+ * address of the real servers. This is false if the move would harm any virtual server that uses
+ * the address.
+ */
 static bool is_drawn_away(const struct ipvs_election *election, const struct seat *seat)
 {
     bool drawn = false;
@@ -233,7 +251,10 @@ static int64_t wait_of(const struct ipvs_election *election, const struct seat *
     return wait;
 }
 
-/* Decisions. Each function returns this node's new title to the address: none, claimed, held... */
+/*
+ * The election rules. Each function returns this node's new relation to an address (enum
+ * ipvs_title), such as none, claimed or held.
+ */
 
 static enum ipvs_title defend(struct seat *seat, const struct ipvs_titles *titles)
 {
@@ -254,7 +275,8 @@ static enum ipvs_title contend(struct ipvs_election *election, struct seat *seat
     const enum ipvs_title won = titles->unheard ? IPVS_TITLE_UNCONFIRMED : IPVS_TITLE_HELD;
     const struct binder *first = seat->binders;
     /*
-     * Doubt the claim of a hung agent, which can neither withdraw it nor report its guard's action.
+     * Do not trust another member's report of the address if its agent may be hung. A hung agent
+     * cannot withdraw the report, or say that noria-guard has removed the address.
      */
     const bool doubted = titles->rival && (seat->yields || titles->rival == IPVS_TITLE_CLAIMED) &&
                          readiness_peers(election->agent, first->kind, first->name).unknown;
@@ -303,7 +325,10 @@ static enum ipvs_title choose_title(struct ipvs_election *election, struct seat 
     return IPVS_TITLE_NONE;
 }
 
-/* Decide on all addresses. Return whether this node's title to any of them has changed. */
+/*
+ * Run the election for all addresses. Return whether this node's state (none, claimed, held...) has
+ * changed for any of them.
+ */
 static bool choose_titles(struct ipvs_election *election)
 {
     bool changed = false;
@@ -340,7 +365,10 @@ static void keep_ticking(struct ipvs_election *election)
         uv_timer_start(&election->timer, on_tick, TICK_MS, 0);
 }
 
-/* Send this node's titles to the members. An address counts as claimed until it is removed. */
+/*
+ * Send the other members the addresses that this node holds or claims. An address that it has given
+ * up is still reported as claimed until it is removed from the interface.
+ */
 static void tell_members(const struct ipvs_election *election)
 {
     if (!replica_in_group(election->agent))
@@ -366,7 +394,7 @@ void ipvs_election_review(struct ipvs_election *election)
     keep_ticking(election);
 }
 
-/* The calls that the owner makes in each pass over the addresses. */
+/* The functions that the caller uses in each pass over the addresses. */
 
 static void free_binders(struct binder **binders)
 {
@@ -396,7 +424,10 @@ static struct seat *add_seat(struct ipvs_election *election, const struct ipvs_a
     return seat;
 }
 
-/* Update an address's facts. Once it has left its interface, another member may hold it. */
+/*
+ * Update the kernel state that is recorded for an address. If the address has disappeared from its
+ * interface, this node gives it up, since another member may hold it by now.
+ */
 static void note_facts(struct seat *seat, const struct ipvs_address *address,
                        struct ipvs_address_facts facts)
 {
@@ -417,7 +448,11 @@ bool ipvs_election_enter(struct ipvs_election *election, const struct ipvs_addre
     const bool routed = child_node(server, "announce");
     const char *name = leaf_value(server, "name");
     if (routed && !is_shared(facts))
-        /* No election: the route attracts clients, and the address serves those that still come. */
+        /*
+         * An address that is announced by a route and is not on a shared link needs no election.
+         * The route decides which node gets the clients, and every node keeps the address for any
+         * that still arrive.
+         */
         return true;
     struct seat *seat = find_seat(election, address);
     struct binder *binder = malloc(sizeof *binder + strlen(name) + 1);
@@ -466,7 +501,8 @@ void ipvs_election_placed(struct ipvs_election *election, const struct ipvs_addr
         return;
     if (placed && !seat->facts.placed)
         begin_announcing(seat);
-    election->waits |= seat->facts.placed && !placed; /* the address may be free from now on */
+    /* Keep the timer running, since the address may now be free. */
+    election->waits |= seat->facts.placed && !placed;
     seat->facts.placed = placed;
     announce(election, seat);
 }

@@ -1,14 +1,16 @@
 /*
- * Decides which of a director's bound addresses this node holds, and announces them on the link.
+ * Elects the node that holds each virtual IP address that a director binds to an interface, and
+ * announces this node's addresses on the link.
  *
- * On a shared link, one member of a device group holds an address, and keeps it. A free address
- * goes to the member that claims it first (holders.h), and members that are not ready claim later.
- * While a member is unreachable, the link is first probed for a host that has the address. An
- * address moves with the VRRP gateway of its real servers (agent/readiness/gateways.h).
+ * On a shared link, only one member of a device group holds an address, and it does not give it up
+ * just because another member appears. A free address goes to the member that claims it first
+ * (holders.h). Members that are not ready to serve delay their claims. While a member is
+ * unreachable, the link is first probed for a host that has the address. An address moves to the
+ * member that holds the VRRP gateway address of its real servers (agent/readiness/gateways.h).
  *
- * The owner enters all addresses, calls ipvs_election_decide(), places those that the node holds on
- * their interfaces, reports each with ipvs_election_placed(), and calls ipvs_election_tell(). Core
- * thread.
+ * In each pass, the caller registers all addresses with ipvs_election_enter(), and calls
+ * ipvs_election_decide(). It then adds the addresses that this node holds to their interfaces,
+ * reports each with ipvs_election_placed(), and calls ipvs_election_tell(). Core thread.
  */
 #ifndef NORIA_IPVS_ADDRESSES_ELECTION_H
 #define NORIA_IPVS_ADDRESSES_ELECTION_H
@@ -20,13 +22,19 @@
 
 struct ipvs_election;
 
-/** The owner of an election. All pointers are borrowed. */
+/**
+ * The context and the callback of the code that runs an address election. All pointers are
+ * borrowed.
+ */
 struct ipvs_election_owner {
     struct backend *backend;
     struct ipvs_holders *holders;
     const char *director;
     const char *path; /**< The path of the network namespace, or NULL for the agent's own. */
-    /** Called when a decision has changed. The owner must place the addresses again soon. */
+    /**
+     * Called when this node has won or lost an address. The callee must soon update the addresses
+     * on the interfaces.
+     */
     void (*wake)(void *arg);
     void *arg;
 };
@@ -47,29 +55,48 @@ struct ipvs_election *ipvs_election_begin(const struct ipvs_election_owner *owne
  */
 void ipvs_election_end(struct ipvs_election *election);
 
-/** Enter an address that a virtual server binds. Return false if out of memory. */
+/**
+ * Register an address that a virtual server binds, so that the next ipvs_election_decide() includes
+ * it. Return false if out of memory.
+ */
 bool ipvs_election_enter(struct ipvs_election *election, const struct ipvs_address *address,
                          const struct lyd_node *server, struct ipvs_address_facts facts);
 
-/** Drop the addresses that were not entered since the last call, and decide on the others. */
+/**
+ * Decide for each registered address whether this node should hold it. Addresses that have not been
+ * registered with ipvs_election_enter() since the last call are dropped.
+ */
 void ipvs_election_decide(struct ipvs_election *election);
 
-/** Return whether this node should have an address. True if the address was never entered. */
+/**
+ * Return whether this node should have an address on its interface. This is true for any address
+ * that takes no part in the election.
+ */
 bool ipvs_election_holds(const struct ipvs_election *election, const struct ipvs_address *address);
 
-/** Record whether an address is on its interface. A newly added address is announced. */
+/**
+ * Record whether an address is now on its interface. A newly added address is announced to the
+ * neighbours on the link.
+ */
 void ipvs_election_placed(struct ipvs_election *election, const struct ipvs_address *address,
                           bool placed);
 
-/** Tell the other members and agent/readiness what the node holds and claims. */
+/**
+ * Report to the other members and to agent/readiness which addresses this node holds or has applied
+ * for.
+ */
 void ipvs_election_tell(struct ipvs_election *election);
 
-/** Decide again, because the members' claims or readiness have changed. `election` may be NULL. */
+/**
+ * Repeat the election, because another member has reported new addresses or a change of readiness.
+ * `election` may be NULL.
+ */
 void ipvs_election_review(struct ipvs_election *election);
 
 /**
- * Add an address's services to the list for noria-guard if the address needs guarding, and return
- * whether it does.
+ * Add an address's virtual servers to the list for noria-guard, the program that gives addresses up
+ * while the agent hangs. This is done only if the address has track-readiness set.
+ * @return Whether the address has track-readiness set.
  */
 bool ipvs_election_list_services(const struct ipvs_election *election,
                                  const struct ipvs_address *address, struct guard_list *list);

@@ -18,7 +18,7 @@ struct ipvs_holders {
     struct agent *agent;
     void (*changed)(void *arg);
     void *arg;
-    json_t *own; /* This node's titles, by director. Holds a reference. */
+    json_t *own; /* The addresses that this node holds or claims, by director. Holds a reference. */
     uint32_t self;
     struct holder members[GROUP_MEMBERS_MAX]; /* Sorted by id. */
     size_t count;

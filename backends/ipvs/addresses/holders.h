@@ -1,12 +1,12 @@
 /*
- * Tracks which member of a device group holds which bound address. On the channel RING_ADDRESSES,
- * each member reports the addresses that it holds or claims on shared links. A message lists all of
- * them, by director, with their enum ipvs_title:
+ * Tracks which member of a device group holds which virtual IP address. On the channel
+ * RING_ADDRESSES, each member reports the addresses that it holds or claims on shared links. A
+ * message lists all of them, by director, with their enum ipvs_title:
  *
  *     {"main": {"192.0.2.80": 3}}
  *
- * All members receive the messages in the same order, so they agree on who claimed first. Older
- * versions ignore the channel. Core thread.
+ * All members receive the messages in the same order, so they agree on who claimed an address
+ * first. Older versions of Noria ignore the channel. Core thread.
  */
 #ifndef NORIA_IPVS_ADDRESSES_HOLDERS_H
 #define NORIA_IPVS_ADDRESSES_HOLDERS_H
@@ -18,12 +18,13 @@ struct ipvs_holders;
 struct json_t;
 
 /**
- * How strongly a member holds or claims an address. The higher title wins. The numbers are part of
- * the protocol.
+ * The strength of a member's claim to an address (its title). If two members want the same address,
+ * the higher value wins. The numbers are part of the protocol.
  */
 enum ipvs_title {
     IPVS_TITLE_NONE,
-    IPVS_TITLE_CLAIMED,     /**< The member has not yet added the address to its interface. */
+    /** The member has applied for the address, but has not yet added it to its interface. */
+    IPVS_TITLE_CLAIMED,
     IPVS_TITLE_UNCONFIRMED, /**< The member took the address while some members were unreachable. */
     IPVS_TITLE_HELD,
     IPVS_TITLE_FOREIGN, /**< Another program has added the address, so it stays there. */
@@ -31,13 +32,18 @@ enum ipvs_title {
 
 /** What the members have reported about one address. */
 struct ipvs_titles {
-    enum ipvs_title own;   /**< This node's title, as far as the ring has delivered it. */
-    enum ipvs_title rival; /**< The highest title among the other members. */
-    bool rival_is_senior;  /**< The member with the title `rival` has a lower id than this node. */
-    bool grouped;          /**< There are other members. */
-    bool alone;            /**< No other member is present. */
-    bool unheard;          /**< Another member is absent, or has not reported. */
-    bool mute; /**< A member is present but has not reported, as with an older version. */
+    /** This node's claim, as of its last message that the group has delivered back to it. */
+    enum ipvs_title own;
+    enum ipvs_title rival; /**< The strongest claim among the other members. */
+    /** The member with the claim in `rival` has a lower ID than this node. */
+    bool rival_is_senior;
+    bool grouped; /**< There are other members. */
+    bool alone;   /**< No other member is present. */
+    bool unheard; /**< Another member is absent, or has not reported. */
+    /**
+     * A member is present but has not reported, as happens if it runs an older version of Noria.
+     */
+    bool mute;
 };
 
 /**
@@ -61,8 +67,10 @@ struct ipvs_titles ipvs_holders_of(const struct ipvs_holders *holders, const cha
 void ipvs_holders_forget(struct ipvs_holders *holders, const char *director, const char *address);
 
 /**
- * Send this node's titles for a director to the members, if they have changed.
- * @param titles A JSON object, keyed by address. The function takes the reference.
+ * Send the other members the addresses that this node holds or claims for a director, if they have
+ * changed.
+ * @param titles A JSON object that maps each address to its enum ipvs_title. The function takes
+ *     over the reference.
  */
 void ipvs_holders_tell(struct ipvs_holders *holders, const char *director, struct json_t *titles);
 

@@ -25,8 +25,8 @@
 #define COUNT_MS 1000
 
 /*
- * How long a director must get no packets to count as silent. The kernel updates its counters every
- * two seconds, and this covers two updates.
+ * How long a director must get no client packets for its drain to count as complete. The kernel
+ * updates its counters every two seconds, and this covers two updates.
  */
 #define SILENCE_MS 5000
 
@@ -39,20 +39,21 @@ struct watch {
     uint64_t sum;         /* The packet total at the last count. */
     uint64_t quiet_since; /* When `sum` last changed, in uv_now() time. */
     uint64_t last_count;  /* When the packets were last counted, in uv_now() time. */
-    bool told;            /* The director's silence has been reported. */
+    bool told;            /* It has been reported that the director gets no more packets. */
     struct ipvs_silence_wait progress;
 };
 
 struct ipvs_director_drains {
     struct ipvs_directors *directors;
     struct transactions_follower follower;
-    uv_timer_t timer; /* Runs while there are watches. */
-    uv_mutex_t lock;  /* Guards the watches; the core thread reads without it. */
+    uv_timer_t timer; /* Runs while any director is drained. */
+    uv_mutex_t lock;  /* Guards `watches`. The core thread reads them without it. */
     struct watch *watches;
     size_t count, room;
 
     /*
-     * One director is counted at a time. During a count, the helper thread owns the fields below.
+     * The packets of one director at a time are counted on a helper thread. While that runs, the
+     * helper thread owns the fields below.
      */
     uv_work_t work;
     struct ipvs_engine *engine; /* The director being counted (one reference), or NULL. */
@@ -141,7 +142,10 @@ static void on_counted(uv_work_t *work, int status)
         count_next(&drains->timer);
 }
 
-/* Start the next count. Silent directors are counted less often, as a drain may last for days. */
+/*
+ * Start counting the packets of the next drained director that is due. A director that already gets
+ * no packets is polled less often, as a drain may last for days.
+ */
 static void count_next(uv_timer_t *timer)
 {
     struct ipvs_director_drains *drains = timer->data;
@@ -193,7 +197,7 @@ struct ipvs_silence_wait ipvs_director_drain_progress(struct ipvs_directors *dir
     return progress;
 }
 
-/* The orders. */
+/* Handling the operators' requests to drain and resume a director. */
 
 static bool hold(void *arg, const char *name, const struct order *order, enum order_cause cause)
 {
@@ -205,7 +209,10 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
     return engine;
 }
 
-/* Drop the orders of deleted directors, except "main", which exists even without an entry. */
+/*
+ * Drop the drains of the directors that a commit has deleted. "main" is skipped, because it exists
+ * even if it is not in the configuration.
+ */
 static void forget_deleted(void *arg, const struct change_set *changes)
 {
     struct ipvs_director_drains *drains = arg;
@@ -238,7 +245,10 @@ static bool ends_sooner(const struct order *order, const struct order *than)
     return order->until && (!than->until || order->until < term_end(than->since, than->until));
 }
 
-/* Return whether an order only repeats the active one. Only its owner can change the reason. */
+/*
+ * Return whether a new drain request only repeats the active drain. A new reason counts as a change
+ * only if it comes from the user who started the drain.
+ */
 static bool adds_nothing(const struct order *order, const struct order *held)
 {
     return order->kind == held->kind && order->until == held->until &&
@@ -274,7 +284,10 @@ static enum outcome ask_readiness(struct ipvs_engine *engine, bool drains,
     return DONE;
 }
 
-/* A drain or resume call that waits for the members to report their readiness. */
+/*
+ * A pending drain-director or resume-director call. It waits for the other members to report
+ * whether they are ready to serve.
+ */
 struct giving {
     struct ipvs_directors *directors;
     struct backend_call *call;

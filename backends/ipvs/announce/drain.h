@@ -1,10 +1,10 @@
 /*
- * Draining a whole director: the rpcs, the stored orders, and the wait until no client packets
- * arrive ("silence").
+ * Drains a whole director. This covers the rpcs, the storage of the operators' drain requests
+ * (orders), and the wait until no more client packets arrive.
  *
- * A drained director offers no routes, but keeps forwarding. Its connections move to other
- * directors, so this node never sees them close. The wait therefore counts packets, not
- * connections. Core thread, except that readers may query the state.
+ * A drained director withdraws its routes from the routing daemon, but keeps forwarding. Its
+ * connections move to other directors, so this node never sees them close. The wait therefore
+ * counts packets, not connections. Core thread, except that readers may query the state.
  */
 #ifndef NORIA_IPVS_ANNOUNCE_DRAIN_H
 #define NORIA_IPVS_ANNOUNCE_DRAIN_H
@@ -23,13 +23,13 @@ struct ipvs_silence_wait {
 };
 
 /**
- * Load the stored drain orders, and set directors->orders and directors->director_drains. Call it
- * after the engines are created and before they connect.
+ * Load the stored drains of directors, and set directors->orders and directors->director_drains.
+ * Call it after the directors' engines are created, and before they connect to the kernel.
  * @return false if out of memory. Call ipvs_director_drains_end() in either case.
  */
 bool ipvs_director_drains_begin(struct ipvs_directors *directors);
 
-/** Stop handling drains. The stored orders apply again at the next start. */
+/** Stop handling drains. The stored drains take effect again at the agent's next start. */
 void ipvs_director_drains_end(struct ipvs_directors *directors);
 
 /** Return the progress of a director's drain, or all zero if it is not drained. Any thread. */

@@ -14,7 +14,10 @@
 
 #define REASON_SIZE IPVS_DRAIN_TEXT_SIZE
 
-/* 'noria diagnose' shows the command after the word "run" in these texts as its advice. */
+/*
+ * Mind the word "run" in these texts: 'noria diagnose' extracts the command that follows it, and
+ * shows it as advice.
+ */
 const char *ipvs_announce_explain(struct ipvs_engine *engine, enum ipvs_offer_status status,
                                   const struct ipvs_offer_cause *cause, char text[REASON_SIZE])
 {

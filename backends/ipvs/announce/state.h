@@ -9,18 +9,23 @@
 #include "backends/ipvs/routes/status.h"
 
 /**
- * Add the state of the container "announce", if any, to a reader's copy of a virtual server.
- * @param kernel The virtual server's oper-status, as the reader has found it.
+ * If a virtual server has the container "announce", add that container's state to the data tree
+ * that is being built for a client.
+ * @param kernel The virtual server's oper-status, as this request has read it from the kernel.
  */
 enum outcome ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_node *server,
                                         const char *kernel, struct error *err);
 
-/** Add the routing daemon's sessions and any drain to a reader's copy of the director. */
+/**
+ * Add the routing daemon's sessions, and the drain if there is one, to a director's node in the
+ * data tree that is being built for a client.
+ */
 enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd_node *director,
                                           struct error *err);
 
 /**
- * Return a clause that says why a virtual server's route is not offered: `text` or a static string.
+ * Return a clause that says why a virtual server's route is withheld from the routing daemon. The
+ * result is either `text` or a static string.
  */
 const char *ipvs_announce_explain(struct ipvs_engine *engine, enum ipvs_offer_status status,
                                   const struct ipvs_offer_cause *cause,

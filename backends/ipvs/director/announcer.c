@@ -21,20 +21,30 @@
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define SOON_MS 2 /* a short delay, as notifications come in bursts */
 #define RETRY_MS 5000
-#define CATCH_UP_MS 100 /* how often to check whether this member has caught up */
+/* How often to check whether this member has applied the commits that it missed. */
+#define CATCH_UP_MS 100
 
 struct ipvs_announcer {
     struct ipvs_engine *engine;
     struct ipvs_keeper keeper;
     struct steering_follower follower;
     bool follows;
-    bool off_duty;    /* At the last check, this member was in maintenance or had handed over. */
-    bool lost;        /* IPVS is gone, so the routes have been withdrawn. */
-    bool stale;       /* Offers wait until the node has caught up with its group. */
-    uv_timer_t timer; /* Runs while offers are due for evaluation, or a retry is pending. */
-    uv_async_t doubt; /* Readers use it to wake the core thread. */
-    bool ended;       /* Readers must not signal `doubt` any more. Guarded by the keeper's lock. */
-    struct ipvs_report *drift; /* The routes that the keeper has just restored, or NULL. Owned. */
+    /*
+     * At the last check, this member was in maintenance, or had handed its services over to another
+     * member.
+     */
+    bool off_duty;
+    bool lost; /* IPVS is gone, so the routes have been withdrawn. */
+    /* Routes are withheld until this node has applied the group's commits that it missed. */
+    bool stale;
+    uv_timer_t timer; /* Runs while routes are due for re-evaluation, or a retry is pending. */
+    uv_async_t doubt; /* Other threads signal it to have the core thread recheck a route. */
+    bool ended;       /* Other threads must not signal `doubt` any more. Guarded by keeper.lock. */
+    /*
+     * A report of the routes that were just restored after somebody else had changed them, or NULL.
+     * Owned.
+     */
+    struct ipvs_report *drift;
 };
 
 static void on_timer(uv_timer_t *timer);
@@ -74,7 +84,8 @@ static void apply_routes(struct ipvs_announcer *announcer)
     const bool known = announcer->keeper.known;
     ipvs_keeper_apply(&announcer->keeper);
     if (!known && announcer->keeper.known)
-        soon(announcer); /* offers may have waited for the kernel's routes to be known */
+        /* Re-evaluate the routes that were waiting for the kernel's routes to be read. */
+        soon(announcer);
     if (announcer->drift)
         ipvs_report_repairs(announcer->engine, announcer->drift);
     free(announcer->drift);
@@ -85,9 +96,12 @@ static void apply_routes(struct ipvs_announcer *announcer)
         wake_in(announcer, IPVS_ADMISSION_POLL_MS);
 }
 
-/* Deciding which routes to offer. */
+/* Deciding which routes to offer to the routing daemon. */
 
-/* Return the offer status that the configuration, the orders and the health checks call for. */
+/*
+ * Return whether a virtual server's route should be offered to the routing daemon, or else why not.
+ * This depends on the configuration, the operators' drains and the health checks.
+ */
 static enum ipvs_offer_status status_by_plan(const struct ipvs_announcer *announcer,
                                              const struct lyd_node *server)
 {
@@ -166,14 +180,20 @@ static void ask_for_repair(struct ipvs_engine *engine)
         ipvs_drift_soon(engine->drift);
 }
 
-/* Re-evaluate an offer. `written` says that IPVS was just written, and need not be read. */
+/*
+ * Decide again whether a virtual server's route should be offered to the routing daemon.
+ * @param written The IPVS table was just written, so it need not be read back.
+ */
 static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bool written)
 {
     const struct lyd_node *server = find_server(announcer, offer->name);
     if (!server)
-        return; /* a commit is being rolled back, and ipvs_announcer_after() follows */
+        return; /* A commit is being rolled back. ipvs_announcer_after() will update the route. */
     enum ipvs_offer_status status = status_by_plan(announcer, server);
-    /* After a boot, an outdated configuration must not attract clients. */
+    /*
+     * After a boot, withhold the route until this member has the group's latest configuration, so
+     * that an outdated one does not attract clients.
+     */
     if (status == IPVS_OFFER_OFFERED && replica_may_be_stale(announcer->engine->backend->agent)) {
         status = IPVS_OFFER_WAITING;
         announcer->stale = true;
@@ -184,7 +204,10 @@ static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bo
         status = ipvs_offer_by_readiness(announcer->engine->backend->agent, offer,
                                          announcer->keeper.known);
     const bool asks_again = offer->withheld && status == IPVS_OFFER_WAITING;
-    /* A last-resort offer also depends on the other members' readiness. */
+    /*
+     * A last-resort route is offered only while no other ready member serves, so mark it for
+     * re-evaluation whenever their readiness changes.
+     */
     offer->withheld |= ipvs_offer_is_last_resort(announcer->engine->backend->agent, server);
     if (asks_again && !announcer->keeper.failing)
         wake_in(announcer, IPVS_ADMISSION_POLL_MS);
@@ -202,7 +225,10 @@ static void judge(struct ipvs_announcer *announcer, struct ipvs_offer *offer, bo
     vote(announcer, offer, status);
 }
 
-/* Withdraw a route by the planned state, before IPVS changes. Only judge() ever adds a route. */
+/*
+ * Withdraw a virtual server's route before IPVS is changed, if the new state does not allow the
+ * route. This never adds a route; only judge() does.
+ */
 static void judge_early(struct ipvs_announcer *announcer, struct ipvs_offer *offer,
                         const struct lyd_node *server)
 {
@@ -216,7 +242,7 @@ static bool is_running(const struct ipvs_announcer *announcer)
     return announcer->engine->member && announcer->engine->sock;
 }
 
-/* Following agent/steering: check results and orders. */
+/* Reacting to check results and operators' overrides from agent/steering. */
 
 static void on_changed(void *arg, const char *const *names, size_t count)
 {
@@ -288,9 +314,12 @@ void ipvs_announcer_compared(struct ipvs_announcer *announcer)
     }
 }
 
-/* Following the configuration. */
+/* Reacting to changes of the configuration. */
 
-/* Add or update the offer of a virtual server. If `server` is NULL, remove the offer `name`. */
+/*
+ * Add or update the record of the route that a virtual server announces. If `server` is NULL,
+ * remove the record for the virtual server `name`.
+ */
 static struct ipvs_offer *enter(struct ipvs_announcer *announcer, const char *name,
                                 const struct lyd_node *server)
 {
@@ -314,7 +343,10 @@ static bool announces_here(const struct ipvs_engine *engine, const struct lyd_no
            !strcmp(ipvs_desired_director(server), engine->name);
 }
 
-/* Rebuild the offers of all virtual servers, and read the kernel's routes. */
+/*
+ * Rebuild the route records of all virtual servers from the configuration, and read the kernel's
+ * routes.
+ */
 static void begin_anew(struct ipvs_announcer *announcer)
 {
     const struct ipvs_engine *engine = announcer->engine;
@@ -366,7 +398,7 @@ static void on_timer(uv_timer_t *timer)
     if (stale)
         wake_in(announcer, CATCH_UP_MS);
     ipvs_keeper_ask_again(&announcer->keeper);
-    /* after a failure, reread the kernel's routes, which queues all of them */
+    /* After a failure, reread the kernel's routes, so that every route is checked again. */
     announcer->keeper.meddled |= announcer->keeper.failing;
     if (announcer->keeper.incomplete || !announcer->keeper.known) {
         begin_anew(announcer);
@@ -378,13 +410,16 @@ static void on_timer(uv_timer_t *timer)
     apply_routes(announcer);
 }
 
-/* The entries that a commit changes, as they are either before or after it. */
+/* The configuration entries that a commit changes, in either their old or their new version. */
 struct side {
     const struct entry *const *entries;
     size_t count;
 };
 
-/* Update the offers before IPVS changes. A route stays if its address moves to another server. */
+/*
+ * Update the route records before IPVS changes. A route stays in place if its address moves to
+ * another virtual server.
+ */
 static void prepare(struct ipvs_engine *engine, struct side going, struct side coming)
 {
     struct ipvs_announcer *announcer = engine->announcer;
@@ -415,7 +450,10 @@ void ipvs_announcer_before_undoing(const struct ipvs_part *part)
             (struct side){part->before, part->before_count});
 }
 
-/* Update the entries' offers from running. Return whether any of the entries has "announce". */
+/*
+ * Update the routes of the given virtual servers from the running configuration. Return whether any
+ * of them is configured with "announce".
+ */
 static bool follow_running(struct ipvs_announcer *announcer, const struct entry *const *entries,
                            size_t count)
 {

@@ -1,10 +1,12 @@
 /*
- * A director's announcer maintains the routes of the virtual servers that have "announce".
+ * A director's announcer maintains the kernel routes that a routing daemon announces, for the
+ * virtual servers that are configured with "announce".
  *
- * A route is withdrawn before its service is removed, and added only after IPVS is filled. The
- * announcer follows agent/steering directly, so that it can withdraw routes at once. It also
- * follows the kernel's notifications, to restore routes that others remove. A director without such
- * virtual servers opens no socket here, and follows nothing.
+ * A route is withdrawn before its IPVS service is removed, and added only after the service and its
+ * real servers are in IPVS. The announcer subscribes directly to check results and operators'
+ * overrides (agent/steering), so that it can withdraw routes at once. It also listens to the
+ * kernel's notifications, to restore routes that others remove. A director without such virtual
+ * servers opens no socket here, and subscribes to nothing.
  *
  * Core thread, except that readers may query the state.
  */
@@ -35,14 +37,18 @@ void ipvs_announcer_free(struct ipvs_announcer *announcer);
 void ipvs_announcer_drop(struct ipvs_announcer *announcer);
 
 /**
- * Add all wanted routes and remove stale ones. Call it once IPVS holds the running configuration.
+ * Add all wanted routes and remove stale ones. Call it once the IPVS table matches the running
+ * configuration.
  */
 void ipvs_announcer_reconcile(struct ipvs_announcer *announcer);
 
 /** Withdraw all routes, because the namespace exists but has no IPVS. `announcer` may be NULL. */
 void ipvs_announcer_lose(struct ipvs_announcer *announcer);
 
-/** Re-evaluate the routes of the named virtual servers, after IPVS has applied their steering. */
+/**
+ * Re-evaluate the routes of the named virtual servers. Call it after their new check results and
+ * operators' overrides have been applied to IPVS.
+ */
 void ipvs_announcer_follow(struct ipvs_announcer *announcer, const char *const *names,
                            size_t count);
 
@@ -50,40 +56,50 @@ void ipvs_announcer_follow(struct ipvs_announcer *announcer, const char *const *
 void ipvs_announcer_review(struct ipvs_announcer *announcer);
 
 /**
- * Re-evaluate routes whose services may be missing or back, after a drift check of the IPVS table.
+ * Re-evaluate the routes whose IPVS services may have disappeared or reappeared. Call it after the
+ * IPVS table has been compared with the configuration.
  */
 void ipvs_announcer_compared(struct ipvs_announcer *announcer);
 
-/** Withdraw the routes that a director's part of a commit ends. Call it before IPVS is changed. */
+/**
+ * Withdraw the routes that a commit removes from one director. Call it before IPVS is changed.
+ * @param part The commit's changes for that director.
+ */
 void ipvs_announcer_before(const struct ipvs_part *part);
 
-/** Like ipvs_announcer_before(), but before the part is rolled back. */
+/** Like ipvs_announcer_before(), but for the rollback of the director's changes. */
 void ipvs_announcer_before_undoing(const struct ipvs_part *part);
 
 /**
- * Align the part's routes with running. Call it after a commit succeeds, fails or is rolled back.
+ * Make the routes of the virtual servers in `part` match the running configuration. Call it after a
+ * commit has succeeded, has failed or has been rolled back.
  */
 void ipvs_announcer_after(const struct ipvs_part *part);
 
 /** Re-evaluate the affected routes after a member's readiness or maintenance has changed. */
 void ipvs_announcer_follow_readiness(struct ipvs_announcer *announcer);
 
-/** Return the keeper, which maintains the kernel's routes. Borrowed. Any thread, under its lock. */
+/**
+ * Return the object that maintains the announcer's routes in the kernel. It is borrowed. Any thread
+ * may use it while holding its lock.
+ */
 struct ipvs_keeper *ipvs_announcer_keeper(struct ipvs_announcer *announcer);
 
 /**
- * Return the status of a virtual server's route offer. Any thread.
+ * Return whether a virtual server's route is offered to the routing daemon, or else why not. Any
+ * thread.
  * @param[out] routes The number of its routes in the kernel.
- * @param[out] cause May be NULL.
+ * @param[out] cause Details about the status. May be NULL.
  */
 enum ipvs_offer_status ipvs_announcer_state(struct ipvs_announcer *announcer, const char *name,
                                             size_t *routes, struct ipvs_offer_cause *cause);
 
 /**
- * Report how a reader has found a virtual server in the IPVS table. If that contradicts the route
- * offer, the announcer rereads the table at once, and adjusts the offer. Any thread.
- * @param filled The table has the server's services, with a real server that takes clients.
- * @return Whether the finding contradicts the offer.
+ * Report what a thread that reads the state has found in the IPVS table for a virtual server. If
+ * that contradicts the status of the server's route, the announcer rereads the table at once, and
+ * adds or withdraws the route. Any thread.
+ * @param filled The table has the virtual server's services, with a real server that takes clients.
+ * @return Whether the finding contradicts the route's status.
  */
 bool ipvs_announcer_seen(struct ipvs_announcer *announcer, const char *name, bool filled);
 

@@ -1,6 +1,7 @@
 /*
- * The life cycle of one director, which is an active IPVS engine with periodic drift checks of its
- * table: creating it, following its network namespace, and closing it.
+ * The life cycle of one director: creating it, tracking its network namespace, and closing it. A
+ * director is the IPVS instance of one network namespace. Its table is checked periodically for
+ * changes by others (drift).
  *
  * Core thread.
  */

@@ -20,22 +20,30 @@ struct ipvs_directors {
     struct ipvs_engine **engines; /**< Owned. The director "main" comes first. */
     size_t count;
     size_t room;
-    size_t groups;      /**< How many virtual servers in running are groups. */
+    /** How many virtual servers in the running configuration are groups of several addresses. */
+    size_t groups;
     unsigned unsettled; /**< The last serial number that ipvs_unsettled_note() has returned. */
     bool comparing;     /**< A helper thread is checking one of the directors for drift. */
-    struct serving_follower serving; /**< Is notified of orders on virtual servers. */
-    struct ipvs_steered *steered;    /**< Applies changes of agent/steering to the kernel. Owned. */
-    struct ipvs_drains *drains;      /**< The real servers that are draining. Owned. */
-    struct orders *orders; /**< The orders that drain directors. Owned. Any thread may read them. */
+    /** Subscribes to operators' overrides of whole virtual servers. */
+    struct serving_follower serving;
+    /** Applies check results and operators' overrides (agent/steering) to the kernel. Owned. */
+    struct ipvs_steered *steered;
+    struct ipvs_drains *drains; /**< The real servers that are draining. Owned. */
+    /** The operators' drains of whole directors. Owned. Any thread may read them. */
+    struct orders *orders;
     /** Waits until drained directors get no more packets. Owned. */
     struct ipvs_director_drains *director_drains;
     struct ipvs_filter *filter; /**< The rules in nftables. Owned. */
     /** Reports when the kernel's IPVS module comes or goes. Owned. */
     struct ipvs_family_watch *family;
-    struct ipvs_watch *watch;     /**< Monitors conntrack and the routing daemons. Owned. */
-    struct ipvs_holders *holders; /**< The bound addresses of all members. `watch` owns it. */
+    struct ipvs_watch *watch; /**< Monitors conntrack and the routing daemons. Owned. */
+    /** Which member holds which virtual IP address. `watch` owns it. */
+    struct ipvs_holders *holders;
     atomic_bool applying; /**< A commit is changing the kernel's tables right now. Any thread. */
-    /** Turns an observation into conditions, and publishes them. Constant. */
+    /**
+     * The callback that turns an observation about a director into status conditions, and publishes
+     * them. It never changes.
+     */
     void (*observed)(struct agent *agent, const struct ipvs_observation *observation);
     uv_poll_t mounts; /**< Fires when namespaces are mounted or unmounted. */
     int mounts_file;
@@ -44,7 +52,11 @@ struct ipvs_directors {
 /** Set the configuration that the kernel must match from now on. NULL is ignored. */
 void ipvs_directors_set_running(struct ipvs_directors *directors, const struct snapshot *running);
 
-/** Whether a commit is changing a virtual server of a reader's configuration. Any thread. */
+/**
+ * Return whether a commit is currently changing a virtual server. Any thread.
+ * @param server The virtual server's entry in the configuration snapshot that the caller is
+ *     reading.
+ */
 bool ipvs_directors_are_changing(struct ipvs_directors *directors, const struct entry *server);
 
 /** Report an observation about a director. It replaces the last one of the same topic. */
@@ -64,8 +76,9 @@ bool ipvs_directors_exchange(struct ipvs_directors *directors, struct ipvs_engin
                              struct ipvs_engine *in);
 
 /**
- * Return the name of the director that uses, and will keep using, the same namespace (by id) as
- * `engine`, or NULL. The name is borrowed.
+ * Return the name of another director that uses the same network namespace as `engine`, and that is
+ * not about to leave it. Namespaces are compared by ID. Return NULL if there is none. The name is
+ * borrowed.
  */
 const char *ipvs_directors_in(const struct ipvs_directors *directors,
                               const struct ipvs_engine *engine);

@@ -27,7 +27,8 @@ struct ipvs_drift_counts {
 };
 
 /**
- * Start the periodic drift checks, as the director's policy specifies.
+ * Start comparing the IPVS table with the configuration periodically, at the director's configured
+ * interval.
  * @return To be ended with ipvs_drift_end(). NULL if out of memory.
  */
 struct ipvs_drift *ipvs_drift_begin(struct ipvs_engine *engine);
@@ -41,10 +42,10 @@ void ipvs_drift_end(struct ipvs_drift *drift);
  */
 void ipvs_drift_wait(struct ipvs_drift *drift);
 
-/** Reschedule the drift checks, because the director's policy may have changed. */
+/** Reschedule the drift checks, because the director's configured interval may have changed. */
 void ipvs_drift_schedule(struct ipvs_drift *drift);
 
-/** Run a drift check shortly, regardless of the policy's interval. */
+/** Run a drift check shortly, regardless of the configured interval. */
 void ipvs_drift_soon(struct ipvs_drift *drift);
 
 #endif

@@ -1,6 +1,6 @@
 /*
  * An engine represents the kernel's IPVS in one network namespace: whether it is available, and the
- * operations on it. A director is an engine in use (directors.h).
+ * operations on it. Each director in use has one engine (directors.h).
  *
  * Core thread, except for what is marked as having its own lock.
  */
@@ -44,13 +44,17 @@ struct ipvs_engine {
     bool absent;  /**< The namespace does not exist at present, so there is nothing to change. */
     bool member;  /**< The engine is in the set of directors. */
     bool leaving; /**< A running transaction is removing the engine from the set. */
-    bool preset;  /**< The presets (preset.h) have been handled since the socket was opened. */
+    /**
+     * The agent's default sysctl values (preset.h) have been handled since the socket was opened.
+     */
+    bool preset;
     /**
      * Whether persistent clients of a real server with weight 0 are sent elsewhere. This is the
      * kernel's expire_quiescent_template, as last read. Any thread.
      */
     atomic_bool unties;
-    atomic_uint presets; /**< A bit for each parameter that the agent has set. Any thread. */
+    /** A bit for each sysctl that the agent has set to its own default. Any thread. */
+    atomic_uint presets;
     /** The indexes of the interfaces that the synchronisation daemons run on, or 0 if unknown. */
     int daemon_interfaces[IPVS_ROLES];
     struct ipvs_ledger *ledger; /**< A record of what the agent has put into the table. Owned. */
@@ -59,7 +63,11 @@ struct ipvs_engine {
     struct ipvs_cache *cache;   /**< The last reading of the table; any thread. Owned. */
     struct ipvs_placement *placement; /**< Maintains the virtual addresses. Owned. */
     struct ipvs_announcer *announcer; /**< Maintains the routes. Only directors have it. Owned. */
-    struct guard *guard; /**< Gives up services if the agent dies. Only directors have it. Owned. */
+    /**
+     * The helper process that removes this node's routes and addresses if the agent dies. Only
+     * directors have it. Owned.
+     */
+    struct guard *guard;
     struct ipvs_drift *drift; /**< Checks the table for drift periodically. Owned. */
     uv_timer_t retry;         /**< Runs while the engine is down, or `missing` is not 0. */
     /** The callback of `retry`, which connects the director (director.h). Constant. */
@@ -70,14 +78,15 @@ struct ipvs_engine {
     /** Incremented when the kernel's table is changed outside a transaction. */
     uint64_t generation;
     /**
-     * When the backup daemon has learnt the open connections, in milliseconds_now() time. Any
-     * thread.
+     * The time by which the backup sync daemon will have received the open connections, from
+     * milliseconds_now(). Any thread.
      */
     _Atomic int64_t learnt_at;
     uv_mutex_t lock; /**< Guards the fields below. */
     struct ipvs_status status;
     struct ipvs_drift_counts drift_counts;
-    struct ipvs_outages outages; /**< The outages that the last drift check has found. */
+    /** The services whose real servers all fail to reply, as of the last drift check. */
+    struct ipvs_outages outages;
 };
 
 /** The name of the director that needs no configuration. */
@@ -131,8 +140,8 @@ void ipvs_engine_tell(struct ipvs_engine *engine);
 bool ipvs_engine_is_up(struct ipvs_engine *engine);
 
 /**
- * Return whether a virtual server belongs to this director and is served, as defined by
- * steering_serves(). Any thread.
+ * Return whether a virtual server belongs to this director, and this node currently serves it (see
+ * steering_serves()). Any thread.
  */
 bool ipvs_engine_serves(const struct ipvs_engine *engine, const struct lyd_node *server);
 
@@ -153,8 +162,8 @@ int ipvs_engine_read(struct ipvs_engine *engine, struct ipvs_service_id *ids, si
                      struct ipvs_table *held);
 
 /**
- * Run operations on the kernel's table. Record each in the debug log and the ledger, and note when
- * the kernel's counters started.
+ * Run operations on the kernel's table. Record each in the debug log and in the ledger of what the
+ * agent has put into the table, and note when the kernel's counters started.
  * @return As ipvs_run(). If the engine has lost its socket, nothing is done and ENOTCONN is
  *     returned.
  */

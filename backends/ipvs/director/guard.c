@@ -10,7 +10,10 @@
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/routes/admission.h"
 
-/* Copy a netlink message into a guard request, and free it. A NULL `msg` means out of memory. */
+/*
+ * Copy a netlink message into a request for noria-guard, and free the message. A NULL `msg` means
+ * out of memory.
+ */
 static void copy_request(struct guard_list *list, struct guard_request *request, struct nl_msg *msg)
 {
     if (msg && nlmsg_hdr(msg)->nlmsg_len <= sizeof *request)
@@ -28,7 +31,10 @@ static void add_route(struct guard_list *list, const struct ipvs_routes_key *key
     guard_list_item(list, &item);
 }
 
-/* The guard only removes an address, and never adds it back: a silent member may still hold it. */
+/*
+ * Register an address for noria-guard to remove if the agent hangs. Unlike a route, the address is
+ * never added back, because a member that is not responding may hold it by then.
+ */
 static void add_address(struct guard_list *list, struct nl_msg *deletion)
 {
     struct guard_item item = {.kind = GUARD_NETLINK};

@@ -1,7 +1,8 @@
 /*
- * Finds out from the kernel's connection list how the TCP handshakes with some real servers go. The
- * counters are not enough: they cannot distinguish a repeated SYN from a client's second packet,
- * and do not show the protocol behind a firewall mark.
+ * Finds out from the kernel's connection list whether the TCP handshakes with certain real servers
+ * complete. The IPVS counters are not enough: they cannot distinguish a repeated SYN from a
+ * client's second packet, and do not show the protocol of a service that is defined by a firewall
+ * mark.
  *
  * Any thread except the core thread.
  */
@@ -12,7 +13,10 @@
 
 #include "backends/ipvs/kernel/service.h"
 
-/** The most connections that are read, since the kernel takes longer for each further line. */
+/**
+ * The maximum number of connections to read from the kernel's list. The kernel takes longer for
+ * each further line.
+ */
 #define IPVS_HANDSHAKES_MOST 20000
 
 /** The states of a connection after its handshake. Each has a different timeout. */
@@ -24,15 +28,17 @@ struct ipvs_handshakes {
     struct ipvs_destination_id destination;
     uint32_t half_open;
     /**
-     * For each phase, the longest time until a connection expires, in seconds plus 1. 0 means no
-     * connection. Each packet renews its connection's time.
+     * For each phase, the longest remaining time of any connection until it expires, in seconds
+     * plus 1. 0 means that no connection is in the phase. Each packet restarts its connection's
+     * timer.
      */
     uint32_t expires[IPVS_PHASES];
 };
 
 /**
- * Count the connections of some destinations. The list shows no firewall marks, so a service with a
- * mark gets all connections of its real server that match no other service by address and port.
+ * Count the connections of the given real servers. The kernel's list shows no firewall marks. A
+ * service with a mark is therefore credited with all connections to its real server that match no
+ * other service by address and port.
  * @param list The stream from ipvs_connections_open().
  * @return Whether the whole list was read.
  */

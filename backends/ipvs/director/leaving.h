@@ -1,7 +1,8 @@
 /*
  * Graceful removal of real servers. If a transaction removes a busy real server whose virtual
  * server is configured to drain it, the server stays in the kernel's table with weight 0. From then
- * on, a LEAVE order in agent/steering keeps it there (ipvs_steer(), drains.h). Core thread.
+ * on, a stored override of the kind LEAVE in agent/steering keeps it there while it drains
+ * (ipvs_steer(), drains.h). Core thread.
  */
 #ifndef NORIA_IPVS_LEAVING_H
 #define NORIA_IPVS_LEAVING_H
@@ -19,12 +20,15 @@ struct ipvs_leaver {
     char *address;
     uint16_t port;
     int64_t timeout; /**< The longest wait in seconds. 0 means no limit. */
-    bool ties;       /**< Also wait for the clients that persistence ties to the server. */
-    bool ordered;    /**< The LEAVE order has been given. */
-    struct steering_order before; /**< The server's previous order, for a rollback. */
+    bool ties;    /**< Also wait for the clients that IPVS persistence still sends to the server. */
+    bool ordered; /**< The LEAVE override, which keeps the server while it drains, has been set. */
+    struct steering_order before; /**< The server's previous override, for a rollback. */
 };
 
-/** The draining servers of one director's part of a transaction. {0} is an empty list. */
+/**
+ * The real servers that a transaction removes from one director, but that must drain first. {0} is
+ * an empty list.
+ */
 struct ipvs_leavers {
     struct ipvs_leaver *list; /**< Owned. */
     size_t count;
@@ -40,21 +44,23 @@ bool *ipvs_leaving_mark_desired(const struct ipvs_service *service,
                                 const struct ipvs_service *held);
 
 /**
- * Find the removed real servers that must drain, and keep them in the part's desired table.
- * @param part Already compared with the kernel, with steering applied. Its leavers are replaced.
+ * Find the real servers that a transaction removes but that must drain first, and keep them in
+ * part->desired.
+ * @param part The transaction's changes for one director. It must already have been compared with
+ *     the kernel, with check results and overrides applied. Its `leavers` are replaced.
  * @return false if out of memory.
  */
 bool ipvs_leaving_plan(struct ipvs_part *part);
 
 /**
- * Give the LEAVE order to all leavers. The event loop calls done() for each, once its order is on
- * stable storage.
+ * Set the override LEAVE on each removed real server, so that it stays in the table while it
+ * drains. The event loop calls done() for each server, once its override is on stable storage.
  */
 void ipvs_leaving_order(struct agent *agent, const struct ipvs_leavers *leavers,
                         void (*done)(void *arg, enum outcome outcome, struct error *err),
                         void *arg);
 
-/** Roll back the LEAVE orders, and restore the leavers' previous orders. */
+/** Roll back ipvs_leaving_order(): restore the previous override of each server. */
 void ipvs_leaving_take_back(struct agent *agent, struct ipvs_leavers *leavers);
 
 /** Free the list's contents, and leave it empty. */

@@ -13,51 +13,68 @@
 struct ipvs_part {
     struct ipvs_engine *engine; /**< One reference. */
     /**
-     * The changed entries that were served here. The array is owned, and the entries are borrowed.
+     * The old versions of the changed virtual servers that this director has served. The array is
+     * owned, and the entries are borrowed.
      */
     const struct entry **before;
     size_t before_count;
     size_t before_room;
-    /** The changed entries that will be served here. Ownership is as for `before`. */
+    /**
+     * The new versions of the changed virtual servers that this director will serve. Ownership is
+     * as for `before`.
+     */
     const struct entry **after;
     size_t after_count;
     size_t after_room;
 
-    bool places; /**< A changed entry has or had "bind-address". */
-    bool tuned;  /**< The director's own entry is changed. */
-    /** The director's old entry, if it used this engine. Borrowed. */
+    bool places; /**< A changed virtual server has or had "bind-address". */
+    bool tuned;  /**< The director's own configuration is changed. */
+    /** The director's old configuration, if it used this engine. Borrowed. */
     const struct entry *director_before;
-    /** The director's new entry, if it will use this engine. Borrowed. */
+    /** The director's new configuration, if it will use this engine. Borrowed. */
     const struct entry *director_after;
 
-    bool absent;               /**< The namespace does not exist, so there is nothing to do. */
-    struct ipvs_table desired; /**< The services that the changed entries want after the commit. */
-    /** The kernel's state of the services that the old or new entries name. */
+    bool absent; /**< The namespace does not exist, so there is nothing to do. */
+    /** The IPVS services that the changed virtual servers need after the commit. */
+    struct ipvs_table desired;
+    /**
+     * The kernel's current state of the IPVS services that the changed virtual servers have, before
+     * or after the commit.
+     */
     struct ipvs_table held;
     struct ipvs_operations operations;
     struct ipvs_tuning tuning;
     struct ipvs_leavers leavers; /**< The removed real servers that stay while they drain. */
-    uint64_t generation; /**< The generation of the kernel's table when the plan was made. */
-    uint64_t steering;   /**< The generation of agent/steering when the plan was made. */
+    uint64_t generation; /**< The value of engine->generation when the operations were planned. */
+    /** The change counter of agent/steering when the operations were planned. */
+    uint64_t steering;
 };
 
-/** Add a changed entry that this director has served so far. Return DONE or FAILED. */
+/**
+ * Add the old version of a changed virtual server that this director has served so far. Return DONE
+ * or FAILED.
+ */
 enum outcome ipvs_part_add_before(struct ipvs_part *part, const struct entry *entry,
                                   struct error *err);
 
-/** Add a changed entry that this director is going to serve. Return DONE or FAILED. */
+/**
+ * Add the new version of a changed virtual server that this director is going to serve. Return DONE
+ * or FAILED.
+ */
 enum outcome ipvs_part_add_after(struct ipvs_part *part, const struct entry *entry,
                                  struct error *err);
 
 /**
- * Compare the part with the kernel, and plan its operations. This replaces any earlier plan.
+ * Compare a transaction's changes for one director with the kernel, and plan the IPVS operations.
+ * This replaces any earlier plan.
  * @return REFUSED as for ipvs_desired(), or FAILED if the director is down.
  */
 enum outcome ipvs_part_plan(struct ipvs_part *part, struct error *err);
 
 /**
- * Apply the plan. It is first made again if the table, check results or orders have changed
- * meanwhile. On failure, the completed operations are rolled back.
+ * Run the planned IPVS operations. They are first planned again if the kernel's table, the check
+ * results or the operators' overrides have changed meanwhile. On failure, the completed operations
+ * are rolled back.
  * @return DONE or FAILED.
  */
 enum outcome ipvs_part_apply(struct ipvs_part *part, struct error *err);
@@ -71,7 +88,7 @@ size_t ipvs_part_take_back(struct ipvs_part *part, struct error *err);
 /** Return whether the kernel's table has been changed since the plan was made. */
 bool ipvs_part_is_stale(const struct ipvs_part *part);
 
-/** Free what a part owns, and empty it. */
+/** Free the contents of a struct ipvs_part, and leave it empty. */
 void ipvs_part_clear(struct ipvs_part *part);
 
 #endif

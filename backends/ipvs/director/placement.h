@@ -19,10 +19,11 @@ struct ipvs_placement;
 /** The state of a virtual address. Higher values are worse. */
 enum ipvs_placed {
     IPVS_PLACED,
-    IPVS_PRESENT,   /**< Another program has added the address. */
-    IPVS_ELSEWHERE, /**< The address is left to another member (../addresses/election.h). */
-    IPVS_UNLINKED,  /**< Like IPVS_ELSEWHERE, and the local interface has no carrier. */
-    IPVS_WAITING,   /**< The address waits for its interface to appear. */
+    IPVS_PRESENT, /**< Another program has added the address. */
+    /** Another member of the device group is to hold the address (../addresses/election.h). */
+    IPVS_ELSEWHERE,
+    IPVS_UNLINKED, /**< Like IPVS_ELSEWHERE, and the local interface has no carrier. */
+    IPVS_WAITING,  /**< The address waits for its interface to appear. */
     IPVS_FAILED,
     IPVS_UNKNOWN, /**< The director is down. */
 };
@@ -30,21 +31,28 @@ enum ipvs_placed {
 /** Return whether an entry has addresses to put on interfaces ("bind-address"). */
 bool ipvs_places(const struct entry *entry);
 
-/** Create the address placement of an engine. Return NULL if out of memory. */
+/**
+ * Create the object that puts an engine's virtual addresses on interfaces. Return NULL if out of
+ * memory.
+ */
 struct ipvs_placement *ipvs_placement_new(struct ipvs_engine *engine);
 
 /** Close the sockets, because the namespace or the engine has gone. The addresses stay. */
 void ipvs_placement_drop(struct ipvs_placement *placement);
 
-/** Leave the election of address holders. Call it when the engine ends. */
+/**
+ * Stop taking part in the election of which member holds each address. Call it when the engine
+ * ends.
+ */
 void ipvs_placement_end(struct ipvs_placement *placement);
 
 /** Decide again which addresses to hold, after the members' addresses or readiness have changed. */
 void ipvs_placement_review(struct ipvs_placement *placement);
 
 /**
- * List the addresses that the guard must remove if the agent dies.
- * @param add Called with each deletion request, which may be NULL. It frees the request.
+ * List the addresses that noria-guard must remove if the agent dies.
+ * @param add Called with the netlink request that deletes each address. The request may be NULL.
+ *     The callback frees it.
  */
 void ipvs_placement_list_guarded(const struct ipvs_placement *placement, struct guard_list *list,
                                  void (*add)(struct guard_list *list, struct nl_msg *deletion));
@@ -53,15 +61,15 @@ void ipvs_placement_list_guarded(const struct ipvs_placement *placement, struct 
 void ipvs_placement_free(struct ipvs_placement *placement);
 
 /**
- * Check that a configuration's addresses could be placed on a director.
- * @return REFUSED if two virtual servers place the same address differently.
+ * Check that a configuration's virtual addresses could be put on a director's interfaces.
+ * @return REFUSED if two virtual servers bind the same address with different settings.
  */
 enum outcome ipvs_placement_check(const struct ipvs_engine *engine, const struct snapshot *after,
                                   struct error *err);
 
 /**
- * Add the addresses that running wants on this director, and remove the agent's other addresses. An
- * address whose interface is missing is added when the interface appears.
+ * Add the addresses that the running configuration binds on this director, and remove the agent's
+ * other addresses. An address whose interface is missing is added when the interface appears.
  * @return FAILED with the path of an address that the kernel rejects. The others are still added.
  */
 enum outcome ipvs_placement_reconcile(struct ipvs_placement *placement, struct error *err);

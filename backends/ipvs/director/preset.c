@@ -18,7 +18,9 @@
 
 #define MARK_SIZE 96
 
-/* The file that records where presets were made. */
+/*
+ * Get the path of the file that records that this director's default sysctl values have been set.
+ */
 
 static void path_of(const struct ipvs_engine *engine, char path[PATH_MAX])
 {
@@ -26,9 +28,9 @@ static void path_of(const struct ipvs_engine *engine, char path[PATH_MAX])
 }
 
 /*
- * Make a mark that identifies this IPVS instance among all others since boot. The netlink family's
- * number changes when the module is reloaded. Before Linux 5.14 a namespace has no cookie, and its
- * inode has to do.
+ * Build a string that identifies this IPVS instance among all others since boot. It has the
+ * namespace's cookie, its inode, and the netlink family's number, which changes when the module is
+ * reloaded. Before Linux 5.14 a namespace has no cookie, so only the inode identifies it.
  */
 static void make_mark(const struct ipvs_engine *engine, char mark[MARK_SIZE])
 {
@@ -76,7 +78,10 @@ static void write_mark(const char *path, const char *mark, unsigned presets)
 
 /* Setting the parameters. */
 
-/* Return whether a parameter may get its preset: it is not configured, and at its default. */
+/*
+ * Return whether the agent may set a sysctl to its own default (preset). It may if the sysctl is
+ * not configured, and still has the kernel's default value.
+ */
 static bool is_free(const struct ipvs_settings *held, const struct ipvs_settings *configured,
                     size_t parameter)
 {
@@ -99,7 +104,7 @@ static void log_result(const struct ipvs_engine *engine, const struct ipvs_param
                    engine->name, one->name, one->preset, one->without);
 }
 
-/* Set one parameter to its preset, and return whether that worked. */
+/* Set one sysctl to the agent's default value, and return whether that worked. */
 static bool set(struct ipvs_engine *engine, const struct ipvs_settings *held, size_t parameter)
 {
     const struct ipvs_parameter *one = &ipvs_parameters[parameter];
@@ -114,7 +119,10 @@ static bool set(struct ipvs_engine *engine, const struct ipvs_settings *held, si
     return !error;
 }
 
-/* Apply all due presets, and set a bit in `presets` for each. Return false if any has failed. */
+/*
+ * Set the agent's default value for each sysctl that nobody else has set, and set its bit in
+ * `presets`. Return false if any has failed.
+ */
 static bool set_all(struct ipvs_engine *engine, unsigned *presets)
 {
     struct ipvs_settings held = {0}, configured = {0};
@@ -143,7 +151,9 @@ void ipvs_preset(struct ipvs_engine *engine)
     engine->preset = true;
     path_of(engine, path);
     make_mark(engine, mark);
-    /* After a failure no mark is written, so the next start tries again. */
+    /*
+     * After a failure the record file is not written, so that the agent's next start tries again.
+     */
     if (!read_mark(path, mark, &presets) && set_all(engine, &presets))
         write_mark(path, mark, presets);
     atomic_store(&engine->presets, presets);

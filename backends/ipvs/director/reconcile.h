@@ -8,8 +8,8 @@
 #include "backends/ipvs/director/engine.h"
 
 /**
- * Compute the table that a configuration wants of an engine, without what the kernel cannot do. Any
- * thread.
+ * Compute the IPVS table that an engine should have according to a configuration. Anything that the
+ * kernel does not support is left out. Any thread.
  * @param log Whether to log what is left out.
  * @param desired The table to add to. It borrows from the snapshot.
  * @return false if out of memory.
@@ -27,8 +27,8 @@ bool ipvs_engine_withdraw(struct ipvs_engine *engine, const struct entry *entry)
 /**
  * Make the kernel match the running configuration, and set engine->missing. A service that the
  * kernel rejects does not affect the others. The engine must have a socket. Core thread.
- * @param[out] listed Set if the kernel's listing was relied on. It does not show everything, so a
- *     full comparison must follow soon.
+ * @param[out] listed Set if the comparison relied on the kernel's summary listing of the table.
+ *     That listing omits some details, so a full comparison must follow soon.
  * @return 0, or the errno of a failed read. Also 0 if the engine has lost its socket while writing,
  *     and is therefore down.
  */

@@ -9,8 +9,8 @@
 #include "backends/ipvs/model/difference.h"
 #include "base/clock.h"
 
-#define TOLD_IN_ALARM 10 /* the most differences that an alarm names */
-#define TOLD_IN_LOG 100  /* the most differences of one report that are logged */
+#define TOLD_IN_ALARM 10 /* The maximum number of differences that an alarm names. */
+#define TOLD_IN_LOG 100  /* The maximum number of differences of one report that are logged. */
 
 void ipvs_report_clear(struct ipvs_report *report)
 {
@@ -56,8 +56,8 @@ void ipvs_report_operation(struct ipvs_engine *engine, struct ipvs_report *repor
 }
 
 /*
- * Publish the differences, and then clear the condition if all are repaired.
- * @param stays Earlier differences remain, so the condition is not cleared.
+ * Raise the alarm for the differences in a report, and clear it again if all are repaired.
+ * @param stays Earlier differences remain, so the alarm is not cleared.
  */
 static void tell(struct ipvs_engine *engine, const struct ipvs_report *report, bool foreign,
                  bool repair, bool stays)

@@ -34,7 +34,10 @@ void ipvs_report_clear(struct ipvs_report *report);
 void ipvs_report_add(struct ipvs_engine *engine, struct ipvs_report *report, bool foreign,
                      const char *text, bool repaired);
 
-/** Add the difference that an operation was to repair. Its result says whether it did. */
+/**
+ * Add to a report the difference that an IPVS operation was meant to repair. The operation's result
+ * determines whether it is reported as repaired.
+ */
 void ipvs_report_operation(struct ipvs_engine *engine, struct ipvs_report *report,
                            const struct ipvs_operation *operation);
 
@@ -46,13 +49,16 @@ void ipvs_report_comparison(struct ipvs_engine *engine, const struct ipvs_report
                             bool repair);
 
 /**
- * Publish drift that was found and repaired outside a comparison: raise the alarm, and clear it.
+ * Publish differences that were found and repaired outside the periodic comparison. The drift alarm
+ * is raised, and then cleared at once.
  */
 void ipvs_report_repairs(struct ipvs_engine *engine, const struct ipvs_report *report);
 
 /**
- * Report the drift that was undone by operations which ran for another reason.
- * @param start The agent has only just found the table, so the drift counters are not increased.
+ * Report changes by others (drift) that were undone as a side effect of operations that ran for
+ * another reason.
+ * @param start This is the agent's first look at the table, so the drift counters are not
+ *     increased.
  */
 void ipvs_report_undone(struct ipvs_engine *engine, const struct ipvs_operations *operations,
                         bool start);

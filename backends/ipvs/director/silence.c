@@ -10,39 +10,58 @@
 #include "base/array.h"
 #include "base/milliseconds.h"
 
-/* Unanswered connections that make a nat server silent. A single reply may still be on its way. */
+/*
+ * A nat real server counts as not replying after this many unanswered connections. One is not
+ * enough, since its reply may still be on the way.
+ */
 #define ENOUGH 3
-/* The threshold with dr or tun is higher, because a port scan looks like silence. */
+/*
+ * The threshold of unanswered connections for dr and tun. It is higher, because with these methods
+ * a port scan looks like unanswered connections.
+ */
 #define ENOUGH_DIRECT 8
-#define NAMED 5 /* the most real servers that the alarm names */
+#define NAMED 5 /* The maximum number of real servers that the alarm names. */
 
-/* After this many comparisons without a new connection, a server does not count as silent. */
+/*
+ * After this many checks without a new connection, a real server is no longer reported as not
+ * replying.
+ */
 #define IDLE_MOST 5
 
-/* The most SYNs that a client sends for a connection, and the largest SYN in octets, with IPv6. */
+/*
+ * The maximum number of SYNs that a client sends for one connection, and the maximum size of a SYN
+ * packet in bytes, including an IPv6 header.
+ */
 #define SYNS_MOST 12
 #define SYN_SIZE 84
 
-#define DOUBTS_MOST 256 /* The most destinations that are looked up in the connection list. */
-#define ROUNDING 2      /* seconds by which two readings of one expiry may differ */
+/* The maximum number of real servers to look up in the kernel's connection list. */
+#define DOUBTS_MOST 256
+#define ROUNDING 2 /* The seconds by which two readings of the same expiry time may differ. */
 
-/* The counters of a destination at one comparison, and what they suggest. */
+/*
+ * The counters of a real server at one periodic check, and what they suggest about whether it
+ * replies.
+ */
 struct ipvs_hearing {
     struct ipvs_handshakes listed;
     uint64_t connections, heard, packets, bytes;
-    uint64_t unanswered; /* connections since the last sign of a reply */
-    unsigned idle;       /* comparisons since the last new connection */
+    uint64_t unanswered; /* The number of new connections since the last sign of a reply. */
+    unsigned idle;       /* The number of checks since the last new connection. */
     bool nat;
-    bool like_syns; /* all packets since the last comparison may have been SYNs */
-    bool only_syns; /* the connection list confirms `like_syns` */
+    bool like_syns; /* All packets since the last check may have been SYNs. */
+    bool only_syns; /* The kernel's connection list confirms `like_syns`. */
     /*
-     * In seconds: when the destination's last connection of each phase expires, and when any of
-     * these deadlines last moved.
+     * `deadlines` has, for each TCP phase, the time at which the real server's last connection in
+     * that phase expires. `renewed` is when any of those times last advanced. Both are in seconds.
      */
     int64_t deadlines[IPVS_PHASES], renewed;
 };
 
-/* Compare two hearings by their first member, which is a struct ipvs_handshakes. */
+/*
+ * Compare two struct ipvs_hearing by service and destination. Both keys are in the first field, a
+ * struct ipvs_handshakes.
+ */
 static int compare(const void *a, const void *b)
 {
     const struct ipvs_handshakes *one = a, *other = b;
@@ -79,7 +98,10 @@ uint64_t ipvs_silence_heard(const struct ipvs_service *service)
     return heard;
 }
 
-/* Compute a destination's new hearing. A change of its forwarding method resets `unanswered`. */
+/*
+ * Compute a real server's new counters, and compare them with the previous ones. A change of its
+ * forwarding method resets `unanswered`.
+ */
 static struct ipvs_hearing hear(const struct ipvs_silence *before,
                                 const struct ipvs_service *service,
                                 const struct ipvs_destination *destination)
@@ -92,9 +114,14 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
                                .heard = count_heard(destination),
                                .nat = destination->method == IP_VS_CONN_F_MASQ};
     const struct ipvs_hearing *last = find(before, service, destination);
-    if (!last || last->connections > now.connections) /* the counters were reset */
+    /* The server is new, or its counters were reset. */
+    if (!last || last->connections > now.connections)
         last = &beginning;
-    /* nat establishes no connection without replies, so active ones stem from another method. */
+    /*
+     * Detect a change of the forwarding method. Without earlier counters, active connections on a
+     * nat server are taken as a sign of one: nat cannot establish a connection without replies, so
+     * they may come from an earlier method.
+     */
     const bool changed = last == &beginning ? now.nat && destination->active : now.nat != last->nat;
     if (!changed && now.heard == last->heard)
         now.unanswered = last->unanswered + now.connections - last->connections;
@@ -109,7 +136,10 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
     return now;
 }
 
-/* Compute the hearings of all destinations into `next`. Return false if out of memory. */
+/*
+ * Compute the new counters of all real servers, and store them in `next`. Return false if out of
+ * memory.
+ */
 static bool hear_all(const struct ipvs_silence *before, const struct ipvs_table *held,
                      struct ipvs_silence *next)
 {
@@ -135,7 +165,10 @@ static bool is_unanswered(const struct ipvs_hearing *hearing)
     return hearing->unanswered >= (hearing->nat ? ENOUGH : ENOUGH_DIRECT);
 }
 
-/* Return whether no connection past its handshake has had a packet lately. `now` is in seconds. */
+/*
+ * Return whether all of a real server's connections that have completed their handshake have been
+ * idle lately. `now` is in seconds.
+ */
 static bool others_rest(struct ipvs_hearing *hearing, int64_t now)
 {
     for (size_t i = 0; i < IPVS_PHASES; i++) {
@@ -170,11 +203,15 @@ static void settle_doubts(const char *path, const struct ipvs_table *held,
         if (others_rest(hearing, milliseconds_now() / 1000))
             hearing->only_syns = hearing->like_syns && hearing->listed.half_open >= ENOUGH_DIRECT;
         else
-            hearing->like_syns = false; /* earlier attempts prove nothing until a new one comes */
+            /* Other connections are active, so ignore the earlier SYNs until a new one arrives. */
+            hearing->like_syns = false;
     }
 }
 
-/* A service with a firewall mark may carry UDP, so it also needs half-open TCP connections. */
+/*
+ * Return whether a real server does not reply to its clients. A service with a firewall mark may
+ * carry UDP, which needs no reply, so there the server must also have half-open TCP connections.
+ */
 static bool is_silent(const struct ipvs_hearing *hearing)
 {
     return hearing->only_syns ||
@@ -192,7 +229,10 @@ static void add(const struct ipvs_hearing *hearing, struct ipvs_silent *silent)
                  ipvs_service_text(&hearing->listed.service, other));
 }
 
-/* Add a service's silent servers to `next`, and an outage if all are. false means out of memory. */
+/*
+ * Add a service's real servers that do not reply to `next`. If none of its servers with a weight
+ * replies, also add an outage. Return false if out of memory.
+ */
 static bool sum_up(const struct ipvs_service *service, struct ipvs_silence *next)
 {
     const size_t nat = next->nat.count, direct = next->direct.count;
@@ -219,7 +259,7 @@ static bool sum_up(const struct ipvs_service *service, struct ipvs_silence *next
     return true;
 }
 
-/* Compare two outages by their first member, which is the service's id. */
+/* Compare two outages by their first field, which is the service's ID. */
 static int compare_outages(const void *a, const void *b)
 {
     return ipvs_service_compare(a, b);

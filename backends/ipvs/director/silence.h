@@ -10,11 +10,17 @@
 #include "backends/ipvs/kernel/service.h"
 #include "backends/ipvs/model/observation.h"
 
-/** A service whose real servers are all silent, apart from those that take no clients. */
+/**
+ * A service in which no real server replies to clients. Real servers with weight 0 are not
+ * considered.
+ */
 struct ipvs_outage {
     struct ipvs_service_id service;
     uint64_t heard; /**< The value of ipvs_silence_heard() when the outage was found. */
-    /** Clients are repeating their SYNs, so ipvs_silence_heard() rises despite the outage. */
+    /**
+     * Clients are retransmitting their SYNs, so ipvs_silence_heard() keeps rising despite the
+     * outage.
+     */
     bool repeated;
 };
 
@@ -24,18 +30,22 @@ struct ipvs_outages {
     size_t count, room;
 };
 
-/** The silent real servers of a table, and the counters of the last comparison. Starts as {0}. */
+/**
+ * The real servers of a table that do not reply to clients (are silent), and the counters from the
+ * last check. Initialise it with {0}.
+ */
 struct ipvs_silence {
-    struct ipvs_silent nat, direct; /**< By forwarding method. `direct` covers dr and tun. */
-    struct ipvs_outages outages;    /**< The caller may take ownership of them. */
+    /** The silent servers by forwarding method. `direct` covers dr and tun. */
+    struct ipvs_silent nat, direct;
+    struct ipvs_outages outages; /**< The caller may take ownership of them. */
     /** The counters of each destination that has had connections, sorted. Owned. */
     struct ipvs_hearing *hearings;
     size_t hearing_count;
 };
 
 /**
- * Find the silent real servers. Only TCP and SCTP count, as only they require a reply. Call it on
- * one thread at a time, and not on the core thread.
+ * Find the real servers that do not reply to their clients. Only TCP and SCTP count, as only they
+ * require a reply. Call it on one thread at a time, and not on the core thread.
  * @param path The path of the namespace, or NULL.
  * @param held The table as read from the kernel, with its counters.
  * @param silence The result of the last call, which is updated. If out of memory, it is unchanged.
@@ -46,7 +56,10 @@ void ipvs_silence_find(const char *path, const struct ipvs_table *held,
 /** Free the contents of `silence`, and leave it empty. */
 void ipvs_silence_clear(struct ipvs_silence *silence);
 
-/** Return a packet count that stays constant while all real servers of a service are silent. */
+/**
+ * Return the number of a service's packets that show that a real server has replied. It stays
+ * constant while no real server replies.
+ */
 uint64_t ipvs_silence_heard(const struct ipvs_service *service);
 
 /** Return the outage of a service (borrowed), or NULL. */

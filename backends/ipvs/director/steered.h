@@ -1,8 +1,8 @@
 /*
- * Applies steering (check results and orders, see agent/steering) to the desired table. Real
- * servers that are down or disabled are left out, and weights are replaced. Removed real servers
- * stay while they drain, and sorry servers take over if the quorum is lost. This file also has the
- * pass that writes a change of steering to the kernel.
+ * Adjusts the desired IPVS table for health check results and operators' overrides (together called
+ * steering, see agent/steering). Real servers that are down or disabled are left out, and weights
+ * are replaced. Removed real servers stay while they drain, and sorry servers take over if the
+ * quorum is lost. This file also writes changes of steering to the kernel.
  *
  * Core thread.
  */
@@ -19,7 +19,7 @@ struct ipvs_operations;
 struct ipvs_steered;
 
 /**
- * Apply steering to the desired table of an engine. Any thread.
+ * Adjust an engine's desired table for health check results and operators' overrides. Any thread.
  * @param desired The table from ipvs_desired(). It is changed in place.
  * @param held The kernel's state of these services. Its destinations get sorted.
  * @return false if out of memory.
@@ -28,8 +28,9 @@ bool ipvs_steer(const struct ipvs_engine *engine, struct ipvs_table *desired,
                 struct ipvs_table *held);
 
 /**
- * If drift is only reported and not repaired, drop the operations that would undo others' changes.
- * Such a change stays until a commit touches it. Core thread.
+ * If the director is configured only to report changes by others, and not to repair them, drop the
+ * operations that would undo such changes. Such a change stays until a commit touches it. Core
+ * thread.
  */
 void ipvs_leave_to_others(const struct ipvs_engine *engine, struct ipvs_operations *operations);
 
@@ -37,18 +38,20 @@ void ipvs_leave_to_others(const struct ipvs_engine *engine, struct ipvs_operatio
 const struct entry *ipvs_steered_entry(const struct ipvs_directors *directors, const char *name);
 
 /**
- * Start following agent/steering. Each change reconciles only the virtual servers that it concerns,
- * and large numbers of them are spread over several event loop iterations. A pass that changes a
- * director increments engine->generation, so that an earlier plan is made again.
+ * Start applying changes of check results and operators' overrides (agent/steering) to the kernel.
+ * Each change reconciles only the virtual servers that it concerns, and large numbers of them are
+ * spread over several event loop iterations. Changing a director's table increments
+ * engine->generation, so that a pending transaction plans its operations again.
  * @return To be ended with ipvs_steered_end(). NULL if out of memory.
  */
 struct ipvs_steered *ipvs_steered_begin(struct ipvs_directors *directors);
 
-/** Stop following agent/steering. `steered` may be NULL. */
+/** Stop applying changes from agent/steering. `steered` may be NULL. */
 void ipvs_steered_end(struct ipvs_steered *steered);
 
 /**
- * Make the kernel match running and steering for some virtual servers.
+ * Make the kernel match the running configuration, the check results and the operators' overrides,
+ * for some virtual servers.
  * @param names Virtual servers that are not configured, or not served, are skipped.
  * @return The number of failed operations, which are logged and retried soon. -1 if the table of
  *     any of the directors could not be read.

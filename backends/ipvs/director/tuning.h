@@ -17,7 +17,10 @@ struct ipvs_socket;
 
 /** A planned change of an engine's settings. {0} changes nothing. */
 struct ipvs_tuning {
-    /** The director's new or old node, for error messages. Borrowed. */
+    /**
+     * The director's YANG node, from the new or the old configuration, for error messages.
+     * Borrowed.
+     */
     const struct lyd_node *node;
     bool planned;                /**< `held` and `target` are valid. */
     struct ipvs_settings held;   /**< The kernel's settings before the change. */
@@ -57,7 +60,7 @@ enum outcome ipvs_tuning_take_back(const struct ipvs_tuning *tuning, struct ipvs
  */
 bool ipvs_tuning_configured(const struct ipvs_engine *engine, struct ipvs_settings *settings);
 
-/** Reread the kernel's parameters to update ipvs_engine.unties. */
+/** Reread the sysctl expire_quiescent_template, and cache it in engine->unties. */
 void ipvs_tuning_look(struct ipvs_engine *engine);
 
 /** Free the contents of a plan, and leave it empty. */
@@ -82,7 +85,8 @@ void ipvs_tuning_compare(struct ipvs_engine *engine, bool repair,
                          void (*tell)(void *arg, const char *difference, bool repaired), void *arg);
 
 /**
- * Add the kernel's current settings to a reader's node. Any thread.
+ * Add the kernel's current settings to a director's node in the data tree that is being built for a
+ * client. Any thread.
  * @param sock A socket of the engine's pool.
  * @param[out] error The socket's errno, or 0.
  */

@@ -15,9 +15,12 @@
 #include "backends/ipvs/model/group.h"
 #include "base/array.h"
 
-#define TRIES 16 /* How many marks are tried in a row if other services already use them. */
+#define TRIES 16 /* The most attempts to find firewall marks that no other service uses. */
 
-/* The service of a way: it routes a check through one real server. */
+/*
+ * Return whether a service belongs to a "way": a firewall mark that routes health checks through
+ * the virtual address to one real server.
+ */
 
 bool ipvs_is_way(const struct ipvs_service *service)
 {
@@ -36,7 +39,8 @@ void ipvs_way_service(const struct ipvs_service *model, const struct ipvs_destin
         .node = model->node,
     };
     /*
-     * Reuse the scheduler, whose module is loaded. With one destination, all schedulers act alike.
+     * Copy the virtual server's scheduler, since its kernel module is already loaded. With one
+     * destination, all schedulers act alike.
      */
     strcpy(service->scheduler, model->scheduler);
     *destination = *to;
@@ -57,9 +61,9 @@ size_t ipvs_ways_leave_out(struct ipvs_table *held)
     return all - kept;
 }
 
-/* Updating some ways in one director. */
+/* Updating the firewall-mark services that carry health checks ("ways") in one director. */
 
-/* The state of one update of a director's ways. */
+/* The working state of one update of the services that carry a director's health checks. */
 struct pass {
     struct ipvs_engine *engine;
     struct ipvs_table models; /* The services of the virtual servers. */
@@ -80,7 +84,10 @@ static bool add_ids(struct ipvs_ids *ids, uint32_t mark)
     return true;
 }
 
-/* Find a way's real server among the destinations of its virtual server, or return NULL. */
+/*
+ * Find the real server that `way` sends health checks to among the destinations of the virtual
+ * server's service `model`. Return NULL if it is not there.
+ */
 static const struct ipvs_destination *destination_of(const struct ipvs_service *model,
                                                      const struct way *way)
 {
@@ -109,7 +116,10 @@ static bool desire_way(struct pass *pass, const struct ipvs_service *model, cons
     return added;
 }
 
-/* Collect the desired services for a virtual server's ways, and the ids to read from the kernel. */
+/*
+ * Collect the firewall-mark services that a virtual server's health checks need, and the service
+ * ids to read from the kernel.
+ */
 static bool desire(struct pass *pass, const char *name)
 {
     size_t count, first = pass->models.count;
@@ -120,7 +130,7 @@ static bool desire(struct pass *pass, const char *name)
     if (entry && ipvs_engine_serves(pass->engine, entry->node))
         complete = ipvs_desired_services(entry, &pass->models, &err) != FAILED;
     error_clear(&err);
-    /* For a group of virtual servers, checks go to the first address. */
+    /* If the virtual server is a group of several services, checks go to its first address. */
     for (size_t i = 0; i < count && complete; i++)
         complete = (pass->models.count == first ||
                     desire_way(pass, &pass->models.services[first], ways[i])) &&
@@ -129,7 +139,9 @@ static bool desire(struct pass *pass, const char *name)
 }
 
 /*
- * Leave foreign services alone, and give ways another mark if one clashes. Return whether any did.
+ * Drop the services that do not carry health checks from `pass->held`, so that they are left alone.
+ * If one of them uses a check's firewall mark, give the check another mark. Return whether any mark
+ * has changed.
  */
 static bool leave_others(struct pass *pass)
 {
@@ -194,8 +206,8 @@ static void log_failure(const struct ipvs_operation *operation)
 }
 
 /*
- * Record which ways are ready. way->director is NULL both for the agent's own namespace and if out
- * of memory, and way->ready tells the two apart.
+ * Record which firewall-mark services are ready for health checks. way->director is NULL both for
+ * the agent's own namespace and if out of memory; way->ready is false in the second case.
  */
 static void note_ready(const struct pass *pass)
 {
@@ -219,7 +231,10 @@ static void note_ready(const struct pass *pass)
     }
 }
 
-/* Update the ways in one director. Return whether it then has exactly the wanted services. */
+/*
+ * Update one director's health-check services for the virtual servers in `names`. Return whether
+ * the director then has exactly the wanted services.
+ */
 static bool pass_in(struct ipvs_engine *engine, const char *const *names, size_t count)
 {
     struct pass pass = {.engine = engine};
@@ -245,7 +260,10 @@ static bool is_unsettled(const struct ways *ways, const char *name)
     return i < count;
 }
 
-/* Forget a virtual server's unwanted ways, whose services have been removed. */
+/*
+ * Forget the health-check marks (ways) that a virtual server does not need any more. Their IPVS
+ * services have already been removed.
+ */
 static void forget(struct ways *ways, const char *name)
 {
     size_t count;
@@ -272,7 +290,7 @@ void ipvs_ways_pass(struct ipvs_directors *directors, const char *const *names, 
     free(list);
 }
 
-/* Reacting to other changes of the table. */
+/* Keeping the health-check services intact when the IPVS table changes for other reasons. */
 
 void ipvs_ways_make_room(const struct ipvs_engine *engine, const struct ipvs_table *desired)
 {

@@ -12,12 +12,15 @@
 
 #define MESSAGE_MOST 4096 /* more than the longest rule needs */
 
-/* The most clients in a meter. The kernel sizes it by the low 16 bits, so it starts small. */
+/*
+ * The most clients in a meter. The kernel takes the initial hash size from the low 16 bits, which
+ * are 0 here, so the set starts small.
+ */
 #define METER_SIZE 262144
 
 /*
- * The data types of nft(8), which the kernel only stores. A concatenated key has six bits per
- * field.
+ * The data type numbers of nft(8). The kernel stores them without interpreting them. The type of a
+ * concatenated key has six bits for each field.
  */
 enum { TYPE_IPV4 = 7, TYPE_IPV6 = 8, TYPE_PROTOCOL = 12, TYPE_PORT = 13, TYPE_MARK = 19 };
 enum { TYPE_CLASSID = 23, TYPE_BITS = 6 };
@@ -43,7 +46,10 @@ static const struct {
 
 /* -- Messages --------------------------------------------------------------------------------- */
 
-/* Start a message, or return NULL if out of memory. `made` is false if its content has failed. */
+/*
+ * Start a message. Return NULL if out of memory. The caller passes `made` as false if it could not
+ * allocate the message's content, which fails the batch.
+ */
 static struct nlmsghdr *begin(struct filter_batch *batch, uint16_t type, uint16_t flags, bool made)
 {
     if (made && batch->room - batch->size < MESSAGE_MOST) {
@@ -137,7 +143,7 @@ static void put_rule(struct filter_batch *batch, const struct filter_object *obj
 
 /* -- Sets ------------------------------------------------------------------------------------- */
 
-/* Allocate a set with its table and name. Return NULL if out of memory. */
+/* Allocate a set object, and fill in its table and its name. Return NULL if out of memory. */
 static struct nftnl_set *new_set(const struct filter_name *name)
 {
     char text[FILTER_NAME_SIZE];
@@ -159,7 +165,10 @@ static bool maps_to_chain(const struct filter_name *name)
     return name->container == SET_CHAINS || name->container == SET_PORT_CHAINS;
 }
 
-/* Record the byte order, or nft(8) prints numbers byte-swapped. Return false if out of memory. */
+/*
+ * Record the byte order in the set's user data, since nft(8) otherwise prints numbers byte-swapped.
+ * Return false if out of memory.
+ */
 static bool define_byte_order(struct nftnl_set *set, bool key_is_number, bool data_is_number)
 {
     enum { KEY_ORDER, DATA_ORDER, HOST_ENDIAN = 1 };
@@ -199,7 +208,10 @@ static bool define_key(struct nftnl_set *set, const struct filter_name *name)
     return define_byte_order(set, type == TYPE_MARK || type == TYPE_CLASSID, maps_to_number(name));
 }
 
-/* Define a set. Without a size, it is a growing hash table. Return false if out of memory. */
+/*
+ * Fill in a set's attributes. A set that gets no size becomes a hash table that grows. Return false
+ * if out of memory.
+ */
 static bool define_set(struct nftnl_set *set, const struct filter_name *name, uint32_t id)
 {
     uint32_t flags = 0;
@@ -271,7 +283,7 @@ static bool add_element(struct nftnl_set *set, const struct filter_object *objec
                                         (uint32_t)strlen(text) + 1);
 }
 
-/* Add a message about one element of a set. If `object` is NULL, it only names the set. */
+/* Add a message about one element of a set. If `object` is NULL, the message only names the set. */
 static void put_elements(struct filter_batch *batch, uint16_t type, uint16_t flags,
                          const struct filter_name *name, const struct filter_object *object)
 {
@@ -429,7 +441,7 @@ void filter_batch_probe(struct filter_batch *batch)
     put_chain(batch, &(struct filter_name){.container = CHAIN_HOOK, .use = STAGE_REQUESTS}, true);
 }
 
-/* The table's single rule has no effect on packets, but it keeps conntrack active. */
+/* The table's single rule has no effect on packets, but its presence keeps conntrack active. */
 void filter_batch_nat_hooks(struct filter_batch *batch, bool owned, bool wanted)
 {
     const struct filter_object rule = {.name = {.container = CHAIN_HOOK, .use = STAGE_NAT},
@@ -443,7 +455,10 @@ void filter_batch_nat_hooks(struct filter_batch *batch, bool owned, bool wanted)
     put_rule(batch, &rule, true);
 }
 
-/* put_table() serves all these requests, as each has the table's name in the same attribute. */
+/*
+ * put_table() can build all four requests, since each takes the table's name in the same netlink
+ * attribute.
+ */
 void filter_batch_ask_outline(struct filter_batch *batch)
 {
     put_table(batch, NFT_MSG_GETTABLE, 0);

@@ -27,10 +27,17 @@ void filter_batch_make(struct filter_batch *batch, const struct filter_ruleset *
 /** Add the messages that change the kernel's objects into those that the ruleset wants. */
 void filter_batch_change(struct filter_batch *batch, const struct filter_ruleset *ruleset);
 
-/** Add messages that test for nftables for IP: they create the table, and a chain with a hook. */
+/**
+ * Add messages that test whether the kernel supports nftables for IP. They create the table, and a
+ * chain with a hook.
+ */
 void filter_batch_probe(struct filter_batch *batch);
 
-/** Fill an empty batch with messages that recreate or delete one of the tables of nat_hooks.h. */
+/**
+ * Fill an empty batch with messages that recreate, or without `wanted` delete, one of the two
+ * tables that keep open connections translated (nat_hooks.h). `owned` selects the table that
+ * belongs to the sending socket.
+ */
 void filter_batch_nat_hooks(struct filter_batch *batch, bool owned, bool wanted);
 
 /** Add requests for the table, its chains, rules and sets. */

@@ -1,6 +1,7 @@
 /*
- * Start-up, commits, rollbacks and orders all take the same path: the rulesets are updated from a
- * configuration, and then the nftables tables are written.
+ * Start-up, commits, rollbacks and operators' orders (such as disabling a virtual server) all take
+ * the same path: the rulesets in memory are updated from a configuration, and then the nftables
+ * tables are written.
  */
 #include "backends/ipvs/filter/filter.h"
 
@@ -27,7 +28,10 @@ static const struct lyd_node *node_of(const struct entry *entry)
     return entry ? entry->node : NULL;
 }
 
-/* Return whether a change gives a virtual server filter settings that are new in its director. */
+/*
+ * Return whether a change gives a virtual server new filter settings, or moves a virtual server
+ * with filter settings to another director.
+ */
 static bool asks_for_rules(const struct change *change)
 {
     const struct filter_settings after = filter_settings_of(node_of(change->after));
@@ -135,7 +139,10 @@ enum failure {
     FAILURE_RAISES_ALARM, /* raise an alarm, keep the table wanted, and write the others */
 };
 
-/* Write all tables. Deletions come first, since a new table may be in the same namespace. */
+/*
+ * Write all tables to the kernel. Unneeded tables are deleted first, since a new table may replace
+ * one of them in the same namespace.
+ */
 static enum outcome write_tables(struct ipvs_filter *filter, enum failure failure,
                                  enum error_tag tag, struct error *err)
 {
@@ -188,7 +195,8 @@ enum outcome ipvs_filter_apply(struct ipvs_directors *directors, struct backend_
 }
 
 /*
- * Rewrite the tables if a director has changed: removing its conntrack setting turns conntrack off.
+ * Rewrite the tables if a director has changed. Removing a director's conntrack setting turns
+ * conntrack off, although the rules may still need it.
  */
 void ipvs_filter_settle(struct ipvs_directors *directors, const struct change_set *changes)
 {
@@ -222,9 +230,12 @@ enum outcome ipvs_filter_take_back(struct ipvs_directors *directors,
     return outcome;
 }
 
-/* -- Orders ----------------------------------------------------------------------------------- */
+/* Operators' orders, which enable or disable virtual servers at run time. */
 
-/* Nothing to check: commits validate the settings even of disabled virtual servers. */
+/*
+ * Accept every operator's order to enable or disable virtual servers. A commit validates the filter
+ * settings even of disabled virtual servers, so nothing is left to check.
+ */
 static enum outcome check_order(void *arg, const struct entry *const *entries, size_t count,
                                 struct error *err)
 {
@@ -299,7 +310,8 @@ bool ipvs_filter_begin(struct ipvs_directors *directors)
     if (!filter_tables_recall(filter, directors->running) ||
         !filter_tables_complete(filter, directors->running, true))
         return false;
-    if (filter->tables) /* opening loads ip_vs, which has the conntrack parameter */
+    /* Opening a director loads the module ip_vs, which provides the conntrack sysctl. */
+    if (filter->tables)
         ipvs_director_open(directors->engines[0]);
     filter_tables_note(filter);
     reconcile_tables(filter);

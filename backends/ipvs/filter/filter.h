@@ -31,17 +31,20 @@ void ipvs_filter_follow_module(struct ipvs_directors *directors);
 enum outcome ipvs_filter_prepare(struct ipvs_directors *directors, struct backend_step *step);
 
 /**
- * Change the rules, before the IPVS services are changed. Whatever the outcome, call
- * ipvs_filter_settle() or ipvs_filter_take_back() afterwards.
- * @return FAILED, with the step's error set, if the rules cannot be written. It is still DONE for a
- *     rollback, or if the only failures are rules that were already missing.
+ * Change the nftables rules. Call it before the IPVS services are changed. Whatever the outcome,
+ * call ipvs_filter_settle() or ipvs_filter_take_back() afterwards.
+ * @return FAILED, with the step's error set, if the rules cannot be written. A write failure still
+ *     gives DONE during a rollback, or if it only affects rules that were already missing.
  */
 enum outcome ipvs_filter_apply(struct ipvs_directors *directors, struct backend_step *step);
 
 /** Finish a commit, after the services and the directors' parameters have also been changed. */
 void ipvs_filter_settle(struct ipvs_directors *directors, const struct change_set *changes);
 
-/** Roll back the rules, after the services. A failure is FAILED with TAG_ROLLBACK_FAILED. */
+/**
+ * Roll back the nftables rules. Call it after the IPVS services have been rolled back.
+ * @return FAILED, with TAG_ROLLBACK_FAILED, if the rules cannot be restored.
+ */
 enum outcome ipvs_filter_take_back(struct ipvs_directors *directors,
                                    const struct change_set *changes, struct error *err);
 

@@ -9,7 +9,7 @@
 #define FTP_PORT 21
 #define LIMITS (FILTER_BIT(FILTER_RATE) | FILTER_BIT(FILTER_OPEN))
 
-/* The features of each stage. */
+/* The filter features that each stage of packet processing implements. */
 static const unsigned stage_features[FILTER_STAGES] = {
     [STAGE_REQUESTS] = FILTER_BIT(FILTER_CLIENTS) | LIMITS | FILTER_BIT(FILTER_REQUEST_DSCP),
     [STAGE_NAT] = FILTER_BIT(FILTER_SOURCE_NAT),
@@ -28,7 +28,7 @@ static bool has(const struct layout *layout, unsigned features)
     return layout->settings->features & features;
 }
 
-/* Claiming objects in the ruleset. */
+/* Adding references to nftables objects in the ruleset. */
 
 static struct filter_name named(enum filter_container container, unsigned use)
 {
@@ -60,7 +60,7 @@ static void add_field(struct filter_object *element, const void *field, size_t s
     element->key_size += (uint8_t)((size + 3) / 4 * 4);
 }
 
-/* Claim a set, and an element of it whose key is a number. */
+/* Add a set to the ruleset, with an element whose key is a number. */
 static void want_number(const struct layout *layout, struct filter_name set, uint32_t key,
                         uint32_t data)
 {
@@ -70,7 +70,7 @@ static void want_number(const struct layout *layout, struct filter_name set, uin
     want(layout, element);
 }
 
-/* Claim a set, and an element of it whose key is an address. */
+/* Add a set to the ruleset, with an element whose key is an address. */
 static void want_address(const struct layout *layout, enum filter_container set, uint8_t family,
                          const uint8_t *address, uint32_t data)
 {
@@ -110,7 +110,10 @@ static void want_service(const struct layout *layout, enum filter_stage stage,
     want(layout, element);
 }
 
-/* Describe a RULE_FIND. nft(8) accepts a conntrack port only in a rule that names the protocol. */
+/*
+ * Describe a rule that looks up a packet's service. A NAT rule that matches a port also names the
+ * protocol, since nft(8) accepts a conntrack port only then.
+ */
 static struct filter_rule find_rule(enum filter_stage stage, enum filter_match match, bool others,
                                     const struct ipvs_service_id *id)
 {
@@ -123,7 +126,10 @@ static struct filter_rule find_rule(enum filter_stage stage, enum filter_match m
                                 .protocol = by_protocol ? (uint8_t)id->protocol : 0};
 }
 
-/* Claim the rule that finds a kind of service, and the earlier rules that skip better matches. */
+/*
+ * Add the rule that looks up one kind of service. Also add the earlier rules that let a packet pass
+ * if IPVS would give it to a more specific service.
+ */
 static void want_finding(const struct layout *layout, enum filter_stage stage,
                          enum filter_match match, const struct ipvs_service_id *id)
 {
@@ -182,7 +188,10 @@ static struct filter_name value_chain(const struct layout *layout, enum filter_f
                                 .value = layout->settings->values[feature]};
 }
 
-/* Claim the objects that lead from the chain `from` to the chain of a limit or a DSCP value. */
+/*
+ * Add the nftables objects that make the chain `from` jump to the chain for the virtual server's
+ * limit or DSCP value.
+ */
 static void want_value(const struct layout *layout, struct filter_name from,
                        enum filter_feature feature)
 {
@@ -207,8 +216,9 @@ static void want_real_servers(const struct layout *layout, uint8_t family)
 }
 
 /*
- * Drop stray replies to the source NAT addresses. After a failover, a real server may send before
- * its client does. Conntrack does not know the connection yet, and the director would reset it.
+ * Drop stray packets that are sent to the source NAT addresses. After a failover, a real server may
+ * send a packet before the client does. Conntrack does not know the connection yet, so the director
+ * would reset the connection.
  */
 static void want_strays_dropped(const struct layout *layout, const struct filter_sources *sources)
 {
@@ -312,8 +322,9 @@ static void want_kind(const struct layout *layout, const struct ipvs_service_id 
 }
 
 /*
- * Claim the rules that mark a service's extra ports. Their chain is named by a hash of the address.
- * Collisions are harmless, since each rule also checks the address.
+ * Add the rules that set a firewall mark on packets for a service's extra ports. The chain of these
+ * rules is named by a hash of the address. Collisions are harmless, since each rule also checks the
+ * address.
  */
 static void want_marking(const struct layout *layout, const struct ipvs_service_id *id)
 {
@@ -351,9 +362,9 @@ static void want_marking(const struct layout *layout, const struct ipvs_service_
 }
 
 /*
- * Claim the objects for FTP data connections. With persistence, IPVS sends all high ports to a
- * service on port 21. Without it, IPVS forwards only the ports that the module ip_vs_ftp has seen
- * in a reply, and these can be recognised only in postrouting.
+ * Add the nftables objects for FTP data connections. With persistence, IPVS sends all high ports to
+ * a service on port 21. Without persistence, IPVS forwards only the ports that the module ip_vs_ftp
+ * has seen in a reply, and these can be recognised only in postrouting.
  */
 static void want_ftp_data(const struct layout *layout, const struct ipvs_service_id *id)
 {
@@ -389,7 +400,10 @@ bool filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings
     const struct layout layout = {ruleset, settings, number, needs};
     struct ipvs_ids ids;
     *needs = (struct filter_needs){0};
-    /* If a group is invalid, IPVS serves none of it, so it needs no objects. */
+    /*
+     * If the virtual server is an invalid group of services, IPVS gets none of them, so no nftables
+     * objects are needed.
+     */
     const enum outcome outcome = ipvs_ids_of(settings->node, &ids, NULL);
     const size_t count = outcome == DONE ? ids.count : 0;
     if (count)

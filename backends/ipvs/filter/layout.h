@@ -9,9 +9,9 @@
 #include "backends/ipvs/filter/settings.h"
 
 /**
- * Which services without filter settings the table must also list. IPVS prefers a mark to a port,
- * and a port to port 0. Unless such better matches are listed, a service with settings would take
- * their packets.
+ * Which IPVS services the nftables table must list even though they have no filter settings. IPVS
+ * matches a firewall mark before a port, and a port before port 0. Unless the table lists these
+ * better matches, the rules of a wider service would be applied to their packets.
  */
 enum filter_scope {
     SCOPE_NONE,  /**< No virtual server has filter settings, so there is no table. */
@@ -24,16 +24,17 @@ enum filter_scope {
 /** What a virtual server needs of its nftables table. */
 struct filter_needs {
     struct filter_claim claim;
-    enum filter_scope scope; /**< The smallest scope that it needs. */
+    enum filter_scope scope; /**< The smallest scope that the virtual server needs. */
     bool conntrack;          /**< IPVS must let conntrack see the server's connections. */
     uint32_t mark;           /**< The mark that the rules set for its extra ports, or 0. */
 };
 
 /**
- * Claim the nftables objects that a virtual server needs. It may have no filter settings.
+ * Add references in `ruleset` to the nftables objects that a virtual server needs. A virtual server
+ * without filter settings is allowed too.
  * @param number Identifies the virtual server in the table. Must not be 0.
  * @param scope The table's current scope.
- * @param[out] needs The caller must release its claim, even after a failure.
+ * @param[out] needs The caller must release the references in `needs->claim`, even after a failure.
  * @return false if out of memory.
  */
 bool filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings *settings,

@@ -19,7 +19,7 @@
 
 #define ANSWERS_MOST ((size_t)1 << 30)
 #define LINE_SIZE 2048
-#define NAMED 6 /* the most differences that are named */
+#define NAMED 6 /* the most differences that the summary text lists */
 #define TABLE "the table inet " PRIVILEGE_FILTER_TABLE
 
 struct lines {
@@ -68,7 +68,10 @@ static const char *or_empty(const char *text)
     return text ? text : "";
 }
 
-/* Whatever libnftnl cannot parse is missing from the line, and so shows up as a difference. */
+/*
+ * Add the line for a table message. Parse errors are ignored: whatever libnftnl cannot parse is
+ * missing from the line, and so shows up as a difference.
+ */
 
 static bool list_table(struct lines *lines, const struct nlmsghdr *message)
 {
@@ -102,7 +105,8 @@ static bool list_chain(struct lines *lines, const struct nlmsghdr *message)
 }
 
 /*
- * Print an expression, after adding the defaults that the kernel's reply has but a request omits.
+ * Print an expression. First fill in the default values that the kernel's replies contain but our
+ * requests omit, so that both print alike.
  */
 static int list_expression(struct nftnl_expr *expression, void *arg)
 {

@@ -8,7 +8,10 @@
 #include "backends/ipvs/filter/batch.h"
 #include "backends/ipvs/filter/settings.h"
 
-/** A readable summary of differences. {0} means none. */
+/**
+ * A readable summary of how the kernel's nftables table differs from the wanted one. {0} means no
+ * differences.
+ */
 struct filter_differences {
     size_t count;
     bool absent;    /**< The kernel has no such table. */
@@ -31,8 +34,8 @@ int filter_compare(const char *path, const struct filter_ruleset *ruleset,
 #define FILTER_SUBJECT_SIZE 128
 
 /**
- * Describe the object of a batch's message `number`, such as "a rule of the chain requests". Return
- * `text`.
+ * Write a description of what message `number` of a batch refers to, such as "a rule of the chain
+ * requests". Return `text`.
  */
 const char *filter_subject(const struct filter_batch *batch, uint32_t number,
                            char text[FILTER_SUBJECT_SIZE]);

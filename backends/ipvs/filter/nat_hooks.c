@@ -3,7 +3,10 @@
 #include "backends/ipvs/filter/kernel.h"
 #include "backends/ipvs/kernel/area.h"
 
-/* Create or delete one of the two tables. On success, `*held` is set to `wanted`. */
+/*
+ * Create or delete one NAT table: with `owned` the one that belongs to the socket, otherwise the
+ * one that outlives the agent. On success, `*held` is set to `wanted`.
+ */
 static bool write_table(int handle, bool owned, bool wanted, bool *held,
                         char reason[FILTER_REASON_SIZE])
 {

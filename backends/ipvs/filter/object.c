@@ -5,7 +5,7 @@
 
 #include "backends/ipvs/filter/settings.h"
 
-/* No name may be a keyword of nft(8), or a saved ruleset could not be loaded. */
+/* None of these names must be a keyword of nft(8), or a saved ruleset could not be loaded. */
 static const char *const stages[] = {"requests", "translation",   "replies",
                                      "marking",  "local_marking", "strays"};
 static const char *const matches[] = {"mark", "port", "high_port", "address"};

@@ -18,7 +18,7 @@ enum filter_stage {
     FILTER_STAGES,
 };
 
-/** How a packet is matched to its service, in the order in which IPVS tries. */
+/** How a packet is matched to its service. IPVS tries the matches in this order. */
 enum filter_match {
     MATCH_MARK,
     MATCH_PORT,
@@ -26,19 +26,30 @@ enum filter_match {
     MATCH_ADDRESS,
 };
 
-/** The kinds of chains and sets. The parentheses name the members of filter_name that apply. */
+/**
+ * The kinds of chains and sets. The parentheses in each comment list the fields of struct
+ * filter_name that apply to that kind.
+ */
 enum filter_container {
-    CHAIN_HOOK,     /**< Finds a packet's virtual server (stage). */
-    CHAIN_FOUND,    /**< Applies the settings of the virtual server that was found (stage). */
-    CHAIN_IDENTIFY, /**< Finds the virtual server of a request again. */
-    CHAIN_CLIENTS,  /**< Drops clients that are not allowed. */
-    CHAIN_LIMITS,   /**< Checks the limits on the first packet of a connection. */
+    CHAIN_HOOK,  /**< Finds a packet's virtual server (stage). */
+    CHAIN_FOUND, /**< Applies the settings of the virtual server that was found (stage). */
+    /**
+     * Looks up a request's virtual server again, after a limit's value has replaced its number in
+     * "meta priority".
+     */
+    CHAIN_IDENTIFY,
+    CHAIN_CLIENTS, /**< Drops clients that are not allowed. */
+    CHAIN_LIMITS,  /**< Checks the limits on the first packet of a connection. */
     /**
      * Applies one limit, DSCP value, range of source addresses or list of ports (feature, value).
      */
     CHAIN_VALUE,
-    SET_SERVICES,    /**< Maps services to their virtual server's number (stage, match, family). */
-    SET_OTHERS,      /**< Services that a weaker match must not take (match, family). */
+    SET_SERVICES, /**< Maps services to their virtual server's number (stage, match, family). */
+    /**
+     * Services that IPVS prefers to a wider one, so that the wider one's settings must not apply
+     * (match, family).
+     */
+    SET_OTHERS,
     SET_RESTRICTED,  /**< The virtual servers that restrict their clients. */
     SET_CLIENTS,     /**< The allowed client networks of one prefix length (family, value). */
     SET_VALUES,      /**< Maps virtual servers to their value of a feature (feature). */
@@ -54,7 +65,7 @@ enum filter_container {
     SET_REAL_SERVERS,
 };
 
-/** Identifies a chain or a set. Members that do not apply are 0. */
+/** Identifies a chain or a set. Fields that do not apply are 0. */
 struct filter_name {
     uint8_t container; /**< enum filter_container. */
     uint8_t use;       /**< enum filter_stage or enum filter_feature. */
@@ -96,11 +107,12 @@ struct filter_rule {
     uint8_t others; /**< RULE_FIND looks in SET_OTHERS. */
     uint8_t family;
     uint8_t protocol;
-    uint8_t detail; /**< A feature, or a prefix length. */
+    uint8_t detail; /**< An enum filter_feature or a prefix length, depending on `kind`. */
 };
 
 /**
- * The size of a key. The longest has an IPv6 address, and four bytes each for protocol and port.
+ * The buffer size for a set element's key. The longest key has an IPv6 address, and four bytes each
+ * for protocol and port.
  */
 #define FILTER_KEY_MOST 32
 
@@ -120,7 +132,7 @@ struct filter_object {
         struct {
             uint8_t address[16];
             uint16_t first, last; /**< In network byte order. */
-            uint8_t unused[12];   /**< Pads this member to the size of the union. */
+            uint8_t unused[12];   /**< Pads the struct to the size of the union. */
         } ports;                  /**< Used by RULE_MARK and RULE_MARK_ICMP. */
         uint8_t key[FILTER_KEY_MOST];
     };
@@ -136,7 +148,10 @@ const char *filter_name_text(const struct filter_name *name, char text[FILTER_NA
 /** Return the set that a RULE_FIND searches. */
 struct filter_name filter_set_of_find(enum filter_stage stage, const struct filter_rule *rule);
 
-/** Return the feature that names a feature's chains. Request and reply DSCP share their chains. */
+/**
+ * Return the feature under whose name the chains of `feature` are created. That is `feature`
+ * itself, except that reply DSCP shares the chains of request DSCP.
+ */
 uint8_t filter_chains_use(uint8_t feature);
 
 #endif

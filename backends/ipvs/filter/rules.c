@@ -24,7 +24,10 @@
 #define ICMPV6_TOO_BIG 2
 #define ICMP_HEADER 8
 
-/* A rule under construction. Loads append fields to the registers, and a test consumes them. */
+/*
+ * A rule under construction. Each load appends a field to the nftables registers, and the next
+ * comparison or lookup consumes the loaded fields.
+ */
 struct making {
     struct nftnl_rule *rule;
     struct nftnl_expr *last;
@@ -62,7 +65,10 @@ static void put_name(struct making *making, uint16_t attribute, struct filter_na
     put(making, attribute, text, strlen(text) + 1);
 }
 
-/* Return the register of a word, numbered as the kernel does in a dump. */
+/*
+ * Return the nftables register that holds the 4-byte word `word`. Use the numbering of the kernel's
+ * dumps, so that rules compare equal.
+ */
 static uint32_t register_of(unsigned word)
 {
     return word % 4 ? NFT_REG32_00 + word : NFT_REG_1 + word / 4;
@@ -239,7 +245,10 @@ static void load_service(struct making *making, enum filter_stage stage,
         compare(making, NFT_CMP_GTE, &(uint16_t){htons(FIRST_HIGH_PORT)}, 2);
     }
     expect_family(making, rule->family);
-    /* Require a known real server, since other programs may forward high ports of the address. */
+    /*
+     * The packet must go to a known real server, since other programs may also forward high ports
+     * of the virtual address.
+     */
     if (rule->match == MATCH_HIGH_PORT && stage == STAGE_NAT) {
         load_address(making, rule->family, false);
         look_up(making,
@@ -415,8 +424,8 @@ static void follow_address(struct making *making, uint8_t family)
 }
 
 /*
- * Load the source port of the reply that an ICMP "packet too big" quotes. IPVS needs the mark on
- * that ICMP packet for its parameter schedule-icmp.
+ * Load the source port from the packet that is embedded in an ICMP "packet too big" error. The ICMP
+ * packet needs the service's firewall mark for the IPVS parameter schedule-icmp to work.
  */
 static void load_quoted_port(struct making *making, const struct filter_rule *rule)
 {
@@ -457,7 +466,7 @@ static void mark(struct making *making, const struct filter_object *object)
 }
 
 /*
- * Build the rule that drops real servers' packets of connections that conntrack does not know:
+ * Build the rule that drops a real server's packets if conntrack does not know their connection:
  *     ip daddr @sources_v4 ip saddr @real_servers_v4 tcp flags ! syn ct state invalid,new drop
  */
 static void drop_stray(struct making *making, uint8_t family)
@@ -503,7 +512,7 @@ static void translate(struct making *making, const struct filter_object *object)
     put_number(making, NFTNL_EXPR_NAT_FLAGS, NF_NAT_RANGE_MAP_IPS | NF_NAT_RANGE_PERSISTENT);
 }
 
-/* Build one of the rules that only let matching packets pass. */
+/* Build a rule that returns from the chain if a packet matches, and does nothing else. */
 static void pass(struct making *making, const struct filter_name *chain,
                  const struct filter_rule *rule)
 {

@@ -1,9 +1,10 @@
 /*
  * A ruleset holds the objects that one nftables table should have, and records which of them the
  * kernel has. Virtual servers share objects, so each is reference-counted. The ruleset also lists
- * the objects that were added or dropped, so that an update costs only as much as it changes.
+ * the objects that were added or dropped, so that the cost of an update depends only on the size of
+ * the change.
  *
- * These are plain values without locking, which belong to their owner.
+ * There is no locking. Only the owner of a ruleset may use it.
  */
 #ifndef NORIA_IPVS_FILTER_RULESET_H
 #define NORIA_IPVS_FILTER_RULESET_H
@@ -23,24 +24,28 @@ struct filter_item {
 
 /** A ruleset, which owns its items. {0} is empty. */
 struct filter_ruleset {
-    struct hash_table rules;  /**< Kept separately, as a changed chain needs all its rules. */
+    /** Rules have their own table, since a changed chain is rewritten with all its rules. */
+    struct hash_table rules;
     struct hash_table others; /**< Chains, sets and elements. */
     /** The items that may have been added or dropped since the last filter_ruleset_settle(). */
     struct filter_item *touched;
 };
 
-/** The items that one virtual server uses. {0} is empty. */
+/** The references that one virtual server holds to objects of a ruleset. {0} is empty. */
 struct filter_claim {
     struct filter_item **items; /**< The array is owned. The items belong to the ruleset. */
     size_t count, room;
     bool failed; /**< An allocation has failed. */
 };
 
-/** Add a reference to an object to the claim. The object is added to the ruleset if it is new. */
+/**
+ * Take a reference to `object`, and record the reference in `claim`. The object is added to the
+ * ruleset if it is new.
+ */
 void filter_claim_add(struct filter_claim *claim, struct filter_ruleset *ruleset,
                       const struct filter_object *object);
 
-/** Release all references of a claim, and leave it empty. */
+/** Release all references that are recorded in `claim`, and leave it empty. */
 void filter_claim_release(struct filter_claim *claim, struct filter_ruleset *ruleset);
 
 /** Return whether an item must be added to the kernel or deleted from it. */
@@ -55,7 +60,10 @@ bool filter_ruleset_changes(const struct filter_ruleset *ruleset);
 /** Record that the kernel has all wanted items, and free the unused ones. */
 void filter_ruleset_settle(struct filter_ruleset *ruleset);
 
-/** Free a ruleset's contents, and leave it empty. All its claims must have been released. */
+/**
+ * Free a ruleset's contents, and leave it empty. All references to its objects (struct
+ * filter_claim) must have been released.
+ */
 void filter_ruleset_clear(struct filter_ruleset *ruleset);
 
 #endif

@@ -125,9 +125,10 @@ bool filter_client_of(const struct lyd_node *client, struct ipvs_prefix *prefix)
 }
 
 /*
- * Only conntrack can recognise the first datagram of a flow. A mark or port 0 also matches the
- * replies to the director's own connections, such as health checks, and only conntrack can
- * recognise those.
+ * A rate limit on UDP needs conntrack to recognise the first datagram of a flow. A list of allowed
+ * clients needs conntrack if the service has a firewall mark or port 0: such a service also matches
+ * the replies to the director's own connections, such as health checks, and these must not be
+ * dropped.
  */
 unsigned filter_tracked_features(const struct filter_settings *settings,
                                  const struct ipvs_service_id *id)
@@ -161,7 +162,10 @@ enum outcome filter_refuse(const struct filter_settings *settings, unsigned feat
     return refuse_leaf(settings->node, leaves[feature].path, leaves[feature].words, reason, err);
 }
 
-/* Reject the features that need replies to pass the director, unless the method is nat. */
+/*
+ * Unless the forwarding method is nat, reject the features that work only if replies pass through
+ * the director.
+ */
 static enum outcome check_method(const struct filter_settings *settings, const char *who,
                                  const char *method, struct error *err)
 {
@@ -199,8 +203,9 @@ static enum outcome check_methods(const struct filter_settings *settings, struct
 }
 
 /*
- * Validate extra-port. All servers must have port 0: otherwise IPVS would send all ports to the
- * server's port, or with persistence ignore that port.
+ * Validate the setting extra-port. All real and sorry servers must have port 0. Otherwise IPVS
+ * would send the traffic of all ports to the server's port, or with persistence would ignore the
+ * server's port.
  */
 static enum outcome check_ports(const struct filter_settings *settings, struct error *err)
 {

@@ -1,6 +1,6 @@
 /*
  * Reads a virtual server's packet filter settings, and rejects those that cannot work. The
- * functions are pure, and take validated entries. Any thread.
+ * functions are pure, and expect configuration that has passed YANG validation. Any thread.
  */
 #ifndef NORIA_IPVS_FILTER_SETTINGS_H
 #define NORIA_IPVS_FILTER_SETTINGS_H
@@ -44,13 +44,16 @@ struct filter_settings {
 #define FILTER_SERVER_LISTS 2
 extern const char *const filter_server_lists[FILTER_SERVER_LISTS];
 
-/** Read the filter settings of a virtual server. A NULL `node` has none. */
+/**
+ * Read the packet filter settings of a virtual server. If `node` is NULL, the result has no
+ * settings.
+ */
 struct filter_settings filter_settings_of(const struct lyd_node *node);
 
 /** Return whether a virtual server's entry has any packet filter settings. */
 bool filter_settings_may_be_in(const struct entry *entry);
 
-/** Whether two virtual servers have the same settings. */
+/** Return whether two virtual servers have the same packet filter settings. */
 bool filter_settings_same(const struct filter_settings *a, const struct filter_settings *b);
 
 /** Parse the network of an allowed-client instance. Return whether it is valid. */
@@ -64,13 +67,16 @@ struct filter_sources {
 /** Read the fixed source NAT addresses of a virtual server. Return whether it has any. */
 bool filter_sources_of(const struct lyd_node *node, struct filter_sources *sources);
 
-/** Return the configured features that work for a service only if IPVS uses conntrack. */
+/**
+ * Return the bit set of those configured features that need IPVS to use conntrack for the service
+ * `id`.
+ */
 unsigned filter_tracked_features(const struct filter_settings *settings,
                                  const struct ipvs_service_id *id);
 
 /**
- * Reject the first of `features` that a virtual server has set, with a message like "source-nat
- * REASON". Return DONE if it has none of them.
+ * Reject the lowest feature of the bit set `features` that the virtual server has configured, with
+ * a message like "source-nat REASON". Return DONE if it has configured none of them.
  */
 enum outcome filter_refuse(const struct filter_settings *settings, unsigned features,
                            const char *reason, struct error *err);

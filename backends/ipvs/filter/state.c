@@ -40,12 +40,15 @@ struct view {
     uint64_t counters[FILTER_COUNTED];
 };
 
-/* One request of a reader. */
+/* The context of one request for state or metrics. */
 struct reader {
     struct ipvs_filter *filter;
-    /* The oldest acceptable reading of the counters. 0 leaves that to the directors' policies. */
+    /*
+     * Cached counters that were read before this time are too old. If it is 0, the directors'
+     * configured cache age applies.
+     */
     uint64_t since;
-    bool locked; /* holds the lock of the cached counters, which are fresh enough */
+    bool locked; /* This request has locked the cached counters, and they are fresh enough. */
 };
 
 /* The cached counters that all readers share. */
@@ -56,7 +59,8 @@ static int order_counters(const void *a, const void *b)
 }
 
 /*
- * Copy the namespace paths of the tables that the kernel has, with "" for the agent's own.
+ * Copy the namespace paths of all nftables tables that exist in the kernel. "" stands for the
+ * agent's own namespace.
  * @return How long the counters may be cached: the shortest time that any director allows.
  */
 static uint64_t copy_paths(struct ipvs_filter *filter, char ***paths, size_t *count)

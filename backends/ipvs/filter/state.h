@@ -6,7 +6,10 @@
 
 #include "agent/core/backend.h"
 
-/** Add the container packet-filter to the virtual servers of a request that have rules. */
+/**
+ * Add the container packet-filter to the state of each requested virtual server that has nftables
+ * rules.
+ */
 enum outcome ipvs_filter_state(struct backend *backend, const struct state_request *request,
                                struct error *err);
 

@@ -81,7 +81,10 @@ static void report_drift(const struct filter_table *table, const char *place,
 
 /* -- Status ----------------------------------------------------------------------------------- */
 
-/* Schedule the next check. The kernel reports rule changes, but conntrack must be polled. */
+/*
+ * Schedule the next check. The kernel notifies us of rule changes, but the conntrack sysctl must be
+ * polled.
+ */
 static void schedule(struct filter_table *table)
 {
     uint64_t delay =
@@ -139,7 +142,7 @@ static void on_watch_closed(uv_handle_t *handle)
     free(handle);
 }
 
-/* Close the handle, which also releases the namespace. */
+/* Close the table's nftables descriptor. This also drops the reference to the network namespace. */
 static void disconnect(struct filter_table *table)
 {
     struct filter_watch *watch = table->watch;
@@ -156,7 +159,7 @@ static void on_bell(uv_poll_t *poll, int status, int events)
     struct filter_table *table = poll->data;
     char bytes[256];
     if (status < 0 || !read(table->watch->handle, bytes, sizeof bytes))
-        uv_poll_stop(poll); /* noria-root has exited, and the agent will follow */
+        uv_poll_stop(poll); /* The helper noria-root has exited, so the agent will exit too. */
     if (table->doubted)
         return;
     table->doubted = true;
@@ -184,8 +187,8 @@ static int open_watch(struct filter_table *table)
 }
 
 /*
- * Return whether another director uses the table's namespace. The two would repair each other's
- * table for ever.
+ * Return whether another director uses the table's namespace. Two directors in one namespace would
+ * overwrite each other's table for ever.
  */
 static bool is_taken(const struct filter_table *table)
 {
@@ -203,8 +206,9 @@ static bool is_taken(const struct filter_table *table)
 enum way { OPEN, NOTHING_THERE, CLOSED };
 
 /*
- * Open the table's handle. A table that is not needed counts as absent if no rules can exist there.
- * `reason` is set if CLOSED is returned.
+ * Open the table's nftables descriptor. Return NOTHING_THERE if the namespace does not exist, or if
+ * the table is not needed and no rules can exist there. Return CLOSED on failure, with `reason`
+ * set.
  */
 static enum way connect_table(struct filter_table *table, char reason[FILTER_REASON_SIZE])
 {
@@ -279,8 +283,8 @@ static bool replace(struct filter_table *table, char reason[FILTER_REASON_SIZE])
 }
 
 /*
- * Write only the changes. If the kernel rejects them but accepts the whole table, somebody else has
- * just changed the table.
+ * Write only the changes. If the kernel rejects them, rewrite the whole table. If that succeeds,
+ * another program must have just changed the table, which is reported as drift.
  */
 static bool change(struct filter_table *table, char reason[FILTER_REASON_SIZE])
 {
@@ -328,7 +332,10 @@ bool filter_table_write(struct filter_table *table, char reason[FILTER_REASON_SI
 
 /* -- Reconciling ------------------------------------------------------------------------------ */
 
-/* Check and repair conntrack, and with `rules` also the rules. Return false on a hard failure. */
+/*
+ * Check and repair the conntrack sysctl, and with `rules` also the nftables rules. Return false,
+ * with `reason` set, on a failure for which the caller must raise the alarm.
+ */
 static bool repair(struct filter_table *table, bool rules, char reason[FILTER_REASON_SIZE])
 {
     struct filter_differences found = {0};

@@ -22,8 +22,8 @@
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 /*
- * The file that lists the tables. Each line has the boot_id of the boot in which the kernel had the
- * table (or "-"), the director, and the namespace's path.
+ * The name of the file that lists the nftables tables. Each line has three fields: the boot_id of
+ * the boot in which the kernel had the table (or "-"), the director, and the namespace's path.
  */
 #define NOTES "nftables"
 #define NAT_USED "+nat" /* appended to the boot_id if translated connections may be open */
@@ -84,7 +84,10 @@ static const char *run_folder(const struct ipvs_filter *filter)
     return filter->directors->backend->agent->options.run_dir;
 }
 
-/* Read the boot_id, which is needed because a reboot does not always empty the run folder. */
+/*
+ * Read the kernel's boot_id. It reveals stale files, since a reboot does not always empty the run
+ * folder.
+ */
 static void read_boot(struct ipvs_filter *filter)
 {
     const int file = open(BOOT, O_RDONLY | O_CLOEXEC);
@@ -168,9 +171,9 @@ static bool is_number(const void *number, const void *value)
 }
 
 /*
- * Create a server, with a number hashed from its name, since an entry gets its own number only when
- * its commit is stored. The hash is the same after a restart, so the table need not be rewritten,
- * and its counters continue.
+ * Create the record of a virtual server. Its number in nftables is a hash of its name, because the
+ * datastore numbers a configuration entry only when the commit is stored. The hash is the same
+ * after a restart, so the table need not be rewritten, and its counters continue.
  */
 static struct filter_server *new_server(struct ipvs_filter *filter, const char *name)
 {
@@ -242,7 +245,8 @@ static bool lay_out(struct ipvs_filter *filter, struct filter_server *server,
 }
 
 /*
- * Find or create a virtual server's table, or NULL if it needs none. Return false if out of memory.
+ * Set `*table` to a virtual server's nftables table, which is created if necessary, or to NULL if
+ * no table is needed. Return false if out of memory.
  */
 static bool table_for(struct ipvs_filter *filter, const struct snapshot *running,
                       const struct filter_settings *settings, struct filter_table **table)

@@ -1,9 +1,9 @@
 /*
  * The nftables tables of all directors, and the virtual servers in them. A file in the run folder
- * lists the tables. After a restart, the agent uses it to find the tables that are not needed any
- * more, and to notice those that were deleted meanwhile.
+ * lists the tables. After a restart, the agent uses that file to find the tables that are not
+ * needed any more, and to notice those that were deleted meanwhile.
  *
- * Core thread. Readers must hold the lock.
+ * Core thread. Other threads may read the tables while they hold the lock of struct ipvs_filter.
  */
 #ifndef NORIA_IPVS_FILTER_TABLES_H
 #define NORIA_IPVS_FILTER_TABLES_H
@@ -36,7 +36,7 @@ struct filter_reading {
     struct filter_counters counters; /**< Sorted. */
     uint64_t expires;                /**< When the reading becomes stale, in uv_hrtime() time. */
     uint64_t begun;                  /**< When the reading began, in uv_hrtime() time. */
-    unsigned generation;             /**< The filter's generation at the time of the reading. */
+    unsigned generation;             /**< The filter's change counter at the time of the reading. */
 };
 
 /** The packet filter of the backend. */
@@ -53,7 +53,10 @@ struct ipvs_filter {
     struct filter_reading reading;
 };
 
-/** Add the tables that an earlier agent has left. Return false if out of memory. */
+/**
+ * Add the tables that an earlier run of the agent has listed in the run folder. Return false if out
+ * of memory.
+ */
 bool filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *running);
 
 /** Update the file that lists the tables, if it is out of date. A failure is logged. */
@@ -61,25 +64,28 @@ void filter_tables_note(struct ipvs_filter *filter);
 
 /**
  * Update the rulesets for one virtual server. Nothing is written to the kernel.
- * @param gone `running` does not have this virtual server, and `node` is from another
- *     configuration.
+ * @param gone True if the virtual server is being removed. `node` then belongs to another
+ *     configuration than `running`.
  * @return false if out of memory.
  */
 bool filter_tables_want(struct ipvs_filter *filter, const struct snapshot *running,
                         const struct lyd_node *node, bool gone);
 
 /**
- * Finish a series of filter_tables_want() calls. If a table's scope has changed, all virtual
- * servers are laid out again.
- * @param all Lay them all out in any case.
+ * Finish a series of filter_tables_want() calls. If a table's scope (enum filter_scope) has
+ * changed, the nftables objects of all virtual servers are computed again.
+ * @param all Compute the objects of all virtual servers in any case.
  * @return false if out of memory.
  */
 bool filter_tables_complete(struct ipvs_filter *filter, const struct snapshot *running, bool all);
 
-/** Finish a change: close the tables that are neither needed nor left in the kernel. */
+/**
+ * Clean up after a change: close each table that is not needed and has been removed from the
+ * kernel.
+ */
 void filter_tables_tidy(struct ipvs_directors *directors);
 
-/** Close all tables. The kernel's rules, and the file that lists the tables, stay. */
+/** Close all tables. The rules stay in the kernel, and the file that lists the tables stays too. */
 void filter_tables_close(struct ipvs_filter *filter);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * Caches a reading of a director's whole table for all readers. However many read, the table is
- * dumped only once within the age limit. The first reader that needs a new reading makes it, and
- * others wait for it. The kernel updates its counters every two seconds, so reading more often
- * gains nothing.
+ * Caches a copy of a director's whole IPVS table for all readers. The table is dumped only once
+ * within the age limit, however many readers there are. The first reader that needs a fresh copy
+ * reads the kernel, and the others wait for it. The kernel updates its counters every two seconds,
+ * so reading more often gains nothing.
  *
  * Any thread. A lock guards the cache, and is not held while the kernel is read.
  */
@@ -21,7 +21,7 @@ struct ipvs_reading {
     struct ipvs_table table;
     struct ipvs_index index; /**< An index of `table`. */
     uint64_t time;           /**< When the reading began, in uv_hrtime() time. */
-    uint64_t generation;     /**< The table's generation when the reading began. */
+    uint64_t generation;     /**< The cache's invalidation counter when the reading began. */
 };
 
 /** The cache with the last reading of a director's table. */
@@ -30,7 +30,7 @@ struct ipvs_cache;
 /** Create an empty cache, which borrows `pool`. Return NULL if out of memory. */
 struct ipvs_cache *ipvs_cache_new(struct ipvs_pool *pool);
 
-/** Free a cache, which may be NULL. Nobody may be using it. */
+/** Free a cache, which may be NULL. No other thread must be using it. */
 void ipvs_cache_free(struct ipvs_cache *cache);
 
 /** Invalidate the cached reading, because the table may have changed. */

@@ -24,7 +24,10 @@ static bool parse_address(const char *text, struct ipvs_end *end)
     return rest != text && !*rest;
 }
 
-/* Copy the rest of a line. A client supplied it, so bytes that XML may not allow become '?'. */
+/*
+ * Copy the rest of a line, and replace unprintable bytes by '?'. The text comes from a client, so
+ * it may contain bytes that are invalid in XML.
+ */
 static void copy_printable(const char *line, char *text, size_t size)
 {
     size_t length = strcspn(line, "\n");

@@ -1,7 +1,7 @@
 /*
- * Reads the table from /proc/net/ip_vs. That gives all services with their destinations in a few
- * hundred system calls, where netlink needs two or three for each service. The file does not show
- * all settings, so it can only confirm that plain services, without such settings, are as desired.
+ * Reads the IPVS table from /proc/net/ip_vs. That takes a few hundred system calls for all services
+ * and destinations, whereas netlink needs two or three for each service. The file omits some
+ * settings, such as thresholds, so it can verify only the services that do not use them.
  *
  * Any thread. Errors are returned as errnos, and 0 is success.
  */
@@ -14,8 +14,8 @@
  * Read /proc/net/ip_vs of a network namespace.
  * @param path The path of the namespace (namespace.h), or NULL for the agent's own.
  * @param[out] listed To be freed with ipvs_table_clear(), even after an error. Services with a
- *     mark, or with a protocol other than TCP, UDP and SCTP, get no id. A service with non-zero
- *     flags has settings that are not plain.
+ *     mark, or with a protocol other than TCP, UDP and SCTP, get no id. A service's `flags` only
+ *     tell whether it has any flags, not which ones.
  */
 int ipvs_listing_read(const char *path, struct ipvs_table *listed);
 
@@ -23,8 +23,9 @@ int ipvs_listing_read(const char *path, struct ipvs_table *listed);
 int ipvs_listing_parse(const char *text, struct ipvs_table *listed);
 
 /**
- * Return whether the listing shows all of a service's settings, and they are exactly as desired.
- * @param listed Its destinations get sorted.
+ * Return whether a service read from /proc/net/ip_vs is exactly as desired. Return false if the
+ * service has settings that the file does not show in full.
+ * @param listed The service from the file. This function sorts its destinations.
  */
 bool ipvs_listing_shows(struct ipvs_service *listed, const struct ipvs_service *desired);
 

@@ -38,10 +38,16 @@ struct ipvs_socket {
 /** Handles a reply, which is an IPVS message, an error or an ack. Returns 0 or an errno. */
 typedef int (*ipvs_answer_fn)(struct nlmsghdr *msg, void *data);
 
-/** The most changes in one batch. Only failures get replies, and there is room for all to fail. */
+/**
+ * The most changes in one batch. The kernel replies only to changes that fail, and the receive
+ * buffer is large enough even if all of them fail.
+ */
 #define IPVS_BATCH_CHANGES 128
 
-/** The most queries in one batch. It is lower, as their replies are larger. */
+/**
+ * The most queries in one batch. The limit is lower than for changes, since replies to queries are
+ * larger.
+ */
 #define IPVS_BATCH_QUERIES 16
 
 /**
@@ -56,7 +62,10 @@ int ipvs_open(const char *path, struct ipvs_socket **opened, bool *entered);
 /** Close a socket, which may be NULL. */
 void ipvs_close(struct ipvs_socket *sock);
 
-/** Reread sock->info, as Linux 7 creates and resizes the connection table. Return 0 or an errno. */
+/**
+ * Query sock->info again. It can change, since Linux 7 creates and resizes the connection table at
+ * run time. Return 0 or an errno.
+ */
 int ipvs_read_info(struct ipvs_socket *sock);
 
 /**
@@ -66,10 +75,13 @@ int ipvs_read_info(struct ipvs_socket *sock);
  */
 void ipvs_request_begin(struct ipvs_socket *sock, int command, int flags);
 
-/** Add an attribute to the last request. Doing this with libnl costs a tenth of a large commit. */
+/**
+ * Add an attribute to the last request. This avoids libnl's functions, which would take a tenth of
+ * the time of a large commit.
+ */
 void ipvs_put(struct ipvs_socket *sock, int type, const void *data, size_t size);
 
-/** Add an attribute with a number of a C type, such as uint16_t, or with a string. */
+/** Add an attribute whose value is a number of the given C type, such as uint16_t, or a string. */
 #define IPVS_PUT(SOCK, TYPE, C_TYPE, VALUE) ipvs_put(SOCK, TYPE, &(C_TYPE){VALUE}, sizeof(C_TYPE))
 #define IPVS_PUT_STRING(SOCK, TYPE, TEXT) ipvs_put(SOCK, TYPE, TEXT, strlen(TEXT) + 1)
 

@@ -43,10 +43,10 @@ struct ipvs_operations {
 };
 
 /**
- * Compute the shortest list of operations that turns `held` into `desired`. Services that are held
- * but not desired are deleted. All deletions come last, so that a service always has destinations,
- * and a service that changes its address is always on one of the two. A duplicate in `desired`
- * counts once.
+ * Compute the shortest list of operations that turns the kernel's table `held` into `desired`.
+ * Services that are only in `held` are deleted. All deletions come last, so that a service always
+ * has destinations, and a service that changes its address is always reachable at the old or the
+ * new one. A duplicate in `desired` counts once.
  * @param desired The table that the kernel should have.
  * @param held The part of the kernel's table that may be changed. Its destinations get sorted.
  * @param[out] operations Borrows from both tables. Free it with ipvs_operations_clear().
@@ -65,19 +65,20 @@ bool ipvs_plan(const struct ipvs_table *desired, struct ipvs_table *held,
 bool ipvs_invert(const struct ipvs_operations *operations, struct ipvs_operations *inverse);
 
 /**
- * Return whether the link to the kernel broke during a run of operations. That is so if some were
- * not sent, or their replies were lost, and the cause is not that an earlier one was rejected.
+ * Return whether the netlink socket failed while the operations ran. That is the case if some
+ * operations were not sent or their replies were lost, unless the run stopped because the kernel
+ * rejected an earlier operation.
  * @param go_on Whether the run was meant to continue after failures.
  */
 bool ipvs_operations_cut(const struct ipvs_operations *operations, bool go_on);
 
-/** Whether an operation is about a destination. */
+/** Return whether an operation changes a destination, as opposed to a service. */
 static inline bool ipvs_on_destination(const struct ipvs_operation *operation)
 {
     return operation->destination || operation->old_destination;
 }
 
-/** The identity of the destination that an operation is about. */
+/** Return the id of the destination that an operation changes. */
 static inline const struct ipvs_destination_id *
 ipvs_destination_of(const struct ipvs_operation *operation)
 {

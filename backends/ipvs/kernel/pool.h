@@ -1,6 +1,6 @@
 /*
- * A pool of reusable sockets for readers. Each reader has a socket to itself while it reads. Any
- * thread, as a lock guards the pool.
+ * A pool of reusable IPVS netlink sockets for threads that read the kernel's table. Each thread has
+ * a socket to itself while it reads. Any thread, as a lock guards the pool.
  */
 #ifndef NORIA_IPVS_POOL_H
 #define NORIA_IPVS_POOL_H
@@ -13,7 +13,7 @@ struct ipvs_pool;
 /** A socket in use. */
 struct ipvs_lease {
     struct ipvs_socket *sock;
-    unsigned generation; /**< The pool's generation when the socket was taken. */
+    unsigned generation; /**< How often the pool had been renewed when the socket was taken. */
 };
 
 /**
@@ -23,11 +23,12 @@ struct ipvs_lease {
  */
 struct ipvs_pool *ipvs_pool_new(const char *path);
 
-/** Close all sockets, and free the pool, which may be NULL. No reader may be using it. */
+/** Close all sockets, and free the pool, which may be NULL. No thread must be using the pool. */
 void ipvs_pool_free(struct ipvs_pool *pool);
 
 /**
- * Close all sockets, as the namespace was replaced or is gone. Those in use close on their return.
+ * Close all sockets, because the network namespace was replaced or deleted. A socket that is in use
+ * is closed when it is returned to the pool.
  */
 void ipvs_pool_renew(struct ipvs_pool *pool);
 
@@ -38,7 +39,10 @@ void ipvs_pool_renew(struct ipvs_pool *pool);
  */
 int ipvs_pool_take(struct ipvs_pool *pool, struct ipvs_lease *lease);
 
-/** Return a socket to the pool. `error` is the result of its last use. If not 0, it is closed. */
+/**
+ * Return a socket to the pool. `error` is the result of the socket's last use. If `error` is not 0,
+ * the socket is closed instead.
+ */
 void ipvs_pool_give(struct ipvs_pool *pool, struct ipvs_lease *lease, int error);
 
 #endif

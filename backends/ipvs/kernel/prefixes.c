@@ -43,8 +43,8 @@ static bool covers(const struct ipvs_prefix *prefix, const struct ipvs_prefix *a
 }
 
 /*
- * The many single addresses are found by binary search. The few shorter prefixes sort first, and
- * are scanned.
+ * Most prefixes are single addresses, which a binary search finds. The few shorter prefixes sort
+ * first in the list, and are scanned one by one.
  */
 bool ipvs_prefixes_have(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address)
 {
@@ -73,7 +73,10 @@ static size_t count_before(const struct ipvs_prefix *list, size_t count,
     return low;
 }
 
-/* The set is sorted by length first, so it takes one binary search for each length in it. */
+/*
+ * The set is sorted by prefix length first. Do one binary search for each length, starting with the
+ * longest.
+ */
 size_t ipvs_prefixes_match(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address)
 {
     const struct ipvs_prefix *list = prefixes->list;

@@ -1,7 +1,7 @@
 /*
  * Sets of IP prefixes, for testing whether any of them covers an address.
  *
- * These are plain values without locking, which belong to their owner.
+ * There is no locking. Only the owner of a set may use it.
  */
 #ifndef NORIA_IPVS_PREFIXES_H
 #define NORIA_IPVS_PREFIXES_H
@@ -32,7 +32,7 @@ bool ipvs_prefixes_add(struct ipvs_prefixes *prefixes, const struct ipvs_prefix 
 /** Sort a set, after the last addition. */
 void ipvs_prefixes_sort(struct ipvs_prefixes *prefixes);
 
-/** Whether a prefix of a sorted set covers an address. */
+/** Return whether any prefix of a sorted set covers an address. */
 bool ipvs_prefixes_have(const struct ipvs_prefixes *prefixes, const struct ipvs_prefix *address);
 
 /**

@@ -23,7 +23,7 @@ static const uint8_t families[] = {AF_INET, AF_INET6};
 /* An interface on which the kernel forwards incoming packets. */
 struct forwarder {
     uint8_t family;
-    int32_t interface; /* or, for IPv6, NETCONFA_IFINDEX_ALL */
+    int32_t interface; /* The interface index. For IPv6 it may be NETCONFA_IFINDEX_ALL. */
 };
 
 struct ipvs_lookups {
@@ -39,14 +39,21 @@ struct ipvs_lookups {
      * a route.
      */
     struct ipvs_prefixes targets;
-    /* One route for each target, and then one each for IPv4 and IPv6 addresses that match none. */
+    /*
+     * The cached route for each prefix in `targets`. Two more follow, for the IPv4 and the IPv6
+     * addresses that match no prefix.
+     */
     struct ipvs_route *target_routes;
-    bool targets_read; /* If `target_routes` is still NULL, there were too many targets. */
+    /*
+     * Reading `targets` was attempted. If `target_routes` is still NULL, that failed, for example
+     * because there were too many routes.
+     */
+    bool targets_read;
 };
 
 /*
- * Run a dump, and repeat it if a change interrupts it. The partial results are kept, since they
- * were true a moment before.
+ * Run a netlink dump, and repeat it if a concurrent change interrupts it. The results of an
+ * interrupted attempt are kept, since they were true a moment before.
  */
 static int dump(int fd, int type, void *body, size_t size, ipvs_route_take take, void *data)
 {
@@ -122,8 +129,9 @@ static int take_local(int fd, const struct nlmsghdr *msg, void *data)
 }
 
 /*
- * Record an interface that forwards. IPv4 uses the setting of the incoming interface. IPv6 uses
- * that of 'all', unless the interface has force_forwarding.
+ * Record an interface if it forwards packets. For IPv4, the kernel uses the forwarding sysctl of
+ * the incoming interface. For IPv6, it uses the sysctl of 'all', unless the interface has
+ * force_forwarding set.
  */
 static int take_forwarding(int fd, const struct nlmsghdr *msg, void *data)
 {
@@ -267,8 +275,8 @@ static int take_target(int fd, const struct nlmsghdr *msg, void *data)
 }
 
 /*
- * Read the prefixes of all routes and rules. If that fails, each address is looked up singly. It
- * uses a separate socket, since an abandoned dump leaves a socket unusable.
+ * Read the prefixes of all routes and rules. If that fails, each address is later looked up
+ * individually. A separate socket is used, since an abandoned dump leaves a socket unusable.
  */
 static void read_targets(struct ipvs_lookups *lookups)
 {

@@ -1,9 +1,9 @@
 /*
- * Reads what decides whether packets reach IPVS and the real servers, and whether replies get back:
- * the local addresses, routes, links and forwarding settings of a network namespace.
+ * Reads the local addresses, routes, links and forwarding settings of a network namespace. These
+ * decide whether packets reach IPVS and the real servers, and whether replies get back.
  *
- * A struct ipvs_reach caches the kernel's replies, so it serves one inspection, on one thread.
- * Errors are returned as errnos.
+ * A struct ipvs_reach caches the kernel's replies and never refreshes them, so use it for one
+ * inspection only, on one thread. Errors are returned as errnos.
  */
 #ifndef NORIA_IPVS_REACH_H
 #define NORIA_IPVS_REACH_H
@@ -13,7 +13,8 @@
 #include "backends/ipvs/kernel/prefixes.h"
 
 /**
- * This many addresses are looked up individually. Beyond that, those on one route share a lookup.
+ * The routes of up to this many addresses are looked up individually. Further addresses share one
+ * lookup if they match the same route prefix.
  */
 #define IPVS_REACH_SINGLES 64
 
@@ -35,7 +36,8 @@ struct ipvs_route {
 };
 
 /**
- * The addresses and routing of a namespace. {0} is empty. All is owned, and the sets are sorted.
+ * The addresses and routing of a namespace. {0} is empty. The struct owns all its data, and the
+ * prefix sets are sorted.
  */
 struct ipvs_reach {
     /** The prefixes in the routing table 'local' whose interface is running. */
@@ -59,7 +61,10 @@ int ipvs_reach_read(const char *path, struct ipvs_reach *reach);
 /** Whether an address is the node's own, on any interface. */
 bool ipvs_reach_is_local(const struct ipvs_reach *reach, const struct ipvs_prefix *address);
 
-/** Look up an address's route as IPVS does, by rules and routes. Call ipvs_reach_read() first. */
+/**
+ * Look up the route to an address as IPVS does, using both the routing rules and the routing
+ * tables. Call ipvs_reach_read() first.
+ */
 int ipvs_reach_route(struct ipvs_reach *reach, const struct ipvs_prefix *address,
                      struct ipvs_route *route);
 

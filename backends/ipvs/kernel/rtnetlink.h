@@ -27,15 +27,19 @@ struct ipvs_address {
     char interface[IF_NAMESIZE];
     char label[IF_NAMESIZE]; /**< Only for IPv4. "" means no separate label. */
     uint16_t family;
-    uint8_t address[16]; /**< IPv4 in the first 4 octets. */
+    uint8_t address[16]; /**< An IPv4 address uses the first 4 bytes. */
     uint8_t prefix_length;
     uint8_t scope; /**< RT_SCOPE_*. */
     bool no_prefix_route;
     /**
-     * The address has the agent's mark. This and `source` are set only when read from the kernel.
+     * The address is marked as the agent's (IPVS_ADDRESS_PROTOCOL). This field and `source` are set
+     * only in addresses that were read from the kernel.
      */
     bool ours;
-    /** The node's own traffic may use it as its source: it is neither secondary nor deprecated. */
+    /**
+     * The address can be the source of the node's own traffic: it is neither secondary nor
+     * deprecated.
+     */
     bool source;
 };
 
@@ -68,10 +72,11 @@ int ipvs_route_addresses(int fd, struct ipvs_addresses *addresses);
 typedef int (*ipvs_route_take)(int fd, const struct nlmsghdr *msg, void *data);
 
 /**
- * Send a request, and pass the reply's messages to `take` until its end or the acknowledgement.
- * @param msg Is freed. NULL gives ENOMEM.
- * @param take May be NULL. If it returns E2BIG, the rest is not read, and the socket must be
- *     closed.
+ * Send a request, and pass each message of the reply to `take`, until the reply ends or is
+ * acknowledged.
+ * @param msg The request, which this function frees. If it is NULL, ENOMEM is returned.
+ * @param take May be NULL. If it returns E2BIG, the rest of the reply is not read, and the socket
+ *     must be closed.
  */
 int ipvs_route_ask(int fd, struct nl_msg *msg, ipvs_route_take take, void *data);
 
@@ -92,7 +97,10 @@ int ipvs_route_deprecate(int fd, const struct ipvs_address *address);
  */
 int ipvs_route_delete(int fd, const char *path, const struct ipvs_address *address);
 
-/** Build the request that deletes an address, for nlmsg_free(). Return NULL if out of memory. */
+/**
+ * Build the request that deletes an address. Free it with nlmsg_free(). Return NULL if out of
+ * memory.
+ */
 struct nl_msg *ipvs_address_deletion(int fd, const struct ipvs_address *address);
 
 /** Return the IFF_* flags of an interface, or -1 if it does not exist. */

@@ -26,15 +26,15 @@ struct lyd_node;
 #define IPVS_TEXT_SIZE 80
 
 /**
- * The identity of a service. Members that do not apply are 0. A virtual server with extra ports has
- * a protocol and an address as well as its mark, but these are not part of its identity.
+ * The identity of a service. Fields that do not apply are 0. A virtual server with extra ports has
+ * a protocol and an address as well as its mark, but only the mark and the family identify it.
  */
 struct ipvs_service_id {
     uint16_t family;     /**< AF_INET or AF_INET6. */
     uint16_t protocol;   /**< IPPROTO_*, or 0 if there is no address. */
     uint16_t port;       /**< In host byte order. 0 means every port. */
     uint32_t mark;       /**< Firewall mark, or 0 for a service with an address. */
-    uint8_t address[16]; /**< IPv4 in the first 4 octets. */
+    uint8_t address[16]; /**< An IPv4 address uses the first 4 bytes. */
 };
 
 /** The identity of a destination within its service. */
@@ -69,7 +69,10 @@ struct ipvs_destination {
     uint16_t tunnel_port;  /**< In host order. */
     uint16_t tunnel_flags; /**< IP_VS_TUNNEL_ENCAP_FLAG_*. */
 
-    /** Active connections. This and the next three are set only when read from the kernel. */
+    /**
+     * The number of active connections. This field and the next three are set only in a table that
+     * was read from the kernel.
+     */
     uint32_t active;
     uint32_t inactive;
     uint32_t persistent;
@@ -109,7 +112,10 @@ struct ipvs_index {
     size_t count;
 };
 
-/** Return an identity as the kernel has it, for hashing: a mark has no protocol or address. */
+/**
+ * Return a service's identity as the kernel stores it, for use as a hash key. For a firewall-mark
+ * service, the protocol and the address are cleared.
+ */
 static inline struct ipvs_service_id ipvs_service_key(const struct ipvs_service_id *id)
 {
     return id->mark ? (struct ipvs_service_id){.family = id->family, .mark = id->mark} : *id;
@@ -136,7 +142,10 @@ const char *ipvs_service_text(const struct ipvs_service_id *id, char text[IPVS_T
 /** Format a destination's identity, such as "10.0.0.1:80". Return `text`. */
 const char *ipvs_destination_text(const struct ipvs_destination_id *id, char text[IPVS_TEXT_SIZE]);
 
-/** Return the name of a forwarding method (IP_VS_CONN_F_*) in the state, or NULL if it has none. */
+/**
+ * Return the name that the operational state uses for a forwarding method (IP_VS_CONN_F_*), or NULL
+ * if the method has no name.
+ */
 const char *ipvs_method_name(uint32_t method);
 
 /**
@@ -154,7 +163,10 @@ void ipvs_table_clear(struct ipvs_table *table);
  */
 struct ipvs_destination *ipvs_service_add(struct ipvs_service *service);
 
-/** Swap a service's destinations with its sorry servers, so that other functions work on those. */
+/**
+ * Swap a service's `destinations` and `sorry` arrays, so that the functions for destinations can be
+ * applied to the sorry servers.
+ */
 void ipvs_service_exchange(struct ipvs_service *service);
 
 /** Sort a service's destinations by identity, for ipvs_service_find(). */
@@ -167,7 +179,10 @@ struct ipvs_destination *ipvs_service_find(const struct ipvs_service *service,
 /** Index a table. Free the index with ipvs_index_clear(). Return false if out of memory. */
 bool ipvs_index_make(const struct ipvs_table *table, struct ipvs_index *index);
 
-/** Find a service by identity, or return NULL. Of duplicates, the table's first is returned. */
+/**
+ * Find a service by identity, or return NULL. If several services have that identity, the first in
+ * the table is returned.
+ */
 struct ipvs_service *ipvs_index_find(const struct ipvs_index *index,
                                      const struct ipvs_service_id *id);
 

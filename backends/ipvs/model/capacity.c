@@ -3,8 +3,9 @@
 #include <string.h>
 
 /*
- * Return the capacity of one destination. The kernel flags a destination as overloaded from its
- * upper threshold until it falls below the lower one, but does not show that flag. The scheduler
+ * Return whether one destination accepts new connections. The kernel treats a destination as
+ * overloaded from when it reaches its upper threshold until it falls below the lower one. The
+ * kernel does not report that flag, so between the thresholds the answer is doubtful. The scheduler
  * ovf also uses the weight as a limit.
  */
 static enum ipvs_capacity judge_destination(const struct ipvs_service *service,
@@ -22,7 +23,10 @@ static enum ipvs_capacity judge_destination(const struct ipvs_service *service,
     return IPVS_CAPACITY_ROOM;
 }
 
-/* Whether the scheduler refuses a client rather than choose another destination. */
+/*
+ * Return whether the scheduler refuses a client whose destination is unavailable, instead of
+ * choosing another destination.
+ */
 static bool is_rigid(const struct ipvs_service *service)
 {
     if (!strcmp(service->scheduler, "sh") || !strcmp(service->scheduler, "mh"))

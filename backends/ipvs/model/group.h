@@ -21,24 +21,31 @@ struct ipvs_ids {
     struct ipvs_service_id one;
 };
 
-/** Return the first group member among sibling nodes, or NULL. */
+/**
+ * Return the first of the sibling nodes that is a member of a virtual server group (an address, a
+ * range or a mark), or NULL.
+ */
 const struct lyd_node *ipvs_group_member(const struct lyd_node *siblings);
 
-/** Whether a virtual server is a group of members, or of ports (ports.h). */
+/**
+ * Return whether a virtual server is a group: it has a list of member addresses or marks, or extra
+ * ports (ports.h).
+ */
 bool ipvs_is_group(const struct entry *entry);
 
 /** Return how many of the given virtual servers are groups. */
 size_t ipvs_groups_in(const struct entry *const *entries, size_t count);
 
 /**
- * List all services of a virtual server, even if it is disabled, member by member.
+ * List all IPVS services of a virtual server, even if it is disabled. For a group, they are in the
+ * order of its members.
  * @param node The virtual-server instance.
  * @param[out] ids Must not be moved in memory. Free it with ipvs_ids_clear(), even after a failure.
  * @return REFUSED, with the path, for an invalid or too large range, or a duplicate service.
  */
 enum outcome ipvs_ids_of(const struct lyd_node *node, struct ipvs_ids *ids, struct error *err);
 
-/** List the services of one group member. @param[in,out] ids The list to append to. */
+/** Append the IPVS services of one member of a virtual server group to `ids`. */
 enum outcome ipvs_ids_of_member(const struct lyd_node *member, struct ipvs_ids *ids,
                                 struct error *err);
 

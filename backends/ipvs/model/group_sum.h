@@ -1,5 +1,6 @@
 /*
- * Sums the kernel's counters over all services of a group. The functions are pure. Any thread.
+ * Sums the kernel's counters over all services of a virtual server group. The functions are pure.
+ * Any thread.
  */
 #ifndef NORIA_IPVS_GROUP_SUM_H
 #define NORIA_IPVS_GROUP_SUM_H
@@ -9,16 +10,20 @@
 /** The totals of a group. */
 struct ipvs_group_sum {
     size_t wanted;  /**< The number of configured services. */
-    size_t present; /**< How many of these the kernel's table has. */
+    size_t present; /**< How many of the configured services the kernel's table has. */
     /**
-     * All services merged into one, with the identity of the first configured service. Its
-     * destinations are sorted, and have the identities that they would have in that service. Each
-     * has the weight and the method from the first service that has it.
+     * All services of the group merged into one, with the identity of the first configured service.
+     * The destinations are sorted, and have the identities that they would have in that first
+     * service. A destination takes its weight and its method from the first service that contains
+     * it.
      */
     struct ipvs_service service;
 };
 
-/** Sum a group's services. `index` is of the kernel's table. Return false if out of memory. */
+/**
+ * Sum the counters of a group's services. `index` is an index of the kernel's table. Return false
+ * if out of memory.
+ */
 bool ipvs_group_sum(const struct lyd_node *node, const struct ipvs_index *index,
                     struct ipvs_group_sum *sum);
 

@@ -11,8 +11,8 @@ static bool has_scheduler(const struct ipvs_service *service, const char *name)
 }
 
 /*
- * Return whether sh may leave a destination without a hash bucket. It gives each destination in
- * turn as many buckets as its weight, until none are left.
+ * Return whether the scheduler sh might leave a destination without any hash bucket. sh gives each
+ * destination in turn as many buckets as its weight, until no buckets are left.
  */
 static bool may_lack_buckets(const struct ipvs_service *service)
 {
@@ -26,16 +26,17 @@ static bool may_lack_buckets(const struct ipvs_service *service)
 }
 
 /*
- * sh and mh refuse a client that hashes to a full destination, or one with weight 0, unless their
- * common flag "fallback" is set. The fallback of sh finds only destinations with a bucket, so mh
- * replaces sh if a destination with spare capacity may have no bucket.
+ * The schedulers sh and mh refuse a client that hashes to a destination that is full or has weight
+ * 0, unless their flag "fallback" is set. The fallback of sh finds only destinations that own a
+ * hash bucket. So mh replaces sh if a destination with spare capacity might own no bucket.
  *
- * dh refuses such a client too, and has no flag. lblc ignores the threshold of a destination that
- * it has chosen before. lblcr replaces these two: it also selects by the address that the client
- * asks for, and skips both kinds of destination.
+ * dh refuses such a client too, and has no fallback flag. lblc ignores the threshold of a
+ * destination that it has chosen before. So lblcr replaces dh and lblc: it also selects by the
+ * address that the client asks for, but skips destinations that are full or have weight 0.
  *
- * dh with thresholds is left alone if the service has a firewall mark. Caches and firewalls rely on
- * its fixed hash there, and on the parameter cache-bypass, which acts on a refusal.
+ * Exception: thresholds do not cause dh to be replaced if the service has a firewall mark. There,
+ * caches and firewalls rely on the fixed hash of dh, and on the parameter cache-bypass, which takes
+ * effect when the scheduler refuses a client.
  */
 void ipvs_hashing_adapt(struct ipvs_service *service)
 {

@@ -18,7 +18,7 @@ struct ipvs_ledger {
 
 /* -- Digests ---------------------------------------------------------------------------------- */
 
-/* One step of the finalizer of SplitMix64. */
+/* Mix `value` into a hash, with the finaliser of SplitMix64. */
 static uint64_t mix(uint64_t digest, uint64_t value)
 {
     digest = (digest ^ value) + UINT64_C(0x9e3779b97f4a7c15);
@@ -180,7 +180,10 @@ static uint64_t key_in(const struct ipvs_operation *operation)
                   ipvs_on_destination(operation) ? ipvs_destination_of(operation) : NULL);
 }
 
-/* Hash the settings that an operation leaves. The operation must not be a deletion. */
+/*
+ * Hash the settings that the service or destination has after an operation. The operation must not
+ * be a deletion.
+ */
 static uint64_t settings_after(const struct ipvs_operation *operation)
 {
     return ipvs_on_destination(operation) ? destination_settings(operation->destination)
@@ -209,7 +212,10 @@ bool ipvs_ledger_undoes(const struct ipvs_ledger *ledger, const struct ipvs_oper
 {
     const uint64_t *left = find(ledger, key_in(operation));
     switch (operation->verb) {
-    /* Somebody has deleted the object. A missing service counts once, not for each destination. */
+    /*
+     * Adding an object that is already recorded means that somebody else has deleted it. A deleted
+     * service counts as one change, not once more for each of its destinations.
+     */
     case IPVS_ADD:
         return left && (!ipvs_on_destination(operation) || operation->old_service);
     case IPVS_DELETE:

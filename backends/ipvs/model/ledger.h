@@ -1,7 +1,7 @@
 /*
- * The ledger records each service and destination as the agent has left it in the kernel's table.
+ * The ledger records each service and destination as the agent last wrote it to the kernel's table.
  * Anything that differs in the kernel was changed by somebody else. Code that writes the table can
- * therefore distinguish its own changes from the undoing of drift.
+ * therefore tell whether a write is a new change, or repairs somebody else's change (drift).
  *
  * Each record takes 16 bytes: a hash of the identity and a hash of the settings. Core thread.
  */
@@ -10,7 +10,7 @@
 
 #include "backends/ipvs/kernel/plan.h"
 
-/** The ledger of one table. */
+/** The record of what the agent has written to one IPVS table. */
 struct ipvs_ledger;
 
 /** Create an empty ledger, to be freed with ipvs_ledger_free(). Return NULL if out of memory. */
@@ -19,16 +19,19 @@ struct ipvs_ledger *ipvs_ledger_new(void);
 /** Free a ledger, which may be NULL. */
 void ipvs_ledger_free(struct ipvs_ledger *ledger);
 
-/** Remove all records, because the kernel starts with an empty table. */
+/** Remove all records. Call it when the kernel starts again with an empty table. */
 void ipvs_ledger_clear(struct ipvs_ledger *ledger);
 
 /** Return whether the ledger has no records. */
 bool ipvs_ledger_is_empty(const struct ipvs_ledger *ledger);
 
-/** Record a whole table as the agent's own. If memory runs out, some drift goes unnoticed. */
+/**
+ * Record all services and destinations of `table` as written by the agent. If memory runs out, some
+ * changes by other programs will go unnoticed.
+ */
 void ipvs_ledger_know(struct ipvs_ledger *ledger, const struct ipvs_table *table);
 
-/** Record an operation that was run, according to its result. */
+/** Update the records for an operation that was sent to the kernel, according to its result. */
 void ipvs_ledger_note(struct ipvs_ledger *ledger, const struct ipvs_operation *operation);
 
 /**
@@ -38,8 +41,8 @@ void ipvs_ledger_note(struct ipvs_ledger *ledger, const struct ipvs_operation *o
 bool ipvs_ledger_undoes(const struct ipvs_ledger *ledger, const struct ipvs_operation *operation);
 
 /**
- * Return whether an operation only undoes somebody else's change, and so restores what the agent
- * had left.
+ * Return whether an operation does nothing but undo somebody else's change, so that it restores
+ * what the agent last wrote.
  */
 bool ipvs_ledger_only_undoes(const struct ipvs_ledger *ledger,
                              const struct ipvs_operation *operation);

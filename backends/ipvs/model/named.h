@@ -1,6 +1,6 @@
 /*
  * Reads which service, destination or director a configuration node refers to. The functions are
- * pure, and take validated data. Any thread.
+ * pure, and expect configuration that has passed YANG validation. Any thread.
  */
 #ifndef NORIA_IPVS_NAMED_H
 #define NORIA_IPVS_NAMED_H
@@ -10,15 +10,15 @@
 #include "backends/ipvs/kernel/service.h"
 
 /**
- * Read a service's identity from the leaves of a group member, or of a virtual server that is not a
- * group.
+ * Read an IPVS service's identity from configuration leaves. `node` is a single virtual server, or
+ * one member of a virtual server group.
  * @return Whether the node names a service. If not, *id is undefined.
  */
 bool ipvs_service_id_read(const struct lyd_node *node, struct ipvs_service_id *id);
 
 /**
  * Read the identity of a real server's destination. Port 0 becomes the port of the service.
- * @param node The real-server instance, from an entry or a copy.
+ * @param node The real-server instance, from the datastore or from a copy.
  * @return Whether the node names a destination. If not, *id is undefined.
  */
 bool ipvs_desired_destination_id(const struct lyd_node *node, const struct ipvs_service_id *service,
@@ -31,11 +31,12 @@ bool ipvs_destination_id_parse(const char *address, uint16_t port,
 
 /**
  * Return the name of the director that serves a virtual server.
- * @param node The virtual-server instance, from an entry or a copy. It owns the returned string.
+ * @param node The virtual-server instance, from the datastore or from a copy. The returned string
+ *     belongs to this node.
  */
 const char *ipvs_desired_director(const struct lyd_node *node);
 
-/** Whether a virtual-server or real-server instance is enabled. */
+/** Return whether a virtual-server or real-server instance is enabled. */
 bool ipvs_desired_enabled(const struct lyd_node *node);
 
 /**

@@ -8,7 +8,10 @@
 
 #define PORTS (65536 - 1024) /* the ports that nf_nat_l4proto_unique_tuple() chooses from */
 
-/* Count a virtual server's source NAT addresses. A range's ends differ only in their last byte. */
+/*
+ * Count a virtual server's source NAT addresses. The first and the last address of a range differ
+ * only in their last byte.
+ */
 static unsigned count_sources(const struct lyd_node *server)
 {
     struct ipvs_prefix first, last;

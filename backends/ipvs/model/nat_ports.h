@@ -8,10 +8,10 @@
 #include "backends/ipvs/kernel/service.h"
 
 /**
- * Find a real server whose connections use nearly all source ports. Servers with port 0 are
+ * Find a real server whose connections use nearly all source NAT ports. Servers with port 0 are
  * skipped, as their connections may go to many ports.
- * @param[in,out] found Receives the server's address and port, or "". The server that the last call
- *     found has a lower threshold, as a hysteresis.
+ * @param[in,out] found Receives the server's address and port, or "". On entry, it holds the result
+ *     of the previous call. A lower threshold applies to that server, for hysteresis.
  */
 void ipvs_nat_ports_find_low(const struct ipvs_table *desired, const struct ipvs_table *held,
                              char found[IPVS_TEXT_SIZE]);

@@ -1,7 +1,7 @@
 /*
- * Observations: what the parts of the backend have found about a director, as plain values for the
- * judge (../judge.h), which derives conditions from them. All strings are borrowed. An observation
- * with only its topic and names means that all is well.
+ * An observation is a plain value that says what the backend has found out about a director. The
+ * code in ../judge.h derives conditions, such as faults, from observations. All strings are
+ * borrowed. An observation in which only the topic and the names are set means that all is well.
  */
 #ifndef NORIA_IPVS_OBSERVATION_H
 #define NORIA_IPVS_OBSERVATION_H
@@ -13,8 +13,8 @@
 #include "agent/node/shortage.h"
 
 /**
- * What an observation is about, and which member of its union is valid. All topics except the first
- * two are published when they change.
+ * What an observation is about, and which field of its union is valid. The first two topics are
+ * observed whenever the status is read. All others are published when they change.
  */
 enum ipvs_topic {
     IPVS_TOPIC_SERVER,       /**< Uses `server`. */
@@ -40,21 +40,28 @@ struct ipvs_drift_observation {
     size_t untold;     /**< How many differences `text` leaves out. */
     const char *place; /**< For IPVS_TOPIC_RULES_DRIFT: "nftables" or "IPVS". */
     bool repaired;     /**< All differences have been repaired. */
-    bool repairs;      /**< The agent was meant to repair the differences. */
+    bool repairs; /**< The agent was meant to repair the differences, not only to report them. */
 };
 
-/** Silent real servers of one forwarding method (../director/silence.h). */
+/**
+ * The real servers of one forwarding method that are "silent": clients start connections to them,
+ * but nothing follows (../director/silence.h).
+ */
 struct ipvs_silent {
     size_t count;
-    bool outage;     /**< Some service has only silent servers to take its clients. */
+    bool outage;     /**< In at least one service, all real servers that take clients are silent. */
     char text[1024]; /**< Names the first few silent servers. */
 };
 
-/** Routes that cannot be added or removed. */
+/** The routes for the routing daemon that the agent cannot add or remove. */
 struct ipvs_routes_observation {
-    int error;           /**< The errno of the worst route, or else of reading the tables. */
-    size_t count;        /**< The number of routes that fail. */
-    const char *address; /**< This and the next two describe the worst route. */
+    int error; /**< The errno of the most serious route failure, or else of reading the tables. */
+    size_t count; /**< The number of routes that fail. */
+    /**
+     * The address of the route with the most serious failure. `table` and `held` describe that
+     * route too.
+     */
+    const char *address;
     uint32_t table;
     bool held;        /**< The kernel has the route. */
     const char *path; /**< The path of the director's namespace, or NULL for the agent's own. */
@@ -77,7 +84,8 @@ struct ipvs_surroundings {
 
 /** The routing daemon of a director. */
 struct ipvs_routing_observation {
-    bool needed; /**< A daemon is needed for the offered routes, or for this member's readiness. */
+    /** A routing daemon is needed, to announce routes or for this member to count as ready. */
+    bool needed;
     bool offers; /**< The kernel has a route for the daemon to announce. */
     char state;  /**< The process state, as in proc_pid_stat(5), or 0 if there is no process. */
     const char *daemon;  /**< The daemon's name, or NULL if none is found or configured. */
@@ -86,14 +94,14 @@ struct ipvs_routing_observation {
     const char *address; /**< The address of one unexported route. */
 };
 
-/** One observation about a director. `topic` selects the member of the union. */
+/** One observation about a director. `topic` selects the field of the union. */
 struct ipvs_observation {
     enum ipvs_topic topic;
     const char *director;
     const char *virtual_server; /**< Set only for IPVS_TOPIC_INTERFACE. */
     union {
         const struct ipvs_server_observation *server; /**< See ../judge.h. */
-        const char *drain; /**< A clause that says who has drained the director, or NULL. */
+        const char *drain; /**< Text that says who has drained the director, or NULL. */
         struct {
             /** Why the director is down. NULL if it is up, or if the backend's alarm says why. */
             const char *down;

@@ -1,6 +1,6 @@
 /*
- * Reads a director's policy from the configuration, with defaults if the director has no entry. The
- * function is pure. Any thread.
+ * Reads a director's policy, such as how it handles drift, from the configuration. Defaults apply
+ * if the director is not configured. The function is pure. Any thread.
  */
 #ifndef NORIA_IPVS_POLICY_H
 #define NORIA_IPVS_POLICY_H

@@ -6,8 +6,8 @@
 #include "agent/datastore/lookup.h"
 
 /*
- * These marks lie above those of health checks, and avoid the bits 0x4000 and 0x8000, which
- * Kubernetes acts on.
+ * The firewall marks for virtual servers with extra ports lie above the marks of health checks.
+ * They avoid the bits 0x4000 and 0x8000, which Kubernetes acts on.
  */
 #define FIRST_MARK 0x20000000U
 #define HASHED_BITS 0x0fff3fffU
@@ -38,7 +38,10 @@ uint16_t ipvs_ports_find(const struct lyd_node *server, struct ipvs_port_range r
     return 0;
 }
 
-/* This uses FNV-1a, because hash_bytes() depends on the byte order, and may change. */
+/*
+ * The hash is FNV-1a, because the mark must be the same everywhere. hash_bytes() depends on the
+ * byte order, and may change between versions.
+ */
 uint32_t ipvs_ports_mark(const struct ipvs_service_id *id)
 {
     uint8_t key[3 + sizeof id->address] = {(uint8_t)id->protocol, (uint8_t)(id->port >> 8),

@@ -31,12 +31,16 @@ const struct lyd_node *ipvs_ports_next(const struct lyd_node *server, const stru
 uint16_t ipvs_ports_find(const struct lyd_node *server, struct ipvs_port_range range);
 
 /**
- * Return the firewall mark for an address, a protocol and a port. It is the same on every node and
- * in every version, which connection synchronisation requires.
+ * Return the firewall mark for a virtual server with extra ports, computed from its address,
+ * protocol and port. The mark is the same on every node and in every version, which connection
+ * synchronisation requires.
  */
 uint32_t ipvs_ports_mark(const struct ipvs_service_id *id);
 
-/** Whether an identity from the configuration is that of a virtual server with extra ports. */
+/**
+ * Return whether a service id that was read from the configuration belongs to a virtual server with
+ * extra ports.
+ */
 static inline bool ipvs_has_extra_ports(const struct ipvs_service_id *id)
 {
     return id->mark && id->protocol;

@@ -15,27 +15,32 @@
 
 struct lyd_node;
 
-/** How many parameters there are. */
+/** The number of IPVS parameters (sysctls) that the agent knows. */
 #define IPVS_PARAMETERS 32
 
 /** A parameter: a file below /proc/sys/net/ipv4/vs, or one of the two numbers in a file. */
 struct ipvs_parameter {
-    const char *name;     /**< The leaf's name. The file's name has '_' for '-'. */
+    const char *name;     /**< The YANG leaf's name. The sysctl file has '_' instead of '-'. */
     const char *standard; /**< The kernel's default, or NULL if the kernel computes it. */
     const char *file;     /**< The file's name if it differs from the leaf's, otherwise NULL. */
     int place;            /**< The position, 0 or 1, in a file with two numbers. */
     const char *module;   /**< The kernel module that provides it, or NULL for ip_vs. */
-    const char *preset;   /**< The value that the agent sets unless somebody else has, or NULL. */
-    const char *without;  /**< A message about the effect of the default instead of the preset. */
+    /**
+     * The value that the agent sets instead of the kernel's default, unless somebody else has set
+     * the parameter. NULL if there is no such value.
+     */
+    const char *preset;
+    /** Text for messages that says what goes wrong if `preset` is not applied. */
+    const char *without;
 };
 
 /** All parameters, in the order of their files. */
 extern const struct ipvs_parameter ipvs_parameters[IPVS_PARAMETERS];
 
-/** The time-outs. */
+/** The connection timeouts of IPVS. */
 enum ipvs_timeout { IPVS_TIMEOUT_TCP, IPVS_TIMEOUT_TCP_FIN, IPVS_TIMEOUT_UDP, IPVS_TIMEOUTS };
 
-/** Names of the leaves of the time-outs. */
+/** The names of the YANG leaves for the timeouts. */
 extern const char *const ipvs_timeout_names[IPVS_TIMEOUTS];
 
 /** The kernel's default timeouts, in seconds. */
@@ -53,11 +58,14 @@ struct ipvs_daemon {
     char interface[IF_NAMESIZE];
     uint8_t sync_id;
     uint8_t ttl;
-    /** 0 lets the kernel choose. When read from the kernel, it is the chosen value. */
+    /**
+     * The maximum message length. 0 lets the kernel choose. In settings that were read from the
+     * kernel, it is the chosen value.
+     */
     uint16_t max_length;
     uint16_t port;     /**< In host order. */
     uint16_t family;   /**< The address family of the multicast group. */
-    uint8_t group[16]; /**< IPv4 in the first 4 octets. */
+    uint8_t group[16]; /**< The multicast address. IPv4 uses the first 4 bytes. */
 };
 
 /** The settings of a director. {0} specifies nothing. */
@@ -77,7 +85,7 @@ bool ipvs_settings_desired(const struct lyd_node *node, struct ipvs_settings *se
 
 /** Which of the configured synchronisation daemons must run. */
 enum ipvs_follow {
-    IPVS_FOLLOW_NONE,   /**< All, because they follow no VRRP instance. */
+    IPVS_FOLLOW_NONE,   /**< All daemons, because they are not tied to a VRRP instance. */
     IPVS_FOLLOW_MASTER, /**< The master daemon, because the followed VRRP instance is master. */
     IPVS_FOLLOW_BACKUP, /**< The backup daemon, because the VRRP instance is not master. */
     /** The VRRP role is not known yet: keep the running daemon, or else run the backup. */
@@ -97,7 +105,10 @@ enum outcome ipvs_settings_target(const struct ipvs_settings *held, const struct
                                   const struct lyd_node *after, enum ipvs_follow follow,
                                   struct ipvs_settings *target, struct error *err);
 
-/** Return whether two values of a parameter are equivalent: the kernel treats two modes as one. */
+/**
+ * Return whether two values of a parameter are equivalent. For some parameters, 1 and 2 both mean
+ * the automatic mode, in which the kernel itself switches between these values.
+ */
 bool ipvs_parameter_same(size_t parameter, const char *a, const char *b);
 
 /** Return whether a running daemon has the wanted settings. */

@@ -1,9 +1,9 @@
 /*
  * Tracks when the kernel's counters for each service and destination started.
  *
- * For what this agent has added, that is the time of adding. Anything else is only known to have
- * existed when the agent first read the table. If counters have decreased since, somebody has reset
- * them (ipvsadm -Z). Any thread, as a lock guards the times.
+ * For an object that this run of the agent has added, the counters started when it was added. Any
+ * other object is only known to have existed when the agent first read the table. If counters have
+ * decreased, somebody has reset them (ipvsadm -Z). Any thread, as a lock guards the times.
  */
 #ifndef NORIA_IPVS_SINCE_H
 #define NORIA_IPVS_SINCE_H
@@ -14,7 +14,8 @@
 struct ipvs_since;
 
 /**
- * Create an empty record. The current time is returned for everything that is not set later.
+ * Create an empty record of counter start times. The time of this call is the default for every
+ * counter whose start is never recorded.
  * @return To be freed with ipvs_since_free(). NULL if out of memory.
  */
 struct ipvs_since *ipvs_since_new(void);
@@ -33,11 +34,12 @@ void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *serv
 void ipvs_since_drop(struct ipvs_since *since, const struct ipvs_service_id *service,
                      const struct ipvs_destination_id *destination);
 
-/** The counters that a reader has seen, used to detect a reset. */
+/** The counter values that the caller has read from the kernel. They are used to detect a reset. */
 struct ipvs_seen {
     const struct ipvs_statistics *statistics;
     uint64_t begun; /**< When the kernel was read, in uv_hrtime() time. */
-    bool group;     /**< The counters are a group's totals, identified by its first service. */
+    /** The counters are the totals of a virtual server group, identified by its first service. */
+    bool group;
 };
 
 /**

@@ -10,15 +10,22 @@
 
 #define SECOND UINT64_C(1000000000)
 
-/* The longest wait for check results. With the default timers, a dead server takes 11 seconds. */
+/*
+ * The longest wait for check results. With the default timers, detecting a dead server takes 11
+ * seconds.
+ */
 #define LIMIT (20 * SECOND)
 
 /*
- * A shorter wait after VRRP has moved the address here, as no client is served without the route.
+ * The longest wait for check results after VRRP has moved the address to this node. It is short,
+ * because no client is served until the route is added.
  */
 #define LIMIT_AFTER_MOVE (SECOND / 4)
 
-/* Members that get a new virtual server together need this long to find out who is ready. */
+/*
+ * When all members get a new virtual server at the same time, they need this long to learn which of
+ * them are ready.
+ */
 #define FIRST_WAIT_MS 3000
 
 bool ipvs_route_is_admitted(struct agent *agent, const struct ipvs_book_route *route,
@@ -26,7 +33,10 @@ bool ipvs_route_is_admitted(struct agent *agent, const struct ipvs_book_route *r
 {
     const char *lacking = NULL;
     char address[INET6_ADDRSTRLEN];
-    /* The first call never admits a checked route: a commit may not have reached the checks yet. */
+    /*
+     * A route with health checks always waits on the first call, because the checks may not have
+     * received the latest commit yet.
+     */
     for (const struct ipvs_claim *claim = route->claims; claim; claim = claim->next)
         if (claim->offer->checked &&
             (!steering_check_now(agent, claim->offer->name, since) || !route->awaited_since))
@@ -65,7 +75,10 @@ static enum ipvs_offer_status ask_readiness(struct agent *agent, struct ipvs_off
         offer->asked_since = milliseconds_now();
     if (!serves && own == READINESS_NOT_YET)
         steering_check_now(agent, offer->name, STEERING_ANY_RESULT);
-    /* An unexported route attracts no clients, and must stay so that the fault remains visible. */
+    /*
+     * Do not withdraw a route for lack of readiness if the routing daemon does not export it. Such
+     * a route attracts no clients, and must stay so that the fault remains visible.
+     */
     if (!readiness_allows(agent, SERVICE_ROUTE, offer->name,
                           offer->tracks && ipvs_book_export(offer) != IPVS_EXPORT_NO))
         return IPVS_OFFER_NOT_READY;

@@ -1,9 +1,11 @@
 /*
- * The conditions for adding a route, besides the quorum: the node must be ready (agent/readiness),
- * and all real servers behind the address must just have been checked.
+ * Decides when a route for the routing daemon may be added. Besides the quorum of real servers, two
+ * conditions apply: the node must be ready (agent/readiness), and all real servers behind the
+ * address must have fresh check results.
  *
- * A router moves open connections to a director as soon as it learns the route. They survive only
- * if this director has the same real servers as the others. Core thread.
+ * The reason is that a router moves open connections to a director as soon as it learns the route.
+ * The connections survive only if this director has the same real servers as the other directors.
+ * Core thread.
  */
 #ifndef NORIA_IPVS_ROUTES_ADMISSION_H
 #define NORIA_IPVS_ROUTES_ADMISSION_H
@@ -15,30 +17,37 @@
 #define IPVS_ADMISSION_POLL_MS 50
 
 /**
- * Return whether a route may be added: each real server has a result, or the wait has timed out.
+ * Return whether a route may be added: each real server has a fresh check result, or the wait has
+ * timed out.
  * @param since When the route began to wait, in uv_hrtime() time.
  */
 bool ipvs_route_is_admitted(struct agent *agent, const struct ipvs_book_route *route,
                             uint64_t since);
 
 /**
- * Apply the node's readiness to an offer that the configuration and the checks allow. Sets
- * offer->withheld.
- * @param known The kernel's routes have been read into the book.
+ * Decide whether this node is ready to announce a virtual server's routes. Call it once the
+ * configuration and the health checks allow the announcement. Sets offer->withheld.
+ * @param known True if the existing routes have been read from the kernel.
  * @return OFFERED, NOT_READY, or WAITING. After WAITING, call again in IPVS_ADMISSION_POLL_MS.
  */
 enum ipvs_offer_status ipvs_offer_by_readiness(struct agent *agent, struct ipvs_offer *offer,
                                                bool known);
 
-/** Report to agent/readiness whether an offer has a route in the kernel, and return that. */
+/**
+ * Report to agent/readiness whether the kernel has a route for the virtual server `offer`. Return
+ * the reported value.
+ */
 bool ipvs_offer_tell_serving(struct agent *agent, const struct ipvs_offer *offer);
 
-/** Update agent/readiness for all offers of a route that has been added or removed. */
+/**
+ * After a route was added or removed, report to agent/readiness whether each virtual server that
+ * uses the route is served.
+ */
 void ipvs_route_tell_serving(struct agent *agent, const struct ipvs_book_route *route);
 
 /**
- * Add a route's services to the list for noria-guard if the route needs guarding, and return
- * whether it does.
+ * Return whether noria-guard must remove a route if the agent dies or hangs. If so, add the virtual
+ * servers that use the route to the guard's `list`.
  */
 bool ipvs_route_list_services(const struct ipvs_book_route *route, struct guard_list *list);
 

@@ -41,7 +41,10 @@ struct ipvs_book_route *ipvs_book_route(struct ipvs_book *book, const struct ipv
     return route;
 }
 
-/* Called for each route with the same hash. A collision only causes one extra lookup. */
+/*
+ * Mark the virtual servers of a route for re-evaluation. This is called for each route with the
+ * same hash. A hash collision is harmless: it only causes one extra lookup in the kernel.
+ */
 static bool doubt_route(const void *thing, const void *any)
 {
     const struct ipvs_book_route *route = thing;
@@ -96,7 +99,7 @@ void ipvs_book_tidy(struct ipvs_book *book, struct ipvs_book_route *route)
     free(route);
 }
 
-/* Votes. */
+/* The votes of virtual servers on whether a route should exist. */
 
 static void set_vote(struct ipvs_book *book, struct ipvs_claim *claim, enum ipvs_vote vote,
                      enum ipvs_offer_status cause)
@@ -207,7 +210,7 @@ void ipvs_book_credit(struct ipvs_book_route *route)
     }
 }
 
-/* Offers. */
+/* Adding and removing the virtual servers that announce routes. */
 
 static uint32_t find_mark(const struct ipvs_ids *ids, uint32_t family)
 {
@@ -218,7 +221,8 @@ static uint32_t find_mark(const struct ipvs_ids *ids, uint32_t family)
 }
 
 /*
- * Claim an address, unless the offer already has for another port. Return false if out of memory.
+ * Link a virtual server to the route to one of its addresses, unless another of its ports has
+ * already done so. Return false if out of memory.
  */
 static bool add_claim(struct ipvs_book *book, struct ipvs_offer *offer,
                       const struct ipvs_routes_key *key, uint32_t mark)
@@ -275,7 +279,11 @@ struct ipvs_offer *ipvs_book_enter(struct ipvs_book *book, const struct lyd_node
     offer->binds = child_node(server, "bind-address");
     const enum outcome outcome = ipvs_ids_of(server, &ids, &ignored);
     if (outcome == REFUSED)
-        ids.count = 0; /* an invalid server has no services either, which is reported elsewhere */
+        /*
+         * An invalid virtual server has no IPVS services, and so gets no routes. The error is
+         * reported elsewhere.
+         */
+        ids.count = 0;
     const bool complete = outcome != FAILED && add_claims(book, offer, announce, &ids);
     hash_table_add_text(&book->offers, &offer->link, offer->name);
     if (complete) {

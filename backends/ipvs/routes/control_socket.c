@@ -116,7 +116,10 @@ static int receive(const struct dialogue *dialogue, struct text *reply)
     return 0;
 }
 
-/* Send a command, and parse the reply unless `parse` is NULL. "" only waits for bird's greeting. */
+/*
+ * Send a command, and parse the reply unless `parse` is NULL. An empty command sends nothing, and
+ * only waits for bird's greeting.
+ */
 static int ask(const struct dialogue *dialogue, const char *command,
                bool (*parse)(char *reply, struct ipvs_exports *exports))
 {
@@ -175,7 +178,7 @@ int ipvs_ask_routing_daemon(pid_t process, const char *name, const atomic_bool *
                      : strcmp(name, "bird") != 0 || find_socket(process, "/bird6.ctl", &address))
         return ENOTSUP;
     if (dialogue.frr && !find_socket(process, "/bgpd.vty", &address))
-        /* zebra runs without bgpd */
+        /* If only zebra runs, without bgpd, there are no sessions. */
         return find_socket(process, "/zebra.vty", &address) ? 0 : ENOENT;
     if (!dialogue.frr && !find_bird(process, &address))
         return ENOENT;

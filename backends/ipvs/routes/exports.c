@@ -9,8 +9,9 @@
 enum { BIRD_PROTOCOL = 1002, BIRD_DETAILS = 1006, BIRD_ROUTE = 1007, BIRD_FIRST_ERROR = 8000 };
 
 /*
- * Copy text up to the first blank, quote or unprintable character. The copy must be safe, because
- * session names go into commands and all words go into the operational state.
+ * Copy `text` up to the first blank, quote or unprintable character. These characters are unsafe,
+ * because session names are put into commands to the daemon, and every copied word appears in the
+ * operational state.
  * @return Whether the text is not empty and was copied completely.
  */
 static bool copy_word(char *word, size_t size, const char *text)

@@ -7,7 +7,10 @@
 
 #include "backends/ipvs/kernel/prefixes.h"
 
-/** The maximum number of sessions that are stored. A daemon with more sessions is not judged. */
+/**
+ * The maximum number of sessions that are stored. If the routing daemon has more, its sessions and
+ * exports are not evaluated.
+ */
 #define IPVS_SESSIONS_MAX 64
 
 /** A BGP session, or another protocol of bird that has neighbours. Texts are printable ASCII. */
@@ -25,7 +28,7 @@ struct ipvs_exports {
     struct ipvs_prefixes prefixes; /**< The prefixes exported to established sessions. Owned. */
 };
 
-/* Each parser adds to exports, and returns false for a reply that it cannot use. */
+/* Each parser adds its findings to `exports`, and returns false for a reply that it cannot use. */
 
 /**
  * Parse bird's reply to "show protocols all".

@@ -54,7 +54,7 @@ static void inquire(void *arg)
 
 /*
  * Set the export status of each route from the daemon's reply, and count the unexported routes in
- * seen. Call it with the keeper's lock held.
+ * `seen`. Call it with keeper->lock held.
  * @param began When the daemon was queried.
  */
 static void mark_routes(struct ipvs_keeper *keeper, int64_t began,
@@ -78,8 +78,10 @@ static void mark_routes(struct ipvs_keeper *keeper, int64_t began,
 }
 
 /*
- * Store the result of a query in the keeper, and report it to the keeper's owner.
- * @param routing The keeper takes ownership. NULL means that no routing daemon is monitored.
+ * Store the result of a query in keeper->routing, and report it through the callback
+ * keeper->owner.observed.
+ * @param routing The result, which `keeper` then owns. NULL means that no routing daemon is
+ *     monitored.
  */
 static void publish(struct ipvs_keeper *keeper, struct ipvs_routing *routing, int64_t began)
 {

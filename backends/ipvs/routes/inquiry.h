@@ -1,8 +1,8 @@
 /*
- * Queries a director's routing daemon: whether it runs, which sessions it has, and which routes of
- * the route book (book.h) it exports. Each query, called an inquiry, runs on its own thread.
+ * Queries a director's routing daemon: whether it runs, which sessions it has, and which of the
+ * agent's routes it exports. Each query, called an inquiry, runs on its own thread.
  *
- * Core thread. Other threads take the keeper's lock to read the results.
+ * Core thread. Other threads take the lock of struct ipvs_keeper to read the results.
  */
 #ifndef NORIA_IPVS_ROUTES_INQUIRY_H
 #define NORIA_IPVS_ROUTES_INQUIRY_H
@@ -12,7 +12,7 @@
 
 /**
  * Start a query of the routing daemon if one is due. The results are stored in keeper->routing and
- * in the book's routes, and are reported to the keeper's owner as an observation.
+ * in each route's `export` field, and are passed to the callback keeper->owner.observed.
  * @param wanted The value of the leaf routing-daemon, or NULL.
  */
 void ipvs_inquiry_begin(struct ipvs_keeper *keeper, const char *wanted,

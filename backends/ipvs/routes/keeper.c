@@ -135,8 +135,9 @@ static void read_routes(struct ipvs_keeper *keeper)
             snprintf(text, sizeof text, "the route to %s was removed from table %" PRIu32,
                      ipvs_routes_text(&route->key, address), route->key.table);
             /*
-             * noria-guard may have removed a guarded route while the agent hung. The check results
-             * are then stale, so the route must pass admission (admission.h) again.
+             * noria-guard may have withdrawn this route while the agent hung. The check results are
+             * then stale, so a guarded route is not restored at once, but waits for fresh results
+             * (admission.h).
              */
             route->seen = !route->guarded && !ipvs_routes_add(keeper->requests, &route->key);
             if (route->seen)
@@ -151,8 +152,8 @@ static void read_routes(struct ipvs_keeper *keeper)
 }
 
 /*
- * Return the time at which a new route began to wait for its preconditions (admission.h), or 0 if
- * the route need not wait.
+ * Return the time at which a new route began to wait for fresh health check results (admission.h),
+ * or 0 if the route need not wait.
  */
 static uint64_t await_admission(struct ipvs_keeper *keeper, const struct ipvs_book_route *route)
 {
@@ -179,7 +180,7 @@ void ipvs_keeper_ask_again(struct ipvs_keeper *keeper)
 
 /*
  * Add or remove the queued routes in the kernel.
- * @param reread True if the kernel's routes have just been read into the book.
+ * @param reread True if the kernel's routing tables have just been read.
  */
 static void write_routes(struct ipvs_keeper *keeper, bool reread)
 {
@@ -220,7 +221,7 @@ static void write_routes(struct ipvs_keeper *keeper, bool reread)
 }
 
 /*
- * Report the current route failures to the keeper's owner.
+ * Report the current route failures through the callback keeper->owner.observed.
  * @param error The errno that prevents reading the routing tables, or 0.
  * @return Whether there is any failure.
  */
@@ -282,8 +283,8 @@ void ipvs_keeper_locate(struct ipvs_keeper *keeper, struct ipvs_offer *offer)
 }
 
 /*
- * Start with failing set, because an earlier run of the agent may have left the alarm route-failed
- * active.
+ * `failing` starts as true, because an earlier run of the agent may have left the alarm
+ * route-failed active.
  */
 bool ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner *owner)
 {

@@ -3,8 +3,8 @@
  * lists the wanted routes. It also monitors route changes by other programs, and finds out which
  * addresses are local.
  *
- * Its sockets are open only while the book has offers (virtual servers that announce). Core thread.
- * Other threads take the keeper's lock to read the book.
+ * Its sockets are open only while some virtual server announces routes. Core thread. Other threads
+ * take the keeper's lock to read the book.
  */
 #ifndef NORIA_IPVS_ROUTES_KEEPER_H
 #define NORIA_IPVS_ROUTES_KEEPER_H
@@ -22,22 +22,27 @@ struct ipvs_routing {
     /** The errno of a failed query, or 0. ESRCH means that the daemon is not running. */
     int error;
     size_t established; /**< The number of established sessions. */
-    /** Holds only the sessions. The export status is stored in each route of the book. */
+    /**
+     * Only the sessions are kept here. Each struct ipvs_book_route stores its own export status.
+     */
     struct ipvs_exports exports;
 };
 
-/** The context and callbacks that the keeper's owner provides. All pointers are borrowed. */
+/**
+ * The context and callbacks that the user of a struct ipvs_keeper provides. All pointers are
+ * borrowed.
+ */
 struct ipvs_keeper_owner {
     struct backend *backend;
     const char *director;
     const char *path; /**< The path of the network namespace, or NULL for the agent's own. */
     /**
-     * Called when offers must be evaluated again, or another program has changed a route. The
-     * keeper's lock may or may not be held.
+     * Called when the announcement status of virtual servers must be computed again, or when
+     * another program has changed a route. The lock of struct ipvs_keeper may or may not be held.
      */
     void (*wake)(void *arg);
     /**
-     * Called when another program has removed a route and the keeper has restored it. A route that
+     * Called when another program has removed a route and the agent has restored it. A route that
      * cannot be restored is reported by the alarm route-failed instead.
      */
     void (*drifted)(void *arg, const char *text);
@@ -47,23 +52,28 @@ struct ipvs_keeper_owner {
 };
 
 /**
- * Keeps the kernel's routes in line with a route book. The owner changes the book, with the lock
- * held.
+ * Keeps the kernel's routes in line with `book`, the record of the wanted routes. The code that
+ * owns this struct changes `book`, with `lock` held.
  */
 struct ipvs_keeper {
     struct ipvs_keeper_owner owner;
-    uv_mutex_t lock; /**< Guards the book; the core thread reads without it. */
+    uv_mutex_t lock; /**< Guards `book`. The core thread may read `book` without the lock. */
     struct ipvs_book book;
-    /** Set by the owner when an offer is missing from the book because memory ran out. */
+    /**
+     * Memory ran out, so a virtual server is missing from `book`. The caller of keeper.c sets it.
+     */
     bool incomplete;
-    /** The book records which routes the kernel has, and the monitor keeps that record current. */
+    /**
+     * The kernel's routes have been read into `book`, and netlink notifications keep that record
+     * current.
+     */
     bool known;
     /** Another program may have changed routes, so the kernel's routes must be read again. */
     bool meddled;
-    bool failing; /**< The alarm route-failed may be active, so the owner must retry later. */
+    bool failing; /**< The alarm route-failed may be active, so the caller must retry later. */
     /**
-     * A route waits for its preconditions (admission.h), so the owner must call
-     * ipvs_keeper_ask_again().
+     * A new route is waiting for health check results (admission.h), so the caller must call
+     * ipvs_keeper_ask_again() later.
      */
     bool awaiting;
     bool refused; /**< The kernel has rejected a route change during the current pass. */
@@ -81,15 +91,15 @@ struct ipvs_keeper {
 };
 
 /**
- * Initialise a keeper with an empty book.
+ * Initialise a keeper, which maintains a director's routes in the kernel. It starts with no routes.
  * @return false if the lock cannot be created. After success, release the keeper with
  *     ipvs_keeper_clear().
  */
 bool ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner *owner);
 
 /**
- * Query the kernel whether each address of an offer is local, unless that is already known. A
- * failure sets keeper->error.
+ * Find out from the kernel whether each address of the virtual server `offer` is local, unless that
+ * is already known. A failure sets keeper->error.
  */
 void ipvs_keeper_locate(struct ipvs_keeper *keeper, struct ipvs_offer *offer);
 
@@ -100,7 +110,8 @@ void ipvs_keeper_locate(struct ipvs_keeper *keeper, struct ipvs_offer *offer);
 void ipvs_keeper_apply(struct ipvs_keeper *keeper);
 
 /**
- * Queue the routes that wait for their preconditions (admission.h), so that they are checked again.
+ * Queue the new routes that are waiting for health check results (admission.h), so that the next
+ * ipvs_keeper_apply() examines them again.
  */
 void ipvs_keeper_ask_again(struct ipvs_keeper *keeper);
 

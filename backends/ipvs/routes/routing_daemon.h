@@ -11,8 +11,8 @@ struct ipvs_routing_daemon {
     pid_t process; /**< 0 if no daemon was found. */
     char state;    /**< The process state, as in proc_pid_stat(5); 0 without a process. */
     /**
-     * A static string or the caller's wanted name. NULL if no name was wanted and no daemon was
-     * found.
+     * The process name: a static string, or the `wanted` argument of the search. NULL if `wanted`
+     * was NULL and no daemon was found.
      */
     const char *name;
 };
@@ -23,7 +23,8 @@ bool ipvs_routing_daemon_runs(const struct ipvs_routing_daemon *daemon);
 /**
  * Find the routing daemon of a namespace. A running process is preferred to a stopped one.
  * @param wanted The process name to search for, or NULL for any well-known routing daemon.
- * @param last The process found by the previous call, or 0. While it runs, no other is examined.
+ * @param last The process found by the previous call, or 0. If it still runs, no other process is
+ *     examined.
  */
 struct ipvs_routing_daemon
 ipvs_routing_daemon_find(const char *wanted, const struct namespace_id *namespace, pid_t last);

@@ -46,8 +46,8 @@ static bool is_enabled(const struct lyd_node *node)
 }
 
 /*
- * Return whether the container health has an enabled check that is not overridden by a check of the
- * same name in replacing.
+ * Return whether the container `health` has an enabled check that is not overridden by a check of
+ * the same name in the container `replacing`.
  */
 static bool has_check(const struct lyd_node *health, const struct lyd_node *replacing)
 {
@@ -67,7 +67,7 @@ static bool is_checked(const struct lyd_node *server, const struct lyd_node *rea
 
 /*
  * Return whether a real server's state is reliable enough to justify a new route. A check result
- * from before the agent's start is not: it may be as old as the boot.
+ * from before the agent's start is not reliable, since it may date back to the node's boot.
  */
 static bool is_proven(const struct lyd_node *server, const struct lyd_node *real,
                       const struct steering_server *known)
@@ -87,7 +87,7 @@ enum ipvs_offer_status ipvs_offer_by_steering(struct agent *agent, const struct 
 {
     struct steering_key key = {.virtual_server = leaf_value(server, "name")};
     const uint64_t quorum = leaf_number_or(server, "health/quorum", 1);
-    uint64_t proven = 0; /* The total weight of the proven real servers. */
+    uint64_t proven = 0; /* The total weight of the real servers that are known to be up. */
     bool unproven = false;
     if (steering_quorum_lost(agent, key.virtual_server))
         return IPVS_OFFER_QUORUM_LOST;

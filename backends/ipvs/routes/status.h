@@ -13,8 +13,9 @@ struct agent;
 struct lyd_node;
 
 /**
- * The values of noria-announce:offer-status, plus two values that only give the reason why a route
- * was withdrawn.
+ * Whether a virtual server's routes are offered to the routing daemon, and if not, why. These are
+ * the values of noria-announce:offer-status, plus two that only give the reason why a route was
+ * withdrawn.
  */
 enum ipvs_offer_status {
     IPVS_OFFER_OFFERED,
@@ -42,11 +43,11 @@ enum ipvs_export { IPVS_EXPORT_YES = -1, IPVS_EXPORT_UNKNOWN, IPVS_EXPORT_NO };
 /** The buffer size for the name of a virtual server. */
 #define IPVS_OFFER_NAME_SIZE 65
 
-/** The details that explain an offer status. */
+/** The details of why a virtual server's routes are not offered to the routing daemon. */
 struct ipvs_offer_cause {
     char address[INET6_ADDRSTRLEN]; /**< The first address that is not offered, or "". */
     bool marked;                    /**< The address above is served through a firewall mark. */
-    /** The required virtual server that blocks the route to the address, or "". */
+    /** The virtual server that is marked as required and blocks the route to `address`, or "". */
     char holder[IPVS_OFFER_NAME_SIZE];
     enum ipvs_export export;
     int64_t waited; /**< Milliseconds for which the virtual server has been WAITING. */
@@ -62,14 +63,14 @@ const char *ipvs_offer_status_reason(enum ipvs_offer_status status);
 const struct lyd_node *ipvs_announce_of(const struct lyd_node *server);
 
 /**
- * Return whether a virtual server has lost its quorum but may still announce its addresses, because
- * it has last-resort set and a sorry server.
+ * Return whether a virtual server has lost its quorum but may still announce its addresses. That
+ * requires the setting last-resort, and a sorry server.
  */
 bool ipvs_offer_is_last_resort(struct agent *agent, const struct lyd_node *server);
 
 /**
- * Derive the offer status of an enabled virtual server from the check results and the operators'
- * orders for its real servers.
+ * Decide whether an enabled virtual server may offer its routes to the routing daemon. The decision
+ * rests on its real servers' check results, and on operators' orders for them, such as drains.
  * @return OFFERED, WAITING, QUORUM_LOST or NO_REAL_SERVER.
  */
 enum ipvs_offer_status ipvs_offer_by_steering(struct agent *agent, const struct lyd_node *server);

@@ -100,7 +100,10 @@ int ipvs_routes_is_local(int fd, const struct ipvs_routes_key *key, uint32_t mar
 
 /* Reading routes. */
 
-/* Parse a route message into key. Return false unless it describes a route to a single address. */
+/*
+ * Parse a route message into `key`. Return false unless the message describes a route to a single
+ * address.
+ */
 static bool parse_route(const struct nlmsghdr *msg, struct ipvs_routes_key *key)
 {
     struct nlattr *attrs[RTA_TABLE + 1];
@@ -154,8 +157,9 @@ int ipvs_routes_read(int fd, int (*take)(void *arg, const struct ipvs_routes_key
 /* The monitor. */
 
 /*
- * Attach a filter that drops route changes in the table main and those made through own_port. BPF
- * loads words in network byte order but netlink uses host order, hence htons() and htonl().
+ * Attach a socket filter that drops route changes in the table main, and those made by the netlink
+ * socket with the port id `own_port`. BPF loads words in network byte order but netlink uses host
+ * order, hence htons() and htonl().
  */
 static int attach_filter(int fd, uint32_t own_port)
 {

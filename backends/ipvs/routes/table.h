@@ -2,8 +2,8 @@
  * Manages the agent's routes in the kernel's routing tables through rtnetlink(7).
  *
  * A route is ours if it is a blackhole route to a single address, has our protocol number, and is
- * not in the table default, main or local. So the agent need not store its routes, and they outlive
- * the agent.
+ * not in the table default, main or local. The agent can thus recognise its routes without storing
+ * a list of them, even after a restart. The routes outlive the agent.
  *
  * The sockets come from ipvs_route_open(); only one thread at a time may use each. Errors are errno
  * values.
@@ -25,7 +25,7 @@ struct ipvs_routes_key {
     uint8_t address[16]; /**< An IPv4 address uses the first 4 bytes. */
 };
 
-/** Write the address of a route into text, and return text. */
+/** Write the address of a route into `text`, and return `text`. */
 const char *ipvs_routes_text(const struct ipvs_routes_key *key, char text[INET6_ADDRSTRLEN]);
 
 /** Add a route. Return EEXIST if the table already has a route to the address, whoever added it. */

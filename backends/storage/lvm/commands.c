@@ -26,7 +26,7 @@ void tool_add_lvm(struct command *tool, const char *command, const struct storag
     }
 }
 
-/* Skip the lines that do not say why a command failed. */
+/* Filter a tool's error output: return NULL for a line that does not say why the command failed. */
 static char *keep_line(char *line)
 {
     static const char *const noise[] = {"WARNING: ", "File descriptor ", "Rounding ",

@@ -17,8 +17,8 @@
 #define TOOL_WRITES_MS 600000
 
 /**
- * Add an LVM command to tool, with options that restrict it to the group's disks and enable locking
- * if the group is shared.
+ * Add an LVM command to `tool`, with options that restrict the command to the group's disks, and
+ * that enable locking if the group is shared.
  */
 void tool_add_lvm(struct command *tool, const char *command, const struct storage_group *group);
 
@@ -28,7 +28,7 @@ void tool_add_lvm(struct command *tool, const char *command, const struct storag
  */
 bool tool_run(struct command *tool, unsigned limit_ms, const atomic_bool *hurry);
 
-/** Run a tool like tool_run(), but discard the output and copy any error message to text. */
+/** Run a tool like tool_run(), but discard the output and copy any error message to `text`. */
 bool tool_do(struct command *tool, unsigned limit_ms, const atomic_bool *hurry, char text[512]);
 
 /** Run a tool that only reads. Return its output, which the caller frees, or NULL if it fails. */

@@ -22,7 +22,7 @@ struct lvm_volume {
     char uuid[LVM_UUID_SIZE];
     uint64_t size;   /**< In bytes. */
     char holder[65]; /**< The node that uses the volume exclusively, from LVM_HOLDER_TAG, or "". */
-    uint32_t holder_node; /**< The holder's node id in the cluster. */
+    uint32_t holder_node; /**< The cluster node id of the node in `holder`. */
     bool formatted;       /**< A tag says that an agent has made a file system on the volume. */
 };
 
@@ -38,7 +38,10 @@ struct lvm_group {
     char name[LVM_NAME_SIZE];
     char uuid[LVM_UUID_SIZE];
     uint64_t size, free, extent; /**< In bytes. */
-    /** shared is set for the lock types dlm and sanlock; sanlock only for the latter. */
+    /**
+     * `shared` is set for the lock types dlm and sanlock. `sanlock` is set only for the lock type
+     * sanlock.
+     */
     bool shared, sanlock;
     bool other_locks; /**< The group has a lock type other than dlm, sanlock or none. */
     unsigned missing; /**< The number of disks that LVM cannot find. */
@@ -74,28 +77,28 @@ struct lvm_report *lvm_report_read(const char *text, int64_t now);
 /**
  * Copy a report and set a volume's new size in the copy. This saves a query of LVM after the volume
  * has grown.
- * @return A report whose reference the caller owns, or NULL if out of memory or if there is no such
- *     volume.
+ * @return A report whose reference the caller owns. NULL if out of memory, if there is no such
+ *     volume, or if the size is smaller than before or exceeds the group's free space.
  */
 struct lvm_report *lvm_report_resized(const struct lvm_report *report, const char *group,
                                       const char *volume, uint64_t size);
 
-/** Take a reference to a report, and return the report. It may be NULL. */
+/** Take a reference to a report, and return the report. `report` may be NULL. */
 struct lvm_report *lvm_report_ref(struct lvm_report *report);
 
 /** Drop a reference to a report, which may be NULL. */
 void lvm_report_unref(struct lvm_report *report);
 
-/** A group by name, or NULL. The report may be NULL. */
+/** Find a volume group by name, or return NULL. `report` may be NULL. */
 const struct lvm_group *lvm_group_find(const struct lvm_report *report, const char *name);
 
-/** A volume by name, or NULL. The group may be NULL. */
+/** Find a logical volume by name, or return NULL. `group` may be NULL. */
 const struct lvm_volume *lvm_volume_find(const struct lvm_group *group, const char *name);
 
 /** Return whether a volume is internal to LVM, like the one that holds sanlock's locks. */
 bool lvm_volume_is_internal(const struct lvm_volume *volume);
 
-/** A disk by device number, or NULL. The group may be NULL. */
+/** Find a disk by its device number, or return NULL. `group` may be NULL. */
 const struct lvm_disk *lvm_disk_find(const struct lvm_group *group, dev_t number);
 
 /**

@@ -13,7 +13,7 @@ const char *storage_type_name(enum storage_type type)
     return types[type];
 }
 
-/* The index of a leaf's value in a list; 0 if the leaf is absent. */
+/* Return the index of a leaf's value in `words`, or 0 if the leaf is absent. */
 static unsigned read_word(const struct lyd_node *node, const char *leaf, const char *const *words,
                           unsigned count)
 {
@@ -179,8 +179,8 @@ const struct storage_disk *storage_disk_find(const struct storage_group *group, 
 }
 
 /*
- * Return the rest of a path after a leading name, or NULL if the path does not begin with the name.
- * If doubled is set, each hyphen of the name appears twice in the path.
+ * Return the rest of `path` after the prefix `name`, or NULL if `path` does not begin with `name`.
+ * If `doubled` is set, each hyphen of the name appears twice in the path.
  */
 static const char *skip_name(const char *path, const char *name, bool doubled)
 {

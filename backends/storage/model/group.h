@@ -55,8 +55,8 @@ enum storage_type {
 /** A logical volume. */
 struct storage_volume {
     char name[STORAGE_NAME_SIZE];
-    uint64_t size;                      /**< In bytes. 0 means that share gives the size. */
-    unsigned share;                     /**< The size as a percentage of the group. */
+    uint64_t size;  /**< In bytes. 0 means that the field `share` gives the size. */
+    unsigned share; /**< The size as a percentage of the group. */
     enum storage_activation activation; /**< The activation on this node. */
     unsigned without; /**< The number of nodes that are configured not to activate the volume. */
     enum storage_removal removal;
@@ -93,7 +93,7 @@ struct storage_disk {
 struct storage_group {
     char name[STORAGE_NAME_SIZE];
     bool shared;
-    bool sanlock;     /**< True if a shared group uses sanlock, false if it uses dlm. */
+    bool sanlock;     /**< For a shared group: true if it uses sanlock, false if it uses dlm. */
     unsigned host_id; /**< This node's sanlock host id, or 0 if it has none. */
     bool lent; /**< The cluster manager, not the agent, activates and mounts the group's volumes. */
     enum storage_removal removal;
@@ -113,7 +113,7 @@ struct storage_group *storage_group_new(const struct lyd_node *node, const char 
 
 /**
  * Copy a group.
- * @return A copy to free with storage_group_free(), or NULL if group is NULL or memory runs out.
+ * @return A copy to free with storage_group_free(), or NULL if `group` is NULL or memory runs out.
  */
 struct storage_group *storage_group_copy(const struct storage_group *group);
 
@@ -123,10 +123,10 @@ void storage_group_free(struct storage_group *group);
 /** Change a group's configuration so that every volume is inactive and unmounted. */
 void storage_group_rest(struct storage_group *group);
 
-/** A volume by name, or NULL. The group may be NULL. */
+/** Find a logical volume by name, or return NULL. `group` may be NULL. */
 struct storage_volume *storage_volume_find(const struct storage_group *group, const char *name);
 
-/** A disk by its configured name, or NULL. The group may be NULL. */
+/** Find a disk by its configured name, or return NULL. `group` may be NULL. */
 const struct storage_disk *storage_disk_find(const struct storage_group *group, const char *device);
 
 /**

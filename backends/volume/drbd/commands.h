@@ -25,15 +25,15 @@
 struct command_runner volume_runner(uv_loop_t *loop, struct log_area *area);
 
 /**
- * Run a tool with command_run(), on the thread of a job. Once *tool->hurry is true, no program is
- * started.
- * @param tool Its limit_ms defaults to COMMAND_MS.
+ * Run a program with command_run(). Call it on the thread of a worker job. Once *tool->hurry is
+ * true, no program is started.
+ * @param tool Its `limit_ms` defaults to COMMAND_MS.
  * @param arguments They are appended to the tool's arguments. May be NULL.
  */
 bool volume_tool_run(struct command *tool, const char *const *arguments);
 
 /**
- * Format a message into fault. Always returns false, so that a caller can write "return
+ * Format a message into `fault`. Always returns false, so that a caller can write "return
  * volume_fail(...)".
  */
 bool volume_fail(char fault[VOLUME_FAULT_SIZE], const char *format, ...)

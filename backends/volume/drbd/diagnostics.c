@@ -8,7 +8,10 @@
 
 #define COMMAND "Command '"
 
-/* Whether a line is a call that 'drbdadm -v' prints before it runs: "drbdsetup attach 3 ...". */
+/*
+ * Return whether a line is a command that 'drbdadm -v' echoes before it runs the command, such as
+ * "drbdsetup attach 3 ...".
+ */
 static bool is_call(const char *line)
 {
     const char *end = line + strcspn(line, " \n"), *name = end;
@@ -19,7 +22,7 @@ static bool is_call(const char *line)
             !strncmp(name, "drbdmeta", strlen("drbdmeta")));
 }
 
-/* Whether a line is of no use to an operator. */
+/* Return whether a line of a tool's output is of no use to an operator. */
 static bool is_noise(const char *line)
 {
     static const char *const beginnings[] = {COMMAND,
@@ -52,8 +55,8 @@ char *drbd_diagnostics(const char *output)
 }
 
 /*
- * Return a copy of the object that a call acts on. Calls have the form "drbdmeta MINOR ..." or
- * "drbdsetup VERB OBJECT ...".
+ * Return a copy of the object that a command line acts on. The lines have the form "drbdmeta MINOR
+ * ..." or "drbdsetup VERB OBJECT ...".
  */
 static char *object_of(const char *call)
 {
@@ -67,8 +70,9 @@ static char *object_of(const char *call)
 }
 
 /*
- * Return whether a call attaches this object. drbdmeta updates a disk's metadata before an attach
- * and may print messages, so its output is not a failure if the attach follows.
+ * Return whether the command line `call` attaches `object`. Before an attach, drbdmeta updates the
+ * disk's metadata and may print messages. That output does not mean a failure if the attach
+ * follows.
  */
 static bool attaches(const char *call, const char *object)
 {
@@ -80,9 +84,9 @@ static bool attaches(const char *call, const char *object)
 }
 
 /*
- * Return whether a call has failed.
- * @param said The call's output.
- * @param next The next call, or the end of the output.
+ * Return whether one of the commands that drbdadm has run has failed.
+ * @param said The command's output.
+ * @param next The next command line, or the end of the output.
  */
 static bool has_failed(const struct command_failure *failure, const char *said, const char *next)
 {

@@ -34,8 +34,8 @@ bool drbd_event_read(char *line, struct drbd_event *event)
 }
 
 /*
- * Only the first colon separates the key, since a value may contain colons:
- * "local:ipv4:10.0.0.1:7788".
+ * Only the first colon of a word separates the key from the value, since a value may contain
+ * colons: "local:ipv4:10.0.0.1:7788".
  */
 const char *drbd_event_get(const struct drbd_event *event, const char *key)
 {

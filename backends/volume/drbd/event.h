@@ -46,7 +46,7 @@ struct drbd_event {
  */
 bool drbd_event_read(char *line, struct drbd_event *event);
 
-/** The value of a field, or NULL. */
+/** Return the value of the field `key` of an event, or NULL if the event has no such field. */
 const char *drbd_event_get(const struct drbd_event *event, const char *key);
 
 #endif

@@ -53,7 +53,10 @@ const char *drbd_word(const char *const *words, const char *word)
     for (size_t i = 0; !found && i < sizeof(others) / sizeof(*others); i++)
         if (!strcmp(others[i].word, word))
             found = find(words, others[i].as);
-    /* Always return the same "Unknown" pointer, because the state table compares pointers. */
+    /*
+     * drbd_roles[0] is "Unknown". Always return this one pointer for it, because table.c compares
+     * keywords by pointer.
+     */
     return found ? found : drbd_roles[0];
 }
 

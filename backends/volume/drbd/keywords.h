@@ -25,7 +25,7 @@ extern const char *const drbd_roles[],
  */
 const char *drbd_word(const char *const *words, const char *word);
 
-/** Return word, or NULL if word is NULL or DRBD_UNKNOWN. */
+/** Return `word`, or NULL if `word` is NULL or DRBD_UNKNOWN. */
 const char *drbd_known(const char *word);
 
 /**

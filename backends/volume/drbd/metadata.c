@@ -154,7 +154,10 @@ static char *read_attribute(const char *device, const char *above, const char *n
     return NULL;
 }
 
-/* Add text to an FNV-1a hash. The identities are stored, so this function must not change. */
+/*
+ * Add `text` to an FNV-1a hash. The resulting disk identities are stored across restarts, so this
+ * function must not change.
+ */
 static uint64_t mix(uint64_t hash, const char *text)
 {
     for (; text && *text; text++)
@@ -176,7 +179,10 @@ uint64_t drbd_disk_identity(const char *device)
     return identity;
 }
 
-/* Compare device numbers: a device keeps its number while DRBD holds it open. */
+/*
+ * The check compares device numbers, because a device keeps its number while DRBD holds it open,
+ * even if its path changes.
+ */
 enum drbd_backing drbd_disk_backs(const char *device, const char *minor)
 {
     char path[NAME_MAX + 8], *number = read_attribute(device, "", "dev");

@@ -1,6 +1,7 @@
 /*
  * Reads and writes DRBD's metadata on detached disks (drbdmeta(8)), and identifies disks. The
- * functions that run drbdmeta block, so call them only on the thread of a job.
+ * functions that run drbdmeta block, so call them only on a worker job's thread, never on the core
+ * thread.
  */
 #ifndef NORIA_VOLUME_METADATA_H
 #define NORIA_VOLUME_METADATA_H
@@ -50,16 +51,19 @@ bool drbd_metadata_convert(const struct drbd_place *place, char fault[VOLUME_FAU
 
 /**
  * Erase metadata of the other DRBD version, if there are any. On failure, return false with the
- * error in fault.
+ * error in `fault`.
  */
 bool drbd_metadata_wipe_other(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE]);
 
-/** Whether a volume's metadata are unchanged since create-md: they describe no data yet. */
+/**
+ * Return whether a volume's metadata are unchanged since create-md, so that they describe no data
+ * yet.
+ */
 bool drbd_metadata_are_new(const struct drbd_place *place);
 
 /**
  * Mark new metadata as consistent and up to date, so that DRBD keeps the disk's data. On failure,
- * return false with the error in fault.
+ * return false with the error in `fault`.
  */
 bool drbd_metadata_declare(const struct drbd_place *place, char fault[VOLUME_FAULT_SIZE]);
 

@@ -26,8 +26,9 @@ static char **split(char *line, size_t *count)
 }
 
 /*
- * Reduce *word to the plain program name, and return whether it is drbdsetup or drbdmeta. drbdadm
- * prints the variant for the loaded module, such as "drbdsetup-84", which drbdsetup runs by itself.
+ * Reduce `*word` to the plain program name, and return whether that is drbdsetup or drbdmeta.
+ * drbdadm prints the variant for the loaded module, such as "drbdsetup-84". The suffix can be
+ * dropped, since the plain drbdsetup runs the right variant by itself.
  */
 static bool name_program(char **word)
 {

@@ -10,8 +10,8 @@
 #include <stddef.h>
 
 /**
- * A parsed list of the commands that `drbdadm -d` has printed. It is a plain value that belongs to
- * its owner.
+ * A parsed list of the commands that `drbdadm -d` has printed. It has no lock, so only its owner
+ * may use it.
  */
 struct drbd_script {
     /**

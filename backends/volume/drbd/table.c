@@ -138,8 +138,8 @@ static bool read_number(const char *text, uint64_t *number)
 }
 
 /*
- * This and the following take_*() functions leave their result unchanged if the event lacks the
- * field.
+ * Parse the statistic `key` of an event. This function and the following take_*() functions leave
+ * their output unchanged if the event lacks the field.
  */
 
 static void take_figure(const struct drbd_event *event, const char *key, uint64_t *number,
@@ -268,8 +268,9 @@ static bool is_passing(const char *state)
 }
 
 /*
- * Report a change to the watcher, unless the new state is transient. An unknown state is reported
- * only for roles, because only they have the value "Unknown" in the YANG model.
+ * Report a state change through the callback in take->watcher, unless the new state is transient.
+ * An unknown state is reported only for a role, because only roles have the value "Unknown" in the
+ * YANG model.
  */
 static void report_change(const struct take *take, enum drbd_news news, struct drbd_change change,
                           const char **reported, const char *state)
@@ -461,8 +462,8 @@ static void take_path(const struct drbd_resource *resource, const struct drbd_ev
 }
 
 /*
- * Return whether a name fits into the table. A resource or node whose name does not fit cannot be
- * in the agent's configuration.
+ * Return whether a name fits into the table's buffers. A longer name can be ignored, since no
+ * resource or node in the agent's configuration can have it.
  */
 static bool fits(const char *name)
 {

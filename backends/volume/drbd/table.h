@@ -3,9 +3,11 @@
  * events2`.
  *
  * The owner of a table must let only one thread at a time use it. States keep DRBD's own names, as
- * in the YANG model. An unknown keyword, as from a newer DRBD, affects only its own field. A state
- * or a yes/no value becomes DRBD_UNKNOWN, and a reason becomes DRBD_OTHER. A statistic keeps its
- * old value, and its bit is set in `unknown`.
+ * in the YANG model.
+ *
+ * A value that cannot be parsed, as from a newer DRBD, affects only its own field. An unknown state
+ * or yes/no value becomes DRBD_UNKNOWN, and an unknown reason for a suspension becomes DRBD_OTHER.
+ * An unparsable statistic keeps its old value, and its bit is set in the field `unknown`.
  */
 #ifndef NORIA_VOLUME_TABLE_H
 #define NORIA_VOLUME_TABLE_H
@@ -57,15 +59,15 @@ struct drbd_peer_device {
     const char *reported, *reported_disk; /**< The last states that were not transient. */
     /** "true" if the peer is diskless on purpose, "false" if not, or NULL if DRBD does not say. */
     const char *client;
-    unsigned suspended; /**< Why I/O is suspended (enum drbd_reason bits). */
+    unsigned suspended; /**< Why the resynchronisation is suspended (enum drbd_reason bits). */
     uint64_t received, sent, out_of_sync, pending, unacked;
     unsigned unknown; /**< The statistics that could not be parsed (enum drbd_figure bits). */
     double done;      /**< The progress in per cent as DRBD reports it, or -1. */
 
     /* The following fields describe the running synchronisation or verification. */
 
-    uint64_t first;  /**< The KiB that were out of sync at its start. */
-    uint64_t sample; /**< The value of out_of_sync at the last sample. */
+    uint64_t first;  /**< The KiB that were out of sync when the run started. */
+    uint64_t sample; /**< The value of `out_of_sync` at the last sample. */
     /** The time of the last sample in nanoseconds since 1970 UTC, or 0 if there is none. */
     int64_t sampled;
     int64_t progressed; /**< When progress was last seen, or else when the run was first seen. */
@@ -101,7 +103,8 @@ struct drbd_device {
     unsigned unknown; /**< The statistics that could not be parsed (enum drbd_figure bits). */
     const char *al_suspended, *blocked;
     /**
-     * Since when the device has had no disk, and no current data. Each is 0 if it does not apply.
+     * `diskless` is the time since which the device has had no disk, and `outdated` the time since
+     * which it has had no current data. Each is 0 if that is not the case.
      */
     int64_t diskless, outdated;
     int64_t unusable; /**< Since when its file system has been unusable, or 0 if it is usable. */
@@ -111,7 +114,7 @@ struct drbd_device {
 struct drbd_resource {
     char name[DRBD_NAME_SIZE];
     const char *role;
-    unsigned suspended; /**< Why I/O is suspended (enum drbd_reason bits). */
+    unsigned suspended; /**< Why the resynchronisation is suspended (enum drbd_reason bits). */
     const char *write_ordering;
     const char *may_promote, *force_io_failures; /**< "true" or "false", or NULL if not reported. */
     int64_t promotion_score;                     /**< -1 if not reported. */
@@ -178,16 +181,17 @@ struct drbd_device *drbd_device_find(const struct drbd_resource *resource, unsig
 struct drbd_peer_device *drbd_peer_device_find(const struct drbd_connection *connection,
                                                unsigned volume);
 
-/** The connection that a line is about, or NULL. */
+/** Return the connection that an event is about, or NULL. */
 struct drbd_connection *drbd_connection_of(const struct drbd_resource *resource,
                                            const struct drbd_event *event);
 
 /**
- * Return whether a resource is primary on this node. resource may be NULL, for one that is down.
+ * Return whether a resource is primary on this node. `resource` may be NULL, which means that it is
+ * down.
  */
 bool drbd_is_primary(const struct drbd_resource *resource);
 
-/** Whether a connection is established. */
+/** Return whether a connection is established. */
 bool drbd_is_connected(const struct drbd_connection *connection);
 
 /**
@@ -196,20 +200,23 @@ bool drbd_is_connected(const struct drbd_connection *connection);
  */
 bool drbd_replicates(const struct drbd_connection *connection);
 
-/** Whether a peer is connected and has current data of a volume. */
+/** Return whether a peer is connected and has up-to-date data of a volume. */
 bool drbd_peer_is_current(const struct drbd_connection *connection, unsigned volume);
 
 /** Return the first connected peer that has current data of a volume, or NULL. */
 const struct drbd_connection *drbd_current_peer(const struct drbd_resource *resource,
                                                 unsigned volume);
 
-/** Whether this node or a connected peer has current data of a volume. */
+/** Return whether this node or a connected peer has up-to-date data of a volume. */
 bool drbd_has_current(const struct drbd_resource *resource, const struct drbd_device *device);
 
-/** Whether a connected peer is primary. */
+/** Return whether a connected peer is primary. */
 bool drbd_has_primary_peer(const struct drbd_resource *resource);
 
-/** Whether a state of replication is that of a synchronisation, or of a verification. */
+/**
+ * Return whether a replication state means that a synchronisation, or respectively a verification,
+ * is in progress.
+ */
 bool drbd_is_syncing(const char *replication);
 bool drbd_is_verifying(const char *replication);
 

@@ -14,7 +14,7 @@
 
 #include "backends/volume/mib/tables.h"
 
-/* linbit, { enterprises 23302 }. */
+/* LINBIT's enterprise OID, { enterprises 23302 }. */
 static const oid linbit[] = {1, 3, 6, 1, 4, 1, 23302};
 
 static const struct snmp_column scalars[] = {
@@ -53,8 +53,8 @@ static bool set_text(struct snmp_value *value, const char *text)
 }
 
 /*
- * Return whether DRBD 8.4 is running, which never reports some leaves. Only DRBD 9 reports a
- * promotion score.
+ * Return whether DRBD 8.4 is running, so that the leaves that it never reports need defaults. DRBD
+ * 8.4 is recognised by the missing promotion score, which only DRBD 9 reports.
  */
 static bool is_drbd_8(const struct lyd_node *row)
 {
@@ -86,8 +86,8 @@ static bool suspended(const struct lyd_node *row, struct snmp_value *value)
 }
 
 /*
- * Give the volume's disk on this node, or else the disk configured for all nodes. A diskless volume
- * gives "none".
+ * Set `value` to the volume's disk on this node, or else to the disk that is configured for all
+ * nodes. For a diskless volume, set it to "none".
  */
 static bool backing_device(const struct lyd_node *row, struct snmp_value *value)
 {
@@ -132,7 +132,7 @@ static bool size_units(const struct lyd_node *row, struct snmp_value *value)
     return true;
 }
 
-/* Count the peers whose leaf has the value state, or all peers if leaf is NULL. */
+/* Count the peers whose `leaf` has the value `state`, or all peers if `leaf` is NULL. */
 static bool count_peers(const struct lyd_node *row, const char *leaf, const char *state,
                         struct snmp_value *value)
 {

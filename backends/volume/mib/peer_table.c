@@ -7,14 +7,20 @@
 #include "agent/datastore/lookup.h"
 #include "backends/volume/mib/tables.h"
 
-/* Return the entry with the peer's name from the given list of the resource, or NULL. */
+/*
+ * Look up the peer of the MIB row `row` by name in its resource's list `list` ("node" or "peer").
+ * Return NULL if the list lacks the peer.
+ */
 static const struct lyd_node *of_resource(const struct lyd_node *row, const char *list)
 {
     const char *name = leaf_value(row, "name");
     return name ? lookup_child(lyd_parent(lyd_parent(row)), list, name) : NULL;
 }
 
-/* Return the row number of a peer, which is that of its configured node. */
+/*
+ * Return the index of a peer in the MIB table. It is the number of the peer's entry in the
+ * configured list "node".
+ */
 static uint32_t number(const struct entry *entry, const struct lyd_node *row)
 {
     const struct lyd_node *node = of_resource(row, "node");
@@ -45,7 +51,7 @@ static bool role(const struct lyd_node *row, struct snmp_value *value)
     return of_connection(row, "role", value);
 }
 
-/* Give the progress in hundredths of a per cent. */
+/* Set `value` to the progress, in hundredths of a per cent. */
 static bool done(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *text = leaf_value(row, "done");
@@ -54,7 +60,10 @@ static bool done(const struct lyd_node *row, struct snmp_value *value)
     return text;
 }
 
-/* Give whether the sync is paused. There is no value if the replication state is unknown. */
+/*
+ * Set `value` to whether the synchronisation is paused. Return false, for no value, if the
+ * replication state is unknown.
+ */
 static bool paused(const struct lyd_node *row, struct snmp_value *value)
 {
     value->number = leaf_value(row, "resync-suspended") ? 1 : 2;

@@ -6,7 +6,7 @@
 
 #include "backends/volume/mib/tables.h"
 
-/* Give the size in MiB. In KiB, a Gauge32 would overflow at 4 TiB. */
+/* Set `value` to the size in MiB. In KiB, a Gauge32 would overflow at 4 TiB. */
 static bool size(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *text = leaf_value(row, "size");
@@ -15,7 +15,10 @@ static bool size(const struct lyd_node *row, struct snmp_value *value)
     return text;
 }
 
-/* Give whether I/O is suspended for any reason. There is no value unless the DRBD device exists. */
+/*
+ * Set `value` to whether I/O is suspended for any reason. Return false, for no value, if the DRBD
+ * device does not exist.
+ */
 static bool suspended(const struct lyd_node *row, struct snmp_value *value)
 {
     value->number = leaf_value(lyd_parent(row), "suspended") ? 1 : 2;

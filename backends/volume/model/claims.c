@@ -10,7 +10,10 @@
 #include "base/array.h"
 #include "base/mount_line.h"
 
-/* A claim on something that only one volume may use. */
+/*
+ * A record that a DRBD resource or volume uses something that cannot be shared, such as a disk or a
+ * port.
+ */
 struct claim {
     char what[300]; /* The key for comparisons, such as "disk /dev/sdb". */
     const struct lyd_node *resource, *volume;
@@ -30,7 +33,10 @@ static struct claim *add(struct claims *claims, const struct lyd_node *resource,
     return &claims->list[claims->count++];
 }
 
-/* A device may have several names, as in /dev/disk, so the resolved path is claimed. */
+/*
+ * Record the use of a device by its resolved path, since a device may have several names, as in
+ * /dev/disk.
+ */
 static void claim_device(struct claim *claim, const char *device, const char *index)
 {
     char resolved[PATH_MAX];

@@ -13,7 +13,10 @@
  */
 #define SECRET_MOST 63
 
-/* This program finds the volume in the CIB, and runs DRBD's handlers for pacemaker. */
+/*
+ * The program that DRBD calls to fence a peer. It finds the volume in pacemaker's CIB, and runs
+ * DRBD's own fencing scripts for pacemaker.
+ */
 #define HANDLER NORIA_DRBD_HANDLER
 
 /* An option, or a value of an option, that only one version of DRBD has. */

@@ -23,16 +23,16 @@
 /**
  * Refuse options that the loaded DRBD version does not support.
  * @param resource An entry of the list "resource".
- * @return REFUSED, with the path of the leaf in err.
+ * @return REFUSED, with the path of the leaf in `err`.
  */
 enum outcome volume_resource_check(const struct lyd_node *resource, enum drbd_version version,
                                    struct error *err);
 
 /**
  * Refuse values that DRBD cannot store or use, but only if this commit sets them. Earlier versions
- * of the agent have accepted such values, and those remain valid.
+ * of the agent accepted such values, so a configuration that already has one must remain valid.
  * @param before The resource's previous configuration, or NULL.
- * @return REFUSED, with the path of the leaf in err.
+ * @return REFUSED, with the path of the leaf in `err`.
  */
 enum outcome volume_values_check(const struct lyd_node *before, const struct lyd_node *resource,
                                  struct error *err);
@@ -73,19 +73,21 @@ bool volume_disks_differ(const struct lyd_node *before, const struct lyd_node *a
 const struct lyd_node *volume_next(const struct lyd_node *parent, const char *list,
                                    const struct lyd_node *after);
 
-/** The configuration of a volume of a resource, or NULL. @param resource May be NULL. */
+/**
+ * Return the configuration of the volume `number` of a resource, or NULL. `resource` may be NULL.
+ */
 const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number);
 
 /** Return whether a cluster manager decides a resource's role. */
 bool volume_is_clustered(const struct lyd_node *resource);
 
-/** Whether DRBD fences a peer that the primary has lost. */
+/** Return whether DRBD is configured to fence a peer that the primary has lost. */
 bool volume_fences(const struct lyd_node *resource);
 
-/** Whether a resource has a VRRP instance, a cluster manager, a file system or a service. */
+/** Return whether a resource has a VRRP instance, a cluster manager, a file system or a service. */
 bool volume_is_managed(const struct lyd_node *resource);
 
-/** Whether DRBD 9 is to promote a resource when a program opens its device for writing. */
+/** Return whether DRBD 9 is to promote a resource when a program opens its device for writing. */
 bool volume_auto_promotes(const struct lyd_node *resource);
 
 #endif

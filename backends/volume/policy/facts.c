@@ -50,7 +50,10 @@ struct volume_facts volume_facts_of(const struct drbd_resource *resource)
         facts.client |= client;
         facts.reaches_all &= reached;
         facts.reaches_some |= reached;
-        /* Ignore a volume that waits for its first data, although it has no quorum either. */
+        /*
+         * A volume that has never had data reports no quorum. Do not count that as a loss of
+         * quorum.
+         */
         facts.quorum_lost |= reached && is(device->quorum, "false");
     }
     for (size_t i = 0; i < resource->connection_count; i++)

@@ -1,6 +1,6 @@
 /*
- * The facts about one DRBD resource from which its role is decided. They are a plain value. Any
- * thread.
+ * The facts about one DRBD resource from which the agent decides whether this node is primary. The
+ * struct holds no pointers, so it can be copied freely. Any thread.
  */
 #ifndef NORIA_VOLUME_POLICY_FACTS_H
 #define NORIA_VOLUME_POLICY_FACTS_H
@@ -14,8 +14,8 @@ struct peer_counts {
     size_t all, connected, replicating;
     size_t with_disks; /**< Peers that replicate and have a disk. */
     size_t current;    /**< Peers that replicate and whose disks are all UpToDate. */
-    size_t lacking;    /**< Peers that replicate but lack the current data of some volume. */
-    size_t refused;    /**< Peers that DRBD 9 has refused, and does not retry. */
+    size_t lacking; /**< Peers that replicate but lack the current data of at least one volume. */
+    size_t refused; /**< Peers that DRBD 9 has refused to connect to, and does not retry. */
     size_t primary;
 };
 
@@ -31,34 +31,43 @@ struct volume_facts {
     bool reaches_all;  /**< Each volume has current data here or on a connected peer. */
     bool reaches_some; /**< At least one volume has current data here or on a connected peer. */
     bool quorum_lost;
-    bool frozen; /**< Reads and writes wait for a quorum or for data. */
+    /** DRBD has suspended I/O, because quorum is lost or no current data are accessible. */
+    bool frozen;
     struct peer_counts peers;
 
     /* These facts come from the configuration. */
-    bool uses_quorum; /**< The resource has a quorum that lets only one partition write. */
-    bool follows;     /**< The resource follows a VRRP instance. */
-    bool clustered;   /**< A cluster manager decides the resource's role. */
+    /** The resource is configured with a quorum that lets only one network partition write. */
+    bool uses_quorum;
+    bool follows; /**< The resource's role follows a VRRP instance: the master is to be primary. */
+    bool clustered; /**< A cluster manager decides the resource's role. */
     /** The resource has a VRRP instance, a cluster manager, a file system or a service. */
     bool managed;
 
-    /* These facts are remembered by the agent; see struct volume_runtime. */
+    /*
+     * These facts are copies of the fields with the same names in struct volume_runtime, or are
+     * derived from that struct.
+     */
     bool met, ahead, last_copy;
     bool failing;   /**< The resource's services have failed repeatedly. */
     bool releasing; /**< A demotion is under way. */
 
-    bool asked; /**< An operator calls the action primary. */
+    bool asked; /**< An operator has requested the promotion, with the action `primary`. */
 
     /* These facts come from VRRP. */
     enum standing_role instance;
     bool master_elsewhere;
-    uint64_t master_down_ms; /**< The time in which a backup replaces a dead master. */
+    uint64_t master_down_ms; /**< How long a VRRP backup takes to replace a dead master. */
 
     /* These facts come from the device group. They are all 0 outside a group. */
-    struct service_peers members; /**< The other members' states of the resource. */
-    /** The number of other members that are ready to take the VRRP instance. */
+    /** How many other group members serve the resource, or are ready to serve it. */
+    struct service_peers members;
+    /** The number of other members that are ready to become master of the VRRP instance. */
     unsigned address_takers;
     bool maintenance;
-    /** Another member asks for a node to take over its role (succession_state.seeks_heir). */
+    /**
+     * Another member wants to give up the primary role, and asks for a node to take it over (see
+     * `succession_state.seeks_heir`).
+     */
     bool heir_sought;
     /** Another member claims to have the newest data (policy_claims_newest()). */
     bool member_ahead;

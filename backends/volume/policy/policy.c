@@ -4,12 +4,15 @@
 #define SETTLE_MS 3000
 
 /*
- * Before this node's data count as stale, another node must keep its role for this long beyond the
- * time needed to detect its death.
+ * This node's data count as stale once another node has been primary or VRRP master without it for
+ * this long. The time needed to detect that node's death is added.
  */
 #define BYPASSED_MS 5000
 
-/* How long another node must serve before this node forgets that it has offered the address. */
+/*
+ * After this node has left a VRRP election to let another node take the address, it waits at least
+ * this long before it does so again, unless its fitness changes.
+ */
 #define OFFER_KEPT_MS 60000
 
 /* How long a former primary asks the other members to replace it. */
@@ -33,7 +36,7 @@ static unsigned count_reporting(const struct volume_facts *facts)
     return facts->members.ready + facts->members.unready;
 }
 
-/* Whether the group knows the state of every peer. */
+/* Return whether every DRBD peer reports its readiness through the device group. */
 static bool all_peers_report(const struct volume_facts *facts)
 {
     return count_reporting(facts) && count_reporting(facts) >= facts->peers.all;
@@ -55,9 +58,9 @@ static bool has_hidden_primary(const struct volume_facts *facts)
 }
 
 /*
- * Return whether a disconnected member claims newer data. The claim is ignored if this node is
- * ahead too, since both have then written. It is also ignored with a quorum, which keeps a lone
- * primary from writing.
+ * Return whether a member that DRBD is not connected to reports having the newest data. The report
+ * is ignored if this node has newer data too, because both nodes have then written. It is also
+ * ignored if the resource uses a quorum, which keeps an isolated primary from writing.
  */
 static bool is_behind_member(const struct volume_facts *facts)
 {
@@ -121,8 +124,8 @@ bool policy_is_last_copy(const struct volume_facts *facts)
 }
 
 /*
- * A primary never makes this claim: if it died, its last report would mark as stale the peer that
- * has to replace it.
+ * A primary never claims to have the newest data. If the primary died, its last report would make
+ * the peer that must replace it count as stale.
  */
 bool policy_claims_newest(const struct volume_facts *facts)
 {
@@ -141,9 +144,9 @@ const char *policy_bypass_step(struct bypass_state *state, const struct volume_f
     const bool exposed = facts->up && !facts->primary && !facts->peers.primary &&
                          is_trusted(facts) && !facts->uses_quorum;
     /*
-     * If this node has the last good copy, the other primary counts only once it is ready. A peer
-     * without good data writes only after an operator has forced it, and then reports that it is
-     * ready.
+     * If this node has the last good copy, another primary counts as writing only once it reports
+     * that it is ready. A peer without good data can write only after an operator has forced its
+     * promotion, and then it does report that.
      */
     const bool member_writes =
         exposed && has_hidden_primary(facts) && (!facts->last_copy || facts->members.ready_serving);
@@ -151,15 +154,16 @@ const char *policy_bypass_step(struct bypass_state *state, const struct volume_f
                                !facts->last_copy &&
                                (facts->members.serving || !all_peers_report(facts));
     /*
-     * A member that was primary and now reports its demotion was alive, and so may have written. A
-     * member that the device group has dropped may simply have died.
+     * A member that was primary and has itself reported its demotion was alive, and so may have
+     * written. That does not hold for a member that the device group has dropped, which may simply
+     * have died.
      */
     const bool member_wrote =
         exposed && !facts->members.serving && !facts->peers.connected && state->primary_since &&
         facts->now - state->primary_since >= SETTLE_MS && all_peers_report(facts);
     /*
-     * Also accept a member's claim of newer data: its demotion may be over before DRBD on this node
-     * notices the lost link.
+     * Also believe a member that reports having the newest data. That member may have been primary
+     * and been demoted again before DRBD on this node notices the lost link.
      */
     const bool member_claims =
         exposed && facts->up_to_date && !facts->peers.connected && is_behind_member(facts);
@@ -181,7 +185,7 @@ static enum volume_priority find_limit(const struct volume_facts *facts,
         return PRIORITY_UNFIT;
     if (fitness == VOLUME_BORROWS && facts->up_to_date)
         return PRIORITY_SECOND_CHOICE;
-    /* Where no node has data, as with a new volume, the configured priorities hold. */
+    /* If no node has data yet, as with a new volume, the configured VRRP priorities apply. */
     if (!facts->reaches_all && is_trusted(facts) && facts->peers.all &&
         facts->peers.lacking == facts->peers.all)
         return PRIORITY_FULL;
@@ -193,14 +197,16 @@ static enum volume_priority find_limit(const struct volume_facts *facts,
 }
 
 /*
- * Return whether to offer the VRRP address to other nodes. A better node may exist, even though no
- * member reports that it is ready for the instance.
+ * Return whether this node should leave the VRRP election, so that another node can take the
+ * address. A better node may exist even though no member reports that it is ready for the VRRP
+ * instance.
  */
 static bool is_worth_offering(const struct volume_facts *facts, enum volume_fitness fitness)
 {
     if (facts->failing)
         return true;
-    if (fitness == VOLUME_BORROWS) /* An offer would interrupt a primary's service. */
+    /* On a primary, leaving the election would interrupt the service. */
+    if (fitness == VOLUME_BORROWS)
         return facts->peers.current &&
                !(facts->primary && (facts->up_to_date || all_peers_report(facts)));
     if (facts->members.ready || facts->peers.current)
@@ -209,9 +215,9 @@ static bool is_worth_offering(const struct volume_facts *facts, enum volume_fitn
 }
 
 /*
- * Without preemption, a low VRRP priority does not move the address. So a master that is not fit
- * leaves the election. It stays out for as long as another node is known to be ready. Otherwise it
- * stays out once, for the duration of one election.
+ * Without preemption, a low VRRP priority does not move the address. So a master that cannot serve
+ * the resource well leaves the election. It stays out for as long as another node is known to be
+ * ready. If no node is known to be ready, it stays out only once, for the duration of one election.
  */
 void policy_address_step(struct address_state *state, const struct volume_facts *facts)
 {
@@ -234,8 +240,9 @@ void policy_address_step(struct address_state *state, const struct volume_facts 
     const bool has_taker = !seems_ready && ((facts->address_takers && facts->members.ready) ||
                                             (state->gives_way && facts->peers.primary));
     /*
-     * Decide whether to repeat the offer. A master without a complete copy repeats it, because it
-     * serves nobody and no member would report a node that becomes ready.
+     * Decide whether this node may leave the election once more. A master without a complete copy
+     * does so repeatedly: it serves no clients, and the device group would not tell it when a peer
+     * becomes ready.
      */
     const bool repeats = master ? fitness == VOLUME_BORROWS && !facts->up_to_date &&
                                       !facts->primary && !all_peers_report(facts)
@@ -263,20 +270,21 @@ static bool has_cause_to_leave(const struct succession_state *state,
     if (!facts->members.ready)
         return false;
     /*
-     * After a disk failure, step down only if the resource is managed. The agent cannot move the
-     * users of a bare device, and they keep working through the peer's disk.
+     * After a disk failure, step down only if the agent or a cluster manager controls what uses the
+     * volume (`managed`). Programs that use the bare device cannot be moved, and they keep working
+     * through the peer's disk.
      */
     return policy_fitness(facts) == VOLUME_UNFIT ||
            (!facts->up_to_date && facts->peers.current && facts->managed && state->was_fit);
 }
 
 /*
- * A primary that steps down asks the other members for a successor, because they may notice its
- * reason late or never.
+ * A primary that steps down explicitly asks the other members for a successor. By themselves, they
+ * might notice the primary's problem late or never.
  */
 void policy_succession_step(struct succession_state *state, const struct volume_facts *facts)
 {
-    /* A cluster manager makes its own moves, and stops the volume's users first. */
+    /* A cluster manager moves the role by itself, after stopping whatever uses the volume. */
     if (facts->follows || facts->clustered) {
         *state = (struct succession_state){.leaves = facts->follows && facts->maintenance};
         return;
@@ -285,7 +293,7 @@ void policy_succession_step(struct succession_state *state, const struct volume_
     state->was_fit = facts->primary && (state->was_fit || fit);
     const bool has_cause = facts->primary && has_cause_to_leave(state, facts);
     state->leaves = lasts(has_cause, &state->cause_since, facts->now, SETTLE_MS);
-    /* Keep asking for a successor during the demotion, even if the cause has ended. */
+    /* Keep asking for a successor during the demotion, even if the reason to step down has gone. */
     if (facts->primary) {
         state->resumes = facts->maintenance;
         state->heir_until =

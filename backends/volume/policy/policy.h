@@ -1,9 +1,10 @@
 /*
  * The rules for DRBD roles: which node may become primary, whose data are stale, and which node
- * gives way to which.
+ * must yield the role to another.
  *
- * All functions are pure. Those whose names end in _step also update a state struct, which starts
- * as all zeros. The caller runs them after each change of the facts, and once a second.
+ * All functions are pure, except that those whose names end in _step also update a state struct,
+ * which starts as all zeros. The caller runs the _step functions after each change of the facts,
+ * and once a second.
  */
 #ifndef NORIA_VOLUME_POLICY_POLICY_H
 #define NORIA_VOLUME_POLICY_POLICY_H
@@ -13,7 +14,7 @@
 /** How well a node can serve a resource. */
 enum volume_fitness {
     VOLUME_FIT,     /**< The node's own disks have the current data. */
-    VOLUME_BORROWS, /**< The node needs a peer's disk. */
+    VOLUME_BORROWS, /**< The node can serve only by reading and writing a peer's disk. */
     VOLUME_UNFIT,   /**< The node lacks current data or quorum. */
 };
 
@@ -29,8 +30,8 @@ enum volume_obstacle {
     OBSTACLE_NO_QUORUM,
     OBSTACLE_STALE, /**< This node's data may be out of date. */
     /**
-     * The node would serve from a peer's disk, without an operator's request or although another
-     * member is ready.
+     * The node has no complete copy, and would serve from a peer's disk. That needs an operator's
+     * request. Without a VRRP instance, it also requires that no other member is ready.
      */
     OBSTACLE_HALF_COPY,
 };
@@ -41,7 +42,7 @@ enum volume_obstacle policy_obstacle(const struct volume_facts *facts);
 /** Promotion scores for a cluster manager. The values are those of ocf:linbit:drbd. */
 enum volume_score {
     SCORE_NONE = 0,     /**< The node must not be primary. */
-    SCORE_BORROWS = 10, /**< The node needs a peer's disk. */
+    SCORE_BORROWS = 10, /**< The node can serve only from a peer's disk. */
     /** The node is a secondary with current data, but a peer is not replicating. */
     SCORE_APART = 1000,
     SCORE_FULL = 10000,
@@ -78,12 +79,15 @@ struct bypass_state {
 };
 
 /**
- * Detect that another node has written without this node. Return the reason why this node's data
- * are stale from now on, as a static string, or NULL if they are not.
+ * Detect whether another node has written data that this node has not received. If so, return the
+ * reason why this node's data are stale, as a static string. Otherwise return NULL.
  */
 const char *policy_bypass_step(struct bypass_state *state, const struct volume_facts *facts);
 
-/** Limits of the VRRP priority. A node with a limit never preempts a node that serves. */
+/**
+ * The upper limits that a resource's state puts on the node's VRRP priority. A node with a limited
+ * priority never preempts a node that is serving.
+ */
 enum volume_priority {
     PRIORITY_FULL,
     PRIORITY_UNFIT,
@@ -91,21 +95,28 @@ enum volume_priority {
     PRIORITY_AHEAD, /**< The node is disconnected from its peers, and has the newest data. */
 };
 
-/** How a resource steers the VRRP instance that it follows. */
+/**
+ * The state with which a DRBD resource influences the election of the VRRP instance that it
+ * follows.
+ */
 struct address_state {
     enum volume_priority limit; /**< Result: the limit for the VRRP priority. */
-    bool gives_way;             /**< Result: the instance stays out of the election. */
-    bool waits;           /**< Result: do not promote now, because a better node may take over. */
-    uint64_t unfit_since; /**< Since when the node has not been fit, or 0 if it is fit. */
+    bool gives_way;             /**< Result: this node stays out of the VRRP election. */
+    bool waits; /**< Result: do not promote now, because a better node may take over. */
     /**
-     * The end of the last period in which the node offered the address to others, or 0 if there was
-     * none.
+     * Since when the node's fitness has been below VOLUME_FIT or its services have been failing, or
+     * 0.
+     */
+    uint64_t unfit_since;
+    /**
+     * The end of the last period for which this node left the VRRP election so that another could
+     * take the address. 0 if there was no such period.
      */
     uint64_t offer_ends;
     enum volume_fitness offered_as;
 };
 
-/** Update the fields limit, gives_way and waits of the state from the facts. */
+/** Update the result fields `limit`, `gives_way` and `waits` of `state` from `facts`. */
 void policy_address_step(struct address_state *state, const struct volume_facts *facts);
 
 /**
@@ -117,12 +128,12 @@ struct succession_state {
     bool seeks_heir; /**< Result: the node asks the other members to take the role. */
     /** The node gave up the role for maintenance, and no other node has had it since. */
     bool resumes;
-    bool was_fit;         /**< The node has been fit at some time since it became primary. */
+    bool was_fit;         /**< The node has been VOLUME_FIT at some time since it became primary. */
     uint64_t cause_since; /**< Since when the primary has had a reason to step down, or 0. */
     uint64_t heir_until;  /**< Until when the node asks for a successor, or 0. */
 };
 
-/** Update the fields leaves, takes and seeks_heir of the state from the facts. */
+/** Update the result fields `leaves`, `takes` and `seeks_heir` of `state` from `facts`. */
 void policy_succession_step(struct succession_state *state, const struct volume_facts *facts);
 
 #endif

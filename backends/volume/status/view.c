@@ -1,11 +1,14 @@
 /*
- * The tables of replicated volumes for the command noria and the status page: one with a row for
- * each volume and peer, and one of their services.
+ * The two tables of replicated volumes that the command `noria` and the status page show. The first
+ * has a row for each volume and peer, and the second has a row for each service.
  */
 #include "view/data.h"
 #include "view/table.h"
 
-/* The peer's copy of the row's volume, or NULL. */
+/*
+ * Return the state of the peer's copy of a volume, or NULL. The table row names the volume and the
+ * peer.
+ */
 static const struct lyd_node *find_replica(const struct view_row *row)
 {
     DATA_FOR(row->parts[0], "peer", replica)

@@ -72,7 +72,7 @@ static void store(const struct ledger *ledger)
 {
     char *text = NULL;
     size_t size = 0;
-    bool printed = true; /* An empty ledger has no text, which removes the file. */
+    bool printed = true; /* For an empty record, `text` stays NULL, which deletes the file. */
     if (!ledger_is_empty(ledger)) {
         FILE *out = open_memstream(&text, &size);
         if (out)

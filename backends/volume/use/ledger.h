@@ -26,13 +26,14 @@ enum ledger_state {
 };
 
 /**
- * A service's configuration and state, as a plain value. Strings that are not configured are "".
+ * A service's configuration and state. The struct has no pointers, so it can be copied. Strings
+ * that are not configured are "".
  */
 struct ledger_service {
     char name[65], unit[256], start[1025], stop[1025], status[1025], user[33];
     unsigned start_seconds, stop_seconds;
     enum ledger_state state;
-    char fault[VOLUME_FAULT_SIZE]; /**< Why it has failed. */
+    char fault[VOLUME_FAULT_SIZE]; /**< Why the service has failed. */
 };
 
 /** A mounted file system, as a plain value. */
@@ -44,9 +45,9 @@ struct ledger_mount {
 /** The record of what the agent has mounted and started for one resource. */
 struct ledger {
     char resource[DRBD_NAME_SIZE];
-    char *file;                      /**< Owned. */
-    const atomic_bool *hurry;        /**< When it becomes true, running programs are cut short. */
-    uv_mutex_t lock;                 /**< Held while the services change. */
+    char *file;               /**< Owned. */
+    const atomic_bool *hurry; /**< When the flag becomes true, running programs are aborted. */
+    uv_mutex_t lock;          /**< Held while the services change. */
     struct ledger_service *services; /**< In the order in which they were started. Owned. */
     size_t service_count, service_room;
     struct ledger_mount *mounts; /**< Owned. */
@@ -54,13 +55,14 @@ struct ledger {
 };
 
 /**
- * Open a ledger, and load the entries that an earlier run of the agent has stored.
+ * Open the record of a resource's mounts and services (its ledger), and load what an earlier run of
+ * the agent has stored in it.
  * @param folder The volume backend's subfolder of the run folder.
  * @return A ledger to free with ledger_free(), or NULL if out of memory.
  */
 struct ledger *ledger_open(const char *folder, const char *resource, const atomic_bool *hurry);
 
-/** Free a ledger, which may be NULL. Its file stays. */
+/** Free a ledger, which may be NULL. Its file is not deleted. */
 void ledger_free(struct ledger *ledger);
 
 /** Whether nothing is mounted or started. */
@@ -74,12 +76,12 @@ void ledger_service_read(const struct lyd_node *node, struct ledger_service *ser
 void ledger_mount_read(const struct lyd_node *place, struct ledger_mount *mount);
 
 /**
- * Store a service at an index. An index equal to service_count appends it. Return false if out of
- * memory.
+ * Record a service at `index` in `ledger->services`. An index equal to `service_count` appends the
+ * service. Return false if out of memory.
  */
 bool ledger_service_put(struct ledger *ledger, size_t index, const struct ledger_service *service);
 
-/** Forget the last service. */
+/** Remove the last service from `ledger->services`. */
 void ledger_service_drop(struct ledger *ledger);
 
 /** Copy the record of the named service. Return false if the service is not started. Any thread. */
@@ -91,7 +93,7 @@ const struct ledger_mount *ledger_mount_find(const struct ledger *ledger, unsign
 /** Record the mount of a device, or remove the record if mount is NULL. */
 void ledger_mount_put(struct ledger *ledger, unsigned minor, const struct ledger_mount *mount);
 
-/** The name of a state in the model. Any thread. */
+/** Return the name of a service state in the YANG model. Any thread. */
 const char *ledger_state_name(enum ledger_state state);
 
 #endif

@@ -14,7 +14,7 @@
 #define VOLUME_MAJOR 147
 
 /**
- * Return the text of a process's mountinfo, which the caller frees, or NULL if it cannot be read.
+ * Return the text of /proc/PID/mountinfo, or NULL if it cannot be read. The caller frees the text.
  */
 char *volume_mounts_of(pid_t pid);
 
@@ -38,8 +38,9 @@ bool volume_mount_find(const char *mounts, unsigned minor, const char *where,
                        struct mount_line *mount);
 
 /**
- * Return whether a mount is read-only although its configured options do not ask for that, or has
- * stopped after an error. options may be NULL.
+ * Return whether a mount cannot be written: it is read-only although `options` does not ask for
+ * that, or the file system has shut down after an error. `options` are the configured mount
+ * options, and may be NULL.
  */
 bool volume_mount_is_closed(const struct mount_line *mount, const char *options);
 

@@ -31,7 +31,10 @@ static bool run(const struct ledger_service *service, const char *verb, const ch
     return fine;
 }
 
-/* Only "inactive" and "failed" count as ended: systemd restarts some units itself. */
+/*
+ * Only the states "inactive" and "failed" count as ended. In any other state, systemd may be
+ * restarting the unit by itself.
+ */
 static bool unit_has_ended(const struct ledger_service *service, struct command *tool,
                            char fault[VOLUME_FAULT_SIZE])
 {
@@ -165,7 +168,7 @@ void services_stop(struct ledger *ledger, size_t keep, char fault[VOLUME_FAULT_S
         }
         const bool stopped = run(&service, "stop", service.stop, &tool);
         if (!stopped && atomic_load(ledger->hurry))
-            return; /* The agent stops the service after its restart. */
+            return; /* The agent is shutting down, and stops the service after its restart. */
         if (ran && stopped)
             log_notice(AREA_VOLUME, "%s: service %s stopped", ledger->resource, service.name);
         else if (ran)
@@ -187,8 +190,8 @@ static bool start(struct ledger *ledger, struct ledger_service *service,
     if (!ledger_service_put(ledger, index, service))
         return volume_fail(fault, "The agent has no memory.");
     /*
-     * The service may already be running, as on an adopted pair of nodes. A unit needs no such
-     * check, because systemd never starts it twice.
+     * The service may already be running, as on nodes that were set up before the agent managed
+     * them. A systemd unit needs no such check, because systemd never starts it twice.
      */
     const bool runs = (!*service->unit && service_runs(service, ledger->hurry)) ||
                       run(service, "start", service->start, &tool);
@@ -210,7 +213,10 @@ bool services_start(struct ledger *ledger, const struct lyd_node *resource,
          index++) {
         ledger_service_read(node, &service);
         service.state = SERVICE_RUNNING;
-        /* Update the record: the timeouts or the stop command may have changed. */
+        /*
+         * For a service that already runs, only update its record: the timeouts or the stop command
+         * may have changed.
+         */
         if (index < ledger->service_count)
             ledger_service_put(ledger, index, &service);
         else if (!start(ledger, &service, fault))

@@ -9,39 +9,39 @@
 #include "backends/volume/use/ledger.h"
 
 /**
- * Return how many of a ledger's services, counted from the first, are running and match the
- * configuration.
+ * Compare the started services that `ledger` records with the configured ones, in order. Return how
+ * many of them, from the first, are running and match the configuration.
  * @param resource The resource's configuration.
  */
 size_t services_count_right(const struct ledger *ledger, const struct lyd_node *resource);
 
 /**
- * Stop the services of a ledger in reverse order. A failed stop does not hold up the others; the
- * later unmount shows whether the service still uses the volume.
- * @param keep The number of services at the start of the ledger that keep running.
- * @param[out] fault Why the first failed stop has failed, or "".
+ * Stop the services that `ledger` records as started, in reverse order. If one fails to stop, the
+ * others are still stopped; the later unmount shows whether the failed one still uses the volume.
+ * @param keep The number of services at the start of the list that keep running.
+ * @param[out] fault The error of the first service that failed to stop, or "".
  */
 void services_stop(struct ledger *ledger, size_t keep, char fault[VOLUME_FAULT_SIZE]);
 
 /**
- * Start, in order, the configured services that follow those already in the ledger.
- * @return false if a service fails, with its error in fault. The later services are then not
+ * Start, in order, the configured services that `ledger` does not yet record as started.
+ * @return false if a service fails, with its error in `fault`. The later services are then not
  *     started.
  */
 bool services_start(struct ledger *ledger, const struct lyd_node *resource,
                     char fault[VOLUME_FAULT_SIZE]);
 
 /**
- * Check that the user or program named by a leaf of a service exists on this node. Starts no
- * program. Any thread.
- * @return "user" or "program" for what is missing, or NULL.
+ * Check that the user or program named by a leaf of a service exists on this node. The check runs
+ * no program. Any thread.
+ * @return "user" or "program", whichever is missing, or NULL if nothing is missing.
  */
 const char *service_find_lack(const struct lyd_node *service, const char *leaf);
 
 /**
- * Check on a secondary whether a configured service could start.
- * @param[out] lack Why the service could not start, or "".
- * @return Whether the service's unit is running.
+ * Check on a secondary whether a configured service could start, and whether it is already running.
+ * @param[out] lack Why the service could not start, or "" if it could.
+ * @return Whether the service's systemd unit is running.
  */
 bool service_survey(const struct lyd_node *service, const atomic_bool *hurry,
                     char lack[VOLUME_FAULT_SIZE]);

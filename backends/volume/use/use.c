@@ -19,7 +19,8 @@
 #define MAKE_MS 600000
 
 /*
- * The pause before a retry. Even a program that only inspects a file system keeps it busy briefly.
+ * The pause before a retry of an unmount or a demotion. A program that merely inspects a file
+ * system keeps it busy for a moment.
  */
 #define MOMENT_MS 200
 
@@ -38,8 +39,8 @@ static bool run(struct use *use, bool outside, const char *const *arguments)
 }
 
 /*
- * Run a command that fails while something uses a volume, and retry it once. Before the retry, end
- * the volume's users if when-busy says so.
+ * Run a command that fails while a volume is in use, and retry it once. Before the retry, kill the
+ * processes that use the volume if the setting when-busy is "end-processes".
  */
 static bool run_when_free(struct use *use, unsigned minor, bool outside,
                           const char *const *arguments)
@@ -89,8 +90,8 @@ static void demote_first(struct use *use, size_t count)
 }
 
 /*
- * Declare the data of the forced volumes current, by giving each its first UUID. This is needed on
- * a DRBD 9 primary, where "primary --force" does nothing.
+ * Declare the local data current on each volume with `forced` set, by giving the volume its first
+ * data generation UUID. This is needed on a DRBD 9 primary, where "primary --force" does nothing.
  */
 static bool declare_current(struct use *use)
 {
@@ -127,8 +128,8 @@ static bool promote(struct use *use)
         }
     }
     /*
-     * Wipe the DRBD device of an erased disk too. The device ends before its disk does, so the wipe
-     * of the disk may have missed the end of the device.
+     * If the backing disk was erased, wipe the DRBD device too. The device is smaller than its
+     * disk, so the wipe of the disk's end may have missed the device's end.
      */
     for (size_t i = 0; i < use->count; i++)
         if (use->volumes[i].forced && use->volumes[i].erased &&
@@ -140,8 +141,8 @@ static bool promote(struct use *use)
 /* Unmounting. */
 
 /*
- * Find the newest mount of any chosen volume, and return whether there is one. Sets *covered if
- * another file system is mounted over it.
+ * Find the newest mount among the volumes marked in `chosen`, and return whether there is one. Set
+ * *covered if another file system is mounted over that mount.
  */
 static bool find_last(const char *mounts, const bool *chosen, const struct use *use,
                       struct mount_line *last, bool *covered)
@@ -162,8 +163,8 @@ static bool find_last(const char *mounts, const bool *chosen, const struct use *
 }
 
 /*
- * Unmount all mounts of the chosen volumes, newest first, including mounts that the agent has not
- * made.
+ * Unmount all mounts of the volumes marked in `chosen`, newest first, including mounts that the
+ * agent has not made.
  */
 static bool unmount(struct use *use, const bool *chosen)
 {
@@ -192,8 +193,8 @@ static bool unmount(struct use *use, const bool *chosen)
 }
 
 /*
- * Stop the services, then unmount. If the unmount fails, also report any failed stop, which is
- * often the cause.
+ * Stop the services, then unmount. If the unmount fails, also report a service that failed to stop,
+ * since that is often the cause.
  */
 static bool withdraw(struct use *use, size_t keep, const bool *chosen)
 {
@@ -230,14 +231,14 @@ bool use_end(struct use *use)
 
 /* Mounting. */
 
-/* The configuration of a volume that has a file system, or NULL. */
+/* Return a volume's configuration if it includes a file system, or else NULL. */
 static const struct lyd_node *place_of(const struct use *use, const struct use_volume *volume)
 {
     const struct lyd_node *place = volume_place_of(use->node, volume->number);
     return child_node(place, "file-system") ? place : NULL;
 }
 
-/* Whether a volume is mounted in another way than it is configured. */
+/* Return whether a volume is mounted differently from its configuration. */
 static bool is_misplaced(const struct use *use, const struct use_volume *volume, const char *mounts)
 {
     struct mount_line mount;
@@ -246,8 +247,8 @@ static bool is_misplaced(const struct use *use, const struct use_volume *volume,
     if (!volume_is_mounted(mounts, volume->minor, NULL))
         return false;
     /*
-     * Without a configured file system, only the agent's own mount is wrong. An operator's mount
-     * stays.
+     * The volume has no configured file system. So a mount that the agent has made must go, but one
+     * that an operator has made stays.
      */
     if (!place)
         return ledger_mount_find(use->ledger, volume->minor);
@@ -330,8 +331,8 @@ static bool mount_new(struct use *use, struct use_volume *volume, const struct l
     if (leaf_flag(place, "file-system/create") && !volume->used && !make(use, volume, wanted->type))
         return false;
     /*
-     * Use install for a missing folder: unlike mkdir, it makes the parent folders accessible to all
-     * users, whatever the umask.
+     * Create a missing mount point with install(1). Unlike mkdir, it makes the parent folders
+     * accessible to all users, whatever the umask.
      */
     const bool missing = access(wanted->point, F_OK) && errno == ENOENT;
     if (!run(use, true,
@@ -395,8 +396,8 @@ static bool mount_all(struct use *use, bool *done)
 }
 
 /*
- * Mark in chosen the volumes whose mounts differ from the configuration. Return how many services
- * may keep running.
+ * Set `chosen[i]` for each volume whose mount differs from the configuration. Return how many
+ * services may keep running.
  */
 static size_t choose_misplaced(struct use *use, bool *chosen)
 {

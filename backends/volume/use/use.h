@@ -3,9 +3,9 @@
  *
  *     primary -> mount -> start the services        stop the services -> unmount -> secondary
  *
- * Both directions start from the kernel's state and the ledger (ledger.h), so they can be run again
- * after an interruption at any point. The functions block on programs. Call them on the thread of a
- * job that holds the resource's turn (its lock, see turn.h).
+ * Both directions start from the kernel's state and from the agent's record of mounts and services
+ * (ledger.h), so they can be run again after an interruption at any point. The functions block on
+ * programs. Call them on the thread of a job that holds the resource's lock (turn.h).
  */
 #ifndef NORIA_VOLUME_USE_H
 #define NORIA_VOLUME_USE_H
@@ -18,14 +18,15 @@ struct use_volume {
     unsigned number, minor;
     bool current; /**< This node or a connected peer has current data. */
     bool forced;  /**< An operator has declared the local data current. */
-    /** The disk was erased on an operator's order, and has not been writable since. */
+    /** The disk was erased at an operator's request, and has not been writable since. */
     bool erased;
     bool used;   /**< Input and output: the volume has held data, so mkfs is never run on it. */
     bool leaves; /**< use_end() must take this volume out of use. */
 };
 
 /**
- * The input and output of use_begin() and use_end() for one resource. Its pointers are borrowed.
+ * The input and output of use_begin() and use_end() for one resource. The struct does not own what
+ * its pointers point to.
  */
 struct use {
     struct ledger *ledger;
@@ -35,7 +36,8 @@ struct use {
     bool peer_primary; /**< Another node is primary. */
     /** An operator wants the resource to become primary although it has no quorum. */
     bool without_quorum;
-    bool whole; /**< use_end() applies to the whole resource, not only to the volumes that leave. */
+    /** use_end() applies to the whole resource, and not only to the volumes with `leaves` set. */
+    bool whole;
     struct use_volume *volumes;
     size_t count;
 

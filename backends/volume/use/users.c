@@ -20,7 +20,10 @@
 /* The maximum number of processes that a message names. The others are only counted. */
 #define NAMED_MOST 10
 
-/* The time that processes get to exit after SIGTERM and after SIGKILL, and the polling interval. */
+/*
+ * GRACE_MS is how long processes get to exit after SIGTERM, and again after SIGKILL. LOOK_MS is the
+ * polling interval during that wait.
+ */
 #define GRACE_MS 5000
 #define LOOK_MS 100
 

@@ -10,14 +10,15 @@
 #include "backends/volume/drbd/commands.h"
 
 /**
- * Add a sentence to a fault that names what uses a volume: " It is used by postgres (812), sh
- * (913)." Nothing is added if nothing is found.
+ * Append to the message `fault` a sentence that names what uses a volume, such as " It is used by
+ * postgres (812), sh (913)." Nothing is appended if nothing is found.
  */
 void volume_users_name(unsigned minor, const atomic_bool *hurry, char fault[VOLUME_FAULT_SIZE]);
 
 /**
- * End the processes that use a volume: SIGTERM, and SIGKILL for those left after five seconds.
- * @param resource Its name, for the log.
+ * Kill the processes that use a volume: send SIGTERM, and SIGKILL to those that are left after five
+ * seconds.
+ * @param resource The resource's name, for the log.
  */
 void volume_users_end(const char *resource, unsigned minor, const atomic_bool *hurry);
 

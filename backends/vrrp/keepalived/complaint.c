@@ -142,13 +142,13 @@ static const struct synonym keywords[] = {
     {NULL}};
 
 /*
- * The place in keepalived.conf that a message refers to. The generator indents each level by four
- * spaces.
+ * The place in keepalived.conf that a message refers to. The agent writes that file with four
+ * spaces of indentation per nesting level.
  */
 struct place {
     /*
-     * The line and the first lines of its enclosing blocks, indexed by nesting level. Unused levels
-     * are "".
+     * The line that the message refers to, and the opening lines of the blocks around it, indexed
+     * by nesting level. Unused levels are "".
      */
     const char *lines[3];
     const char *text; /* The message without its file and line prefix. */
@@ -204,8 +204,8 @@ static const char *find_word(const char *message, const char *word)
 }
 
 /*
- * Score how likely a message is about the block that 'line' opens, as in "(web) ..." or "script
- * check ...". 0 means no match.
+ * Score how likely it is that a message is about the block that `line` opens. A message names a
+ * block as in "(web) ..." or "script check ...". 0 means no match.
  */
 static int rate_head(const char *message, const char *line)
 {
@@ -236,7 +236,7 @@ static int rate_setting(const char *message, const char *line, bool in_block)
     if (!indent ||
         sscanf(copy_line(line + indent, copy), "%64[^ /]%*[ \"]%511[^\" ]", first, second) < 1)
         return 0;
-    /* In a nested block, compare only the first word, so that a password is never compared. */
+    /* In a nested block, match only the line's first word, because the second may be a password. */
     const char *value = indent > 4 ? first : second;
     if (strchr(first, '_') && find_word(message, first))
         return 3;
@@ -294,8 +294,8 @@ static bool is_harmless(const char *message, const char *file)
     if (!strstr(message, "xmit_base is incompatible"))
         return false;
     /*
-     * Ignore this warning for an instance with unicast peers, because unicast requires
-     * transmit-base.
+     * Ignore the warning "xmit_base is incompatible" for an instance with unicast peers, because
+     * unicast requires that option (transmit-base).
      */
     const char *block = locate(message, file).lines[0], *end = strstr(block, "\n}");
     return end && memmem(block, end - block, " unicast_peer {", strlen(" unicast_peer {"));
@@ -342,7 +342,8 @@ static enum outcome refuse_message(const char *message, const char *file, struct
         snprintf(path, sizeof(path), "/noria-vrrp:vrrp/%s[name='%s']", list, name);
         snprintf(object, sizeof(object), "vrrp %s %s", list, name);
     }
-    if (!*place.lines[1]) /* The static blocks skip one level of indentation. */
+    /* Blocks such as static_ipaddress indent their lines by two levels, not one. */
+    if (!*place.lines[1])
         place.lines[1] = place.lines[2];
     while (phrase->text && !strstr(place.text, phrase->text))
         phrase++;

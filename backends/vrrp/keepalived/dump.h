@@ -1,8 +1,8 @@
 /*
- * Parse the JSON state dump that keepalived writes on request.
+ * Parses the JSON state dump that keepalived writes on request.
  *
- * The dump has the instances' counters. It also has their states, which the FIFO may have reported
- * only to an earlier agent process.
+ * The dump contains the instances' counters and states. The states are needed because keepalived
+ * may have sent its FIFO notifications of them to an earlier agent process.
  */
 #ifndef NORIA_VRRP_DUMP_H
 #define NORIA_VRRP_DUMP_H
@@ -12,7 +12,7 @@
 
 #include "backends/vrrp/keepalived/notice.h"
 
-/** The name of the dump file. It is in the folder that keepalived's TMPDIR names. */
+/** The name of the dump file, which keepalived writes into its $TMPDIR. */
 #define VRRP_DUMP "keepalived.json"
 
 /** The counters of an instance (RFC 8347, statistics). */

@@ -43,7 +43,10 @@ static void on_ended(void *arg, const struct program_result *result)
 {
     struct vrrp_messages *messages = arg;
     messages->program = NULL;
-    /* A clean exit means that noria-log has read to the end. */
+    /*
+     * Restart noria-log only after a failure. A clean exit means that it has read to the end of the
+     * FIFO.
+     */
     if (result->fault || result->status)
         uv_timer_start(&messages->again, start_reader, AGAIN_MS, 0);
 }
@@ -54,8 +57,8 @@ static void start_reader(uv_timer_t *timer)
     struct flock lock = {.l_type = F_WRLCK};
     char *arguments[] = {PROGRAM, NULL};
     /*
-     * An unconfined noria-log runs in keepalived's systemd unit, so the journal attributes the
-     * messages to that unit.
+     * Start noria-log outside the agent's sandbox (`unconfined`). It then runs in keepalived's
+     * systemd unit, and the journal attributes the messages to that unit.
      */
     const struct program_options options = {.arguments = arguments,
                                             .socket = &messages->fifo,

@@ -17,15 +17,15 @@ struct vrrp_messages;
 int vrrp_messages_make(const char *folder);
 
 /**
- * Have noria-log read the FIFO until its last writer has closed it. A noria-log that already runs
- * is adopted.
+ * Start the helper noria-log, which forwards the FIFO's messages to the journal until the last
+ * writer has closed the FIFO. A noria-log that already runs is adopted.
  * @return NULL if there is no FIFO, or noria-log cannot be started.
  */
 struct vrrp_messages *vrrp_messages_follow(uv_loop_t *loop, const char *folder);
 
 /**
- * Let noria-log run on unsupervised, and free `messages`, which may be NULL. The event loop must
- * keep running to finish that.
+ * Stop supervising noria-log but leave it running, and free `messages`, which may be NULL. The
+ * memory is freed in a later pass of the event loop.
  */
 void vrrp_messages_leave(struct vrrp_messages *messages);
 

@@ -13,13 +13,16 @@
 #include <sys/types.h>
 #include <uv.h>
 
-/** The supervision state of keepalived. It exists from the backend's start to its stop. */
+/**
+ * The state of the agent's supervision of keepalived. It exists from the backend's start to its
+ * stop.
+ */
 struct vrrp_process {
     uv_loop_t *loop;
     const char *folder; /**< The folder of keepalived's files. Borrowed. */
     /**
-     * Called when keepalived has started or stopped. `reason` says why it has failed, and is NULL
-     * otherwise. Core thread.
+     * Called when keepalived has started or stopped. After a failure, `reason` describes it;
+     * otherwise `reason` is NULL. Core thread.
      */
     void (*changed)(struct vrrp_process *process, const char *reason);
     /**
@@ -51,12 +54,13 @@ struct vrrp_process {
     uv_timer_t again; /**< The timer for the next attempt to start keepalived or to signal it. */
     void (*closed)(void *arg); /**< See vrrp_process_close(). */
 
-    /** The log forwarding of the current or last keepalived, or NULL. */
+    /** The forwarder of log messages for the current or last keepalived process, or NULL. */
     struct vrrp_messages *messages;
 };
 
 /**
- * Initialise the supervision. The caller must have set the members from `loop` to `arg`.
+ * Initialise the supervision of keepalived. The caller must have set the fields from `loop` to
+ * `arg`.
  * @return false if the timer cannot be created.
  */
 bool vrrp_process_open(struct vrrp_process *process);
@@ -77,7 +81,7 @@ void vrrp_process_account(struct vrrp_process *process);
 /** Return whether a signal has stopped keepalived's parent process or its VRRP child. */
 bool vrrp_process_is_stopped(const struct vrrp_process *process);
 
-/** Terminate keepalived, which makes it give its addresses up. */
+/** Terminate keepalived, which then gives up its virtual addresses. */
 void vrrp_process_end(struct vrrp_process *process);
 
 /**

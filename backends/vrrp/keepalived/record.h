@@ -1,16 +1,16 @@
 /*
- * Parse the "record", a text file that keepalived writes on request. It has what the JSON dump
- * (dump.h) lacks: the results of tracking, and information about other masters.
+ * Parses keepalived.data (the "record"), a text file that keepalived writes on request. It contains
+ * what the JSON dump (dump.h) lacks: the results of tracking, and information about other masters.
  */
 #ifndef NORIA_VRRP_RECORD_H
 #define NORIA_VRRP_RECORD_H
 
 #include <stddef.h>
 
-/** The name of the record file. It is in the folder that keepalived's TMPDIR names. */
+/** The name of keepalived's text dump, which keepalived writes into its $TMPDIR. */
 #define VRRP_RECORD "keepalived.data"
 
-/** The kinds of objects in the record. */
+/** The kinds of objects in keepalived.data. */
 enum vrrp_kind {
     VRRP_KIND_NONE,
     VRRP_KIND_INSTANCE,
@@ -20,11 +20,11 @@ enum vrrp_kind {
     VRRP_KIND_BFD
 };
 
-/** The buffer size for a name or value from the record. Longer ones are truncated. */
+/** The buffer size for a name or value from keepalived.data. Longer ones are truncated. */
 #define VRRP_RECORDED_MAX 96
 
 /**
- * Parse the text of a record.
+ * Parse the text of keepalived.data.
  * @param take Called for each line about a named object. "Status = GOOD" gives the field "Status"
  *     and the value "GOOD". A line without " = " is passed as the field, with an empty value.
  */

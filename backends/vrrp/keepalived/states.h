@@ -1,8 +1,8 @@
 /*
- * The states of instances and groups as keepalived last reported them, and the operators' orders on
- * them.
+ * The states of VRRP instances and sync groups as keepalived last reported them, and the operators'
+ * orders on them, such as a fail-over.
  *
- * Only the core thread writes them. Other threads read them under the lock.
+ * Only the core thread writes this data. Other threads read it under the lock.
  */
 #ifndef NORIA_VRRP_STATES_H
 #define NORIA_VRRP_STATES_H
@@ -16,25 +16,32 @@
 #include "backends/vrrp/keepalived/record.h"
 
 /**
- * The kinds of struct order for an instance. For VRRP_ORDER_PRIORITY, the order's value is the
- * priority.
+ * The kinds of orders (temporary overrides) that an operator can give for an instance. For
+ * VRRP_ORDER_PRIORITY, the `value` of struct order is the priority.
  */
 enum vrrp_order_kind { VRRP_ORDER_NONE, VRRP_ORDER_FAIL_OVER, VRRP_ORDER_PRIORITY };
 
-/** The state of a hold, which keeps an instance from preempting (hold.h). Core thread. */
+/**
+ * The state of an instance's hold: the agent gives the instance the lowest priority, so that it
+ * does not preempt (hold.h). Core thread.
+ */
 struct vrrp_hold {
-    bool held;       /**< The instance has the lowest priority. */
-    bool barred;     /**< The instance is held because it is not ready. */
-    bool steps_down; /**< The instance is master, and is put through its fault state to give up. */
+    bool held;   /**< The instance has the lowest priority. */
+    bool barred; /**< The instance is held because this node is not ready to serve it. */
+    /** The master is forced into the fault state, so that it gives up its addresses. */
+    bool steps_down;
     /** The hold comes from an earlier agent process, and the instance's state is not known yet. */
     bool inherited;
-    bool learning;           /**< The master may have connections that this node does not know. */
-    uint64_t learning_since; /**< When learning began. 0 while the instance is not listening yet. */
-    int master_priority;     /**< The highest priority that was heard since learning_since, or 0. */
-    uint64_t grace_until;    /**< The hold waits for the master's agent until this time. */
+    bool learning; /**< The master may have IPVS connections that this node has not received yet. */
+    /** When the instance began to receive the master's connections, or 0 if it has not begun. */
+    uint64_t learning_since;
+    /** The highest priority advertised by a master since `learning_since`, or 0. */
+    int master_priority;
+    /** Until this time, the hold continues in case the agent on the master is only restarting. */
+    uint64_t grace_until;
 };
 
-/** An instance or a group. */
+/** The state of one VRRP instance or sync group. */
 struct vrrp_item {
     bool group;
     bool configured; /**< The item is in the configuration. */
@@ -42,52 +49,71 @@ struct vrrp_item {
     bool disabled;
     char name[65];
     char member_of[65]; /**< The sync group of an instance, or "". */
-    /** The array offset to the next item in the circular list of a group and its members. */
+    /**
+     * The offset in the item array from this item to the next one of its sync group. The group and
+     * its members form a circular list.
+     */
     int next_in_group;
     char master[46]; /**< The address of the master that was last heard, or "". */
     enum vrrp_state state;
     enum vrrp_state wanted; /**< The target state that keepalived last reported. 0 means unknown. */
-    bool placed; /**< keepalived last reported the addresses as being on their interfaces. */
+    bool placed; /**< keepalived's last report says that the addresses are on their interfaces. */
     enum vrrp_reason reason; /**< Why the instance is master. */
-    bool reason_due;         /**< `reason` is not known yet. Core thread. */
+    bool reason_due;         /**< `reason` is still to be determined. Core thread. */
     int priority;            /**< The effective priority, or -1 if it is unknown. */
     int64_t last_change;     /**< When the state last changed, or 0. */
     int64_t up_since; /**< Since when the item has been backup or master, or 0 if it is neither. */
     uint32_t to_master;       /**< How often the item has become master. */
     int64_t priority_changed; /**< When the priority last changed, or 0. */
-    struct order order;       /**< The operator's order that is in force. */
+    struct order order;       /**< The operator's order that is in force, such as a fail-over. */
     struct vrrp_hold hold;
-    bool filed; /**< The agent has written `filed_as` into the item's tracked file. Core thread. */
-    int filed_as;        /**< The number in the tracked file. */
-    int64_t order_ended; /**< When an order last ended, or 0. */
+    /**
+     * The agent has written `filed_as` into the file that keepalived tracks for this item. Core
+     * thread.
+     */
+    bool filed;
+    int filed_as; /**< The priority adjustment that the agent has written into the tracked file. */
+    int64_t order_ended; /**< When an operator's order last ended, or 0. */
     int64_t removed_at;  /**< When another program removed a virtual address. Core thread. */
     char removed[46];    /**< The address that was removed. Core thread. */
     bool told_master;    /**< The last state that the agent has announced is master. Core thread. */
     bool abandoned;      /**< The item was master when keepalived exited. Core thread. */
-    bool stripped;       /**< The item has lost addresses while keepalived hung. Core thread. */
-    bool deposed;        /**< The item has lost all its addresses, and does not count as master. */
-    char fault[384];     /**< Why the item is in the fault state. Core thread. */
-    /** The fault may be transient, as after a start or at the end of an order. Core thread. */
+    /** The agent has removed addresses of the item while keepalived hung. Core thread. */
+    bool stripped;
+    /**
+     * The item has lost all its addresses, so it does not count as master, whatever keepalived
+     * reports.
+     */
+    bool deposed;
+    char fault[384]; /**< Why the item is in the fault state. Core thread. */
+    /**
+     * The fault may be transient, as after a start or at the end of an operator's order. Core
+     * thread.
+     */
     bool fault_may_pass;
-    bool due;          /**< The item needs to be judged (observe.c). Core thread. */
-    bool unsettled;    /**< The item is judged again each second. Core thread. */
+    bool due;          /**< The item's health must be evaluated again (observe.c). Core thread. */
+    bool unsettled;    /**< The item's health is evaluated again each second. Core thread. */
     uint64_t heard_at; /**< When a master was last heard, on the loop's clock. */
     /**
-     * The priority of the master that was last heard. Like heard_at and rival, it is for the core
-     * thread only.
+     * The priority of the master that was last heard. Only the core thread may use this field,
+     * `heard_at` and `rival`.
      */
     int heard_priority;
     char rival[320];      /**< A sentence that describes a second master, or "". */
     uint64_t rival_heard; /**< When a second master was last heard, on the loop's clock, or 0. */
     /** When listener.c first heard a second master, on the loop's clock, or 0. Core thread. */
     uint64_t rival_since;
-    /** The value of last_change at the time rival_since. Core thread. */
+    /** The value that `last_change` had when `rival_since` was set. Core thread. */
     int64_t rival_since_change;
-    /** The address of the master that was last heard since the order changed, or "". */
+    /**
+     * The address of the master that was last heard since an operator's order on the item changed,
+     * or "".
+     */
     char successor[46];
     bool counted;                  /**< The counters are known. */
     struct vrrp_counters counters; /**< The counters that keepalived last reported. */
-    struct vrrp_counters earlier;  /**< The counters of some seconds before. Core thread. */
+    /** The counters as they were some seconds earlier. Core thread. */
+    struct vrrp_counters earlier;
     /** When keepalived last reported counters, by uv_hrtime(). Core thread. */
     uint64_t counted_at;
 };
@@ -97,8 +123,8 @@ struct vrrp_object {
     enum vrrp_kind kind;
     char name[65];
     /**
-     * A script's result, a file's content, the number of processes, or 1 for a BFD session that is
-     * up.
+     * The object's current value: a script's result, a file's content, the number of processes, or
+     * 1 for a BFD session that is up.
      */
     int number;
     bool met; /**< The quorum of tracked processes is met. */
@@ -125,8 +151,8 @@ struct vrrp_states {
 void vrrp_states_link(struct vrrp_states *states);
 
 /**
- * Loop `other` over an item, its sync group, and that group's other members. The item must be in
- * states->items. Core thread.
+ * Iterate over an item, its sync group, and that group's other members, with `other` as the loop
+ * variable. The item must be in `states->items`. Core thread.
  */
 #define EACH_IN_SYNC_GROUP(item, other)                                                            \
     for (__typeof__ (&*(item))(other) = (item); (other);                                           \
@@ -158,16 +184,17 @@ struct vrrp_item *vrrp_states_take(struct vrrp_states *states, const struct vrrp
                                    enum vrrp_state *before);
 
 /**
- * Apply an instance's entry in keepalived's dump. `before` and the result are as for
- * vrrp_states_take().
+ * Update an instance from its entry in keepalived's JSON dump.
+ * @param[out] before The instance's previous state.
+ * @return The instance if its state has changed, and NULL otherwise.
  */
 struct vrrp_item *vrrp_states_take_dumped(struct vrrp_states *states,
                                           const struct vrrp_dumped *dumped,
                                           enum vrrp_state *before);
 
 /**
- * Apply the text of keepalived's record (record.h), which describes tracked objects and other
- * masters.
+ * Update the states from the text of keepalived.data (record.h), which describes tracked objects
+ * and other masters.
  */
 void vrrp_states_take_record(struct vrrp_states *states, const char *text, size_t length);
 
@@ -183,7 +210,10 @@ bool vrrp_states_reset(struct vrrp_states *states, struct vrrp_item *item, enum 
  */
 void vrrp_states_tidy(struct vrrp_states *states);
 
-/** Add an order to the operational state of an instance. Defined in orders.c. Any thread. */
+/**
+ * Add an operator's order, such as a fail-over, to the operational state of an instance. Defined in
+ * orders.c. Any thread.
+ */
 enum outcome vrrp_order_add(const struct order *order, struct lyd_node *node, struct error *err);
 
 /**

@@ -18,10 +18,10 @@ struct program *vrrp_trial_start(uv_loop_t *loop, const char *file,
                                  void *arg);
 
 /**
- * Turn the result of a trial into an outcome. Any thread.
+ * Evaluate the result of a `keepalived -t` dry run. Any thread.
  * @param configuration The text that was checked.
- * @return DONE if keepalived accepts the text or is not installed. REFUSED as described in
- *     complaint.h. FAILED if keepalived cannot be run or does not exit.
+ * @return DONE if keepalived accepts the text or is not installed. REFUSED if keepalived rejects a
+ *     setting (see complaint.h). FAILED if keepalived cannot be run or does not exit.
  */
 enum outcome vrrp_trial_judge(const struct program_result *result, const char *configuration,
                               struct error *err);

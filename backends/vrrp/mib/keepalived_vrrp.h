@@ -14,7 +14,10 @@ uint64_t keepalived_vrrp_state(const char *name);
 /** Get the VrrpState of an instance or a group. */
 bool keepalived_vrrp_state_of(const struct lyd_node *row, struct snmp_value *value);
 
-/** Get whether a script runs when the state changes: enabled(1) or disabled(2). */
+/**
+ * Get the MIB value that says whether a notify script runs on a state change: enabled(1) or
+ * disabled(2).
+ */
 bool keepalived_vrrp_notifies(const struct lyd_node *row, struct snmp_value *value);
 
 /** Convert a scope name, such as "global", to an InetScopeType. */
@@ -44,8 +47,8 @@ bool keepalived_vrrp_protocol(const char *name, struct snmp_value *value);
 bool keepalived_vrrp_number(const char *text, struct snmp_value *value);
 
 /**
- * Get the destination or source realm of a route or rule. The configuration has "from/to", or only
- * the destination.
+ * Get the destination realm (_to) or the source realm (_from) of a route or rule. The configured
+ * value is "from/to", or only the destination.
  */
 bool keepalived_vrrp_realm_to(const struct lyd_node *row, struct snmp_value *value);
 bool keepalived_vrrp_realm_from(const struct lyd_node *row, struct snmp_value *value);

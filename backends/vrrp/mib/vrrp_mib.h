@@ -25,9 +25,9 @@ bool vrrp_mib_is_v2(const struct lyd_node *row);
 bool vrrp_mib_family(const struct lyd_node *row, struct snmp_value *value);
 
 /**
- * Write an instance's row index: the number of its interface, and its VRID.
+ * Write an instance's row index: the ifIndex of its interface, and its VRID.
  * @return The length of the index, which is 2. 0 if the interface is missing, or if the instance
- *     has an id-space, so that its index would not be unique.
+ *     has the setting id-space, with which the two numbers need not be unique.
  */
 size_t vrrp_mib_index(const struct lyd_node *row, const uint32_t *numbers, uint32_t *index);
 
@@ -40,7 +40,7 @@ bool vrrp_mib_address_count(const struct lyd_node *row, struct snmp_value *value
 /** RowStatus: active(1), or notInService(2) while the instance is not enabled. */
 bool vrrp_mib_row_status(const struct lyd_node *row, struct snmp_value *value);
 
-/** Get the constant 0. */
+/** Set `value` to 0, for a column that is always zero. */
 bool vrrp_mib_zero(const struct lyd_node *row, struct snmp_value *value);
 
 #endif

@@ -22,7 +22,8 @@
 #define VRRP_ALIVE "alive"
 
 /**
- * The name prefix of the agent's own tracked files and scripts. Configured names must not use it.
+ * The name prefix of the tracked files and scripts that the agent itself adds to keepalived.conf.
+ * Configured names must not use it.
  */
 #define VRRP_OWN "noria."
 
@@ -30,22 +31,26 @@
  * The kinds of files that the agent writes for keepalived to track. A file is named "KIND.NAME".
  */
 #define VRRP_QUORUM "quorum" /**< 1 while the quorum of a virtual server is lost, else 0. */
-#define VRRP_VOLUME "volume" /**< 1 while a replicated resource is not primary here, else 0. */
-/** 1 while the agent is unhealthy. The only file of this kind is VRRP_AGENT_NAME. */
+#define VRRP_VOLUME "volume" /**< 1 while a DRBD resource is not primary on this node, else 0. */
+/**
+ * The file contains 1 while the agent is unhealthy. There is only one such file, named
+ * VRRP_AGENT_NAME.
+ */
 #define VRRP_AGENT "agent"
-#define VRRP_ORDER "order"       /**< The number that is added to an instance's priority. */
+/** The file contains a number that keepalived adds to an instance's priority. */
+#define VRRP_ORDER "order"
 #define VRRP_GROUP_ORDER "group" /**< Like VRRP_ORDER, but for all members of a sync group. */
 
 /** The name of the one file of the kind VRRP_AGENT. */
 #define VRRP_AGENT_NAME "health"
 
 /**
- * The value in a VRRP_ORDER file that puts the instance into the fault state. It is below the range
- * that keepalived adds to the priority.
+ * The value in an instance's priority file (VRRP_ORDER) that puts the instance into the fault
+ * state. keepalived treats a value this low as a fault, instead of adding it to the priority.
  */
 #define VRRP_ORDER_FAULT (-254)
 
-/** The value in a VRRP_ORDER file that lowers the instance's priority to 1. */
+/** The value in an instance's priority file (VRRP_ORDER) that lowers the priority to 1. */
 #define VRRP_ORDER_HELD (-253)
 
 /** Return whether a tracked file contains `value`. Any thread. */
@@ -58,8 +63,8 @@ bool vrrp_file_has(const char *folder, const char *kind, const char *name, int v
 bool vrrp_file_set(const char *folder, const char *kind, const char *name, int value);
 
 /**
- * Like vrrp_file_set(), but do not read the file first. The heartbeat (heartbeat.c) would mistake
- * that read for keepalived's answer.
+ * Like vrrp_file_set(), but do not read the file first. heartbeat.c takes any read of the file as a
+ * sign that keepalived is alive.
  */
 bool vrrp_file_write(const char *folder, const char *kind, const char *name, int value);
 

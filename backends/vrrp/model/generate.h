@@ -33,23 +33,24 @@ struct vrrp_text {
  * @param memo A cache of the previous result, or NULL. Always use it with the same schema and
  *     folder.
  * @param[out] text Free it with vrrp_text_clear().
- * @return REFUSED, with the path, for a configuration that YANG allows but keepalived cannot run,
- *     such as an instance in two groups, or one address in two instances.
+ * @return REFUSED for a configuration that YANG allows but keepalived cannot run, such as an
+ *     instance in two groups, or one address in two instances. `err` then has the path of the
+ *     offending node.
  */
 enum outcome vrrp_generate(const struct schema *schema, const struct snapshot *snapshot,
                            const char *folder, struct vrrp_memo *memo, struct vrrp_host host,
                            struct vrrp_text *text, struct error *err);
 
 /**
- * Generate part of keepalived.conf for a dry run. The static settings and the instances outside the
- * slice are left out. vrrp_generate() must have accepted the snapshot.
- * @param slice NULL generates the whole configuration.
+ * Generate part of keepalived.conf for a dry run. The static settings are left out, and so are the
+ * instances that `slice` does not select. vrrp_generate() must have accepted the snapshot.
+ * @param slice The instances to include. NULL generates the whole configuration.
  */
 enum outcome vrrp_generate_slice(const struct schema *schema, const struct snapshot *snapshot,
                                  const char *folder, const struct vrrp_slice *slice,
                                  struct vrrp_text *text, struct error *err);
 
-/** Free what a text owns, and empty it. */
+/** Free the memory that `text` owns, and reset the struct. */
 void vrrp_text_clear(struct vrrp_text *text);
 
 #endif

@@ -19,7 +19,11 @@ struct generation {
     const struct vrrp_memo *memo; /**< The cache from the previous run, or NULL. */
     struct vrrp_memo next;        /**< The cache that this run builds. */
     struct vrrp_host host;
-    bool tried; /**< The text is for `keepalived -t`, which must see the operator's own programs. */
+    /**
+     * The text is for `keepalived -t`, so hooks are written without the wrapper noria-hook, and
+     * keepalived checks the operator's programs themselves.
+     */
+    bool tried;
     struct vrrp_members members;
     FILE *out;
     size_t instances;
@@ -46,8 +50,8 @@ bool vrrp_is_child(const struct lyd_node *node, const char *name);
 const char *vrrp_ipvlan_of(const struct lyd_node *instance, char name[VRRP_INTERFACE_ROOM]);
 
 /**
- * Find the entries of a list. Return the index of the first in the snapshot, and their number in
- * *count.
+ * Find the instances of the YANG list at `path` in the snapshot, where they are contiguous. Return
+ * the index of the first, and store their number in *count.
  */
 size_t vrrp_range_of(const struct generation *generation, const char *path, size_t *count);
 
@@ -61,15 +65,15 @@ void vrrp_write_quoted(const struct generation *generation, const char *keyword,
 
 /**
  * Like vrrp_write_quoted(), but for a command, in which quotes and backslashes are special.
- * Symbolic links in the program's folder are resolved, because keepalived 2.3 treats a program
- * below a link as insecure. /bin/true is such a program on current systems.
+ * Symbolic links in the program's folder are resolved, because keepalived 2.3 treats a program as
+ * insecure if its path goes through a link. That affects /bin/true on systems where /bin is a link.
  */
 void vrrp_write_command(const struct generation *generation, const char *keyword,
                         const struct lyd_node *node, const char *leaf);
 
 /**
- * Like vrrp_write_command(), but for a command whose exit status keepalived ignores. noria-hook
- * runs the command and reports the result.
+ * Like vrrp_write_command(), but for a notify command, whose exit status keepalived ignores. The
+ * command is wrapped in the helper noria-hook, which runs it and reports the result.
  */
 void vrrp_write_hook(const struct generation *generation, const char *keyword,
                      const struct lyd_node *node, const char *leaf);
@@ -114,8 +118,9 @@ void vrrp_write_list(const struct generation *generation, const char *path,
 void vrrp_write_tracked(const struct generation *generation);
 
 /**
- * Write what an instance or a group tracks.
- * @param order The kind of the tracked file that carries its orders (files.h).
+ * Write the blocks that list what an instance or a group tracks.
+ * @param order The kind of the tracked file through which the agent changes the priority:
+ *     VRRP_ORDER or VRRP_GROUP_ORDER (files.h).
  * @param weighted Whether that file's value is added to the priority. If not, the file gets weight
  *     0.
  */
@@ -126,8 +131,8 @@ void vrrp_write_tracking(const struct generation *generation, const struct lyd_n
 void vrrp_write_own_file(const struct generation *generation, const char *kind, const char *name);
 
 /*
- * generate_placed.c: addresses, routes and rules, both those that follow the master and static
- * ones.
+ * generate_placed.c: addresses, routes and rules, both those that an instance installs as master
+ * and static ones.
  */
 
 /** Write the addresses, routes and rules of an instance. */

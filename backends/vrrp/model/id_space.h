@@ -22,8 +22,8 @@ bool vrrp_hear_each_other(const struct lyd_node *top, const struct lyd_node *one
                           const struct lyd_node *other);
 
 /**
- * Return REFUSED if two instances would receive the same advertisements, and only their id-space
- * distinguishes them.
+ * Return REFUSED if two instances with the same interface and VRID would receive the same
+ * advertisements, so that only the setting id-space distinguishes them.
  */
 enum outcome vrrp_id_spaces_check(const struct schema *schema, const struct snapshot *snapshot,
                                   struct error *err);

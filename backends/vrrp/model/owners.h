@@ -9,8 +9,8 @@
 /**
  * Check that no address is used by two enabled instances, or both by an instance and as a static
  * address. A link-local IPv6 address may be on several interfaces.
- * @return REFUSED on a conflict. The error has the path of the second user and the name of the
- *     first.
+ * @return REFUSED on a conflict. The error has the path of the address's second occurrence, and
+ *     names the object that has the first.
  */
 enum outcome vrrp_owners_check(const struct schema *schema, const struct snapshot *snapshot,
                                struct error *err);

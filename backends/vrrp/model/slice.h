@@ -2,9 +2,10 @@
  * A slice is the part of the configuration that a change affects. Only the slice goes through
  * `keepalived -t`, since there may be hundreds of instances.
  *
- * Instances that keepalived checks against each other enter the slice together: the members of a
- * group, and all instances with their own interfaces, whose names may collide. The YANG model,
- * owners.h and id_space.h rule out the other conflicts (VRIDs, names, addresses).
+ * Instances that keepalived checks against each other enter the slice together. These are the
+ * members of a sync group, and all instances for which keepalived creates interfaces, since the
+ * interface names may collide. The YANG model, owners.h and id_space.h rule out the other conflicts
+ * (VRIDs, names, addresses).
  *
  * Pure functions. Any thread.
  */
@@ -16,8 +17,8 @@
 /** A set of instance names. */
 struct vrrp_slice {
     /**
-     * Sorted once the slice is complete. The array is owned, and the names are borrowed from the
-     * entries.
+     * The names, sorted once the set is complete. The struct owns the array, and the strings point
+     * into the configuration.
      */
     const char **names;
     size_t count, room;
@@ -35,7 +36,7 @@ bool vrrp_slice_of(const struct schema *schema, const struct change_set *changes
 /** Return whether an instance is in the slice. */
 bool vrrp_slice_has(const struct vrrp_slice *slice, const char *instance);
 
-/** Free what a slice owns, and empty it. */
+/** Free the array of names, and leave the set empty. */
 void vrrp_slice_clear(struct vrrp_slice *slice);
 
 #endif

@@ -20,8 +20,8 @@ const char *vrrp_sync_interface(const struct schema *schema, const struct snapsh
                                 const char *instance);
 
 /**
- * Return how long a backup takes to learn a master's connections, or 0 if connections are not
- * synchronised.
+ * Return how long a backup takes to receive a master's IPVS connections, or 0 if connections are
+ * not synchronised.
  */
 uint64_t vrrp_sync_learning_ms(const struct schema *schema, const struct snapshot *running);
 

@@ -2,9 +2,9 @@
  * Each node sends the others a checksum of each file that must be identical, using Heartbeat's own
  * messages.
  *
- * The checksums are HMACs whose key is the file authkeys, which nodes that hear each other have in
- * common. A key is needed because scripts may contain passwords, and plain checksums would help to
- * guess them.
+ * The checksums are HMACs whose key is the file authkeys, which is the same on all nodes that can
+ * communicate. A key is needed because scripts may contain passwords, and plain checksums would
+ * help an attacker to guess them.
  */
 #include "backends/cluster/heartbeat/noria-heartbeat/files.h"
 #include "base/milliseconds.h"
@@ -58,8 +58,8 @@ static char *read_file(const char *path)
 }
 
 /*
- * Return whether a line counts for the checksum. Comments do not, and neither do the node-specific
- * lines of ha.cf, such as its links.
+ * Return whether a line is included in the checksum. Comments are left out, and so are the
+ * node-specific lines of ha.cf, such as its links.
  */
 static bool matters(int file, const char *line)
 {
