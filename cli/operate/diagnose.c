@@ -495,7 +495,8 @@ static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
         "<parameters/><effective-parameters/><sync-daemon/></director></directors>"
         "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><strict/><multicast-group/>"
         "<multicast-group-ipv6/><instance><name/><enabled/><interface/><address-family/><strict/>"
-        "<initial-state/><preempt/><state/><master-address/><virtual-address/><excluded-address/>"
+        "<initial-state/><preempt/><track-readiness/>"
+        "<state/><master-address/><virtual-address/><excluded-address/>"
         "<unicast-peer/><multicast-destination/><virtual-mac/><authentication><type/>"
         "</authentication></instance></vrrp>";
     const char *name = director_of(diagnosis->server);
