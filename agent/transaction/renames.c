@@ -10,19 +10,7 @@
 #include "base/log.h"
 #include "base/text.h"
 
-/*
- * For each YANG list that supports renames, the child nodes that identify an object regardless of
- * its name. Each array of names ends with NULL.
- */
-static const struct identity {
-    const char *unit;
-    const char *children[8];
-} identities[] = {
-    {RENAMES_SERVER,
-     {"director", "address", "port", "protocol", "firewall-mark", "address-family", "member"}},
-    {RENAMES_INSTANCE, {"interface", "address-family", "virtual-router-id", "id-space"}},
-    {RENAMES_SYNC_GROUP, {"member"}},
-};
+static const struct rename_identity identities[] = {IDENTITIES};
 
 /* A list entry that a commit deletes, and that might be the old half of a rename. */
 struct deleted {
@@ -41,8 +29,7 @@ static const char *name_of(const struct entry *entry)
     return leaf_value(entry->node, "name");
 }
 
-/* Return the name that a VRRP instance has after the changes, which may rename it. */
-static const char *new_instance_name(const struct change_set *joined, const char *name)
+const char *renames_instance_name(const struct change_set *joined, const char *name)
 {
     for (size_t i = 0; i < joined->count; i++) {
         const struct change *change = &joined->changes[i];
@@ -62,7 +49,7 @@ static void add_values(struct text *text, const struct lyd_node *node,
                        const struct change_set *joined)
 {
     if (node->schema->nodetype == LYS_LEAFLIST)
-        text_add_string(text, new_instance_name(joined, lyd_get_value(node)));
+        text_add_string(text, renames_instance_name(joined, lyd_get_value(node)));
     else if (node->schema->nodetype == LYS_LEAF)
         text_add_string(text, lyd_get_value(node));
     for (const struct lyd_node *child = lyd_child_no_keys(node); child; child = child->next)
@@ -80,7 +67,7 @@ static int compare_texts(const void *a, const void *b)
  * port and protocol. The values are sorted, because the sequence of `member` nodes is irrelevant.
  * @return A string that the caller frees, or NULL if out of memory.
  */
-static char *identity_of(const struct identity *identity, const struct entry *entry,
+static char *identity_of(const struct rename_identity *identity, const struct entry *entry,
                          const struct change_set *joined)
 {
     struct text whole = {0};
@@ -114,8 +101,8 @@ static char *identity_of(const struct identity *identity, const struct entry *en
  * empty.
  * @return false if out of memory.
  */
-static bool pair(const struct identity *identity, struct change_set *joined, struct change *changes,
-                 size_t count)
+static bool pair(const struct rename_identity *identity, struct change_set *joined,
+                 struct change *changes, size_t count)
 {
     struct hash_table table = {0};
     struct deleted *deleted = calloc(count, sizeof(*deleted));

@@ -11,13 +11,9 @@
 #define NORIA_TRANSACTION_RENAMES_H
 
 #include "agent/datastore/snapshot.h"
+#include "agent/schema/identities.h"
 
 struct transactions;
-
-/** The paths of the lists whose entries can be renamed. */
-#define RENAMES_SERVER "/noria-virtual-server:virtual-servers/virtual-server"
-#define RENAMES_INSTANCE "/noria-vrrp:vrrp/instance"
-#define RENAMES_SYNC_GROUP "/noria-vrrp:vrrp/sync-group"
 
 /**
  * Copy a change set, replacing the deletion and the creation of each rename by a single change.
@@ -29,6 +25,12 @@ enum outcome renames_join(const struct change_set *changes, struct change_set *j
 
 /** Return whether a change from renames_join() is a rename. */
 bool change_is_rename(const struct change *change);
+
+/**
+ * Return the name that the VRRP instance `name` has after the changes from renames_join(). The
+ * result is `name` itself, or is borrowed from the configuration after the changes.
+ */
+const char *renames_instance_name(const struct change_set *joined, const char *name);
 
 /**
  * The phase of the transaction that contains a rename. The running datastore shows the old name

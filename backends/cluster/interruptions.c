@@ -14,6 +14,7 @@
 #include "agent/steering/standing.h"
 #include "agent/transaction/effective.h"
 #include "agent/transaction/gate.h"
+#include "agent/transaction/renames.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/preview_reply.h"
 #include "backends/cluster/volumes.h"
@@ -33,6 +34,7 @@
 struct survey {
     struct backend_call *call;
     const struct change_set *changes;
+    struct change_set joined; /* The same changes, with each rename as one change. */
     bool restores;
     struct cluster_restarts *restarts;
     struct group_member members[GROUP_MEMBERS_MAX]; /* Without a device group, only this node. */
@@ -46,15 +48,20 @@ struct survey {
 
 /*
  * Return whether a volume might have to move to another node. That is the case if the change makes
- * the volume follow a VRRP instance, and the instance's master might not be the volume's primary.
+ * the volume follow another VRRP instance, and that instance's master might not be the volume's
+ * primary. A renamed instance is still the same instance.
  */
-static bool may_move(const struct agent *agent, const struct lyd_node *before,
-                     const struct lyd_node *after, bool primary_here)
+static bool may_move(const struct survey *survey, const struct lyd_node *before,
+                     const struct lyd_node *after)
 {
+    const struct agent *agent = survey->call->backend->agent;
+    const char *former = leaf_value(before, "vrrp-instance");
     const char *instance = leaf_value(after, "vrrp-instance");
+    if (former && leaf_is(after, "vrrp-instance", renames_instance_name(&survey->joined, former)))
+        return false;
     return instance && !leaf_is(before, "vrrp-instance", instance) &&
            standing_get(agent, STANDING_INSTANCE, instance, STANDING_UNKNOWN) !=
-               (primary_here ? STANDING_MASTER : STANDING_BACKUP);
+               (survey->own ? STANDING_MASTER : STANDING_BACKUP);
 }
 
 /*
@@ -101,7 +108,7 @@ static enum outcome add_volume(const struct survey *survey, const struct change 
         return DONE;
     if (!after || leaf_is(after, "enabled", "false"))
         return survey->restores ? ADD(survey, "the volume %s", name) : DONE;
-    if (may_move(backend->agent, before, after, survey->own))
+    if (may_move(survey, before, after))
         return ADD(survey, "the volume %s, unless its primary is master of the instance %s", name,
                    leaf_value(after, "vrrp-instance"));
     if (cluster_volume_loses_mount(before, after))
@@ -243,11 +250,11 @@ enum outcome cluster_interruptions_add(struct backend_call *call, const struct c
     if (!survey.member_count)
         snprintf(survey.members[survey.member_count++].name, GROUP_NAME_SIZE, "%s",
                  transactions_view(agent->transactions)->member);
+    bool done = renames_join(changes, &survey.joined, err) == DONE;
     EACH_ENTRY(agent->schema, changes->before, CLUSTER_VOLUME, entry)
-        if (survey_entry(&survey, entry, add_volume) != DONE)
-            return FAILED;
+        done = done && survey_entry(&survey, entry, add_volume) == DONE;
     EACH_ENTRY(agent->schema, changes->before, CLUSTER_STORAGE "/volume-group", entry)
-        if (survey_entry(&survey, entry, add_logical_volumes) != DONE)
-            return FAILED;
-    return DONE;
+        done = done && survey_entry(&survey, entry, add_logical_volumes) == DONE;
+    change_set_free(&survey.joined);
+    return done ? DONE : FAILED;
 }

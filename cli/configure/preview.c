@@ -70,7 +70,7 @@ static void print_action(const struct lyd_node *action)
 static bool show(const struct lyd_node *preview)
 {
     if (data_find(preview, "taken-down"))
-        terminal_print(PLAIN, "This commit takes down, for a moment or for good:\n");
+        terminal_print(PLAIN, "This commit stops or unmounts:\n");
     DATA_FOR(preview, "taken-down", what)
         terminal_print(PLAIN, "  %s\n", lyd_get_value(what));
     if (data_find(preview, "unknown")) {
