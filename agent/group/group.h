@@ -215,8 +215,13 @@ struct group_step {
      * it. May be NULL.
      */
     char *configuration;
-    size_t size;        /**< The size of 'configuration'. */
-    struct text lines;  /**< Output for the operator; each line ends in a line feed. */
+    size_t size;       /**< The size of 'configuration'. */
+    struct text lines; /**< Output for the operator; each line ends in a line feed. */
+    /**
+     * The result of GROUP_ENTER: the node keeps all its settings and orders as they are, and
+     * receives nothing that a person must approve.
+     */
+    bool only_adds;
     struct error error; /**< Fill this in before done(REFUSED or FAILED). */
     /**
      * The handler must call this exactly once, either at once or later from the event loop. At the

@@ -46,6 +46,8 @@ static enum outcome output_lines(struct group *group)
     char *rest = NULL, *line = lines->length ? strtok_r(lines->data, "\n", &rest) : NULL;
     for (; line && outcome == DONE; line = strtok_r(NULL, "\n", &rest))
         outcome = group_task_output(group, "line", line);
+    if (outcome == DONE && group->task.step.only_adds)
+        outcome = group_task_output(group, "only-adds", "true");
     return outcome;
 }
 

@@ -94,6 +94,7 @@ struct rehearsal {
     enum group_take take;
     struct snapshot *base, *target; /**< Holds one reference to each. */
     struct text deltas, lines;
+    bool only_adds; /**< As in struct group_step, but without regard to orders. */
     uint64_t until; /**< When the cached result expires. */
 };
 
@@ -321,6 +322,18 @@ enum outcome replica_differences_own_address(const struct replica *replica, enum
 enum outcome replica_differences_list(const struct effective_view *view, const struct snapshot *own,
                                       const struct snapshot *target, const char *member,
                                       struct text *lines, struct error *err);
+
+/* Functions of approval.c. */
+
+/**
+ * Return whether the configuration `other` has all that `own` has, unchanged, and adds nothing that
+ * a person must approve. Return false if out of memory.
+ */
+bool replica_only_adds(const struct schema *schema, const struct snapshot *own,
+                       const struct snapshot *other);
+
+/** Return whether this node holds no operator orders. Return false if out of memory. */
+bool replica_has_no_orders(const struct replica *replica);
 
 /* Functions of sync.c. */
 

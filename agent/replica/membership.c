@@ -350,6 +350,13 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
                                            &step->lines, err);
     if (outcome == DONE)
         outcome = replica_differences_own_address(replica, step->take, &target, &step->lines, err);
+    /*
+     * Only `group` lacks the node's own entries, and only `target` has the overrides that the join
+     * creates. So both are compared.
+     */
+    step->only_adds = outcome == DONE && step->take != GROUP_TAKE_NODE &&
+                      replica_only_adds(replica->view->schema, own, group) &&
+                      replica_only_adds(replica->view->schema, own, target);
     if (outcome == DONE &&
         (validate(run, target, &cause) != DONE ||
          (step->lines.length && check_rules(replica, run->request.target, &cause) != DONE)))
@@ -397,6 +404,7 @@ static void keep_rehearsal(struct replica *replica, struct group_step *step)
                                     .target = snapshot_ref(run->request.target),
                                     .deltas = run->deltas,
                                     .orders = strdup(run->orders),
+                                    .only_adds = step->only_adds,
                                     .until = uv_now(&replica->agent->loop) + REHEARSAL_MS};
     step->configuration = NULL;
     run->deltas = (struct text){.failed = run->deltas.failed};
@@ -419,6 +427,7 @@ static bool take_rehearsal(struct replica *replica, struct group_step *step)
     run->request.target = rehearsal->target;
     run->deltas = rehearsal->deltas;
     step->lines = rehearsal->lines;
+    step->only_adds = rehearsal->only_adds;
     run->orders = rehearsal->orders;
     rehearsal->orders = NULL;
     rehearsal->target = NULL;
@@ -439,6 +448,7 @@ static void enter(struct replica *replica, struct group_step *step)
         replica->orders->compare(replica->agent, replica->membership.orders,
                                  step->take == GROUP_TAKE_GROUP ? ORDERS_DROP_OWN : ORDERS_UNITE,
                                  &step->lines);
+    step->only_adds = step->only_adds && replica_has_no_orders(replica);
     replica_hide_differences(replica->agent, step->origin, &step->lines);
     submit(&replica->membership, outcome, &error);
 }

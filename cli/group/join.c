@@ -234,7 +234,8 @@ static enum outcome check_shown(struct join *join, const struct lyd_node *shown,
 }
 
 /*
- * Show how this node's configuration differs from the group's, and ask the user whether to join.
+ * Show how this node's configuration differs from the group's. Ask the user whether to join, unless
+ * the agent finds that the join only adds to this node.
  * @param[out] status The exit status to use if the function returns false.
  */
 static bool may_join(struct join *join, enum status *status)
@@ -242,7 +243,8 @@ static bool may_join(struct join *join, enum status *status)
     struct lyd_node *reply = NULL;
     struct error err = {0};
     enum outcome outcome = run_round(join, true, &reply, &err);
-    const bool asks = data_find(reply, "line") && !join->yes && !join->dry_run;
+    const bool asks = data_find(reply, "line") && !data_is(reply, "only-adds", "true") &&
+                      !join->yes && !join->dry_run;
     group_print_lines(reply);
     const bool agreed = !asks || group_is_agreed("join", "Join the group?");
     if (asks && agreed)

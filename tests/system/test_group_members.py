@@ -188,3 +188,39 @@ def test_group_over_ipv6(group_factory):
     bravo.do("group", "join", token, "--yes")
     wait_until_whole(alpha, bravo)
     assert alpha.status().findtext("member[name='bravo']/link/address") == "2001:db8::2"
+
+
+def test_group_join_asks_only_if_there_is_something_to_approve(group_factory):
+    alpha, bravo = group_factory(2, joined=False)
+    web = "virtual-server web address 203.0.113.1 port 80"
+
+    def commit(member, line):
+        member.do("configure", text=f"{line}\ncommit\n")
+
+    def is_asked(*options):
+        return "add --yes" in refusal(bravo, "group", "join", token, *options)
+
+    commit(alpha, f"set {web} real-server 198.51.100.11 80\nset director main sync-daemon master "
+                  "interface eth0\nset vrrp web enabled false interface eth0 vrid 1 "
+                  "virtual-address 203.0.113.1/24")
+    token = alpha.invite()
+    assert is_asked("--take-node")
+    for member, line, options in (
+            (bravo, "virtual-server own address 203.0.113.2 port 80", []),
+            (bravo, web, []), (bravo, web, ["--take-group"]),
+            (alpha, "netconf-server user anna password secret-enough", []),
+            (alpha, "director main reconciliation exclusive true", []),
+            (alpha, "nacm rule-list all group all", [])):
+        commit(member, f"set {line}")
+        assert is_asked(*options), line
+        commit(member, "delete " + " ".join(line.split()[:2 if line.startswith("v") else 3]))
+    commit(bravo, f"set {web} real-server 198.51.100.11 80")
+    bravo.do("drain", "web")
+    assert is_asked()
+    commit(bravo, "resume web\ndelete virtual-server web")
+
+    alpha.do("drain", "web")
+    commit(alpha, "set --member alpha vrrp instance web priority 150")
+    bravo.do("group", "join", token, "--dry-run")
+    joined = bravo.noria("group", "join", token).out
+    assert "web is only in the group: this node gets it" in joined and "has joined" in joined

@@ -1,0 +1,76 @@
+/*
+ * Decides whether a join only adds to a node, so that no person has to approve the differences.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/member_rows.h"
+#include "agent/datastore/merge.h"
+#include "agent/replica/internal.h"
+
+/*
+ * The top-level containers that a node may receive without approval. The other containers admit
+ * users, write to disks, or take over a cluster's programs.
+ */
+static const char *const harmless[] = {
+    "virtual-servers", "directors",       "health-engine", "vrrp",       "mail",
+    "metrics",         "metrics-history", "device-group",  "group-sync",
+};
+
+/* Return whether an entry is absent or has no settings. */
+static bool is_empty(const struct entry *entry)
+{
+    const char *text = entry ? entry_text(entry) : "";
+    return text && !*text;
+}
+
+static bool is_harmless(const struct entry *entry)
+{
+    /* An exclusive director removes the services that other programs have made on the node. */
+    if (leaf_is(child_node(entry->node, "reconciliation"), "exclusive", "true"))
+        return false;
+    for (size_t i = 0; i < sizeof(harmless) / sizeof(*harmless); i++)
+        if (!strcmp(entry->unit->top->name, harmless[i]))
+            return true;
+    return false;
+}
+
+/* Return whether a per-member override is about a harmless entry that the node does not have. */
+static bool is_harmless_row(const struct schema *schema, const struct change_set *changes,
+                            const struct entry *row)
+{
+    const char *path = leaf_value(row->node, "path");
+    const struct entry *entry = entry_at_path(schema, changes->after, path);
+    return is_empty(entry_at_path(schema, changes->before, path)) && entry && is_harmless(entry) &&
+           !strstr(path, "/reconciliation/exclusive");
+}
+
+static bool is_addition(const struct schema *schema, const struct change_set *changes,
+                        const struct change *change)
+{
+    if (!is_empty(change->before))
+        return change->after && !merge_node_differs(change->before, change->after, NULL);
+    if (is_empty(change->after))
+        return true;
+    return member_row_unit(change->unit) ? is_harmless_row(schema, changes, change->after)
+                                         : is_harmless(change->after);
+}
+
+bool replica_only_adds(const struct schema *schema, const struct snapshot *own,
+                       const struct snapshot *other)
+{
+    struct change_set changes;
+    bool adds = change_set_make(own, other, &changes, NULL) == DONE;
+    for (size_t i = 0; adds && i < changes.count; i++)
+        adds = is_addition(schema, &changes, &changes.changes[i]);
+    change_set_free(&changes);
+    return adds;
+}
+
+bool replica_has_no_orders(const struct replica *replica)
+{
+    char *orders = replica->orders ? replica->orders->list(replica->agent) : strdup(ORDERS_NONE);
+    const bool none = orders && !strcmp(orders, ORDERS_NONE);
+    free(orders);
+    return none;
+}
