@@ -1,4 +1,4 @@
-# What the command and the status page share: the verdict as they read it, and all tables.
+# What the command and the status page share: the node's status as they read it, and all tables.
 pkg_check_modules(NORIA_VIEW REQUIRED IMPORTED_TARGET libyang>=2.1)
 file(GLOB view_sources CONFIGURE_DEPENDS view/*.c)
 noria_engine_files(engine_views status/view.c ${all_engines})
