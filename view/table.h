@@ -3,17 +3,17 @@
  * page.
  *
  * A description refers to nodes by name alone, because the command reads replies without a schema.
- * Its texts are templates (template.h) with the placeholders below. A placeholder can be "missing",
- * which makes the template skip the alternative or the [...] around it.
+ * The texts in a description are templates (template.h) with the placeholders below. A placeholder
+ * can be "missing". The alternative or the [...] that contains a missing placeholder is skipped.
  *
  *   {a/b}       a leaf below the row's object; {a/b:FORMAT} uses a format of table.c, such as "age"
  *   {a/b?}      writes nothing; missing if the leaf is absent
  *   {a/b=VALUE} writes nothing; missing unless the leaf has the value; != is the opposite
  *   {#HEADING}  the text of the column with this heading
- *   {*}         the row's state: that of its fault or notice, or else the table's `state`
+ *   {*}         the state that the row's fault or notice gives, or else the table's `state`
  *   {!}         writes nothing; missing if the row may have a fault that has not been read
  *
- * The functions are pure, except that they read the clock. Any thread.
+ * The functions read the clock, and are otherwise pure. Any thread.
  */
 #ifndef NORIA_VIEW_TABLE_H
 #define NORIA_VIEW_TABLE_H
@@ -27,7 +27,7 @@ enum shrink {
     SHRINK_NOT,  /**< The column keeps its width. */
     SHRINK_CUT,  /**< The text is truncated. */
     SHRINK_WRAP, /**< The text wraps to the next line. */
-    /** Only for the last column: the text goes below the row, unbroken so that it can be copied. */
+    /** Only for the last column: the text goes below the row, on one line for easy copying. */
     SHRINK_BELOW,
     /** This column is narrowed first. If the table is still too wide, the column is left out. */
     SHRINK_SPARE,
@@ -45,19 +45,19 @@ enum ink {
 };
 
 /**
- * How a row's STATE text combines two states: the one that the engine reports, and the one from the
- * object's condition (a fault or notice).
+ * What a row's STATE text shows if the row's object has a fault or notice. There are then two
+ * states: the engine reports one, and the fault or notice gives another.
  */
 enum wording {
     WORD_REPLACES, /**< Show only the state from the fault or notice, as in "quorum lost". */
     /**
      * Show the engine's state, and then the state from the fault or notice, as in "backup, handed
-     * over". Used where the engine's state is a role, which still matters.
+     * over". Used where the engine's state is a role, such as backup, that matters during a fault.
      */
     WORD_FOLLOWS,
     /**
-     * Like WORD_REPLACES, but a fault of one of the object's descendants is shown too, since the
-     * descendants have no rows of their own.
+     * Like WORD_REPLACES, but the row also shows the faults of the object's descendants. Used where
+     * the descendants have no rows of their own.
      */
     WORD_OF_PARTS,
 };
@@ -74,13 +74,13 @@ struct view_column {
     enum shrink shrinks;
     bool right;
     /**
-     * Fill the cell only in the first of several rows that show the same entry of the list
-     * `parts[0]`.
+     * Several rows can show the same entry of the table's list `parts[0]`. If this is true, only
+     * the first of those rows has text in this column.
      */
     bool once;
 };
 
-/** The description of a table. Each of its templates may be NULL. */
+/** The description of a table. Each template in the struct may be NULL. */
 struct view_table {
     /**
      * The path of the nodes that the table shows, with the keys of lists: "vrrp/instance[name]".
@@ -93,25 +93,25 @@ struct view_table {
      */
     const char *parts[2];
     /**
-     * A template used as a condition: an object gets rows only if none of its placeholders is
-     * missing.
+     * A template used as a condition: an object gets rows only if no placeholder of this template
+     * is missing.
      */
     const char *when;
     const char *state; /**< The template for an object's state as the engine reports it. */
     /**
-     * A template used as a condition: a row without faults is displayed as healthy only if none of
-     * its placeholders is missing.
+     * A template used as a condition: a row without faults is displayed as healthy only if no
+     * placeholder of this template is missing.
      */
     const char *well;
     enum wording wording;
     /**
-     * If set, a long table may be truncated. This text is then appended to the last line, "and 3
-     * more".
+     * If `more` is set, a long table may be truncated. The table then ends with a line such as "and
+     * 3 more", followed by the text of `more`.
      */
     const char *more;
     bool detail; /**< 'noria status' leaves this table out. */
 
-    /** The columns in the terminal, ending with one that has no heading. */
+    /** The columns in the terminal, ending with a column without a heading. */
     const struct view_column *columns;
     /** The template of one text line for each row, as an alternative to `columns`. */
     const char *line;
@@ -120,8 +120,8 @@ struct view_table {
 };
 
 /**
- * A template for the sentence that 'noria log' prints for an event. In an array of these, the first
- * matching element is used.
+ * A template for the sentence that 'noria log' prints for an event. In an array of sentences, the
+ * first one that matches the event is used.
  */
 struct event_sentence {
     const char *event; /**< The notification's name; NULL ends a table. */
@@ -134,8 +134,8 @@ struct event_sentence {
 };
 
 /**
- * Everything that the command and the status page show of one engine. The engine defines it in
- * backends/NAME/status/view.c.
+ * Everything that the command and the status page show of one engine. Each engine defines its
+ * section in backends/NAME/status/view.c.
  */
 struct view_section {
     const char *container; /**< The path of the engine's top-level container. */
@@ -148,13 +148,13 @@ struct view_section {
     /** An array that ends with a table whose field `objects` is NULL. */
     const struct view_table *tables;
     const char *id, *title; /**< The section's ID and title on the status page. */
-    /** The section's noria command and its line in --help. May be NULL. */
+    /** The section's noria command, and the command's line in --help. Both may be NULL. */
     const char *command, *summary;
     const char *nothing; /**< The message that the command prints if there are no rows. */
     /**
-     * A leaf whose presence proves that the data were readable. The message `nothing` is printed
-     * only if this leaf is present. Without it, the rows may merely be hidden by access control, or
-     * not monitored. May be NULL.
+     * The path of a leaf whose presence proves that the data were readable, or NULL. If the leaf is
+     * absent, the message `nothing` is not printed: access control may hide the rows, or the engine
+     * may not be monitored.
      */
     const char *witness;
     /** The templates for the engine's events in 'noria log'. May be NULL. */
@@ -173,7 +173,7 @@ extern const struct view_section view_servers, view_group;
 /** The table of the real servers of virtual servers. */
 extern const struct view_table view_real_servers;
 
-/** The prefix of a virtual server's path in the form of view_path(). The name follows it. */
+/** The prefix of a virtual server's path in the form of view_path(), up to the server's name. */
 #define SERVERS_PATH "virtual-servers" VIEW_STEP "virtual-server" VIEW_STEP
 
 /**
@@ -186,8 +186,8 @@ extern const struct view_table view_real_servers;
 size_t view_faulty_servers(const struct view_status *node_status, char **names, size_t most);
 
 /**
- * The part of a subtree filter that selects what the table shows of a virtual server, apart from
- * its name.
+ * The part of a subtree filter that selects what the table shows of a virtual server. The
+ * server's name is not included.
  */
 #define FILTER_SERVER                                                                              \
     "<description/><enabled/><order/><address/><port/><protocol/><firewall-mark/><member/>"        \
@@ -197,16 +197,16 @@ size_t view_faulty_servers(const struct view_status *node_status, char **names, 
 #define FILTER_SERVERS_BEGIN "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\">"
 #define FILTER_SERVERS_END "</virtual-servers>"
 
-/** One row of a table. It owns nothing that it points to. */
+/** One row of a table. All pointers are borrowed. */
 struct view_row {
     const struct view_table *table;
     const struct lyd_node *object, *parts[2];
-    bool further; /**< This is not the first row for its list entry `parts[0]`. */
+    bool further; /**< An earlier row shows the same list entry `parts[0]`. */
     struct view_standing standing;
     size_t place;
 };
 
-/** A list of rows. Initialise it with {0}, and free its field `list` with free(). */
+/** A list of rows. Initialise the struct with {0}, and free the field `list` with free(). */
 struct view_rows {
     struct view_row *list;
     size_t count, room;

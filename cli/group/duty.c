@@ -43,8 +43,8 @@ enum status duty_change(struct session *session, const struct duty_request *requ
 }
 
 /*
- * Make all members reassess their readiness. A dry run of end-maintenance does that as a side
- * effect.
+ * Make all members reassess their readiness. The reassessment is a side effect of a dry run of
+ * end-maintenance.
  */
 static void refresh_readiness(struct session *session)
 {
@@ -76,8 +76,8 @@ struct watch {
     const struct lyd_node *before; /* The group's status before the move. */
     struct lyd_node *volumes;      /* The configuration of the volumes, or NULL. */
     /*
-     * The deadline has passed, so a member that serves counts even if its readiness is still
-     * "not-yet".
+     * The deadline has passed. From now on, a member that serves is accepted even if the member's
+     * readiness is still "not-yet".
      */
     bool late;
 };
@@ -92,9 +92,10 @@ static bool follows_instance(const struct watch *watch, const struct lyd_node *s
 }
 
 /*
- * Return whether some member still serves a service. The member that is handing over counts too,
- * unless the service is a volume that follows a VRRP instance: the address has left, so clients
- * cannot reach that volume.
+ * Return whether some member still serves a service. The giver, which is the member that hands
+ * over, counts too. The exception is a volume that follows a VRRP instance: the instance's address
+ * has left the giver, so clients cannot reach the volume on the giver.
+ * @param by_fit If true, a member other than the giver counts only if that member is ready.
  */
 static bool is_served(const struct watch *watch, const struct lyd_node *service, bool by_fit)
 {
@@ -122,8 +123,8 @@ static const struct lyd_node *find_lost(const struct watch *watch, const struct 
 }
 
 /*
- * Return whether the member that has taken a service over reports "not-ready". Unlike "not-yet",
- * that state does not end by waiting.
+ * Return whether the member that has taken a service over reports "not-ready". Waiting helps if a
+ * member is "not-yet" ready, but does not help if the member is "not-ready".
  */
 static bool has_failed(const struct lyd_node *service, const char *giver)
 {
@@ -168,8 +169,8 @@ enum status duty_check_takers(struct session *session, const struct duty_request
             usleep(PAUSE_US);
         } else if (!ends) {
             /*
-             * The new server reports that it serves before it has reassessed its readiness in that
-             * role, so force a reassessment.
+             * The member that has taken over still reports the readiness that it had as a standby.
+             * Force a reassessment, and then read the status again.
              */
             refresh_readiness(session);
             fresh = true;
@@ -217,7 +218,7 @@ enum status duty_wait_until_idle(struct session *session, const struct duty_requ
     }
 }
 
-/* Wait until the member is master of an instance, and return whether it is. */
+/* Wait until the member is master of an instance, and return false if the wait fails. */
 static bool wait_for_return(struct session *session, const char *member, const char *instance,
                             int64_t deadline)
 {
@@ -236,7 +237,10 @@ static bool wait_for_return(struct session *session, const char *member, const c
     }
 }
 
-/* Wait until the member serves a volume with its mounts and services. If it does not, print why. */
+/*
+ * Wait until the member serves a volume, including the volume's mounts and services. If the wait
+ * fails, print the reason.
+ */
 static void wait_for_volume(struct session *session, const char *member, const char *name,
                             int64_t deadline)
 {
@@ -252,8 +256,8 @@ static void wait_for_volume(struct session *session, const char *member, const c
                            data_find(row, "reason") ? " " : "", data_text(row, "reason"));
         lyd_free_all(data);
         /*
-         * A member reports that it serves before it has reassessed its readiness in that role, so
-         * force a reassessment.
+         * A member that has just begun to serve still reports the readiness that it had as a
+         * standby. Force a reassessment, and then read the status again.
          */
         if (!ends && works) {
             refresh_readiness(session);
