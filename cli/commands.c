@@ -108,7 +108,7 @@ void command_help(const struct command *command)
         printf("\n%s", command->help);
 }
 
-bool command_check(const struct command *command, int argc, char **argv)
+static bool check_words(const struct command *command, int argc, char **argv)
 {
     int words = argc - 1, most = command->most;
     *argv = (char *)command->name; /* The user may have typed a synonym. */
@@ -128,16 +128,29 @@ bool command_check(const struct command *command, int argc, char **argv)
     return true;
 }
 
+bool command_check(const struct command *command, int argc, char **argv)
+{
+    const char *advice = guess_argument(command->name, argv[1]);
+    const bool good = check_words(command, argc, argv);
+    if (!good && advice)
+        terminal_error("%s", advice);
+    return good;
+}
+
 enum status command_perform(const struct command *command, struct session *session, int argc,
                             char **argv)
 {
     struct format words[2];
+    /* Look the advice up first, because a command may reorder its arguments. */
+    const char *advice = guess_argument(command->name, argv[1]);
     progress_name(command->work ? command->work : "Waiting for the agent");
     const enum status status =
         !command->names_entries || look_name_entry(session, argc, argv, words)
             ? command->run(session, argc, argv)
             : STATUS_UNKNOWN;
     progress_name(NULL);
+    if (status == STATUS_UNKNOWN && advice)
+        terminal_error("%s", advice);
     return status;
 }
 

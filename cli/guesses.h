@@ -16,4 +16,13 @@ const char *guess_command(const char *word);
  */
 const char *guess_advice(const char *word);
 
+/** Return advice for an option of another program, such as "-L" or "--list", or NULL. */
+const char *guess_option(const char *option);
+
+/**
+ * Return advice for a command that has rejected its first argument, as in "commit check", or NULL.
+ * @param argument May be NULL.
+ */
+const char *guess_argument(const char *command, const char *argument);
+
 #endif

@@ -9,6 +9,7 @@
 
 #include "cli/command.h"
 #include "cli/configure/complete.h"
+#include "cli/guesses.h"
 #include "cli/look/display.h"
 #include "cli/subsystem.h"
 #include "cli/terminal.h"
@@ -56,6 +57,15 @@ static bool explain_words(const struct options *options, char **words)
     return explained;
 }
 
+/* Give advice on the option that getopt_long() has just rejected. Return the exit status. */
+static int refuse_option(char **argv)
+{
+    const char *advice =
+        guess_option(optopt ? (char[]){'-', (char)optopt, '\0'} : argv[optind - 1]);
+    fprintf(stderr, "%s%sSee noria --help.\n", advice ? advice : "", advice ? ". " : "");
+    return STATUS_UNKNOWN;
+}
+
 /*
  * Parse the options before the command.
  * @return The exit status if the program should exit, or -1 to continue.
@@ -89,12 +99,8 @@ static int read_options(int argc, char **argv, struct options *options)
             terminal.json = true;
         else if (option == 'S')
             terminal.secrets = true;
-        else if (optopt && strchr("LlSAaEeDd", optopt))
-            return fprintf(stderr, "In place of ipvsadm's options, 'noria servers' lists virtual "
-                                   "servers, and 'noria set' changes them. See noria --help.\n"),
-                   STATUS_UNKNOWN;
         else
-            return fprintf(stderr, "See noria --help.\n"), STATUS_UNKNOWN;
+            return refuse_option(argv);
     }
     return -1;
 }

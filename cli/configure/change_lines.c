@@ -163,7 +163,10 @@ enum status configure_delete(struct session *session, int argc, char **argv)
         outcome = delete_words(session, argv + 1, count, &old, &draft, &err);
     if (outcome == DONE)
         outcome = change_between(old, draft.tree, &edit, &err);
+    const bool missing = outcome == REFUSED && err.tag == TAG_DATA_MISSING;
     enum status status = configure_finish(session, outcome, edit, &err);
+    if (missing)
+        terminal_error("'noria config --candidate' prints what there is");
     if (status == STATUS_WELL)
         warn_of_deletion(old, draft.tree);
     lyd_free_all(old);

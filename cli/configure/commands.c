@@ -33,6 +33,7 @@ static const char rename_help[] =
 
 static const char compare_help[] =
     "'-' is what a commit removes from the running configuration, '+' what it adds.\n"
+    "'~' is an entry that gets another name.\n"
     "With REVISION, '-' was removed since that revision, and '+' was added.\n";
 
 static const char load_help[] =

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "cli/configure/configure.h"
+#include "cli/configure/misspelt.h"
 #include "cli/configure/preview.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
@@ -322,7 +323,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
         terminal_print(PLAIN, "%s\n", lyd_get_value(note));
     lyd_free_all(effects);
     company_clear(&company);
-    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+    return outcome == DONE ? STATUS_WELL : misspelt_failed(session, &err);
 }
 
 enum status configure_discard(struct session *session, int argc, char **argv)
@@ -344,7 +345,7 @@ enum status configure_validate(struct session *session, int argc, char **argv)
     struct error err = {0};
     if (session_send(session, nc_rpc_validate(NC_DATASTORE_CANDIDATE, NULL, NC_PARAMTYPE_CONST),
                      NULL, &err) != DONE)
-        return command_failed(&err);
+        return misspelt_failed(session, &err);
     terminal_print(PLAIN, "The candidate is valid.\n");
     return STATUS_WELL;
 }

@@ -10,6 +10,7 @@
 
 #include "cli/configure/complete_options.h"
 #include "cli/configure/configure.h"
+#include "cli/guesses.h"
 #include "cli/terminal.h"
 
 /*
@@ -66,13 +67,15 @@ enum outcome complete_configuration(struct session *session, const char *command
         words = keys;
         count = count ? 3 : 1;
     }
+    /* The commands with a `list` act on what is running. */
+    const NC_DATASTORE source = purposes[i].list ? NC_DATASTORE_RUNNING : NC_DATASTORE_CANDIDATE;
     const struct ly_ctx *ctx = session_schema(session, err);
     enum outcome outcome =
         ctx ? next_filter(ctx, purposes[i].purpose, words, count, &filter, err) : FAILED;
     if (outcome == DONE && filter && purposes[i].purpose == NEXT_CALL)
         outcome = read_state(session, filter, &tree, err);
     else if (outcome == DONE && (filter || purposes[i].purpose == NEXT_EXISTS))
-        outcome = candidate_read(session, NC_DATASTORE_CANDIDATE, filter, &tree, err);
+        outcome = candidate_read(session, source, filter, &tree, err);
     if (outcome == DONE)
         outcome = next_find(ctx, tree, purposes[i].purpose, words, count, next, err);
     lyd_free_all(filter);
@@ -181,10 +184,14 @@ void complete_arguments(struct session *session, const struct command *command, 
 enum status configure_complete(struct session *session, int argc, char **argv)
 {
     const char *last = argc > 1 ? argv[argc - 1] : "";
-    const struct command *command = argc > 2 ? command_find(argv[1]) : NULL;
-    if (command)
+    const struct command *command =
+        argc > 2 ? command_find(guess_command(argv[1]) ? guess_command(argv[1]) : argv[1]) : NULL;
+    if (command) {
+        argv[1] = (char *)command->name; /* The user may have typed a synonym. */
         complete_arguments(session, command, argv + 1, (size_t)argc - 2, last);
-    else if (argc == 3 && *argv[1] == '-')
+        return STATUS_WELL;
+    }
+    if (argc == 3 && *argv[1] == '-')
         complete_names(session, "", argv[1], last);
     else if (argc <= 2 && *last == '-')
         complete_options(NULL, NULL, last);

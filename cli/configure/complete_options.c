@@ -157,7 +157,7 @@ static const struct source {
                                                     "</real-server></virtual-server>"
                                                     "</virtual-servers>",
      "real-server", "address", "a real server"},
-    {" graph log ", NULL,
+    {" graph log rename ", NULL,
      "<virtual-servers" NAMESPACE("virtual-server") "<virtual-server><name/></virtual-server>"
                                                     "</virtual-servers>",
      "virtual-server", "name", "a virtual server"},
@@ -174,7 +174,7 @@ static const struct source {
     {" cluster ", NULL,
      "<cluster" NAMESPACE("cluster") "<status><resource><name/></resource></status></cluster>",
      "resource", "name", "a resource of the cluster"},
-    {" fail-over --vrrp vrrp log ", NULL,
+    {" fail-over --vrrp vrrp log rename ", NULL,
      "<vrrp" NAMESPACE("vrrp") "<instance><name/></instance></vrrp>", "instance", "name",
      "a VRRP instance"},
     {" --director ", NULL,

@@ -3,6 +3,7 @@
  * deletes the entry and adds it under the new name. The agent recognises that both are one object
  * (agent/transaction/renames.h).
  */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,6 +11,8 @@
 #include "cli/grammar/change.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/rename.h"
+#include "cli/grammar/wording.h"
+#include "view/data.h"
 
 /* Find out whether the running datastore has the entry that the path 'place' leads to. */
 static enum outcome find_running(struct session *session, const struct lyd_node *place, bool *found,
@@ -50,16 +53,73 @@ static enum outcome check_free(struct session *session, struct lyd_node *place, 
                   LYD_NAME(entry), name);
 }
 
-/*
- * Parse the path of the entry to rename. A lone name, as in "rename OLD NEW", means a virtual
- * server.
- */
-static enum outcome read_place(const struct ly_ctx *ctx, char **words, size_t count,
-                               struct lyd_node **place, struct error *err)
+/* Return the words that name an entry, such as "vrrp instance web". The caller frees them. */
+static char *words_of(const struct lyd_node *entry)
 {
-    if (count == 1 && draft_path(ctx, words, count, place, NULL) != DONE)
-        return draft_path(ctx, (char *[]){"virtual-server", *words}, 2, place, err);
-    return count == 1 ? DONE : draft_path(ctx, words, count, place, err);
+    char *path = lyd_path(entry, LYD_PATH_STD, NULL, 0);
+    char *words = path ? wording_of_path(path) : NULL;
+    free(path);
+    return words;
+}
+
+static enum outcome refuse_ambiguous(const struct ly_set *entries, const char *name,
+                                     struct error *err)
+{
+    char *lines = NULL;
+    size_t size;
+    FILE *out = open_memstream(&lines, &size);
+    if (!out)
+        return fail_memory(err);
+    for (uint32_t i = 0; i < entries->count; i++) {
+        char *words = words_of(entries->dnodes[i]);
+        fprintf(out, "\n  noria rename %s ", words ? words : "...");
+        word_write(out, name);
+        free(words);
+    }
+    const enum outcome outcome =
+        fclose(out) ? fail_memory(err)
+                    : refuse(err, TAG_INVALID_VALUE, NULL,
+                             "Several entries are called '%s'. Use one of these lines:%s",
+                             data_text(entries->dnodes[0], "name"), lines);
+    free(lines);
+    return outcome;
+}
+
+/*
+ * Find the entry that a lone name means, as in "rename OLD NEW". The lists directly below the
+ * top-level containers are searched. An entry that cannot be renamed is chosen only if no other
+ * entry has the name; rename_entry() then describes the safe way.
+ * @param[out] place The path of the entry, which the caller frees.
+ */
+static enum outcome find_by_name(const struct lyd_node *tree, const char *old_name,
+                                 const char *new_name, struct lyd_node **place, struct error *err)
+{
+    struct ly_set entries = {0};
+    const struct lyd_node *found = NULL;
+    enum outcome outcome = DONE;
+    for (const struct lyd_node *top = tree; top; top = top->next)
+        for (struct lyd_node *entry = lyd_child(top); entry; entry = entry->next) {
+            if (!entry->schema || entry->schema->nodetype != LYS_LIST ||
+                !data_is(entry, "name", old_name))
+                continue;
+            found = entry;
+            if (rename_is_possible(entry) && ly_set_add(&entries, entry, 1, NULL))
+                outcome = fail_memory(err);
+        }
+    found = entries.count ? entries.dnodes[0] : found;
+    if (outcome == DONE && entries.count > 1)
+        outcome = refuse_ambiguous(&entries, new_name, err);
+    else if (outcome == DONE && !found)
+        outcome = refuse(err, TAG_DATA_MISSING, NULL,
+                         "No entry is called '%s'. Name an entry and its new name, as in 'noria "
+                         "rename virtual-server OLD NEW'.",
+                         old_name);
+    else if (outcome == DONE && lyd_dup_single(found, NULL, LYD_DUP_WITH_PARENTS, place))
+        outcome = fail_memory(err);
+    if (*place)
+        *place = lyd_parent(*place);
+    ly_set_erase(&entries, NULL);
+    return outcome;
 }
 
 /*
@@ -81,13 +141,16 @@ enum status configure_rename(struct session *session, int argc, char **argv)
     const char *name = argv[argc - 1];
     const size_t count = (size_t)argc - 2 - (argc > 3 && !strcmp(argv[argc - 2], "to"));
     const struct ly_ctx *ctx = session_schema(session, &err);
-    enum outcome outcome = ctx ? read_place(ctx, argv + 1, count, &place, &err) : FAILED;
+    enum outcome outcome =
+        ctx ? candidate_read(session, NC_DATASTORE_CANDIDATE, NULL, &old, &err) : FAILED;
+    if (outcome == DONE)
+        outcome = count == 1 ? find_by_name(old, argv[1], name, &place, &err)
+                             : draft_path(ctx, argv + 1, count, &place, &err);
     if (outcome == DONE && !ends_with_key(place, argv[count]))
         outcome = refuse(&err, TAG_INVALID_VALUE, NULL,
                          "Only entries have names. 'noria set' changes a setting.");
-    if (outcome == DONE)
-        outcome = candidate_read(session, NC_DATASTORE_CANDIDATE, NULL, &old, &err);
-    if (old && lyd_dup_siblings(old, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &new))
+    if (outcome == DONE && old &&
+        lyd_dup_siblings(old, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &new))
         outcome = fail_memory(&err);
     if (outcome == DONE)
         outcome = rename_entry(new, place, name, &err);

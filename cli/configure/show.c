@@ -8,6 +8,7 @@
 #include "cli/configure/configure.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/lines.h"
+#include "cli/grammar/renamed.h"
 #include "cli/grammar/withheld.h"
 #include "cli/group/group.h"
 #include "cli/look/display.h"
@@ -18,12 +19,16 @@ bool configure_print_difference(const struct lyd_node *old, const struct lyd_nod
     struct lines_style style = {.secrets = terminal.secrets};
     if (terminal.coloured)
         style = (struct lines_style){"\033[31m- ", "\033[32m+ ", "\033[m", terminal.secrets};
-    return lines_write_difference(stdout, old, new, &style);
+    struct lyd_node *renamed = renamed_write(stdout, old, new);
+    const bool differ =
+        lines_write_difference(stdout, renamed ? renamed : old, new, &style) || renamed;
+    lyd_free_all(renamed);
+    return differ;
 }
 
 /*
- * Print a tree as XML or JSON. A container that is empty only because its secrets are left out is
- * printed too, since it carries the annotation that says so.
+ * Print a tree as XML or JSON. Where secrets are left out, their parent gets the annotation
+ * "withheld". Empty containers are then printed too, so that no such annotation is lost.
  */
 static void print_data(struct lyd_node *tree, LYD_FORMAT format)
 {
@@ -44,8 +49,10 @@ enum status configure_config(struct session *session, int argc, char **argv)
     const bool candidate = command_take_option(&argc, argv, "--candidate");
     const bool xml = command_take_option(&argc, argv, "--xml");
     const char *member = group_take_member(&argc, argv);
-    char *const *words = argv + 1;
-    size_t count = (size_t)argc - 1;
+    /* Users of pcs type "config show". */
+    const size_t first = argc > 1 && !strcmp(argv[1], "show") ? 2 : 1;
+    char *const *words = argv + first;
+    size_t count = (size_t)argc - first;
     const struct ly_ctx *ctx = session_schema(session, &err);
     enum outcome outcome = ctx ? draft_path(ctx, words, count, &path, &err) : FAILED;
     if (outcome == DONE && member)
@@ -78,8 +85,9 @@ enum status configure_compare(struct session *session, int argc, char **argv)
         return configure_compare_revision(session, argv[1]);
     company_read(session, &company);
     /*
-     * First merge other users' commits into a private candidate, and stop if they conflict. The
-     * comparison of an outdated candidate would seem to undo all those commits.
+     * A private candidate lacks the commits that other users have made since it was created. The
+     * comparison would show those commits as being undone. So merge the commits into the candidate
+     * first, and stop at a conflict.
      */
     enum outcome outcome = session_has_private(session) ? candidate_update(session, &err) : DONE;
     if (outcome == DONE && (!company.known || company.edited)) {

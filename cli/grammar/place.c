@@ -252,20 +252,44 @@ static const struct lysc_node *main_list(const struct place *place)
     return list && list->nodetype == LYS_LIST ? list : NULL;
 }
 
+/* Return the first container or list at a schema position that has a child called `word`. */
+static const struct lysc_node *find_holder(const struct place *place, const char *word)
+{
+    for (const struct lysc_node *node = NULL; (node = place_next(place, node));)
+        if (node->nodetype & (LYS_CONTAINER | LYS_LIST) &&
+            place_find(&(struct place){.ctx = place->ctx, .in = node}, word))
+            return node;
+    return NULL;
+}
+
 /*
  * Print a hint that shows how to use an unknown word: as the name of a list entry, or as a setting
- * of an entry.
+ * further down. Return whether there is such a hint.
  */
-static void suggest_entry(FILE *out, const struct place *place, const char *word)
+static bool suggest_entry(FILE *out, const struct place *place, const char *word)
 {
     const struct lysc_node *list = main_list(place);
-    if (!list || place->calls)
-        return;
-    const char *top = strcmp(list->name, "instance") != 0 ? "" : "vrrp ";
-    if (place_find(&(struct place){.ctx = place->ctx, .in = list}, word))
-        fprintf(out, " It belongs to an entry, as in '%s%s NAME %s'.", top, list->name, word);
+    const struct lysc_node *holder = place->in ? find_holder(place, word) : NULL;
+    const char *top = place->in ? "vrrp " : "";
+    if (place->calls)
+        return false;
+    if (strpbrk(word, "={}"))
+        fputs(". A line has only names and values, without '=' or braces.", out);
+    else if (strstr(word, "_CHECK") || strstr(word, "_GET"))
+        fputs(". A check is added as in 'virtual-server NAME health check tcp'.", out);
+    else if (list && place_find(&(struct place){.ctx = place->ctx, .in = list}, word))
+        fprintf(out, ". It belongs to an entry, as in '%s%s NAME %s'.", top, list->name, word);
+    else if (holder)
+        fprintf(out, ". It belongs further down, as in '%s%s %s'.", holder->name,
+                holder->nodetype == LYS_LIST ? " ..." : "", word);
+    else if (list && place->in)
+        fprintf(out, ". An entry is named as in 'vrrp instance %s'.", word);
+    else if (list)
+        fprintf(out, ". An entry is named as in 'virtual-server %s' or 'vrrp instance %s'.", word,
+                word);
     else
-        fprintf(out, " An entry is named as in '%s%s %s'.", top, list->name, word);
+        return false;
+    return true;
 }
 
 /* Suggest the name that is closest to a mistyped word, if there is one, and then list all names. */
@@ -280,10 +304,9 @@ static void suggest_names(FILE *out, const struct place *place, const char *word
         like = NULL; /* Do not suggest "foo" for "nofoo", which means the opposite. */
     if (like)
         fprintf(out, "; did you mean '%s'?", like->name);
-    fputs(like ? " There can be " : "; there can be ", out);
+    const bool hinted = like || suggest_entry(out, place, word);
+    fputs(hinted ? " There can be " : "; there can be ", out);
     list_all_names(out, place);
-    if (!like)
-        suggest_entry(out, place, word);
 }
 
 enum outcome place_look_up(const struct place *place, const char *name,

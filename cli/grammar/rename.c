@@ -60,8 +60,8 @@ static const struct {
 };
 
 /*
- * Maps a list to the metrics that are measured on its entries. A threshold on such a metric names
- * its resource by a string that begins with the entry's name, and so must follow a rename.
+ * The metrics that are measured on the entries of each list. A threshold on such a metric has a
+ * leaf "resource", whose value begins with an entry's name. A rename must update that leaf.
  */
 static const struct {
     const char *list, *metrics;
@@ -116,8 +116,8 @@ static void set_name(struct renaming *renaming, struct lyd_node *leaf)
 }
 
 /*
- * If a leaf's value begins with 'from', followed by the separator or the end, replace that prefix
- * with 'to'.
+ * Replace 'from' by 'to' at the start of a leaf's value. The value changes only if it equals
+ * 'from', or continues with the separator after 'from'.
  */
 static void replace_start(struct renaming *renaming, struct lyd_node *leaf, const char *from,
                           const char *to, char separator)
@@ -164,8 +164,9 @@ static const char *sibling_value(const struct lyd_node *leaf, const char *name)
 }
 
 /*
- * Return the schema node of the leaf that a value is meant for. A member-value entry overrides
- * another leaf on one group member, so return that other leaf for it.
+ * Return the schema node that defines the meaning of a leaf's value. Normally this is the leaf's
+ * own schema node. The leaf "value" of a member-value entry overrides a setting on one group
+ * member, so the result is then the schema node of the overridden setting.
  */
 static const struct lysc_node *meant_leaf(const struct lyd_node *leaf)
 {
@@ -187,8 +188,8 @@ static void follow_name(struct renaming *renaming, struct lyd_node *leaf)
 }
 
 /*
- * Update a leaf named "path" if it points to a renamed node. Such leaves are in access control
- * rules, and in the per-member settings of a device group.
+ * Access control rules and the per-member settings of a device group refer to a node by a leaf
+ * named "path". Update such a leaf if the rename has changed the node's path.
  */
 static void follow_paths(struct renaming *renaming, struct lyd_node *leaf)
 {
@@ -204,7 +205,7 @@ static void each_leaf(struct renaming *renaming, struct lyd_node *first,
                       void (*function)(struct renaming *renaming, struct lyd_node *leaf))
 {
     for (struct lyd_node *node = first, *next; node; node = next) {
-        /* Get the next node first: libyang 3 moves a list entry when its key changes. */
+        /* Get the next node first: libyang 3 moves a list entry when the entry's key changes. */
         next = node->next;
         if (node->schema && node->schema->nodetype & LYD_NODE_TERM)
             function(renaming, node);
@@ -238,44 +239,70 @@ static bool has_check(const struct lyd_node *node, const char *name)
     return node;
 }
 
+/* For a real server's check, return the first node in the virtual server's "health", or NULL. */
+static const struct lyd_node *shared_checks(const struct lyd_node *check)
+{
+    const struct lyd_node *owner = lyd_parent(lyd_parent(check));
+    const struct lyd_node *node = is_called(owner, "real-server") ? lyd_first_sibling(owner) : NULL;
+    while (node && !is_called(node, "health"))
+        node = node->next;
+    return lyd_child(node);
+}
+
 /*
- * Find the real server or virtual server in which all checks with this check's name must be renamed
- * together.
- * @param[out] taken Whether a check there already has the new name.
- * @return The first child of that server.
+ * Find the server in which all checks with the name of `check` must be renamed together. This is
+ * the virtual server if the virtual server has a check of that name, and otherwise the real server.
+ * @param[out] taken Whether the server or its virtual server has a check called `new_name` already.
+ * @return The server's first child node.
  */
 static struct lyd_node *scope_of_check(const struct lyd_node *check, const char *new_name,
                                        bool *taken)
 {
-    struct lyd_node *owner = lyd_parent(lyd_parent(check)), *shared = NULL;
-    if (is_called(owner, "real-server"))
-        shared = lyd_child(lyd_parent(owner));
-    while (shared && !is_called(shared, "health"))
-        shared = shared->next;
-    if (has_check(lyd_child(shared), name_of(check)))
+    struct lyd_node *owner = lyd_parent(lyd_parent(check));
+    const struct lyd_node *shared = shared_checks(check);
+    if (has_check(shared, name_of(check)))
         owner = lyd_parent(owner);
-    *taken = has_check(lyd_child(owner), new_name) || has_check(lyd_child(shared), new_name);
+    *taken = has_check(lyd_child(owner), new_name) || has_check(shared, new_name);
     return lyd_child(owner);
 }
 
 /* Renaming the entry itself. */
 
-static enum outcome check_list(const struct renaming *renaming, const struct lyd_node *entry,
-                               struct error *err)
+static bool has_name(const struct lyd_node *entry)
 {
+    return place_keys(entry->schema) == 1 && is_called(lyd_child(entry), "name") &&
+           !place_is_secret(entry->schema);
+}
+
+/* Return why the entries of a list are not renamed, or NULL if they can be renamed. */
+static const char *obstacle_of(const struct lysc_node *list)
+{
+    char path[PATH_SIZE];
     size_t row = 0;
-    if (place_keys(entry->schema) != 1 || !is_called(lyd_child(entry), "name") ||
-        place_is_secret(entry->schema))
+    lysc_path(list, LYSC_PATH_DATA, path, sizeof(path));
+    while (fnmatch(lists[row].pattern, path, 0))
+        row++;
+    return lists[row].obstacle;
+}
+
+bool rename_is_possible(const struct lyd_node *entry)
+{
+    return has_name(entry) && !obstacle_of(entry->schema) &&
+           !has_check(shared_checks(entry), name_of(entry));
+}
+
+static enum outcome check_list(const struct lyd_node *entry, struct error *err)
+{
+    if (!has_name(entry))
         return refuse(
             err, TAG_INVALID_VALUE, NULL,
             "A %s has no name that could change: add the new one, and delete the old one.",
             entry->schema->name);
-    while (fnmatch(lists[row].pattern, renaming->list_path, 0))
-        row++;
-    if (!lists[row].obstacle)
-        return DONE;
-    return refuse(err, TAG_OPERATION_NOT_SUPPORTED, NULL, "The %s '%s' is not renamed: %s.",
-                  entry->schema->name, renaming->from, lists[row].obstacle);
+    const char *obstacle = obstacle_of(entry->schema);
+    return obstacle
+               ? refuse(err, TAG_OPERATION_NOT_SUPPORTED, NULL, "The %s '%s' is not renamed: %s.",
+                        entry->schema->name, name_of(entry), obstacle)
+               : DONE;
 }
 
 static bool has_sibling(const struct lyd_node *entry, const char *name)
@@ -318,7 +345,7 @@ enum outcome rename_entry(struct lyd_node *tree, const struct lyd_node *place, c
     struct lyd_node *entry = NULL;
     char *value = NULL, *path = lyd_path(named, LYD_PATH_STD, NULL, 0);
     lysc_path(named->schema, LYSC_PATH_DATA, renaming.list_path, sizeof(renaming.list_path));
-    enum outcome outcome = path ? check_list(&renaming, named, err) : fail_memory(err);
+    enum outcome outcome = path ? check_list(named, err) : fail_memory(err);
     if (outcome == DONE && (!tree || lyd_find_path(tree, path, 0, &entry)))
         outcome = refuse(err, TAG_DATA_MISSING, NULL, "There is no %s '%s'.", named->schema->name,
                          renaming.from);

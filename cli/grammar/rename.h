@@ -5,6 +5,7 @@
 #define NORIA_CLI_RENAME_H
 
 #include <libyang/libyang.h>
+#include <stdbool.h>
 
 #include "base/outcome.h"
 
@@ -21,6 +22,12 @@
  */
 enum outcome rename_entry(struct lyd_node *tree, const struct lyd_node *place, const char *name,
                           struct error *err);
+
+/**
+ * Return whether rename_entry() can rename a list entry. The result is false for a real server's
+ * check that overrides a check of the virtual server, because an override has no name of its own.
+ */
+bool rename_is_possible(const struct lyd_node *entry);
 
 /**
  * Return the last node of a path from draft_path(), or NULL if the path is NULL. The node belongs

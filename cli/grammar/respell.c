@@ -413,6 +413,25 @@ static bool leaves_container(const struct speller *speller)
     return speller->shortened || !(meaning.nodes[0]->nodetype & LYD_NODE_TERM);
 }
 
+/*
+ * Return whether the line leaves out the word "instance", as "vrrp web priority 150" does. The next
+ * word must not be, or look like, the name of a node. The word after it must be a setting of an
+ * instance. Only a line that sets nothing may end at the instance's name.
+ */
+static bool omits_instance(const struct speller *speller)
+{
+    struct place inner = speller->place;
+    if (strcmp(place_called(&inner), "vrrp") != 0 ||
+        !(inner.in = place_find(&speller->place, "instance")))
+        return false;
+    /* 'noria show' also takes the names of state nodes, which place_find() does not know. */
+    return !lys_find_child(speller->place.in, inner.in->module, *speller->words, 0, 0, 0) &&
+           !is_like_a_name(&speller->place, *speller->words) &&
+           !is_name_at(inner, *speller->words) &&
+           (speller->count > 1 ? is_name_at(inner, speller->words[1])
+                               : speller->purpose != RESPELL_SET);
+}
+
 /* Translate the next word. Return false if it is unknown. */
 static bool take_next(struct speller *speller)
 {
@@ -426,6 +445,8 @@ static bool take_next(struct speller *speller)
         take_meaning(speller, &meaning);
     } else if (leaves_container(speller)) {
         go_up(speller, 1);
+    } else if (omits_instance(speller) && means_name(speller->place, "instance", &meaning)) {
+        take_meaning(speller, &meaning);
     } else {
         return false;
     }

@@ -30,6 +30,7 @@ const struct synonym vocabulary_settings[] = {
     {"tun_type", "tunnel type", NULL, NULL},
     {"tun_port", "tunnel port", NULL, NULL},
     {"real", "real-server", NULL, NULL},
+    {"vip", "address", "virtual-server", NULL},
     {"fallback", "sorry-server", NULL, NULL},
     {"uthreshold", "upper-threshold", NULL, NULL},
     {"lthreshold", "lower-threshold", NULL, NULL},
@@ -79,6 +80,7 @@ const struct synonym vocabulary_settings[] = {
     {"ca", "ca-file", NULL, NULL},
     {"certificate", "certificate-file", NULL, NULL},
     /* VRRP. */
+    {"global_defs", "vrrp", NULL, NULL},
     {"vrrp_instance", "vrrp instance", NULL, NULL},
     {"vrrp_instance", "instance", NULL, NULL},
     {"vrrp_sync_group", "vrrp sync-group", NULL, NULL},

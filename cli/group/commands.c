@@ -51,9 +51,15 @@ static const char help[] =
     "    --dry-run                only show what would change\n"
     "    --yes                    do not ask\n";
 
+static bool means_show(const char *word)
+{
+    return !strcmp(word, "status") || !strcmp(word, "show") || !strcmp(word, "list") ||
+           !strcmp(word, "members");
+}
+
 static enum status run(struct session *session, int argc, char **argv)
 {
-    if (argc == 1 || (argc == 2 && (!strcmp(argv[1], "status") || !strcmp(argv[1], "show"))))
+    if (argc == 1 || (argc == 2 && means_show(argv[1])))
         return group_show(session, 1, argv);
     for (size_t i = 0; i < sizeof(subcommands) / sizeof(*subcommands); i++) {
         if (strcmp(argv[1], subcommands[i].name) != 0)

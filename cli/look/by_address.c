@@ -169,6 +169,8 @@ static int find_key(int argc, char **argv, const char **list)
         return at + 1;
     if (at + 2 < argc && !strcmp(argv[at], "vrrp") && !strcmp(argv[at + 1], "instance"))
         return *list = "instance", at + 2;
+    if (at + 1 < argc && !strcmp(argv[at], "vrrp")) /* The word "instance" may be left out. */
+        return *list = "instance", at + 1;
     return !strcmp(*argv, "rename") ? at * (at < argc) : 0;
 }
 
@@ -185,7 +187,7 @@ static bool may_add(int argc, char **argv, int key)
         if (!strcmp(argv[i], "address") || !strcmp(argv[i], "protocol"))
             return true;
     return !endpoint_read_address(argv[key], &address) ||
-           (!*address.port && strcmp(argv[key - 1], "instance") != 0);
+           (!*address.port && !strcmp(argv[key - 1], "virtual-server"));
 }
 
 /*

@@ -174,7 +174,10 @@ static void show_parts(const struct lyd_node *data)
  */
 static const struct command *command_behind_show(const char *word)
 {
-    static const char *const names[] = {"config", "status", "servers", "connections", "log"};
+    static const char *const names[] = {"config", "status",  "servers", "connections",
+                                        "log",    "compare", "group"};
+    if (!strcmp(word, "configuration"))
+        return command_find("config");
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
         if (!strcmp(word, names[i]))
             return command_find(word);

@@ -244,6 +244,7 @@ def test_cli_completes_words_for_a_shell(daemon):
     assert "commit" in words("") and words("comm") == ["commit"]
     assert words("set", "virtual-s") == ["virtual-server"]
     assert words("delete", "virtual-server", "") == ["web"]
+    do(daemon, "commit")
     assert words("drain", "") == ["web"]
     assert words("set", "virtual-server", "web", "scheduler", "wr") == ["wrr"]
     assert words("set", "wrong", "") == []

@@ -123,9 +123,12 @@ def test_cli_gives_a_check_the_type_that_it_is_named_after(daemon):
 
 def test_cli_names_what_was_meant(daemon):
     for line, said in (("undrain web", "'noria resume'"), ("-Ln", "'noria servers'"),
+                       ("delete virtual-server wbe", "'noria config --candidate'"),
                        ("delete web", "as in 'virtual-server web'"),
                        ("set real-server 192.0.2.1 80", "'virtual-server NAME real-server'"),
-                       ("set vrrp VI_1 priority 5", "as in 'vrrp instance VI_1'"),
+                       ("set vrrp VI_1", "as in 'vrrp instance VI_1'. There can be"),
+                       ("set vrrp priority 5", "as in 'vrrp instance NAME priority'. There"),
+                       ("set vrrp instnace priority 5", "did you mean 'instance'?"),
                        ("set virtual_server 192.0.2.9 80", "NAME address 192.0.2.9 port 80")):
         assert said in noria(daemon, *line.split()).err
     for line, same in (("diff", "compare"), ("volume", "volumes"), ("vrrp status", "vrrp"),
@@ -139,6 +142,64 @@ def test_cli_names_what_was_meant(daemon):
     assert imported.status == 0 and "tcp-192.0.2.9-80" in imported.out
     assert do(daemon, "version") == do(daemon, "--version")
     assert noria(daemon, "group", "status") == noria(daemon, "group")
+
+
+def test_cli_gives_a_way_on_for_the_words_of_other_programs(daemon):
+    for line, said in (("--list", "'noria servers'"), ("-f keepalived.conf", "'noria import'"),
+                       ("resource status", "'noria cluster'"), ("reset", "'noria discard'"),
+                       ("cluster standby alpha", "'noria call cluster --help'"),
+                       ("commit check", "'noria validate'"), ("commit -m x", "--comment TEXT'"),
+                       ("commit confirmed 5", "'noria commit --confirm 10m'"),
+                       ("load override x", "'noria load --replace FILE'"),
+                       ("group add bravo", "'noria group invite'"),
+                       ("set VI_1 priority 5", "'vrrp instance VI_1'"),
+                       ("set virtual-server web check tcp", "as in 'health check'"),
+                       ("set virtual-server web TCP_CHECK", "NAME health check tcp'"),
+                       ("set virtual-server web weight 3", "as in 'real-server ... weight'"),
+                       ("set virtual-server web scheduler=sh", "without '='")):
+        refused = noria(daemon, *line.split())
+        assert refused.status and said in refused.err, line
+    for line, same in (("show configuration", "config"), ("config show", "config"),
+                       ("show compare", "compare"), ("show group", "group"),
+                       ("group list", "group")):
+        assert noria(daemon, *line.split()) == noria(daemon, *same.split())
+    do(daemon, "set global_defs router_id one")
+    assert do(daemon, "compare") == "+ vrrp router-id one\n"
+    do(daemon, "set virtual-server list vip 192.0.2.9:80")
+    do(daemon, "commit")
+    assert not noria(daemon, "servers", "list").err, "a name is not taken for a mistake"
+
+
+def test_cli_takes_a_vrrp_instance_without_the_word_instance(daemon):
+    do(daemon, "set vrrp shop enabled false interface lo vrid 1 virtual-address 192.0.2.1/24")
+    do(daemon, "commit")
+    do(daemon, "set vrrp 192.0.2.1 priority 150")
+    assert do(daemon, "compare") == "+ vrrp instance shop priority 150\n"
+    assert "priority 150" in do(daemon, "config --candidate vrrp shop")
+    do(daemon, "delete vrrp shop priority")
+    assert not do(daemon, "compare")
+
+
+def test_cli_names_the_entry_that_a_misspelt_name_is_close_to(daemon):
+    do(daemon, "set vrrp front enabled false interface lo vrid 1 virtual-address 192.0.2.1/24")
+    do(daemon, "set virtual-server web health check alive tcp")
+    for line, meant in (("virtual-server wbe scheduler sh", "web"),
+                        ("vrrp instance fornt priority 150", "front"),
+                        ("virtual-server web health check alvie timeout 3", "alive")):
+        do(daemon, f"set {line}")
+        for command in ("validate", "commit"):
+            refused = noria(daemon, command)
+            assert refused.status == 1 and f"did you mean '{meant}'?" in refused.err
+        follow_advice(advice_of(refused.err, "noria delete"), daemon)
+        do(daemon, "validate")
+    do(daemon, "set virtual-server wbe address 192.0.2.81:80")
+    do(daemon, "commit")
+    for line in ("set virtual-server unlike scheduler sh", "delete virtual-server wbe address",
+                 "set virtual-server web2 address 192.0.2.80:80"):
+        do(daemon, line)
+        refused = noria(daemon, "commit")
+        assert refused.status == 1 and "did you mean" not in refused.err, line
+        do(daemon, "discard")
 
 
 def test_cli_loads_sorted_json_and_a_byte_order_mark(daemon):
@@ -195,12 +256,15 @@ def test_cli_completes_options_and_names(daemon):
             ("top -s ", ["in", "out", "new"]), ("top -d", ["-d"]), ("import k", ["keepalived"]),
             ("graph -m node-load1", ["node-load1", "node-load15"]), ("log s", ["six"]),
             ("rename virtual-server w", ["web"]), ("show ag", ["agent"]),
-            ("config --m", ["--member"]),
+            ("config --m", ["--member"]), ("rename si", ["six"]), ("vs w", ["web"]),
+            ("diff ", ["2", "1"]), ("set vrrp shop prio", ["priority"]),
             ("drain --host 198", ["198.51.100.11"]), ("drain --reason ", []),
             ("drain --wait --reason x w", ["web"]), ("graph s", ["six"]),
             ("rollback ", ["2", "1"]), ("set --member alpha virtual-s", ["virtual-server"]),
             ("help roll", ["rollback"]), ("--member ", [])):
         assert sorted(offered(line)) == sorted(words), line
+    do(daemon, "rename web www")
+    assert (offered("drain w"), offered("delete virtual-server w")) == (["web"], ["www"])
 
 
 def test_cli_completes_options_and_names_at_its_prompt(daemon):

@@ -98,6 +98,55 @@ def test_rename_refuses_with_the_way_on(daemon):
     assert do(daemon, "compare") == ""
 
 
+def test_rename_by_a_lone_name_does_not_guess(daemon):
+    load(daemon, "set vrrp instance dns interface lo vrid 1 virtual-address 192.0.2.53/24")
+    refused = noria(daemon, "rename", "dns", "names")
+    lines = re.findall(r"^ +noria (.*)", refused.err, re.M)
+    assert refused.status == 1 and "names" not in do(daemon, "compare")
+    assert sorted(lines) == ["rename virtual-server dns names", "rename vrrp instance dns names"]
+    do(daemon, "rename virtual-server dns mail")
+    do(daemon, "rename dns front")
+    do(daemon, "rename mail post")
+    shown = do(daemon, "compare")
+    assert "+ vrrp instance front " in shown and "dns is renamed to post" in shown
+    assert "No entry is called 'dns'" in noria(daemon, "rename", "dns", "names").err
+
+
+def test_compare_shows_a_rename_and_what_else_has_changed(daemon):
+    real = f"real-server {ONE} 80"
+    configure(daemon, f"set virtual-server {OLD} health check first tcp",
+              f"set virtual-server {OLD} {real} health check first ping",
+              "set vrrp VI_1 enabled false interface lo vrid 1 virtual-address 192.0.2.1/24",
+              f"set vrrp instance VI_1 track-virtual-server {OLD} weight -5",
+              "set vrrp sync-group both member VI_1", "commit")
+    revision = max(int(line.split()[0]) for line in do(daemon, "history").splitlines()[1:])
+    for line in (f"{OLD} web", "VI_1 front", "both all",
+                 "virtual-server web health check first up"):
+        do(daemon, f"rename {line}")
+    do(daemon, "set virtual-server web scheduler sh protocol tcp")
+    shown = do(daemon, "compare")
+    assert sorted(shown.splitlines()) == [
+        "+ virtual-server web protocol tcp scheduler sh",
+        f"~ virtual-server {OLD} is renamed to web",
+        "~ virtual-server web health check first is renamed to up",
+        "~ vrrp instance VI_1 is renamed to front", "~ vrrp sync-group both is renamed to all"]
+    do(daemon, "commit")
+    assert do(daemon, f"compare {revision}") == shown
+
+    # The agent takes another port for another virtual server.
+    do(daemon, "rename dns names")
+    do(daemon, "set virtual-server names port 54")
+    assert [line[0] for line in do(daemon, "compare").splitlines()] == ["-", "+"]
+    do(daemon, "discard")
+    # By hand, a check can get a new name while its override keeps the old one.
+    load(daemon, "delete virtual-server web health check up",
+         "set virtual-server web health check open tcp")
+    assert do(daemon, "compare").splitlines() == [
+        "~ virtual-server web health check up is renamed to open",
+        f"- virtual-server web {real} health check open ping",
+        f"+ virtual-server web {real} health check up ping"]
+
+
 def test_rename_keeps_orders_through_a_failure_a_rollback_and_a_restart(daemon, session):
     configure(daemon, f"set virtual-server {OLD} real-server {TWO}:80 maintenance order drain",
               "commit", f"drain {OLD} {ONE} --reason disk",
