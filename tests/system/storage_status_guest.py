@@ -1,6 +1,6 @@
 """The verdict on storage while its programs are healthy, stopped, killed and removed.
 
-test_storage_verdict.py runs it with a lock type, in a guest of its own: a node whose lock manager
+test_storage_status.py runs it with a lock type, in a guest of its own: a node whose lock manager
 has died needs a restart.
 """
 
