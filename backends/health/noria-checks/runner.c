@@ -220,12 +220,13 @@ static void take_check(struct runner *runner, const struct ipc_message *message)
     const struct checker *checker = name ? checker_named(name) : NULL;
     size_t number = (size_t)message->number;
     forget(runner, number);
-    struct check *check =
-        checker && config && make_room(runner, number) && health_timer_reserve(runner->timers)
-            ? calloc(1, sizeof(*check) + checker->state)
-            : NULL;
-    if (!check)
+    struct check *check = checker && config && make_room(runner, number)
+                              ? calloc(1, sizeof(*check) + checker->state)
+                              : NULL;
+    if (!check || !health_timer_reserve(runner->timers)) {
+        free(check);
         return;
+    }
     runner->checks[number] = check;
     check->runner = runner;
     check->number = (uint32_t)number;
