@@ -15,12 +15,24 @@
  */
 static struct lyplg_type originals[LY_DATA_TYPE_COUNT], numbers[LY_DATA_TYPE_COUNT];
 
+/* Whether a text is a positive number in its canonical form: digits without a leading zero. */
+static bool is_canonical(const char *text, size_t length)
+{
+    for (size_t i = 0; i < length; i++)
+        if (text[i] < (i ? '0' : '1') || text[i] > '9')
+            return false;
+    return length;
+}
+
 static LY_ERR store_decimal(const struct ly_ctx *ctx, const struct lysc_type *type,
                             const void *value, size_t length, uint32_t options,
                             LY_VALUE_FORMAT format, void *prefixes, uint32_t hints,
                             const struct lysc_node *node, struct lyd_value *storage,
                             struct lys_glob_unres *unresolved, struct ly_err_item **err)
 {
+    /* libyang then keeps the text, and does not print the number again. It still checks it. */
+    if (format != LY_VALUE_LYB && is_canonical(value, length / LIBYANG_BYTE))
+        format = LY_VALUE_CANON;
     return originals[type->basetype].store(ctx, type, value, length, options, format, prefixes,
                                            hints & ~OTHER_BASES, node, storage, unresolved, err);
 }
