@@ -10,6 +10,12 @@
 #include "agent/datastore/lookup.h"
 #include "backends/health/service.h"
 
+/* The XML of the last check that was planned. Real servers mostly inherit the same check. */
+struct printed {
+    const struct lyd_node *config;
+    char *xml; /* owned */
+};
+
 /* What a virtual server says for all of its checks. */
 struct defaults {
     const struct entry *entry;
@@ -21,7 +27,20 @@ struct defaults {
     bool log_failures;
     const char *address, *port; /* the virtual server's, or NULL */
     const char *mark;
+    struct printed *printed;
 };
+
+/* @return The XML of a check's container, until the next call; NULL if out of memory. */
+static const char *xml_of_check(struct printed *printed, const struct lyd_node *config)
+{
+    if (printed->config == config)
+        return printed->xml;
+    free(printed->xml);
+    *printed = (struct printed){.config = config};
+    return lyd_print_mem(&printed->xml, config, LYD_XML, LYD_PRINT_SHRINK | LYD_PRINT_WD_ALL)
+               ? NULL
+               : printed->xml;
+}
 
 static uint64_t time_of(const struct lyd_node *node, const char *name, uint64_t otherwise)
 {
@@ -199,6 +218,9 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
     wish.checker = checker_of(check, &wish.config);
     if (!wish.checker)
         return fail(err, TAG_OPERATION_FAILED, NULL, "No checker knows this type of check.");
+    wish.xml = xml_of_check(defaults->printed, wish.config);
+    if (!wish.xml)
+        return fail_memory(err);
     enum outcome outcome = target_of(check, real, defaults, &wish.target, err);
     if (outcome == DONE)
         outcome = set_way(check, real, defaults, &wish, err);
@@ -423,6 +445,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
     /* A group is told by its first member. */
     const struct lyd_node *member = child_node(entry->node, "member");
     const struct lyd_node *served = member ? member : entry->node;
+    struct printed printed = {0};
     struct defaults defaults = {
         .entry = entry,
         .health = health,
@@ -434,6 +457,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
         .address = leaf_value(served, "address"),
         .port = leaf_value(served, "port"),
         .mark = leaf_value(served, "firewall-mark"),
+        .printed = &printed,
     };
     struct health_service *service = calloc(1, sizeof(*service));
     if (!service)
@@ -456,6 +480,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
                                service->hook_user);
     if (outcome == DONE)
         outcome = fill_servers(service, entry->node, &defaults, err);
+    free(printed.xml);
     if (outcome != DONE) {
         service_free(service);
         return outcome;

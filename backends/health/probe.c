@@ -365,12 +365,10 @@ static bool by_way(const struct probe_wish *wish)
 static char *text_of(const struct probe_wish *wish)
 {
     const struct check_target *target = &wish->target;
-    char address[INET6_ADDRSTRLEN], source[INET6_ADDRSTRLEN] = "", *text = NULL, *config = NULL;
+    char address[INET6_ADDRSTRLEN], source[INET6_ADDRSTRLEN] = "", *text = NULL;
     bool named = wish->checker->alone || by_way(wish);
     if (target->source.any.sa_family != AF_UNSPEC)
         check_address_text(&target->source, source);
-    if (lyd_print_mem(&config, wish->config, LYD_XML, LYD_PRINT_SHRINK | LYD_PRINT_WD_ALL))
-        return NULL;
     if (asprintf(&text,
                  "%s %" PRIu16 " %s %" PRIu16 " %s %" PRIu32 " %" PRIu64 " %" PRIu64 " %" PRIu64
                  " %s %s %s %s %s %d %s",
@@ -379,9 +377,8 @@ static char *text_of(const struct probe_wish *wish)
                  target->interface, target->mark, wish->timing.interval, wish->timing.timeout,
                  wish->timing.retry, named ? wish->server : "", named ? wish->server_port : "",
                  named ? wish->virtual_name : "", named ? wish->virtual_address : "",
-                 named ? wish->virtual_port : "", wish->tunnel, config) < 0)
+                 named ? wish->virtual_port : "", wish->tunnel, wish->xml) < 0)
         text = NULL;
-    free(config);
     return text;
 }
 

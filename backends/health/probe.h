@@ -80,6 +80,7 @@ struct probe_wish {
     /** The check is addressed to a virtual address, and is tunnelled to target.toward. */
     bool tunnel;
     const struct lyd_node *config; /**< The check's YANG container, such as "http". */
+    const char *xml;               /**< That container as XML, with its defaults. */
     /* The configured names and addresses, as in struct check_job. */
     const char *server, *server_port, *virtual_name, *virtual_address, *virtual_port;
 };
