@@ -26,7 +26,10 @@ def read_page(name):
 
 @pytest.fixture(name="node")
 def fixture_node(daemon_factory):
-    return daemon_factory(null="all")
+    node = daemon_factory(null="all")
+    yield node
+    noria(node, "delete", "directors")  # its sync daemon, if there is one, names an instance
+    commit(node, "delete vrrp\n")  # keepalived would outlive the agent
 
 
 def commit(node, text):
