@@ -20,4 +20,4 @@
         src: "{{ backup_folder }}/{{ inventory_hostname }}{{ '.before' if before | bool else '' }}.xml"
         confirm: "{{ seconds }}"
         watch: 0
-        verdict: critical
+        status: critical

@@ -1,4 +1,4 @@
-# Change every director on trial: a node takes the change back by itself unless all is well with it.
+# Change every director by a confirmed commit: a node takes the change back by itself unless it is well.
 #
 #   ansible-playbook trial.yml -e file=change.xml [-e seconds=120] [-e url=http://192.0.2.10/]
 #                              [--check] [--diff]
@@ -7,7 +7,7 @@
 # Then it is asked whether its backends are up, and the url, if there is one, is fetched from here.
 # If that works the change is confirmed; if not it is cancelled. If the connection breaks, as a change
 # may cut it, or nobody confirms in time, the node goes back to what it had.
-- name: A change on trial
+- name: A change by a confirmed commit
   hosts: directors
   gather_facts: false
   serial: "{{ nodes_at_once | default(1) }}"
@@ -20,6 +20,6 @@
         xml: "{{ lookup('ansible.builtin.file', file) }}"
         confirm: "{{ seconds }}"
         watch: 0
-        verdict: critical
+        status: critical
         backends_up: true
         url: "{{ url | default(omit) }}"

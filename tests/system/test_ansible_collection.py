@@ -21,7 +21,7 @@ pytestmark = [pytest.mark.once, pytest.mark.skipif(not shutil.which("ansible-pla
                                                    reason="ansible is not installed")]
 
 # In this order their examples run. Those of the last need IPVS: see test_ansible_traffic.py.
-MODULES = ["member", "config", "facts", "backup", "restore", "maintenance", "verdict", "order"]
+MODULES = ["member", "config", "facts", "backup", "restore", "maintenance", "status", "order"]
 
 # The folder with the programs of another ansible-core, whose Python has paramiko.
 OTHER = os.environ.get("NORIA_ANSIBLE")

@@ -274,7 +274,7 @@ def test_a_new_order_is_a_change(node):
     assert node.running().index("<name>b<") < node.running().index("<name>a<")
 
 
-def test_a_confirmed_commit_holds_only_while_the_verdict_is_well(node):
+def test_a_confirmed_commit_holds_only_while_the_status_is_well(node):
     with socket.create_server(("127.0.0.1", 0)) as listener:
         checked = """virtual-server: [{name: web, address: "192.0.2.80:80", floating-address: true,
             real-server: ["127.0.0.1:%d"],
@@ -394,6 +394,6 @@ def test_a_member_that_returns_during_a_wait_is_judged(group_factory, monkeypatc
         judged.append([member.name for member in members])
         return watch(members, *more)
     monkeypatch.setattr(group, "watch", watch_while_bravo_returns)
-    group.wait_for_verdict(Node(alpha).session, {
+    group.wait_for_status(Node(alpha).session, {
         "status": "critical", "settled": False, "hold": 0, "group": True, "timeout": 300})
     assert (judged[0], judged[-1]) == (["lb1"], ["lb1", "bravo"])

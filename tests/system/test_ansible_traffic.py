@@ -174,7 +174,7 @@ def test_ansible_members_change_in_turn_and_no_request_fails(pair, tmp_path):
         **host(tmp_path, member.address, 22), "ansible_connection": "local",
         "enter": " ".join(member.node.prefix)} for member in pair}}, alpha.switch.prefix)
     block, = (each for each in manual.blocks("docs/ansible.md") if "sloppy-tcp" in each.text)
-    play([play_of([*yaml.safe_load(block.text), {"noria.noria.verdict": {"hold": 2}}])])
+    play([play_of([*yaml.safe_load(block.text), {"noria.noria.status": {"hold": 2}}])])
     (tmp_path / "note.yml").write_text(json.dumps([{"ansible.builtin.raw": (
         "echo {{ inventory_hostname }} $({{ enter }} ip address show to 192.0.2.80) "
         f">>{tmp_path}/notes; sleep 3")}]))

@@ -10,19 +10,19 @@ options:
   confirm:
     description:
       - Make a confirmed commit with this time limit in seconds; 0 makes a plain commit.
-      - The task confirms it if a new login works and the verdict of each member stays good.
+      - The task confirms it if a new login works and the status of each member stays good.
         Otherwise the task takes it back, and fails. If Ansible dies, the node takes it back.
     type: int
     default: 0
   watch:
     description:
-      - With I(confirm), for how many seconds the verdict has to stay good. Give health checks the
+      - With I(confirm), for how many seconds the status has to stay good. Give health checks the
         time to fail.
       - While a start is under way, the task watches for up to half of I(confirm).
     type: int
     default: 10
-  verdict:
-    description: With I(confirm), the worst verdict that is good. C(critical) watches nothing.
+  status:
+    description: With I(confirm), the worst status that is good. C(critical) watches nothing.
     type: str
     choices: [well, warning, critical]
     default: well

@@ -66,7 +66,7 @@ EXAMPLES = r"""
     comment: more memory
     confirm: 120
     watch: 2
-    verdict: warning
+    status: warning
 
 - name: Delete the persistence
   noria.noria.config:

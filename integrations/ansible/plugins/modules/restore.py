@@ -21,7 +21,7 @@ EXAMPLES = r"""
   noria.noria.restore:
     src: "{{ playbook_dir }}/backup/{{ inventory_hostname }}.xml"
     confirm: 60
-    verdict: critical
+    status: critical
 """
 
 RETURN = r"""

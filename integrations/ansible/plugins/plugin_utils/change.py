@@ -34,7 +34,7 @@ class Terms:
     comment: str | None = None
     confirm: int = 0
     watch: int = 10
-    verdict: str = "well"
+    status: str = "well"
     backends_up: bool = False
     probe: Callable[[], None] | None = None  # raises Failure to take the commit back
     lock_timeout: int = 60
@@ -184,19 +184,19 @@ class Change:
                           f"{failure}", changes=self.lines) from None
 
     def judge(self) -> None:
-        """Raise Failure unless a commit on trial is to stay."""
+        """Raise Failure unless a confirmed commit is to stay."""
         terms, began = self.terms, time.monotonic()
         limit = terms.confirm / 2
         with self.session.another() as fresh, group.everybody(fresh) as members:
-            for _ in ticks(limit if terms.verdict != "critical" else 0):
-                verdict = group.verdict(members)
-                good = verdict.is_within(terms.verdict)
-                if not good and not verdict.only_unknown:  # a new object is unknown at first
+            for _ in ticks(limit if terms.status != "critical" else 0):
+                found = group.node_status(members)
+                good = found.is_within(terms.status)
+                if not good and not found.only_unknown:  # a new object is unknown at first
                     break
-                if good and not verdict.pending and time.monotonic() - began >= terms.watch:
+                if good and not found.pending and time.monotonic() - began >= terms.watch:
                     break
             if not good:
-                raise Failure(str(verdict))
+                raise Failure(str(found))
             for member in members if terms.backends_up else []:
                 data = member.get(noria("agent", "agent", "<backend/>"))
                 states = {each.text for each in data.iterfind("agent/backend/oper-status")}

@@ -1,4 +1,4 @@
-"""The device group of a node, and the verdicts of its members."""
+"""The device group of a node, and the statuses of its members."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def everybody(session: Session) -> Iterator[list[Session]]:
 
 
 @dataclass
-class Verdict:
+class NodeStatus:
     status: str  # the worst one
     reasons: list[str]
     pending: list[str]  # starts and changes that are under way
@@ -51,9 +51,9 @@ class Verdict:
         return f"The status is {self.status}. {' '.join(self.reasons[:5])}".strip()
 
 
-def verdict(sessions: list[Session]) -> Verdict:
-    """The verdicts of some nodes as one."""
-    result = Verdict("well", [], [], True)
+def node_status(sessions: list[Session]) -> NodeStatus:
+    """The statuses of some nodes as one."""
+    result = NodeStatus("well", [], [], True)
     for session in sessions:
         data = session.get(noria("alarms", "verdict"))
         found = data.findtext("verdict/status", "")
@@ -73,10 +73,10 @@ def verdict(sessions: list[Session]) -> Verdict:
 
 
 def watch(members: list[Session], options: dict[str, Any], deadline: float) -> dict[str, Any]:
-    """Wait for a good verdict of these nodes."""
+    """Wait for a good status of these nodes."""
     since = time.monotonic()
     for _ in ticks(max(deadline - since, 0) + options["hold"]):
-        found, now = verdict(members), time.monotonic()
+        found, now = node_status(members), time.monotonic()
         result = {"status": found.status, "reasons": found.reasons, "pending": found.pending}
         if found.is_within(options["status"]) and not (options["settled"] and found.pending):
             if now - since >= options["hold"]:
@@ -88,8 +88,8 @@ def watch(members: list[Session], options: dict[str, Any], deadline: float) -> d
     raise Failure(" ".join([str(found), *found.pending[:5]]), **result)
 
 
-def wait_for_verdict(connect: Callable[[], Session], options: dict[str, Any]) -> dict[str, Any]:
-    """Carry out the options of the module 'verdict'. Returns the task's result."""
+def wait_for_status(connect: Callable[[], Session], options: dict[str, Any]) -> dict[str, Any]:
+    """Carry out the options of the module 'status'. Returns the task's result."""
     deadline = time.monotonic() + options["timeout"]
     for _ in ticks(options["timeout"]):
         try:
@@ -99,7 +99,7 @@ def wait_for_verdict(connect: Callable[[], Session], options: dict[str, Any]) ->
                 unjudged = set(others(session)) - {member.name for member in members[1:]}
                 if not options["group"] or not unjudged:
                     return result
-                last = Failure(f"The verdict of {min(unjudged)} is unknown: it has just returned.")
+                last = Failure(f"The status of {min(unjudged)} is unknown: it has just returned.")
         except Unreachable as error:  # a node may be booting
             last = error
     raise last

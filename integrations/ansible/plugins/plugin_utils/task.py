@@ -119,7 +119,7 @@ class Task(ActionBase):  # type: ignore[misc]
             raise Failure("'confirm' is 0, or at least twice as long as 'watch'.")
         if options["url"] and not options["confirm"]:
             raise Failure("'url' needs 'confirm'.")
-        same = ("comment", "confirm", "watch", "verdict", "backends_up", "lock_timeout", "backup",
+        same = ("comment", "confirm", "watch", "status", "backends_up", "lock_timeout", "backup",
                 "save")
         return Terms(check=self.check, probe=fetch if options["url"] else None,
                      **{name: options[name] for name in same})

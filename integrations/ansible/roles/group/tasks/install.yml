@@ -22,7 +22,7 @@
   register: group_installed
   tags: [noria_packages]
 
-# Debian's package starts it. Without pacemaker, the verdict would never be well.
+# Debian's package starts it. Without pacemaker, the status would never be well.
 - name: Look for corosync's sample cluster
   ansible.builtin.shell: >-
     sum=$(md5sum </etc/corosync/corosync.conf) && ! systemctl is-active --quiet pacemaker &&

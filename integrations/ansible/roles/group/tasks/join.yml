@@ -1,5 +1,5 @@
 - name: Wait for the agent
-  noria.noria.verdict:
+  noria.noria.status:
     status: critical
     settled: false
     group: false
@@ -35,6 +35,6 @@
         config: "{{ group_member_config }}"
 
 - name: Wait until the group is well
-  noria.noria.verdict:
+  noria.noria.status:
     timeout: "{{ group_timeout }}"
   when: not ansible_check_mode

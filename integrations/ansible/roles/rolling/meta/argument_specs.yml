@@ -3,7 +3,7 @@ argument_specs:
     short_description: A rolling change of real servers or members
     description:
       - Takes the play's host out of service, runs your tasks, and brings it back. The play needs C(serial) of 1.
-      - The first verdict that is not well ends the play. A host whose tasks fail stays out of service.
+      - The first status that is not well ends the play. A host whose tasks fail stays out of service.
     options:
       rolling_tasks:
         description: The file with your tasks, beside the playbook or with its whole path.
@@ -28,10 +28,10 @@ argument_specs:
         type: int
         default: 300
       rolling_timeout:
-        description: Seconds to wait for the health checks and for the verdict after your tasks.
+        description: Seconds to wait for the health checks and for the status after your tasks.
         type: int
         default: 300
       rolling_hold:
-        description: Seconds for which the verdict has to stay well before the next host.
+        description: Seconds for which the status has to stay well before the next host.
         type: int
         default: 2

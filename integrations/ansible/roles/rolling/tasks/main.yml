@@ -14,7 +14,7 @@
         rolling_file: "{{ lookup('ansible.builtin.first_found', [playbook_dir, rolling_tasks] | path_join) }}"
 
     - name: Check that all is well
-      noria.noria.verdict:
+      noria.noria.status:
         timeout: 10
       delegate_to: "{{ rolling_judge }}"
       loop: "{{ rolling_judges }}"
@@ -25,7 +25,7 @@
       ansible.builtin.include_tasks: "{{ 'real_server.yml' if rolling_directors else 'member.yml' }}"
 
     - name: Wait until all is well again
-      noria.noria.verdict:
+      noria.noria.status:
         timeout: "{{ rolling_timeout }}"
         hold: "{{ rolling_hold }}"
       delegate_to: "{{ rolling_judge }}"

@@ -1,8 +1,8 @@
-"""The action of the module 'verdict'."""
+"""The action of the module 'status'."""
 
 from __future__ import annotations
 
-from ..modules.verdict import DOCUMENTATION
+from ..modules.status import DOCUMENTATION
 from ..plugin_utils import group
 from ..plugin_utils.task import Options, Task
 
@@ -11,4 +11,4 @@ class ActionModule(Task):
     documentation = DOCUMENTATION
 
     def perform(self, options: Options) -> Options:
-        return group.wait_for_verdict(self.connect, options)
+        return group.wait_for_status(self.connect, options)

@@ -1,14 +1,14 @@
-"""The manual of the module 'verdict'. Its code is in ../action."""
+"""The manual of the module 'status'. Its code is in ../action."""
 
 DOCUMENTATION = r"""
-module: verdict
+module: status
 author: Noria maintainers
 version_added: 1.0.0
-short_description: Wait for the verdict of a Noria node
-description: Waits until the verdict is good, also for an agent that starts. Fails with the reasons.
+short_description: Wait for the status of a Noria node
+description: Waits until the status is good, also for an agent that starts. Fails with the reasons.
 options:
   status:
-    description: The worst verdict that is good.
+    description: The worst status that is good.
     type: str
     choices: [well, warning, critical]
     default: well
@@ -17,7 +17,7 @@ options:
     type: int
     default: 120
   hold:
-    description: For how many seconds the verdict has to stay good.
+    description: For how many seconds the status has to stay good.
     type: int
     default: 0
   settled:
@@ -32,14 +32,14 @@ options:
 
 EXAMPLES = r"""
 - name: Wait until all members have been well for two seconds
-  noria.noria.verdict:
+  noria.noria.status:
     hold: 2
     timeout: 300
 """
 
 RETURN = r"""
 status:
-  description: The worst verdict.
+  description: The worst status.
   returned: if the agent answers
   type: str
 reasons:
