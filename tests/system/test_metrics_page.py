@@ -95,6 +95,17 @@ def test_metrics_page_lists_the_real_servers(session, port):
     assert '<details id="reals-web">' in page(port)
 
 
+@pytest.mark.kernel
+def test_metrics_page_counts_open_connections(daemon_factory):
+    port, address = free_port(), ("127.0.80.1", 80)
+    with socket.create_server(("127.0.0.1", 0)) as listener, daemon_factory().session() as session:
+        session.set(settings(port, f"<token>{TOKEN}</token>")
+                    + servers(server("web", real(*listener.getsockname()), *address)))
+        with socket.create_connection(address, 10), socket.create_connection(address, 10):
+            wait_for(lambda: "weight 1 2 open" in Words(page(port)).text, "both connections")
+        session.set(servers(server("web", operation="delete")))
+
+
 def test_metrics_page_shows_text_as_text(session, port):
     escaped = EVIL.replace("&", "&amp;").replace("<", "&lt;")
     session.set(servers(server("web", f"<description>{escaped}</description>", "192.0.2.1", 80)))

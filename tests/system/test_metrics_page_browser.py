@@ -84,6 +84,15 @@ def test_metrics_page_fits_and_can_be_read(browser, url):
     assert not [line for line in browser.console() if "chrome://" not in line]
 
 
+def test_metrics_page_leaves_no_room_for_a_graph_without_data(browser, url, session):
+    session.set('<metrics-history xmlns="urn:noria:yang:noria-metrics-history">'
+                "<enabled>true</enabled></metrics-history>")
+    widths = "return [...document.querySelectorAll('.trend')].map(each => each.offsetWidth)"
+    for width in (390, 1280):
+        browser.look_at(width, 900)
+        assert wait_for(lambda: browser.open(url) or browser.run(widths), "the column") == [0, 0]
+
+
 def test_metrics_page_follows_what_happens(browser, url, daemon, session):
     browser.look_at(1280, 900)
     browser.open(url)

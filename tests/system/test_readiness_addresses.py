@@ -171,7 +171,10 @@ def test_no_check_starts_from_a_virtual_address(site, pair, address, real, placi
     pair[0].do("configure", text=f"set virtual-server own address {address}:80 "
                f"forwarding-method dr real-server {real}:80\nset {placing}\ncommit\n")
     try:
-        wait_for(lambda: holders(site, bare), "a holder", pause=0.5)
+        holder, = wait_for(lambda: holders(site, bare), "a holder", pause=0.5)
+        holder.do("configure", text="set virtual-server own health alpha true warmup 0 "
+                  "check port tcp\ncommit\n")
+        wait_for(lambda: " up " in holder.noria("servers", "own").out, "a check", pause=0.5)
         for one in pair:
             assert f"src {bare} " not in shell(one.node, f"ip route get {real.strip('[]')}")
         assert count_lost(site.connect(3, bare)) == 0
