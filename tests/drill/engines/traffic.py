@@ -18,6 +18,7 @@ from world import SERVED, STUCK, Engine, Failure, NotNow, need, step
 SERVER, SYNC = "virtual-server far", "director main sync-daemon"
 METHODS = ("nat", "dr", "tun")
 REPLY_SIZES = {"tcp": 20000, "udp": 1000}
+ELECTION_SECONDS = 30
 SYNC_PARAMETERS = {"sync-refresh-period": 4, "sync-threshold": 0, "sync-period": 0}
 
 Additions = dict[str, Sequence[str]]  # the words of 'noria delete', and what is set below them
@@ -114,10 +115,18 @@ class Traffic(Engine):
             for _ in range(12):  # a backup learns connections for so many seconds
                 time.sleep(1)
                 self.expect_reply(connection, "before a fail-over")
-            self.world.look()
-            with contextlib.suppress(NotNow):  # an election is under way
-                self.directors.fail_over()
+            self.fail_over()
             self.expect_reply(connection, "by a fail-over")
+
+    def fail_over(self) -> None:
+        """Wait for the end of an election, if one is under way, and then move the address."""
+        for _ in range(ELECTION_SECONDS):
+            self.world.look()
+            with contextlib.suppress(NotNow):
+                self.directors.fail_over()
+                return
+            time.sleep(1)
+        raise Failure(STUCK, "synchronised", "two fit directors have not settled on one master")
 
     @staticmethod
     def expect_reply(connection: socket.socket, when: str) -> None:
