@@ -1,6 +1,6 @@
 # The engines, and how the build finds what each of them brings.
 
-# They start and apply in this order: verdicts come before the engine that forwards by them, and
+# They start and apply in this order: check results come before the engine that forwards by them, and
 # storage before the cluster that is to mount it.
 set(all_engines health ipvs volume storage vrrp cluster compute null)
 

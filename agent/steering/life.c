@@ -50,7 +50,7 @@ static enum outcome read_verdicts(void *arg, char *data, size_t size, struct err
 
 static const struct state_file_type verdicts = {
     .name = "verdicts",
-    .what = "verdicts",
+    .what = "check results",
     .advice = "Checks find them anew.",
     .area = AREA_STEERING,
     .limit = VERDICTS_MAX,
@@ -94,7 +94,7 @@ enum outcome steering_start(struct agent *agent, struct error *err)
     renames_follow(agent->transactions, &steering->renames);
     steering_soon(steering);
     if (steering->table.records.count)
-        log_info(AREA_STEERING, "restored verdicts and orders of %zu real servers",
+        log_info(AREA_STEERING, "restored check results and orders of %zu real servers",
                  steering->table.records.count);
     return DONE;
 }

@@ -112,7 +112,7 @@ static void set_terms(struct confirmed *confirmed, const struct transaction_requ
         part->persist = NULL;
     }
     if (!part->member)
-        private_candidates_on_trial(confirmed->agent, request);
+        private_candidates_unconfirmed(confirmed->agent, request);
     confirmed->pending = true;
     confirmed->in_time = false; /* who cancelled was told that it was too late */
     confirmed->session = part->session;

@@ -306,7 +306,7 @@ void private_candidates_refuse(struct private_candidates *all,
 
 /* Confirmed commits. */
 
-void private_candidates_on_trial(struct agent *agent, const struct transaction_request *request)
+void private_candidates_unconfirmed(struct agent *agent, const struct transaction_request *request)
 {
     const struct candidate_edits made = {request->base, request->target, request->rollback};
     struct private_candidates *all = lock_all(agent);

@@ -112,7 +112,7 @@ void private_candidates_refuse(struct private_candidates *all,
  * Record that a session has made a confirmed commit, which now waits for its confirmation. Core
  * thread.
  */
-void private_candidates_on_trial(struct agent *agent, const struct transaction_request *request);
+void private_candidates_unconfirmed(struct agent *agent, const struct transaction_request *request);
 
 /**
  * Record that the pending confirmed commit has been confirmed or rolled back. Core thread.
