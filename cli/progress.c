@@ -31,18 +31,28 @@ static bool is_watched(void)
     return kind && *kind && strcmp(kind, "dumb") != 0 && tcgetpgrp(STDERR_FILENO) == getpgrp();
 }
 
+static void write_line(time_t now)
+{
+    dprintf(STDERR_FILENO, "\r%s: %lld s\033[K", progress.work,
+            (long long)(now - progress.named.tv_sec));
+}
+
+static void erase_line(void)
+{
+    dprintf(STDERR_FILENO, "\r\033[K");
+}
+
 static void *show(void *arg)
 {
     struct timespec next;
     bool shown = false;
     clock_gettime(CLOCK_MONOTONIC, &next);
     for (next.tv_sec++; sem_clockwait(&progress.ended, CLOCK_MONOTONIC, &next); next.tv_sec++) {
-        dprintf(STDERR_FILENO, "\r%s: %lld s\033[K", progress.work,
-                (long long)(next.tv_sec - progress.named.tv_sec));
+        write_line(next.tv_sec);
         shown = true;
     }
     if (shown)
-        dprintf(STDERR_FILENO, "\r\033[K");
+        erase_line();
     return NULL;
 }
 
@@ -66,4 +76,16 @@ void progress_end(void)
     pthread_join(progress.thread, NULL);
     sem_destroy(&progress.ended);
     progress.runs = false;
+}
+
+void progress_pause(unsigned microseconds)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    const bool shown = progress.work && now.tv_sec > progress.named.tv_sec + 1;
+    if (shown)
+        write_line(now.tv_sec);
+    usleep(microseconds);
+    if (shown)
+        erase_line();
 }

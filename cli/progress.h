@@ -20,4 +20,7 @@ void progress_begin(void);
 /** Stop the progress indicator and erase its line. */
 void progress_end(void);
 
+/** Sleep between two looks at the agent's state, and show the progress indicator meanwhile. */
+void progress_pause(unsigned microseconds);
+
 #endif

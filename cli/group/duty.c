@@ -9,6 +9,7 @@
 #include "cli/group/group.h"
 #include "cli/operate/fail_over.h"
 #include "cli/operate/giver.h"
+#include "cli/progress.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
@@ -166,7 +167,7 @@ enum status duty_check_takers(struct session *session, const struct duty_request
         if (lost && ends) {
             report_lost(lost, watch.giver);
         } else if (lost) {
-            usleep(PAUSE_US);
+            progress_pause(PAUSE_US);
         } else if (!ends) {
             /*
              * The member that has taken over still reports the readiness that it had as a standby.
@@ -194,7 +195,7 @@ enum status duty_wait_until_idle(struct session *session, const struct duty_requ
                                  int64_t deadline)
 {
     const char *member = request->member;
-    for (char told[1024] = "";; usleep(2 * PAUSE_US)) {
+    for (char told[1024] = "";; progress_pause(2 * PAUSE_US)) {
         char remaining[sizeof(told)] = "";
         struct lyd_node *data = NULL;
         const struct lyd_node *status = group_read(session, &data);
@@ -222,7 +223,7 @@ enum status duty_wait_until_idle(struct session *session, const struct duty_requ
 static bool wait_for_return(struct session *session, const char *member, const char *instance,
                             int64_t deadline)
 {
-    for (;; usleep(PAUSE_US)) {
+    for (;; progress_pause(PAUSE_US)) {
         struct lyd_node *data = NULL;
         const struct lyd_node *row = find_row(
             find_service(group_read(session, &data), "vrrp-instance", instance), "name", member);
@@ -263,7 +264,7 @@ static void wait_for_volume(struct session *session, const char *member, const c
             refresh_readiness(session);
             fresh = true;
         } else if (!ends) {
-            usleep(PAUSE_US);
+            progress_pause(PAUSE_US);
         }
     }
 }

@@ -6,6 +6,7 @@
 #include "base/milliseconds.h"
 #include "cli/group/group.h"
 #include "cli/look/display.h"
+#include "cli/progress.h"
 #include "view/data.h"
 
 #define WHOLE_MS 30000
@@ -46,7 +47,7 @@ bool group_wait_until_whole(struct session *session, bool only_key)
         lyd_free_all(data);
         if (whole || hopeless || milliseconds_now() > deadline)
             return whole;
-        usleep(PAUSE_US);
+        progress_pause(PAUSE_US);
     }
 }
 

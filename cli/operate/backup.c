@@ -15,6 +15,7 @@
 #include "base/file.h"
 #include "cli/configure/configure.h"
 #include "cli/operate/operate.h"
+#include "cli/progress.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
@@ -202,7 +203,7 @@ static enum outcome await_start(struct session *session, const struct lyd_node *
     struct identity now = {.revision = 0};
     bool answers = false;
     for (int i = 0; i < START_SECONDS * LOOKS_A_SECOND && !answers; i++) {
-        usleep(1000000 / LOOKS_A_SECOND);
+        progress_pause(1000000 / LOOKS_A_SECOND);
         if (session_is_open(session))
             read_identity(session, &now, NULL);
         else if (session_open_member(session, session_member(session), &next, NULL) == DONE)

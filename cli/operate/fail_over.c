@@ -17,6 +17,7 @@
 #include "cli/look/display.h"
 #include "cli/operate/giver.h"
 #include "cli/operate/operate.h"
+#include "cli/progress.h"
 #include "view/data.h"
 #include "view/format.h"
 
@@ -55,7 +56,8 @@ static bool has_app_tag(const struct error *err, const char *tag)
 
 enum outcome fail_over_call_patiently(struct session *session, const char *xml, struct error *err)
 {
-    for (const int64_t deadline = milliseconds_now() + READY_MS;; usleep(5 * LOOK_MS * 1000)) {
+    for (const int64_t deadline = milliseconds_now() + READY_MS;;
+         progress_pause(5 * LOOK_MS * 1000)) {
         const enum outcome outcome = session_call(session, xml, NULL, err);
         if (outcome == DONE || !has_app_tag(err, "not-ready-yet") || milliseconds_now() > deadline)
             return outcome;
@@ -120,7 +122,7 @@ static struct format wait_for_successor(struct session *session, const char *nam
     struct format successor = {""};
     bool read = true;
     for (unsigned waited = 0; read && !*successor.text && waited < wait_ms; waited += LOOK_MS) {
-        usleep(LOOK_MS * 1000);
+        progress_pause(LOOK_MS * 1000);
         struct lyd_node *data = read_instances(session, &read);
         DATA_FOR(data, "instance", instance)
             if (data_is(instance, "name", name))
@@ -151,7 +153,7 @@ static enum status await_volumes(struct session *session, const char *name)
 {
     enum giver_state state;
     while ((state = giver_read(session, "this node")) == GIVER_RELEASING)
-        usleep(3 * LOOK_MS * 1000);
+        progress_pause(3 * LOOK_MS * 1000);
     if (state != GIVER_STUCK)
         return STATUS_WELL;
     terminal_error("the fail-over of %s is taken back. Unless this node preempts, run 'noria call "
