@@ -4,9 +4,10 @@ import subprocess
 
 import pytest
 
-from cli import noria
+from cli import Terminal, noria
 from daemon import BUILD, Daemon
 from faults import steps_traced
+from netconf import wait_for
 from test_snmp import VIRTUAL, wait_for_snmp, walk
 from test_snmp_users import AUTH, reads
 from test_ssh import connect, keygen
@@ -138,6 +139,19 @@ def test_cli_restore_that_fails_after_its_commit_changes_nothing(new, tmp_path, 
     new.start()
     assert do(new, "config --show-secrets") == before
     assert [path.name for path in new.state.glob("*restore*")] == ["before-restore"]
+
+
+def test_cli_restore_shows_progress_while_the_agent_starts(new, tmp_path):
+    do(new, f"backup {tmp_path}/backup")
+    with steps_traced(new, ("signal=KILL", "fsync", 1), [""]):
+        terminal = Terminal(new, "restore", "--yes", f"{tmp_path}/backup")
+        wait_for(lambda: new.process.poll() is not None, "the agent to end")
+    terminal.read()
+    terminal.progress.clear()
+    wait_for(lambda: terminal.read() is not None and "Restoring" in terminal.progress, "progress")
+    new.start()
+    terminal.end()
+    assert not terminal.in_progress
 
 
 def test_cli_backup_is_for_root_on_the_node(daemon_factory, tmp_path):
