@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/ipvs/addresses/configured.h"
 #include "backends/ipvs/addresses/election.h"
 #include "backends/ipvs/addresses/source.h"
 #include "backends/ipvs/director/directors.h"
@@ -48,6 +49,7 @@ struct ipvs_placement {
     int requests;                   /* A route socket, or -1. */
     struct monitor *monitor;        /* NULL: nothing is wanted. */
     struct ipvs_election *election; /* NULL until the first reconciliation. Owned. */
+    bool passing;                   /* An unwanted address stays for VRRP. */
     bool told;                      /* Each virtual server has been reported once. */
     uv_mutex_t lock;                /* Guards what follows. */
     struct wishes wishes;
@@ -80,32 +82,6 @@ static bool same_settings(const struct ipvs_address *a, const struct ipvs_addres
            (a->family != AF_INET || (a->scope == b->scope && strcmp(a->label, b->label) == 0));
 }
 
-static uint8_t scope_of(const char *name)
-{
-    return strcmp(name, "host") == 0   ? RT_SCOPE_HOST
-           : strcmp(name, "link") == 0 ? RT_SCOPE_LINK
-           : strcmp(name, "site") == 0 ? RT_SCOPE_SITE
-                                       : RT_SCOPE_UNIVERSE;
-}
-
-static struct ipvs_address address_of(const struct lyd_node *node, const struct ipvs_service_id *id)
-{
-    const char *length = leaf_value(node, "bind-address/prefix-length");
-    const char *label = leaf_value(node, "bind-address/label");
-    struct ipvs_address address = {.family = id->family};
-    snprintf(address.interface, sizeof address.interface, "%s",
-             leaf_value(node, "bind-address/interface"));
-    memcpy(address.address, id->address, sizeof address.address);
-    address.prefix_length = (uint8_t)(length ? atoi(length) : id->family == AF_INET6 ? 128 : 32);
-    address.no_prefix_route = leaf_flag(node, "bind-address/no-prefix-route");
-    if (id->family == AF_INET6)
-        return address;
-    address.scope = scope_of(leaf_value(node, "bind-address/scope"));
-    if (label && strcmp(label, address.interface) != 0)
-        snprintf(address.label, sizeof address.label, "%s", label);
-    return address;
-}
-
 /* The addresses of a virtual server; those of several ports are there several times. */
 static bool add_wishes(const struct lyd_node *node, struct wishes *wishes)
 {
@@ -121,7 +97,7 @@ static bool add_wishes(const struct lyd_node *node, struct wishes *wishes)
         if (!complete)
             break;
         struct wish *wish = &wishes->list[wishes->count++];
-        *wish = (struct wish){.address = address_of(node, &ids.list[i]), .node = node};
+        *wish = (struct wish){.address = ipvs_address_bound(node, &ids.list[i]), .node = node};
         snprintf(wish->name, sizeof wish->name, "%s", leaf_value(node, "name"));
     }
     ipvs_ids_clear(&ids);
@@ -244,9 +220,11 @@ static bool may_stay(const struct ipvs_addresses *held, const struct ipvs_addres
 }
 
 /* Take away what is ours and not wanted, or wanted otherwise. */
-static void clear_unwanted(const struct ipvs_placement *placement, const struct wishes *wishes,
+static void clear_unwanted(struct ipvs_placement *placement, const struct wishes *wishes,
                            const struct ipvs_addresses *held)
 {
+    const struct ipvs_engine *engine = placement->engine;
+    placement->passing = false;
     for (size_t i = 0; i < held->count; i++) {
         const struct ipvs_address *address = &held->list[i];
         const struct wish *wish = find_wish(wishes, address);
@@ -254,7 +232,13 @@ static void clear_unwanted(const struct ipvs_placement *placement, const struct 
         if (!address->ours || (wish && may_stay(held, address, wish) &&
                                ipvs_election_holds(placement->election, address)))
             continue;
-        int error = ipvs_route_delete(placement->requests, placement->engine->path, address);
+        if (!wish && !engine->path &&
+            ipvs_address_passes_to_vrrp(engine->backend->agent, engine->directors->running,
+                                        address)) {
+            placement->passing = true;
+            continue;
+        }
+        int error = ipvs_route_delete(placement->requests, engine->path, address);
         if (error)
             log_error(AREA_IPVS, "%s could not be taken from %s: %s", text_of(address, text),
                       address->interface, strerrordesc_np(error));
@@ -458,6 +442,12 @@ void ipvs_placement_review(struct ipvs_placement *placement)
     ipvs_election_review(placement->election);
 }
 
+void ipvs_placement_follow_vrrp(struct ipvs_placement *placement)
+{
+    if (placement->passing)
+        on_decision(placement);
+}
+
 void ipvs_placement_list_guarded(const struct ipvs_placement *placement, struct guard_list *list,
                                  void (*add)(struct guard_list *list, struct nl_msg *deletion))
 {
@@ -485,8 +475,6 @@ static int open_sockets(struct ipvs_placement *placement, bool wanted)
         error = ipvs_route_open(placement->engine->path, 0, &placement->requests);
     if (!error && wanted && !placement->monitor)
         error = start_monitor(placement); /* before the reading, so that nothing is missed */
-    if (!wanted)
-        drop_monitor(placement);
     return error;
 }
 
@@ -538,6 +526,10 @@ static enum outcome bring_about(struct ipvs_placement *placement, struct wishes 
     }
     drop_hiding_routes(wishes, &held);
     clear_unwanted(placement, wishes, &held);
+    if (!wishes->count && !placement->passing)
+        drop_monitor(placement);
+    else if (!placement->monitor && !start_monitor(placement))
+        on_decision(placement); /* news since the reading may have been missed */
     for (size_t i = 0; i < wishes->count; i++) {
         struct wish *wish = &wishes->list[i];
         if (place(placement, wish, &held, err) != DONE)

@@ -3,8 +3,8 @@
  * namespace, and keeps them there.
  *
  * The agent's addresses are marked in the kernel (rtnetlink.h), so nothing needs to be stored. A
- * marked address that is not wanted is removed, and all others are left alone. Core thread, except
- * that readers may query the state.
+ * marked address that is not wanted is removed, unless VRRP takes it over. All others are left
+ * alone. Core thread, except that readers may query the state.
  */
 #ifndef NORIA_IPVS_PLACEMENT_H
 #define NORIA_IPVS_PLACEMENT_H
@@ -48,6 +48,9 @@ void ipvs_placement_end(struct ipvs_placement *placement);
 
 /** Decide again which addresses to hold, after the members' addresses or readiness have changed. */
 void ipvs_placement_review(struct ipvs_placement *placement);
+
+/** Remove an address that has stayed for a VRRP instance, if that instance is no master now. */
+void ipvs_placement_follow_vrrp(struct ipvs_placement *placement);
 
 /**
  * List the addresses that noria-guard must remove if the agent dies.
