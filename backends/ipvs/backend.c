@@ -12,6 +12,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/adopt.h"
 #include "backends/ipvs/commit.h"
+#include "backends/ipvs/director/backup.h"
 #include "backends/ipvs/director/director.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/drift.h"
@@ -65,6 +66,7 @@ static void close_directors(struct ipvs_directors *directors)
     for (size_t i = 0; i < directors->count; i++)
         ipvs_director_close(directors->engines[i]);
     directors->count = 0;
+    ipvs_backup_end(directors->backup);
     ipvs_watch_end(directors->watch);
     if (directors->mounts_file >= 0)
         uv_close((uv_handle_t *)&directors->mounts, on_closed);
@@ -118,10 +120,11 @@ static struct ipvs_directors *new_directors(struct backend *backend, const struc
     directors->groups =
         ipvs_groups_in((const struct entry *const *)&running->entries[first], count);
     directors->steered = ipvs_steered_begin(directors);
+    directors->backup = ipvs_backup_begin(directors, ipvs_steered_pass);
     directors->drains = ipvs_drains_begin(directors);
     directors->watch = ipvs_watch_begin(directors);
-    if (directors->steered && directors->drains && directors->watch && add_engines(directors) &&
-        ipvs_director_drains_begin(directors))
+    if (directors->steered && directors->backup && directors->drains && directors->watch &&
+        add_engines(directors) && ipvs_director_drains_begin(directors))
         return directors;
     close_directors(directors);
     return NULL;

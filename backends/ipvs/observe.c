@@ -9,6 +9,7 @@
 #include "agent/steering/steering.h"
 #include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/announcer.h"
+#include "backends/ipvs/director/backup.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/filter/state.h"
@@ -230,7 +231,9 @@ static void observe_table(struct survey *survey, const struct entry *entry, size
         return;
     }
     server->capacity = server->real_count ? IPVS_CAPACITY_ROOM : IPVS_CAPACITY_NONE;
-    if (survey->reads_all || survey->reading || can_fill_up(server, limited)) {
+    /* The weights of a backup that is a real server do not show what it could serve as master. */
+    if ((survey->reads_all || survey->reading || can_fill_up(server, limited)) &&
+        !ipvs_backup_own_real(survey->engine, entry->node)) {
         service = read_service(survey, &survey->reads_left, &id, &own);
         const enum ipvs_capacity first = ipvs_capacity_of(service),
                                  others = read_members(survey, entry->node);

@@ -44,35 +44,20 @@ static bool is_real_server_too(const struct diagnosis *diagnosis)
 }
 
 /*
- * Warn if this node, being both VRRP backup and a real server, would send packets back to the
- * master in a loop. The remedy is the IPVS parameter backup_only, which takes effect only while the
- * backup sync daemon runs. It must not take effect on the master, so the sync daemons must start
- * and stop with the VRRP state.
+ * Warn of the IPVS parameter backup_only on a director that is a real server, too. While the
+ * address moves, such a node gets packets of other real servers' connections, and answers them with
+ * a reset. The agent prevents loops between the directors without that parameter.
  */
-static void check_loop(struct diagnosis *diagnosis, const struct lyd_node *instance,
-                       const struct lyd_node *director)
+static void check_backup_only(struct diagnosis *diagnosis, const struct lyd_node *director)
 {
-    char daemons[512] = "";
-    const bool follows = data_find(director, "sync-daemon/vrrp-instance");
-    const bool has_backup = data_find(director, "sync-daemon/backup");
     if (!is_real_server_too(diagnosis) ||
-        (follows && has_backup && !strcmp(parameter_of(director, "backup-only"), "true")))
+        strcmp(parameter_of(director, "backup-only"), "true") != 0)
         return;
-    size_t length = 0;
-    if (!follows)
-        length = (size_t)snprintf(daemons, sizeof(daemons),
-                                  "noria set director main sync-daemon vrrp-instance %.128s; ",
-                                  data_text(instance, "name"));
-    if (!has_backup)
-        snprintf(daemons + length, sizeof(daemons) - length,
-                 "noria set director main sync-daemon backup interface %.64s; ",
-                 data_text(instance, "interface"));
     diagnosis_begin_line(diagnosis, STATUS_WARNING, "backup-only");
     table_cell(diagnosis->table, PLAIN,
-               "this node is a real server, too: as a backup it sends packets back to the master, "
-               "and their connections fail");
+               "is not needed, and resets open connections when the address moves");
     table_cell(diagnosis->table, PLAIN,
-               "%snoria set director main parameters backup-only true; noria commit", daemons);
+               "noria set director main parameters backup-only false; noria commit");
 }
 
 /*
@@ -150,6 +135,6 @@ void diagnosis_check_pair(struct diagnosis *diagnosis)
 {
     if (!diagnosis->moving)
         return;
-    check_loop(diagnosis, diagnosis->moving, diagnosis->director);
+    check_backup_only(diagnosis, diagnosis->director);
     check_return(diagnosis, diagnosis->moving, diagnosis->director);
 }

@@ -11,7 +11,7 @@ import pytest
 from bridge_hosts import REAL, add_host, remove_host
 from cli import noria
 from daemon import SOURCE
-from netconf import real, server, servers, wait_for
+from netconf import real, server, servers, stays, wait_for
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
 from vrrp import ADDRESS, instance, run, vrrp
 
@@ -34,6 +34,7 @@ while True:
 """
 
 # 'connect SECONDS' makes eight connections, which stay busy. It and 'count' print how many work.
+# 'pause SECONDS' sets the time between their messages.
 CLIENTS = """
 import select, socket, sys
 def works(deed, *arguments):
@@ -47,10 +48,12 @@ def connect(seconds):
     client = socket.create_connection((sys.argv[1], 80), seconds)
     client.settimeout(30)
     clients.append(client)
-clients = []
+clients, pause = [], 0.4
 while True:
-    asked = select.select([sys.stdin], [], [], 0.4)[0]
+    asked = select.select([sys.stdin], [], [], pause)[0]
     words = sys.stdin.readline().split() if asked else []
+    if words[:1] == ["pause"]:
+        pause = float(words[1])
     if words[:1] == ["connect"]:
         clients = []
         for _ in range(8):
@@ -103,11 +106,10 @@ def fixture_ask(bridge):
 
 
 def read_recipes():
-    """The commands in the section of vrrp.md, for a node with only eth0; then backup-only."""
+    """The commands in the section of vrrp.md, for a node with only eth0."""
     section = (SOURCE / "docs" / "vrrp.md").read_text().split("## Connections that go on")[1]
     return re.findall(r"(?:^    noria set .*\n)+",
-                      section.split("\n## ")[0].replace("eth1", "eth0"), re.M) + re.findall(
-        r"^    noria set .* backup-only .*\n", (SOURCE / "docs" / "how-to.md").read_text(), re.M)
+                      section.split("\n## ")[0].replace("eth1", "eth0"), re.M)
 
 
 def commit(node, *blocks):
@@ -157,7 +159,7 @@ BEGINS_AS_MASTER = "set vrrp instance web initial-state master\n"
 
 
 def test_failover_advice_fits_the_instance(nodes):
-    daemons, _, _ = read_recipes()
+    daemons, _ = read_recipes()
     first, second = make_pair(nodes, REAL)
     commit(first, daemons, BEGINS_AS_MASTER, "set vrrp instance web priority 255\n")
     commit(second, daemons, "set vrrp strict true\n")
@@ -167,7 +169,7 @@ def test_failover_advice_fits_the_instance(nodes):
 
 
 def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, ask):
-    daemons, waiting, _ = read_recipes()
+    daemons, waiting = read_recipes()
     with host(bridge, "real", REAL) as name, serving(name):
         first, second = make_pair(nodes, REAL)
         commit(first, daemons, BEGINS_AS_MASTER, waiting)
@@ -187,16 +189,78 @@ def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, as
         assert ask("count") == ask("count") == 8
 
 
-def test_failover_serves_all_clients_where_directors_are_real_servers(nodes, ask):
-    daemons, _, backup_only = read_recipes()
+def weights(node):
+    """Those of the real servers in the kernel's table, by the last number of their address."""
+    return {int(host): int(weight) for host, weight in re.findall(
+        r"-r 10.9.0.(\d+):80 .*-w (\d+)", run(*inside(node), "ipvsadm", "-Sn"))}
+
+
+def wait_for_weights(node, wanted):
+    wait_for(lambda: weights(node) == wanted, f"the weights {wanted} on {node.name}", pause=0.2)
+
+
+def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask):
+    def has_learnt(node):
+        return run(*inside(node), "ipvsadm", "-Lnc").count("ESTABLISHED") == 8
+
+    daemons, _ = read_recipes()
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12")
     with serving(first.name), serving(second.name):
-        assert ask("connect 0.5") < 8
-        commit(first, daemons, backup_only)
+        commit(first, daemons)
+        commit(second, daemons, "set director main parameters backup-only true\n")
         follow_advice(second, "backup-only")
         assert not diagnose(first, "backup-only") + diagnose(second, "backup-only")
+        assert ask("connect 30") == ask("pause 0.05") == 8
+        wait_for(lambda: has_learnt(second), "the synchronisation", pause=0.5)
+        for command, master, backup, own in (("fail-over", second, first, {11: 1, 12: 0}),
+                                             ("resume", first, second, {11: 0, 12: 1})):
+            assert noria(first.daemon, "call", "vrrp", "instance", "web", command, "force",
+                         *["until-resume"] * (command == "fail-over")).status == 0
+            wait_for_weights(master, {11: 1, 12: 1})
+            wait_for_weights(backup, own)
+            assert ask("count") == ask("count") == 8
+
+        first.daemon.kill()  # its kernel and its real server go on
+        first.kill_keepalived()
+        run(*inside(first), "ip", "addr", "del", f"{ADDRESS}/24", "dev", "eth0")
+        wait_for_weights(second, {11: 1, 12: 1})
+        assert ask("count") == ask("count") == 8
+
+
+def test_failover_backup_serves_what_the_master_sends(nodes, ask):
+    """The backup alone has taken its own real server out, and a restart changes nothing."""
+    first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12")
+    with serving(first.name), serving(second.name):
+        for node, wanted in ((first, {11: 1, 12: 1}), (second, {11: 0, 12: 1})):
+            wait_for_weights(node, wanted)
+            node.daemon.stop()
+            node.daemon.start()
+            assert weights(node) == wanted
+            wait_for(lambda node=node: noria(node.daemon).status == 0, "a well node", pause=0.5)
+            assert "drift" not in node.daemon.log()
+        assert noria(second.daemon, "drain", "web", "10.9.0.12:80").status == 0
         assert ask("connect 30") == 8
-        assert noria(first.daemon, "fail-over", "--force").status == 0
-        wait_for(lambda: second.state() == "master" and runs_daemon(first, "backup")
-                 and not runs_daemon(second, "backup"), "the fail-over", pause=0.5)
-        assert ask("connect 30") == 8
+        assert noria(second.daemon, "drain", "web", "10.9.0.11:80").status == 0
+        assert "no-real-server" in noria(second.daemon).out
+
+
+def test_failover_takes_a_bound_address_without_a_gap(nodes):
+    first, second = nodes(1, null=False), nodes(2, null=False)
+    moved = "set vrrp instance web virtual-address 10.9.0.80/24\n"
+    first.set(instance(priority=150, interval=100))
+    commit(first, "set virtual-server web address 10.9.0.80:80 real-server 10.9.0.11:80\n"
+           "set virtual-server web bind-address interface eth0 prefix-length 24\n")
+    wait_for(lambda: first.state() == "master" and first.holds("10.9.0.80"), "the addresses")
+    commit(first, "delete virtual-server web bind-address\n", moved)
+    second.set(instance(interval=100))
+    commit(second, moved)
+    first.daemon.stop()
+    first.daemon.start()
+    wait_for_master(first, second)
+    stays(lambda: first.holds("10.9.0.80"), "the address", 1)
+    assert "taken from" not in first.daemon.log() and "from master" not in first.daemon.log()
+
+    first.daemon.stop()  # keepalived alone has to remove the address
+    assert noria(second.daemon, "configure",
+                 text="set vrrp instance web priority 200\ncommit\n").status == 0
+    wait_for(lambda: second.holds("10.9.0.80") and not first.holds("10.9.0.80"), "the move")

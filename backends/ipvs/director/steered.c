@@ -12,8 +12,10 @@
 #include "agent/steering/standing.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/announcer.h"
+#include "backends/ipvs/director/backup.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/leaving.h"
+#include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director/report.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/director/ways.h"
@@ -163,12 +165,34 @@ static bool add_sorry(struct ipvs_service *service, size_t reals,
     return add_destination(service, real, &wanted, sorry->node);
 }
 
+/* Return a copy of the destination that backup.h chooses. Its node is NULL if there is none. */
+static struct ipvs_destination find_own(const struct ipvs_engine *engine,
+                                        const struct ipvs_service *service)
+{
+    const struct lyd_node *real = ipvs_backup_own_real(engine, service->node);
+    for (size_t i = 0; real && i < service->count; i++)
+        if (service->destinations[i].node == real)
+            return service->destinations[i];
+    return (struct ipvs_destination){0};
+}
+
+/* Give all new connections to one destination. Return false if out of memory. */
+static bool schedule_only(struct ipvs_service *service, struct ipvs_destination only)
+{
+    for (size_t i = 0; i < service->count; i++)
+        service->destinations[i].weight = 0;
+    only.weight = only.weight ? only.weight : 1;
+    return add_destination(service, desired_already(service, service->count, &only.id), &only,
+                           only.node);
+}
+
 static bool steer_service(const struct ipvs_engine *engine, struct ipvs_service *service,
                           const struct ipvs_service *held)
 {
     struct agent *agent = engine->backend->agent;
     const char *name = leaf_value(service->node, "name");
     bool lost = service->sorry_count && steering_quorum_lost(agent, name);
+    const struct ipvs_destination own = find_own(engine, service);
     struct steering_row *rows;
     size_t count;
     if (steering_knows(agent, name))
@@ -183,6 +207,8 @@ static bool steer_service(const struct ipvs_engine *engine, struct ipvs_service 
     for (size_t i = 0; i < service->sorry_count && complete; i++)
         complete =
             add_sorry(service, reals, &service->sorry[i], lost, can_quiesce(engine, service));
+    if (complete && own.node)
+        complete = schedule_only(service, own);
     ipvs_hashing_adapt(service);
     return complete;
 }
@@ -395,8 +421,11 @@ static void on_changed(void *arg, const char *const *names, size_t count)
 static void on_standing(void *arg, const char *kind, const char *name)
 {
     struct ipvs_steered *steered = arg;
-    if (!strcmp(kind, STANDING_INSTANCE))
-        ipvs_tuning_follow(steered->directors, name);
+    struct ipvs_directors *directors = steered->directors;
+    if (strcmp(kind, STANDING_INSTANCE) != 0 || !directors->count)
+        return;
+    ipvs_tuning_follow(directors, name);
+    ipvs_placement_follow_vrrp(directors->engines[0]->placement);
 }
 
 struct ipvs_steered *ipvs_steered_begin(struct ipvs_directors *directors)

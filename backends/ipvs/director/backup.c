@@ -1,0 +1,275 @@
+#include "backends/ipvs/director/backup.h"
+
+#include <errno.h>
+#include <ifaddrs.h>
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
+#include "agent/steering/standing.h"
+#include "agent/transaction/transaction.h"
+#include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/kernel/area.h"
+#include "backends/ipvs/kernel/prefixes.h"
+#include "backends/ipvs/model/named.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+#define INSTANCES "/noria-vrrp:vrrp/instance"
+#define RETRY_MS 1000
+
+/* Sorted sets of addresses. Both are empty if this node is no backup. */
+struct addresses {
+    struct ipvs_prefixes elsewhere; /* those of the instances that are not master here */
+    struct ipvs_prefixes own;       /* those of the node's interfaces */
+};
+
+struct ipvs_backup {
+    struct ipvs_directors *directors;
+    int (*changed)(struct ipvs_directors *directors, const char *const *names, size_t count);
+    struct standing_follower roles;
+    struct transactions_follower commits;
+    uv_timer_t review; /* Many instances that change together cause one review. */
+    uv_mutex_t lock;   /* Guards `addresses` for other threads. */
+    struct addresses addresses;
+};
+
+/* Reading the addresses. */
+
+static void clear_addresses(struct addresses *addresses)
+{
+    ipvs_prefixes_clear(&addresses->elsewhere);
+    ipvs_prefixes_clear(&addresses->own);
+}
+
+static bool has(const struct ipvs_prefixes *set, const struct lyd_node *node)
+{
+    const char *text = leaf_value(node, "address");
+    struct ipvs_prefix address;
+    return text && ipvs_prefix_parse(text, &address) && ipvs_prefixes_have(set, &address);
+}
+
+static bool parse_link(const struct ifaddrs *link, struct ipvs_prefix *address)
+{
+    const int family = link->ifa_addr ? link->ifa_addr->sa_family : AF_UNSPEC;
+    *address = (struct ipvs_prefix){.family = (uint8_t)family};
+    address->length = family == AF_INET6 ? 128 : 32;
+    if (family == AF_INET)
+        memcpy(address->address, &((const struct sockaddr_in *)link->ifa_addr)->sin_addr, 4);
+    else if (family == AF_INET6)
+        memcpy(address->address, &((const struct sockaddr_in6 *)link->ifa_addr)->sin6_addr, 16);
+    return family == AF_INET || family == AF_INET6;
+}
+
+/*
+ * Read the node's addresses. Return 0 or an errno.
+ * @param[out] reachable The addresses on interfaces that have neighbours.
+ */
+static int read_links(struct ipvs_prefixes *own, struct ipvs_prefixes *reachable)
+{
+    struct ifaddrs *links;
+    struct ipvs_prefix address;
+    bool complete = true;
+    if (getifaddrs(&links))
+        return errno;
+    for (const struct ifaddrs *link = links; link && complete; link = link->ifa_next)
+        if (parse_link(link, &address))
+            complete =
+                ipvs_prefixes_add(own, &address) && (link->ifa_flags & (IFF_LOOPBACK | IFF_NOARP) ||
+                                                     ipvs_prefixes_add(reachable, &address));
+    freeifaddrs(links);
+    ipvs_prefixes_sort(own);
+    ipvs_prefixes_sort(reachable);
+    return complete ? 0 : ENOMEM;
+}
+
+/*
+ * Add an instance's addresses to a set. Return false if out of memory.
+ * @param except Addresses to leave out, or NULL.
+ */
+static bool add_instance(struct ipvs_prefixes *set, const struct lyd_node *instance,
+                         const struct ipvs_prefixes *except)
+{
+    static const char *const lists[] = {"virtual-address", "excluded-address"};
+    struct ipvs_prefix address;
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
+        CHILDREN(instance, lists[i], entry)
+            if (ipvs_prefix_parse(leaf_value(entry, "address"), &address) &&
+                !(except && ipvs_prefixes_have(except, &address)) &&
+                !ipvs_prefixes_add(set, &address))
+                return false;
+    return true;
+}
+
+/*
+ * Return 0 or an errno. While a role is unknown, as after a restart of the agent, the interfaces
+ * show whether this node has the address.
+ */
+static int read_addresses(const struct agent *agent, struct addresses *addresses)
+{
+    struct ipvs_prefixes reachable = {0};
+    bool read = false;
+    int error = 0;
+    EACH_ENTRY(agent->schema, agent->running, INSTANCES, entry) {
+        const int role = standing_get(agent, STANDING_INSTANCE, leaf_value(entry->node, "name"),
+                                      STANDING_UNKNOWN);
+        if (error || role == STANDING_MASTER || leaf_is(entry->node, "enabled", "false"))
+            continue;
+        if (!read)
+            error = read_links(&addresses->own, &reachable);
+        read = true;
+        if (!error && !add_instance(&addresses->elsewhere, entry->node,
+                                    role == STANDING_UNKNOWN ? &reachable : NULL))
+            error = ENOMEM;
+    }
+    ipvs_prefixes_sort(&addresses->elsewhere);
+    ipvs_prefixes_clear(&reachable);
+    return error;
+}
+
+/* The rule. */
+
+/* Return whether all addresses of a virtual server are elsewhere. A firewall mark has none. */
+static bool is_elsewhere(const struct addresses *addresses, const struct lyd_node *server)
+{
+    CHILDREN(server, "member", member)
+        if (!has(&addresses->elsewhere, member))
+            return false;
+    return child_node(server, "member") || has(&addresses->elsewhere, server);
+}
+
+static const struct lyd_node *find_own_real(const struct addresses *addresses,
+                                            const struct lyd_node *server)
+{
+    if (!addresses->elsewhere.count || !is_elsewhere(addresses, server))
+        return NULL;
+    const char *method = leaf_value_or(server, "forwarding-method", "nat");
+    CHILDREN(server, "real-server", real)
+        if (strcmp(leaf_value_or(real, "forwarding-method", method), "nat") != 0 &&
+            ipvs_desired_enabled(real) && has(&addresses->own, real))
+            return real;
+    return NULL;
+}
+
+const struct lyd_node *ipvs_backup_own_real(const struct ipvs_engine *engine,
+                                            const struct lyd_node *server)
+{
+    struct ipvs_backup *backup = engine->directors->backup;
+    if (engine->path)
+        return NULL;
+    uv_mutex_lock(&backup->lock);
+    const struct lyd_node *real = find_own_real(&backup->addresses, server);
+    uv_mutex_unlock(&backup->lock);
+    return real;
+}
+
+/* Following changes. */
+
+static bool is_same(const struct ipvs_prefixes *one, const struct ipvs_prefixes *other)
+{
+    return one->count == other->count &&
+           (!one->count || !memcmp(one->list, other->list, one->count * sizeof *one->list));
+}
+
+/*
+ * Exchange the addresses in use for `fresh`, and report the virtual servers that this concerns.
+ * Return 0 or an errno.
+ */
+static int exchange(struct ipvs_backup *backup, struct addresses *fresh)
+{
+    struct ipvs_directors *directors = backup->directors;
+    const struct addresses old = backup->addresses;
+    if (is_same(&old.elsewhere, &fresh->elsewhere) && is_same(&old.own, &fresh->own))
+        return 0;
+    const struct entry_list servers =
+        lookup_list(directors->backend->schema, directors->running, SERVERS);
+    const char **names = calloc(servers.count + 1, sizeof *names);
+    size_t count = 0;
+    if (!names)
+        return ENOMEM;
+    for (size_t i = 0; i < servers.count; i++) {
+        const struct lyd_node *server = servers.entries[i]->node;
+        if (find_own_real(&old, server) != find_own_real(fresh, server))
+            names[count++] = leaf_value(server, "name");
+    }
+    uv_mutex_lock(&backup->lock);
+    backup->addresses = *fresh;
+    uv_mutex_unlock(&backup->lock);
+    *fresh = old;
+    if (directors->count)
+        directors->engines[0]->generation++; /* a waiting commit has planned with the old ones */
+    if (count)
+        backup->changed(directors, names, count);
+    free(names);
+    return 0;
+}
+
+static void on_review(uv_timer_t *timer)
+{
+    struct ipvs_backup *backup = timer->data;
+    struct addresses addresses = {0};
+    int error = read_addresses(backup->directors->backend->agent, &addresses);
+    if (!error)
+        error = exchange(backup, &addresses);
+    clear_addresses(&addresses);
+    if (!error)
+        return;
+    log_warning(AREA_IPVS, "cannot find out whether this VRRP backup is a real server: %s",
+                strerrordesc_np(error));
+    uv_timer_start(timer, on_review, RETRY_MS, 0);
+}
+
+static void on_role(void *arg, const char *kind, const char *name)
+{
+    struct ipvs_backup *backup = arg;
+    if (!strcmp(kind, STANDING_INSTANCE))
+        uv_timer_start(&backup->review, on_review, 0, 0);
+}
+
+static void on_commit(void *arg, const struct change_set *changes)
+{
+    struct ipvs_backup *backup = arg;
+    if (changes)
+        uv_timer_start(&backup->review, on_review, 0, 0);
+}
+
+struct ipvs_backup *ipvs_backup_begin(struct ipvs_directors *directors,
+                                      int (*changed)(struct ipvs_directors *directors,
+                                                     const char *const *names, size_t count))
+{
+    struct agent *agent = directors->backend->agent;
+    struct ipvs_backup *backup = calloc(1, sizeof *backup);
+    if (!backup || uv_mutex_init(&backup->lock) != 0) {
+        free(backup);
+        return NULL;
+    }
+    backup->directors = directors;
+    backup->changed = changed;
+    backup->roles = (struct standing_follower){.changed = on_role, .arg = backup};
+    backup->commits = (struct transactions_follower){.ended = on_commit, .arg = backup};
+    uv_timer_init(directors->backend->loop, &backup->review);
+    backup->review.data = backup;
+    standing_follow(agent, &backup->roles);
+    transactions_follow(agent->transactions, &backup->commits);
+    on_review(&backup->review);
+    return backup;
+}
+
+static void on_closed(uv_handle_t *review)
+{
+    struct ipvs_backup *backup = review->data;
+    clear_addresses(&backup->addresses);
+    uv_mutex_destroy(&backup->lock);
+    free(backup);
+}
+
+void ipvs_backup_end(struct ipvs_backup *backup)
+{
+    if (!backup)
+        return;
+    struct agent *agent = backup->directors->backend->agent;
+    standing_unfollow(agent, &backup->roles);
+    transactions_unfollow(agent->transactions, &backup->commits);
+    uv_close((uv_handle_t *)&backup->review, on_closed);
+}
