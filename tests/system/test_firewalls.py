@@ -10,11 +10,13 @@ import subprocess
 
 import pytest
 
+import ecmp
 import manual
 from cli import follow_advice
 from daemon import Daemon
 from director import director, directors
 from firewall import OF_A_PAIR, Clients, diagnosis, firewall_line, reaches
+from group import wait_until_whole
 from netconf import servers, wait_for
 from nftables import TCP, V4, ip, nft, virtual
 
@@ -150,3 +152,34 @@ def test_firewalld(site):
             site.serves_through(RELOAD)
         finally:
             firewalld.kill()
+
+
+def test_a_director_that_drops_all_replies_loses_its_route(tmp_path):
+    """The chain is as Docker makes one. Health checks do not pass through it, and succeed."""
+    def is_withdrawn():
+        for _ in range(8):
+            knock = network.enter_context(ecmp.socket_in(network.client))
+            knock.setblocking(False)
+            knock.connect_ex((ecmp.ADDRESS, 80))
+        return network.hops() == {"alpha"}
+
+    with ecmp.Site(tmp_path, 2) as network:
+        alpha, bravo = network.directors
+        bravo.join(alpha)
+        wait_until_whole(alpha, bravo)
+        for one in network.directors:
+            ecmp.shell(one.node, "sysctl -w net.ipv4.ip_forward=1")
+        alpha.do("configure", text="set director main reconciliation interval 5s\n"
+                 + network.configuration("delay-loop 30 timeout 120").replace(
+                     "forwarding-method dr", "source-nat true"))
+        network.wait_for_hops(alpha, bravo)
+        ecmp.shell(bravo.node, "nft 'table ip own { chain forward { "
+                               "type filter hook forward priority 0; policy drop; }; }'")
+        wait_for(is_withdrawn, "the router to leave bravo out", 300, 2)
+        assert ecmp.count_lost(network.connect(12)) == 0
+        assert "replies-missing" in bravo.log()
+
+        ecmp.shell(bravo.node, "nft delete table ip own")
+        wait_for(lambda: network.hops() == {"alpha", "bravo"}, "bravo's return", 300, 2)
+        connections = network.connect(20)
+        assert ecmp.count_lost(connections) == 0 and ecmp.carried(bravo, connections)
