@@ -139,6 +139,20 @@ def test_a_short_day_of_nftables_passes(tmp_path):
     assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
 
 
+@pytest.mark.once
+@pytest.mark.guests
+@pytest.mark.named("day_of_ecmp")
+def test_a_short_day_of_ecmp_passes(tmp_path):
+    (tmp_path / "steps").write_text("""scene ecmp
+        ecmp-drain name=alpha how=drain
+        ecmp-fail name=bravo part=bird how=killed
+        ecmp-drain-last name=charlie
+        ecmp-all-well""")
+    done = drill("--replay", tmp_path / "steps", "--shrink", "0", "--logs", tmp_path)
+    print(done.stdout, done.stderr, *(file.read_text() for file in tmp_path.glob("*/commands")))
+    assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
+
+
 def test_the_ledger_of_a_group_finds_what_is_lost_or_left():
     ledger = Ledger()
     ledger.writes = [Write("a", "weight", "1", set(), {"a"}, ACKNOWLEDGED),
