@@ -461,6 +461,11 @@ static void judge_routing(const struct ipvs_observation *observation, const char
     const bool runs = routing->state && strchr("RSD", routing->state);
     if (!routing->needed)
         return;
+    if (routing->virtual_id)
+        judgement_add(judgement, ROUTER_ID_SHARED, resource,
+                      "The routing daemon's router ID is the virtual address %s, which all "
+                      "directors have.",
+                      routing->virtual_id);
     if (!routing->offers && (!runs || routing->isolated))
         judgement_add(judgement, CANNOT_EXPORT, resource, "%s",
                       runs ? "The routing daemon has no established session."

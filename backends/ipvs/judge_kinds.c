@@ -101,6 +101,9 @@ static const struct condition_kind kinds[] = {
     [CANNOT_EXPORT] = {"cannot-export", "cannot export", .severity = ALARM_MAJOR, .delay = 20,
                        .wait = WAIT_PENDING, .topic = IPVS_TOPIC_ROUTING,
                        .readiness = READINESS_NOT, .services = ROUTES},
+    [ROUTER_ID_SHARED] = {"router-id-shared", "shared router ID", .severity = ALARM_WARNING,
+                          .advice = "Set the router ID to the director's own address.",
+                          .topic = IPVS_TOPIC_ROUTING},
 };
 
 const struct condition_table ipvs_conditions = CONDITION_TABLE(kinds);

@@ -52,6 +52,7 @@ enum kind {
     ROUTING_DAEMON_DOWN,
     ROUTE_NOT_EXPORTED,
     CANNOT_EXPORT,
+    ROUTER_ID_SHARED,
 };
 
 #endif

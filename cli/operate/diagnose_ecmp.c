@@ -27,6 +27,14 @@ static void say(struct diagnosis *diagnosis, enum status status, const char *wha
     table_cell(diagnosis->table, PLAIN, "%s", advice);
 }
 
+static bool is_virtual_address(const struct lyd_node *server, const char *address)
+{
+    DATA_FOR(server, "member", member)
+        if (data_is(member, "address", address))
+            return true;
+    return data_is(server, "address", address);
+}
+
 /* Checks of the announced route and of the routing daemon. */
 
 static void check_route(struct diagnosis *diagnosis, const struct lyd_node *announce)
@@ -128,6 +136,26 @@ static void check_sessions(struct diagnosis *diagnosis, const struct lyd_node *r
 }
 
 /*
+ * Warn of a router ID that another director probably has, too. A daemon without a configured ID may
+ * choose the virtual address, and a copied file has the ID of another node.
+ */
+static void check_router_id(struct diagnosis *diagnosis, const char *id, bool frr, bool local)
+{
+    char interface[NODE_INTERFACE_SIZE];
+    bool shared = is_virtual_address(diagnosis->server, id);
+    DATA_FOR(data_find(diagnosis->server, "announce"), "address", address)
+        shared |= !strcmp(lyd_get_value(address), id);
+    if (!shared && (!local || node_has_address(id, interface)))
+        return;
+    diagnosis_begin_line(diagnosis, STATUS_WARNING, "router ID");
+    table_cell(diagnosis->table, PLAIN, "%s is %s", id,
+               shared ? "the virtual address, which all directors have"
+                      : "no address of this node, so another director may use it, too");
+    table_cell(diagnosis->table, PLAIN, "set '%s' to the director's own address, as ecmp.md shows",
+               frr ? "bgp router-id" : "router id");
+}
+
+/*
  * Add the lines about the routing daemon and its sessions.
  * @param routing The agent's state data about the daemon. NULL if the agent does not check for a
  *     daemon, or has not checked yet.
@@ -149,6 +177,8 @@ static void check_daemon(struct diagnosis *diagnosis, const struct lyd_node *rou
     table_cell(diagnosis->table, PLAIN, "%s", "");
     if (!*error)
         check_sessions(diagnosis, routing, frr);
+    if (data_find(routing, "router-id"))
+        check_router_id(diagnosis, data_text(routing, "router-id"), frr, local);
     if (frr && local)
         check_frr(diagnosis);
 }
@@ -388,14 +418,6 @@ void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local)
 }
 
 /* Checks and advice for real servers that use direct routing. */
-
-static bool is_virtual_address(const struct lyd_node *server, const char *address)
-{
-    DATA_FOR(server, "member", member)
-        if (data_is(member, "address", address))
-            return true;
-    return data_is(server, "address", address);
-}
 
 void diagnosis_check_source(struct diagnosis *diagnosis)
 {

@@ -191,6 +191,8 @@ def test_announce_works_with_frr(site):
         wait_for((folder / f"{program}.vty").exists, program)
     wait_for_diagnosis(bravo, "192.0.2.254 is Established")
     wait_for_diagnosis(bravo, "no neighbour gets the route")
+    routing = bravo.read('<directors xmlns="urn:noria:yang:noria-director"/>').find(".//routing")
+    assert routing.findtext("router-id") == bravo.address
     assert "bravo is not ready" in alpha.noria("drain", "--director").err
     advice = advised(bravo, "frr")
     assert advice.replace("; ", "\n") + "\n" == manual("noria set virtual-server web bind-address")

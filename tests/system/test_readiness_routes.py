@@ -6,7 +6,8 @@ import signal
 
 import pytest
 
-from ecmp import REALS, Site, carried, count_lost, recipe_of, set_reachable, shell, talking
+from ecmp import (ADDRESS, REALS, Site, carried, count_lost, recipe_of, set_reachable, shell,
+                  talking)
 from group import wait_until_whole
 from netconf import stays, wait_for
 
@@ -142,6 +143,25 @@ def test_readiness_warns_of_a_member_that_could_not_export(site, directors):
     configure_bird(site, bravo, recipe_of(bravo))
     wait_for(lambda: not bravo.noria("resume", "--director").status, "its readiness", pause=2)
     site.wait_for_hops(alpha, bravo)
+
+
+def test_a_router_id_of_several_directors_is_found(site, directors):
+    def expect(configuration, found):
+        configure_bird(site, bravo, configuration)
+        wait_for(lambda: re.search(f"^look +router ID +{found}", diagnosis(bravo), re.M), found,
+                 pause=1)
+
+    alpha, bravo = directors
+    assert "router ID" not in diagnosis(bravo)
+    expect(recipe_of(alpha), f"{alpha.address} is no address of this node")
+    expect(recipe_of(bravo).replace("64513;", f"64513; router id {ADDRESS};"),
+           f"{ADDRESS} is the virtual address")
+    assert re.search("^warning +main +router-id-shared", bravo.noria().out, re.M)
+    site.kill_daemons("bravo")
+    site.start_director_bird(bravo)
+    wait_for(lambda: re.search("bird runs(?!.*router ID)", diagnosis(bravo), re.S),
+             "the director's own ID", pause=1)
+    assert "router-id-shared" not in bravo.noria().out
 
 
 def test_readiness_is_asked_by_resume_and_force_overrides_it(site, directors):

@@ -49,6 +49,7 @@ static void an_error_is_not_an_empty_list(void **state)
 {
     struct ipvs_exports exports = {0};
     assert_false(ipvs_parse_bird_routes((char[]){"9001 syntax error\n"}, &exports));
+    assert_false(ipvs_parse_bird_status((char[]){"8007 Access denied\n"}, &exports));
     assert_false(ipvs_parse_bird_sessions((char[]){"8007 Access denied\n"}, &exports));
     assert_false(ipvs_parse_frr_sessions((char[]){"% Unknown command\n"}, &exports));
     assert_false(ipvs_parse_frr_routes((char[]){""}, &exports));

@@ -87,6 +87,8 @@ static enum outcome add_routing(const struct ipvs_routing *routing, struct lyd_n
         return fail_memory(err);
     state_write(&writer, node, "daemon", routing->error == ESRCH ? NULL : routing->name);
     state_write(&writer, node, "error", routing->error ? explain_silence(routing->error) : NULL);
+    state_write(&writer, node, "router-id",
+                *routing->exports.router_id ? routing->exports.router_id : NULL);
     for (size_t i = 0; i < routing->exports.count; i++) {
         const struct ipvs_session *session = &routing->exports.sessions[i];
         struct lyd_node *row = state_write_row(&writer, node, "session", session->name, NULL);

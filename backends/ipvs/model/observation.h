@@ -92,6 +92,8 @@ struct ipvs_routing_observation {
     bool isolated;       /**< The daemon reports no established session. */
     size_t unexported;   /**< The number of routes that no neighbour gets. */
     const char *address; /**< The address of one unexported route. */
+    /** The daemon's router ID if that is an announced virtual address, otherwise NULL. */
+    const char *virtual_id;
 };
 
 /** One observation about a director. `topic` selects the field of the union. */

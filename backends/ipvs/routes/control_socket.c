@@ -140,6 +140,8 @@ static int ask_bird(const struct dialogue *dialogue)
     char command[COMMAND_SIZE];
     int error = ask(dialogue, "", NULL);
     if (!error)
+        error = ask(dialogue, "show status\n", ipvs_parse_bird_status);
+    if (!error)
         error = ask(dialogue, "show protocols all\n", ipvs_parse_bird_sessions);
     for (size_t i = 0; i < exports->count && !error; i++) {
         snprintf(command, sizeof command, "show route export '%.64s'\n", exports->sessions[i].name);

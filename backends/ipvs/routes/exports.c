@@ -1,12 +1,19 @@
 #include "backends/ipvs/routes/exports.h"
 
+#include <arpa/inet.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* Reply codes of bird (doc/reply_codes in its source). */
-enum { BIRD_PROTOCOL = 1002, BIRD_DETAILS = 1006, BIRD_ROUTE = 1007, BIRD_FIRST_ERROR = 8000 };
+enum {
+    BIRD_STATUS_END = 13,
+    BIRD_PROTOCOL = 1002,
+    BIRD_DETAILS = 1006,
+    BIRD_ROUTE = 1007,
+    BIRD_FIRST_ERROR = 8000,
+};
 
 /*
  * Copy `text` up to the first blank, quote or unprintable character. These characters are unsafe,
@@ -57,6 +64,14 @@ static bool add_prefix(struct ipvs_exports *exports, const char *text)
     return ipvs_prefixes_add(&exports->prefixes, &prefix);
 }
 
+/* Store a router ID. frr reports 0.0.0.0 while it has none. `text` may be NULL. */
+static void set_router_id(struct ipvs_exports *exports, const char *text)
+{
+    struct in_addr id;
+    if (text && inet_pton(AF_INET, text, &id) == 1 && id.s_addr)
+        inet_ntop(AF_INET, &id, exports->router_id, sizeof exports->router_id);
+}
+
 /* Parsing bird's replies. */
 
 /*
@@ -72,6 +87,16 @@ static const char *next_line(char **rest, long *code)
         return line + 1;
     *code = strtol(line, NULL, 10);
     return line + 5;
+}
+
+bool ipvs_parse_bird_status(char *reply, struct ipvs_exports *exports)
+{
+    char word[32];
+    long code = -1;
+    for (const char *line; (line = next_line(&reply, &code));)
+        if (sscanf(line, "Router ID is %31s", word) == 1)
+            set_router_id(exports, word);
+    return code == BIRD_STATUS_END;
 }
 
 static bool has_neighbors(const char *protocol)
@@ -102,6 +127,8 @@ bool ipvs_parse_bird_sessions(char *reply, struct ipvs_exports *exports)
             session->established = !strcmp(word, "Established");
         } else if (sscanf(line, " Neighbor address: %79s", word) == 1) {
             copy_word(session->neighbor, sizeof session->neighbor, word);
+        } else if (sscanf(line, " Router ID: %79s", word) == 1) {
+            set_router_id(exports, word);
         }
     }
     return code == 0;
@@ -124,6 +151,7 @@ static bool add_peers(struct ipvs_exports *exports, json_t *family)
 {
     json_t *peers = json_object_get(family, "peers"), *peer;
     const char *name;
+    set_router_id(exports, json_string_value(json_object_get(family, "routerId")));
     json_object_foreach(peers, name, peer)
     {
         const char *state = json_string_value(json_object_get(peer, "state"));

@@ -25,13 +25,20 @@ struct ipvs_session {
 struct ipvs_exports {
     struct ipvs_session sessions[IPVS_SESSIONS_MAX];
     size_t count;
+    char router_id[16]; /**< The daemon's router ID as an IPv4 address, or "" if it is unknown. */
     struct ipvs_prefixes prefixes; /**< The prefixes exported to established sessions. Owned. */
 };
 
 /* Each parser adds its findings to `exports`, and returns false for a reply that it cannot use. */
 
 /**
- * Parse bird's reply to "show protocols all".
+ * Parse bird's reply to "show status".
+ * @param reply The parser splits it into lines in place.
+ */
+bool ipvs_parse_bird_status(char *reply, struct ipvs_exports *exports);
+
+/**
+ * Parse bird's reply to "show protocols all". A session's own router ID replaces the daemon's.
  * @param reply The parser splits it into lines in place.
  */
 bool ipvs_parse_bird_sessions(char *reply, struct ipvs_exports *exports);

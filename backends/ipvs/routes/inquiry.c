@@ -45,8 +45,10 @@ static void inquire(void *arg)
                          ? ipvs_ask_routing_daemon(found.process, routing->name, &inquiry->stop,
                                                    &routing->exports)
                          : ESRCH;
-    if (routing->error)
+    if (routing->error) {
         routing->exports.count = 0;
+        *routing->exports.router_id = '\0';
+    }
     for (size_t i = 0; i < routing->exports.count; i++)
         routing->established += routing->exports.sessions[i].established;
     uv_async_send(&inquiry->done);
@@ -54,18 +56,23 @@ static void inquire(void *arg)
 
 /*
  * Set the export status of each route from the daemon's reply, and count the unexported routes in
- * `seen`. Call it with keeper->lock held.
+ * `seen`. Also note there whether the router ID is a route's address. Call it with keeper->lock
+ * held.
  * @param began When the daemon was queried.
  */
 static void mark_routes(struct ipvs_keeper *keeper, int64_t began,
                         struct ipvs_routing_observation *seen, char address[INET6_ADDRSTRLEN])
 {
     const struct ipvs_routing *routing = keeper->routing;
+    struct ipvs_prefix id;
+    const bool has_id = routing && ipvs_prefix_parse(routing->exports.router_id, &id);
     IPVS_EACH_ROUTE(&keeper->book, route) {
         struct ipvs_prefix prefix = {.length = route->key.family == AF_INET6 ? 128 : 32,
                                      .family = (uint8_t)route->key.family};
         memcpy(prefix.address, route->key.address, sizeof prefix.address);
         seen->offers |= route->held;
+        if (has_id && !memcmp(&id, &prefix, sizeof id))
+            seen->virtual_id = routing->exports.router_id;
         if (!routing || (routing->error && routing->error != ESRCH) || !route->held)
             route->export = IPVS_EXPORT_UNKNOWN;
         else if (ipvs_prefixes_have(&routing->exports.prefixes, &prefix))
