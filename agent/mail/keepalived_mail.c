@@ -52,7 +52,8 @@ bool keepalived_mail_of_quorum(const struct lyd_node *virtual_server, struct snm
 
 bool keepalived_mail_of_server(const struct lyd_node *server, struct snmp_value *value)
 {
-    value->number = tells(MAIL_REAL_SERVER, leaf_value(lyd_parent(server), "name")) ? 1 : 2;
+    const bool told = tells(MAIL_REAL_SERVER, leaf_value(lyd_parent(server), "name"));
+    value->number = told && !leaf_is(server, "health/mail", "false") ? 1 : 2;
     return true;
 }
 

@@ -22,7 +22,7 @@ unsigned mail_kind_of(const struct lyd_node *event)
 bool mail_wants(const struct mail_recipient *recipient, const struct lyd_node *event)
 {
     const char *server = leaf_value(event, "virtual-server");
-    if (!(recipient->kinds & mail_kind_of(event)))
+    if (!(recipient->kinds & mail_kind_of(event)) || leaf_is(event, "mail", "false"))
         return false;
     if (!server || !*recipient->servers)
         return true;

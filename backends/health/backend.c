@@ -74,9 +74,11 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
 {
     struct health_engine *engine = health_engine_new(backend);
     backend->data = engine;
+    if (engine)
+        engine->running = snapshot_ref(running);
     enum outcome outcome =
         engine && (engine->availability_file = availability_file_open(engine))
-            ? health_fifos_new(backend->schema, running, true, &engine->fifos, err)
+            ? notify_fifos_open(backend, &health_fifo_list, running, &engine->fifos, err)
             : fail_memory(err);
     const struct unit *marks = schema_unit_find(backend->schema, MARKS);
     const struct unit *unit = schema_unit_find(backend->schema, UNIT);

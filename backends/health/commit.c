@@ -11,7 +11,6 @@
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 #define MARKS "/noria-health:health-engine"
-#define FIFOS "/noria-health:health-engine/notify-fifo"
 
 /* The old and the new health service of one virtual server in a transaction. */
 struct exchange {
@@ -28,7 +27,7 @@ struct plan {
      * The new notification FIFOs. Applying the change swaps them with the old ones. NULL if the
      * FIFOs do not change.
      */
-    struct health_fifos *fifos;
+    struct notify_fifos *fifos;
     struct exchange exchanges[];
 };
 
@@ -37,7 +36,7 @@ void health_release(struct backend *backend, void *data)
     struct plan *plan = data;
     for (size_t i = 0; plan && i < plan->count; i++)
         service_free(plan->applied ? plan->exchanges[i].before : plan->exchanges[i].after);
-    health_fifos_free(plan ? plan->fifos : NULL);
+    notify_fifos_free(plan ? plan->fifos : NULL);
     free(plan);
 }
 
@@ -80,19 +79,6 @@ static enum outcome plan_exchange(struct health_engine *engine, const struct cha
     return outcome;
 }
 
-static bool is_fifo(const struct change *change)
-{
-    return !strcmp(change->unit->path, FIFOS);
-}
-
-static enum outcome plan_fifos(const struct backend *backend, const struct change_set *changes,
-                               struct plan *plan, struct error *err)
-{
-    if (plan->fifos)
-        return DONE;
-    return health_fifos_new(backend->schema, changes->after, false, &plan->fifos, err);
-}
-
 void health_prepare(struct backend *backend, struct backend_step *step)
 {
     struct change_set joined;
@@ -104,8 +90,9 @@ void health_prepare(struct backend *backend, struct backend_step *step)
     for (size_t i = 0; plan && i < changes->count && outcome == DONE; i++)
         if (is_virtual_server(&changes->changes[i]))
             outcome = plan_exchange(backend->data, &changes->changes[i], plan, &step->error);
-        else if (is_fifo(&changes->changes[i]))
-            outcome = plan_fifos(backend, changes, plan, &step->error);
+    if (plan && outcome == DONE)
+        outcome = notify_fifos_plan(backend, &health_fifo_list, step->changes, &plan->fifos,
+                                    &step->error);
     change_set_free(&joined);
     if (outcome == DONE)
         step->plan = plan;
@@ -114,13 +101,13 @@ void health_prepare(struct backend *backend, struct backend_step *step)
     step_done(step, outcome);
 }
 
-static void swap_fifos(struct health_engine *engine, struct plan *plan)
+static void exchange_settings(struct health_engine *engine, struct plan *plan,
+                              const struct snapshot *running)
 {
-    struct health_fifos *before = engine->fifos;
-    if (!plan->fifos)
-        return;
-    engine->fifos = plan->fifos;
-    plan->fifos = before;
+    struct snapshot *before = engine->running;
+    engine->running = snapshot_ref(running);
+    snapshot_unref(before);
+    notify_fifos_swap(&engine->fifos, &plan->fifos);
 }
 
 static bool is_marks(const struct change *change)
@@ -139,7 +126,7 @@ void health_set_marks(const struct backend *backend, const struct entry *entry)
 void health_apply(struct backend *backend, struct backend_step *step)
 {
     struct plan *plan = step->plan;
-    swap_fifos(backend->data, plan);
+    exchange_settings(backend->data, plan, step->changes->after);
     for (size_t i = 0; i < step->changes->count; i++)
         if (is_marks(&step->changes->changes[i]))
             health_set_marks(backend, step->changes->changes[i].after);
@@ -161,7 +148,7 @@ void health_revert(struct backend *backend, struct backend_step *step)
         service_begin(backend->data, plan->exchanges[i].after, plan->exchanges[i].before);
     for (size_t i = 0; i < plan->count; i++)
         service_settle(backend->data, plan->exchanges[i].after, plan->exchanges[i].before);
-    swap_fifos(backend->data, plan);
+    exchange_settings(backend->data, plan, step->changes->before);
     plan->applied = false;
     step_done(step, DONE);
 }

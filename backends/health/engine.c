@@ -87,7 +87,8 @@ void health_engine_free(struct health_engine *engine)
     health_shares_end(&engine->shares);
     address_watch_free(engine->addresses);
     announcements_free(engine->announcements);
-    health_fifos_free(engine->fifos);
+    snapshot_unref(engine->running);
+    notify_fifos_free(engine->fifos);
     health_poller_free(engine->poller);
     health_timers_free(engine->timers);
     silences_free(engine->silences);

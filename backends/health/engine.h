@@ -79,7 +79,8 @@ struct health_engine {
     struct health_child *child; /**< The unprivileged process that runs checks (child.h). */
     struct hooks *hooks;
     struct announcements *announcements;
-    struct health_fifos *fifos; /**< Owned. NULL until the backend has started. */
+    struct snapshot *running;   /**< A reference to the configuration that was applied last. */
+    struct notify_fifos *fifos; /**< Owned. NULL until the backend has started. */
     /** The running checks (probes), keyed by a text that describes the check. */
     struct hash_table probes;
     struct hash_table services; /**< Keyed by name. Guarded by `lock`. */

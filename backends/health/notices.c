@@ -2,8 +2,11 @@
  * What health checks tell: events, lines in the log, and conditions.
  */
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/child_index.h"
+#include "agent/datastore/lookup.h"
 #include "agent/event/builder.h"
 #include "backends/health/io/area.h"
 #include "backends/health/watch.h"
@@ -15,6 +18,19 @@ void notice_failure(const struct health_check *check, const struct probe_result 
              "check %s of real server %s port %" PRIu16 " of %s failed: %s", check->name,
              server->address, server->port, server->service->name,
              result->error ? result->error : "it does not say why");
+}
+
+static bool is_muted(const struct health_server *server)
+{
+    const struct health_engine *engine = server->service->engine;
+    const struct lyd_node *node =
+        lookup_node(engine->backend->schema, engine->running,
+                    "/noria-virtual-server:virtual-servers/virtual-server", server->service->name);
+    char port[8];
+    snprintf(port, sizeof(port), "%" PRIu16, server->port);
+    node = child_with_keys(child_node(node, "real-server"),
+                           (const char *[]){server->address, port, NULL});
+    return leaf_is(node, "health/mail", "false");
 }
 
 void notice_server(const struct health_server *server, const struct health_occasion *occasion)
@@ -46,6 +62,8 @@ void notice_server(const struct health_server *server, const struct health_occas
     notice_add(notice, "error", error);
     if (result && result->latency)
         notice_add_number(notice, "latency", result->latency / 1000);
+    if (is_muted(server))
+        notice_add_flag(notice, "mail", false);
     event_emit(service->engine->backend->agent, notice);
 }
 

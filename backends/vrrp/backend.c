@@ -144,6 +144,8 @@ static enum outcome vrrp_start(struct backend *backend, const struct snapshot *r
         outcome = vrrp_text_make(vrrp, running, &text, err);
     if (outcome == DONE && !vrrp_guard_open(vrrp))
         outcome = fail_memory(err);
+    if (outcome == DONE)
+        outcome = notify_fifos_open(backend, &vrrp_fifo_list, running, &vrrp->copies, err);
     if (outcome != DONE) { /* the agent does not start: what is on its loop is left to its end */
         return outcome;
     }

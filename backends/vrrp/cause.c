@@ -162,17 +162,27 @@ static bool find_interfaces(const struct finding *finding, const struct lyd_node
     return false;
 }
 
+static bool find_used_interface(const struct finding *finding, const struct lyd_node *node,
+                                const struct lyd_node *entry)
+{
+    const char *name = leaf_value(entry, "interface");
+    if (name && !leaf_flag(entry, "no-track") && !leaf_is(node, "interface", name) &&
+        find_interface(finding, name, false))
+        return true;
+    CHILDREN(entry, "further-route", further)
+        if (find_used_interface(finding, node, further))
+            return true;
+    return false;
+}
+
 /* keepalived also tracks the interfaces of an instance's addresses and routes. */
 static bool find_used_interfaces(const struct finding *finding, const struct lyd_node *node)
 {
     static const char *const lists[] = {"virtual-address", "excluded-address", "virtual-route"};
     for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
-        CHILDREN(node, lists[i], entry) {
-            const char *name = leaf_value(entry, "interface");
-            if (name && !leaf_flag(entry, "no-track") && !leaf_is(node, "interface", name) &&
-                find_interface(finding, name, false))
+        CHILDREN(node, lists[i], entry)
+            if (find_used_interface(finding, node, entry))
                 return true;
-        }
     return false;
 }
 

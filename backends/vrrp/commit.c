@@ -262,6 +262,8 @@ void vrrp_apply(struct backend *backend, struct backend_step *step)
                        vrrp->folder, VRRP_CONFIGURATION, strerror(errno));
         rename_items(vrrp, step->changes, true);
         vrrp_note_configured(vrrp);
+    } else {
+        notify_fifos_swap(&vrrp->copies, &plan->copies);
     }
     step_done(step, outcome);
 }
@@ -269,7 +271,9 @@ void vrrp_apply(struct backend *backend, struct backend_step *step)
 void vrrp_revert(struct backend *backend, struct backend_step *step)
 {
     struct vrrp *vrrp = backend->data;
+    struct vrrp_plan *plan = step->plan;
     struct vrrp_text text;
+    notify_fifos_swap(&vrrp->copies, &plan->copies);
     enum outcome outcome = vrrp_text_make(vrrp, step->changes->before, &text, &step->error);
     if (outcome == DONE)
         rename_items(vrrp, step->changes, true);

@@ -21,6 +21,8 @@
 /* So much is read at a time: who floods the FIFO does not hold the loop up. */
 #define TURN 16384
 
+const struct notify_fifo_list vrrp_fifo_list = {VRRP_TOP "/further-fifo", AREA_VRRP};
+
 /* A report of noria-hook: 'HOOK "LEAF:LIST:NAME" REASON'. @return false: it is none. */
 static bool take_report(struct vrrp *vrrp, const char *line)
 {
@@ -62,6 +64,7 @@ static void take_line(const char *line, void *arg)
     enum vrrp_state before;
     if (take_report(vrrp, line))
         return;
+    notify_fifos_write(vrrp->copies, "%s", line);
     if (!vrrp_notice_read(line, &notice)) {
         log_debug(AREA_VRRP, "keepalived says: %s", line);
         return;
@@ -109,5 +112,7 @@ void vrrp_fifo_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle))
 {
     uv_poll_stop(&vrrp->listen);
     close(vrrp->fifo);
+    notify_fifos_free(vrrp->copies);
+    vrrp->copies = NULL;
     uv_close((uv_handle_t *)&vrrp->listen, closed);
 }

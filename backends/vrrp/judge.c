@@ -176,7 +176,8 @@ static void judge_address(const struct vrrp_observation *seen, const struct lyd_
     else if (master && !(link->ifa_flags & IFF_RUNNING))
         judgement_add_for(judgement, ADDRESS_MISSING, instance,
                           "This node is master, but %s is on %s, which is down.", text, interface);
-    else if (!master && link && is_shared(link) && link->ifa_flags & IFF_RUNNING)
+    else if (!master && link && is_shared(link) && link->ifa_flags & IFF_RUNNING &&
+             !leaf_flag(address, "shared"))
         judgement_add_for(judgement, ADDRESS_STRAY, instance,
                           "This node is not master, but has %s on %s, and so takes clients from "
                           "the master.",

@@ -36,6 +36,8 @@ static struct lyd_node *begin_notice(struct vrrp *vrrp, const char *name, const 
     notice_add(notice, "instance", instance);
     for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++)
         notice_add(notice, leaves[i], leaf_value(*copy, leaves[i]));
+    if (leaf_is(*copy, "mail", "none"))
+        notice_add_flag(notice, "mail", false);
     return notice;
 }
 

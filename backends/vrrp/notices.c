@@ -24,11 +24,14 @@ static void emit(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_stat
     notice_add(notice, "former-state", vrrp_state_name(before));
     if (!item->group && item->priority >= 0)
         notice_add_number(notice, "effective-priority", item->priority);
-    const struct lyd_node *instance =
-        item->group ? NULL : lookup_node(agent->schema, vrrp->running, VRRP_INSTANCE, item->name);
-    notice_add(notice, "initial-state", leaf_value(instance, "initial-state"));
+    const struct lyd_node *node = lookup_node(agent->schema, vrrp->running,
+                                              item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
+    notice_add(notice, "initial-state", leaf_value(node, "initial-state"));
     notice_add(notice, "cause", cause->name);
     notice_add_nonempty(notice, "detail", cause->detail);
+    if (leaf_is(node, "mail", "none") ||
+        (item->state == VRRP_FAULT && leaf_is(node, "mail", "except-fault")))
+        notice_add_flag(notice, "mail", false);
     event_emit(agent, notice);
 }
 

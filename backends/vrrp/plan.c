@@ -167,8 +167,11 @@ void vrrp_prepare(struct backend *backend, struct backend_step *step)
     step->plan = plan;
     if (plan) {
         *plan = (struct vrrp_plan){.vrrp = backend->data, .step = step};
-        outcome = generate_part(plan, &plan->trial) ? try_part(plan, &step->error)
-                                                    : try_all(plan, &begun, &step->error);
+        outcome =
+            notify_fifos_plan(backend, &vrrp_fifo_list, step->changes, &plan->copies, &step->error);
+        if (outcome == DONE)
+            outcome = generate_part(plan, &plan->trial) ? try_part(plan, &step->error)
+                                                        : try_all(plan, &begun, &step->error);
     } else {
         outcome = fail_memory(&step->error);
     }
@@ -184,6 +187,7 @@ void vrrp_release(struct backend *backend, void *data)
     vrrp_text_clear(&plan->text);
     vrrp_text_clear(&plan->trial);
     error_clear(&plan->error);
+    notify_fifos_free(plan->copies);
     free(plan->tried);
     free(plan);
 }

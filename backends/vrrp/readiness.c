@@ -35,7 +35,7 @@ static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_
         .priority = (int)leaf_number(node, "priority"),
         .preempts = leaf_flag(node, "preempt/enabled"),
         .tracks = leaf_flag(node, "track-readiness"),
-        .preempt_ms = leaf_number(node, "preempt/hold-time") * 1000,
+        .preempt_ms = vrrp_microseconds(node, "preempt/hold-time") / 1000,
         .interval_ms = vrrp_interval_ms(node),
         .learning_ms = item->hold.learning ? vrrp_sync_learning_ms(agent->schema, newest(vrrp)) : 0,
         .now = uv_now(&agent->loop)};

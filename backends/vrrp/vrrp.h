@@ -10,6 +10,7 @@
 #ifndef NORIA_VRRP_VRRP_H
 #define NORIA_VRRP_VRRP_H
 
+#include "agent/program/notify_fifo.h"
 #include "agent/readiness/guard.h"
 #include "agent/readiness/readiness.h"
 #include "agent/steering/standing.h"
@@ -50,7 +51,8 @@ struct vrrp {
     struct vrrp_lines lines;
     int fifo; /**< keepalived's notification FIFO, or -1. */
     uv_poll_t listen;
-    uv_fs_event_t watch; /**< Watches the folder for a new state dump. */
+    struct notify_fifos *copies; /**< The operator's FIFOs that get its lines, too. Owned. */
+    uv_fs_event_t watch;         /**< Watches the folder for a new state dump. */
     /** Requests a state dump periodically, even if no client reads the state. */
     uv_timer_t account_due;
     unsigned unanswered; /**< The number of consecutive unanswered requests for a state dump. */
@@ -98,7 +100,12 @@ struct vrrp_plan {
     /** How many times the commit has polled keepalived and found it stopped or hung. */
     unsigned waits;
     bool stuck; /**< keepalived is still stopped or hung, and the change is made anyway. */
+    /** The FIFOs that replace vrrp->copies, or NULL if they do not change. Owned. */
+    struct notify_fifos *copies;
 };
+
+/** The list further-fifo. */
+extern const struct notify_fifo_list vrrp_fifo_list;
 
 /*
  * plan.c: preparing a transaction, and freeing its plan. These two functions are callbacks of

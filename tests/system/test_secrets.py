@@ -58,6 +58,8 @@ def password(kind):
     more = f"<secret>{WORD}-radius</secret>" if kind == "radius" else ""
     if kind.startswith("http"):
         more = f"<secret-header><name>X-Key</name><value>{WORD}-header</value></secret-header>"
+    if kind == "https":
+        more += f"<key-password>{WORD}-key</key-password>"
     return check(kind, f"<{kind}>{more}<username>olga</username><password>{WORD}-{kind}</password>"
                  f"</{kind}>", "<delay-loop>0.5</delay-loop>")
 

@@ -27,6 +27,7 @@ static const struct exemption {
     {"/noria-group-sync:*", "settings of other objects, for single members"},
     {"*/noria-health:health/check*", "the results of checks judge their real server"},
     {"/noria-health:health-engine/notify-fifo", "a setting of where changes are told"},
+    {"/noria-vrrp:vrrp/further-fifo", "a setting of where changes are told"},
     {"/noria-vrrp:vrrp/@(script|file|process|bfd-session|*track-*)", "inputs of an instance"},
     {"/noria-vrrp:vrrp/@(announcements/group|link-poll|interface-delay|*/unicast-peer)",
      "settings of keepalived"},

@@ -28,7 +28,6 @@
 #define SOURCE_PORT 49152  /* the first of those to send from (RFC 5881, 4) */
 #define SOURCE_PORTS 16384
 #define SOURCE_TRIES 32
-#define TTL 255
 
 struct neighbor;
 
@@ -49,7 +48,7 @@ struct bfd {
 struct neighbor {
     struct bfd_settings settings;
     bool multihop;
-    uint8_t ttl;
+    uint8_t ttl, tx_ttl;
     /* From the first run on: */
     struct bfd *bfd; /* NULL before */
     struct neighbor *next, **link;
@@ -247,9 +246,9 @@ static int open_listener(struct listener *listener, bool is_v6, bool multihop)
 }
 
 /* A socket to send to the neighbour, from a port that is for that. @return -1 with errno set. */
-static int open_sender(const struct check_target *target)
+static int open_sender(const struct check_target *target, int ttl)
 {
-    static const int ttl = TTL, class = IPTOS_CLASS_CS6;
+    static const int class = IPTOS_CLASS_CS6;
     struct check_target from = *target;
     bool is_v6 = target->address.any.sa_family == AF_INET6;
     bool chosen = target->source.any.sa_family != AF_UNSPEC && check_address_port(&target->source);
@@ -304,7 +303,7 @@ static bool begin(struct neighbor *neighbor, struct check_job *job)
                   neighbor->multihop ? PORT_MULTIHOP : PORT);
         return false;
     }
-    neighbor->fd = error ? -1 : open_sender(job->target);
+    neighbor->fd = error ? -1 : open_sender(job->target, neighbor->tx_ttl);
     if (neighbor->fd < 0) {
         check_end_errno(job, "open", error ? error : errno);
         return false;
@@ -407,9 +406,11 @@ static enum outcome bfd_parse(const struct lyd_node *config, struct check_target
         .min_rx = leaf_number(config, "required-min-rx-interval"),
         .multiplier = (uint8_t)leaf_number(config, "local-multiplier"),
         .passive = leaf_flag(config, "passive"),
+        .idle_tx = leaf_number(config, "idle-tx-interval"),
     };
     neighbor->multihop = leaf_flag(config, "multihop");
     neighbor->ttl = (uint8_t)leaf_number(config, "rx-ttl");
+    neighbor->tx_ttl = (uint8_t)leaf_number(config, "tx-ttl");
     check_address_set_port(&target->address, neighbor->multihop ? PORT_MULTIHOP : PORT);
     return DONE;
 }

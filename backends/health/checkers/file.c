@@ -14,6 +14,7 @@
 #include <sys/epoll.h>
 #include <sys/inotify.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
@@ -28,6 +29,9 @@
 
 /* Never closed: a helper thread that hangs may use the number after the checks have ended. */
 static int inotify = -1;
+
+/* The time of the agent's first file check, by the clock that stamps files. */
+static struct timespec began;
 
 /* What all of them share. */
 struct followers {
@@ -48,12 +52,15 @@ struct follower {
     int32_t weight;
     bool reverse;
     bool absent; /* what counts is whether it is there */
+    int32_t initial;
+    bool resets; /* a file from before `began` stands for `initial` */
 };
 
 /* The arguments and the result of a helper thread's call. */
 struct reading {
     bool absent;
-    int inotify; /* to watch the folder by; or -1 */
+    struct timespec since; /* a file that is older counts as missing; 0: none does */
+    int inotify;           /* to watch the folder by; or -1 */
     int watched;
     int error;
     size_t size;
@@ -94,6 +101,8 @@ static void *followers_begin(struct health_poller *poller, uv_loop_t *loop)
         return NULL;
     followers->poller = poller;
     followers->watch = (struct health_watch){.ready = changed, .arg = followers};
+    if (!began.tv_sec)
+        clock_gettime(CLOCK_REALTIME_COARSE, &began);
     if (inotify < 0)
         inotify = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
     followers->watch.fd = inotify;
@@ -124,6 +133,15 @@ static void follow(struct follower *follower, struct check_job *job)
     }
 }
 
+static bool is_older(const char *path, struct timespec time)
+{
+    struct stat status;
+    if (!time.tv_sec || !node_file_stat_blocking(path, &status))
+        return false;
+    return status.st_ctim.tv_sec == time.tv_sec ? status.st_ctim.tv_nsec < time.tv_nsec
+                                                : status.st_ctim.tv_sec < time.tv_sec;
+}
+
 /* On the helper thread. The watch comes first, so that no change is missed. */
 static void read_file(const char *path, void *data)
 {
@@ -133,6 +151,10 @@ static void read_file(const char *path, void *data)
     snprintf(folder, sizeof(folder), "%.*s", (int)(strrchr(path, '/') - path) + 1, path);
     if (reading->inotify >= 0)
         reading->watched = node_file_watch_blocking(reading->inotify, folder, CHANGES);
+    if (is_older(path, reading->since)) {
+        reading->error = ENOENT;
+        return;
+    }
     if (reading->absent)
         size = node_file_stat_blocking(path, &(struct stat){0}) ? 0 : -1;
     else
@@ -167,6 +189,8 @@ static void judge(struct check_job *job, const struct reading *reading)
     else if (follower->absent)
         check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s is %sthere", follower->path,
                   there ? "" : "not ");
+    else if (!there)
+        end_with(job, follower->initial);
     else if (!tracked_number(reading->text, reading->size, &number))
         check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s does not hold a whole number",
                   follower->path);
@@ -191,6 +215,7 @@ static void file_start(struct check_job *job)
     struct follower *follower = job->parameters;
     follow(follower, job);
     struct reading reading = {.absent = follower->absent,
+                              .since = follower->resets ? began : (struct timespec){0},
                               .inotify =
                                   follower->watched < 0 ? follower->followers->watch.fd : -1};
     const struct offload_call call = {follower->path, read_file, &reading, sizeof(reading)};
@@ -237,6 +262,8 @@ static enum outcome file_parse(const struct lyd_node *config, struct check_targe
     follower->weight = (int32_t)strtol(leaf_value(config, "weight"), NULL, 10);
     follower->reverse = leaf_flag(config, "reverse");
     follower->absent = leaf_flag(config, "absent");
+    follower->initial = (int32_t)strtol(leaf_value(config, "initial"), NULL, 10);
+    follower->resets = !follower->absent && leaf_flag(config, "initial-at-start");
     return DONE;
 }
 

@@ -55,6 +55,7 @@ static bool find_place(struct place *place, const struct check_target *target,
              check_address_text(&target->address, text));
     place->port = check_address_port(&target->address);
     place->path = url ? leaf_value(url, "path") : "/";
+    place->target = url ? leaf_value(url, "request-target") : NULL;
     place->host = url ? leaf_value(url, "virtual-host") : NULL;
     if (!place->host)
         place->host = leaf_value(config, "virtual-host");
@@ -62,7 +63,7 @@ static bool find_place(struct place *place, const struct check_target *target,
         return true;
     const char *begin = place->path + strlen(scheme);
     place->own = strndup(begin, strcspn(begin, "/"));
-    place->target = place->path;
+    place->target = place->target ? place->target : place->path;
     place->path = "/";
     if (!place->host)
         place->host = place->own;

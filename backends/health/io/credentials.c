@@ -66,6 +66,7 @@ void credentials_set_tls(CURL *easy, const struct lyd_node *config)
     set_text(easy, CURLOPT_CAINFO, config, "ca-file");
     set_text(easy, CURLOPT_SSLCERT, config, "certificate-file");
     set_text(easy, CURLOPT_SSLKEY, config, "key-file");
+    set_text(easy, CURLOPT_KEYPASSWD, config, "key-password");
 }
 
 bool credentials_need_node(const struct lyd_node *config)

@@ -5,8 +5,10 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/io/check.h"
 
 /* About 10 ms at most. The heap is counted in KiB. */
@@ -19,7 +21,7 @@ struct pattern {
     pcre2_match_context *limits;
 };
 
-struct pattern *pattern_new(const char *text, char *error, size_t size)
+static struct pattern *compile(const char *text, uint32_t options, char *error, size_t size)
 {
     int number;
     PCRE2_SIZE offset;
@@ -27,8 +29,9 @@ struct pattern *pattern_new(const char *text, char *error, size_t size)
     snprintf(error, size, "There is not enough memory.");
     if (!pattern)
         return NULL;
-    pattern->code = pcre2_compile((PCRE2_SPTR)text, PCRE2_ZERO_TERMINATED,
-                                  PCRE2_DOTALL | PCRE2_USE_OFFSET_LIMIT, &number, &offset, NULL);
+    pattern->code =
+        pcre2_compile((PCRE2_SPTR)text, PCRE2_ZERO_TERMINATED,
+                      options | PCRE2_DOTALL | PCRE2_USE_OFFSET_LIMIT, &number, &offset, NULL);
     if (!pattern->code) {
         unsigned char reason[120];
         pcre2_get_error_message(number, reason, sizeof(reason));
@@ -48,12 +51,35 @@ struct pattern *pattern_new(const char *text, char *error, size_t size)
     return pattern;
 }
 
+struct pattern *pattern_new(const char *text, char *error, size_t size)
+{
+    return compile(text, 0, error, size);
+}
+
+/* Return the bits of the leaf-list regex-option. */
+static uint32_t options_of(const struct lyd_node *config)
+{
+    static const struct {
+        const char *name;
+        uint32_t bit;
+    } known[] = {
+        {"allow-empty-class", PCRE2_ALLOW_EMPTY_CLASS},    {"alt-bsux", PCRE2_ALT_BSUX},
+        {"alt-circumflex", PCRE2_ALT_CIRCUMFLEX},          {"alt-verbnames", PCRE2_ALT_VERBNAMES},
+        {"dollar-endonly", PCRE2_DOLLAR_ENDONLY},          {"firstline", PCRE2_FIRSTLINE},
+        {"match-unset-backref", PCRE2_MATCH_UNSET_BACKREF}};
+    uint32_t options = 0;
+    CHILDREN(config, "regex-option", option)
+        for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++)
+            options |= strcmp(lyd_get_value(option), known[i].name) ? 0 : known[i].bit;
+    return options;
+}
+
 enum outcome pattern_parse(const struct lyd_node *config, const char *leaf,
                            struct pattern **pattern, struct error *err)
 {
     char error[200];
     const char *text = leaf_value(config, leaf);
-    *pattern = text ? pattern_new(text, error, sizeof(error)) : NULL;
+    *pattern = text ? compile(text, options_of(config), error, sizeof(error)) : NULL;
     return !text || *pattern ? DONE : check_refuse(config, leaf, err, "%s", error);
 }
 

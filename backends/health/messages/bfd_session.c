@@ -62,8 +62,10 @@ bool bfd_packet_read(const unsigned char *octets, size_t size, struct bfd_packet
            (packet->yours || packet->state == BFD_DOWN || packet->state == BFD_ADMIN_DOWN);
 }
 
-static uint32_t slow(uint32_t interval)
+static uint32_t slow(const struct bfd_settings *settings)
 {
+    const uint32_t interval =
+        settings->min_tx > settings->idle_tx ? settings->min_tx : settings->idle_tx;
     return interval > SLOW ? interval : SLOW;
 }
 
@@ -75,7 +77,7 @@ void bfd_session_begin(struct bfd_session *session, const struct bfd_settings *s
         .state = BFD_DOWN,
         .neighbor_state = BFD_DOWN,
         .mine = discriminator,
-        .min_tx = slow(settings->min_tx),
+        .min_tx = slow(settings),
         .neighbor_min_rx = 1,
     };
 }
@@ -84,7 +86,7 @@ static void go_down(struct bfd_session *session, enum bfd_diagnostic diagnostic)
 {
     session->state = BFD_DOWN;
     session->diagnostic = diagnostic;
-    session->min_tx = slow(session->settings.min_tx);
+    session->min_tx = slow(&session->settings);
     session->polling = false;
 }
 

@@ -48,7 +48,8 @@ bool bfd_packet_read(const unsigned char *octets, size_t size, struct bfd_packet
 struct bfd_settings {
     uint32_t min_tx, min_rx;
     uint8_t multiplier;
-    bool passive; /**< Send nothing until the neighbour has sent a packet. */
+    bool passive;     /**< Send nothing until the neighbour has sent a packet. */
+    uint32_t idle_tx; /**< The transmit interval while the session is not up, if above a second. */
 };
 
 /** A session (RFC 5880, 6.8.1). Other modules may read only the state and the diagnostics. */

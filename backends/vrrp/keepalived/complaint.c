@@ -3,7 +3,8 @@
  *
  * A message names a line of the file, or an instance or group in parentheses, or both. If it does
  * not, its words are compared with the names, keywords and values in the file. The setting is
- * derived from a known phrase in the message, or else from the keyword of the line.
+ * derived from a known phrase in the message, or else from the comment that the generator has put
+ * above the line (vrrp_mark()).
  */
 #include "backends/vrrp/keepalived/complaint.h"
 
@@ -67,6 +68,9 @@ static const struct phrase {
     {"due to insecure", "command", "let only root change the program and its folders"},
     {"not found/accessible", "command", "the script's user has to reach and run the program"},
     {"Unable to set default user", "script-user", "name a user of this node"},
+    {"Cannot find an IP address", "source-address", "set it, or give the interface an address"},
+    {"BFD name", "name", "choose a shorter one"},
+    {"name too long (", "name", "choose a shorter one"},
     {"VRID", "virtual-router-id", NULL},
     {"tracked interface", "track-interface weight", NULL},
     {"weighted track interface", "track-interface weight", NULL},
@@ -82,64 +86,13 @@ static const struct phrase {
     {"weighted track process", "track-process weight", NULL},
     {NULL}};
 
-struct synonym {
-    const char *keyword, *setting;
-};
-
-/* Maps keepalived's named blocks to the corresponding YANG lists. */
-static const struct synonym lists[] = {
-    {"vrrp_instance", "instance"},     {"vrrp_sync_group", "sync-group"},
-    {"vrrp_script", "script"},         {"track_file", "file"},
-    {"vrrp_track_process", "process"}, {"bfd_instance", "bfd-session"},
-    {"track_group", "track-group"},    {NULL}};
-
-/*
- * Maps the keywords whose values keepalived may reject to Noria's settings. For other keywords, the
- * setting has the same name with hyphens for underscores.
- */
-static const struct synonym keywords[] = {
-    {"virtual_ipaddress", "virtual-address"},
-    {"virtual_ipaddress_excluded", "excluded-address"},
-    {"virtual_routes", "virtual-route"},
-    {"virtual_rules", "virtual-rule"},
-    {"static_ipaddress", "static-address"},
-    {"static_routes", "static-route"},
-    {"static_rules", "static-rule"},
-    {"garp_group", "announcements group"},
-    {"linkbeat_interfaces", "link-poll"},
-    {"interface_up_down_delays", "interface-delay"},
-    {"group", "member"},
-    {"use_vmac", "virtual-mac"},
-    {"use_ipvlan", "ipvlan"},
-    {"mcast_src_ip", "source-address"},
-    {"unicast_src_ip", "source-address"},
-    {"mcast_dst_ip", "multicast-destination"},
-    {"garp_master_delay", "gratuitous-arp delay"},
-    {"garp_lower_prio_delay", "gratuitous-arp lower-priority-delay"},
-    {"notify", "notify-any"},
-    {"notify_deleted", "notify-removal"},
-    {"notify_master_rx_lower_pri", "notify-rival"},
-    {"vrrp_mcast_group4", "multicast-group"},
-    {"vrrp_mcast_group6", "multicast-group-ipv6"},
-    {"vrrp_startup_delay", "startup-delay"},
-    {"vrrp_garp_interval", "announcements arp-interval"},
-    {"vrrp_gna_interval", "announcements neighbor-advertisement-interval"},
-    {"vrrp_cpu_affinity", "scheduling cpu"},
-    {"vrrp_netlink_cmd_rcv_bufs", "buffers netlink-command"},
-    {"vrrp_netlink_monitor_rcv_bufs", "buffers netlink-monitor"},
-    {"vmac_prefix", "virtual-mac-prefix"},
-    {"vmac_addr_prefix", "virtual-mac-address-prefix"},
-    {"nftables", "packet-filter table"},
-    {"script", "command"},
-    {"process", "command"},
-    {"init_file", "initial"},
-    {"quorum_max", "maximum"},
-    {"neighbor_ip", "neighbor"},
-    {"source_ip", "source"},
-    {"min_rx", "min-receive"},
-    {"min_tx", "min-transmit"},
-    {"idle_tx", "idle-transmit"},
-    {NULL}};
+/* keepalived's named blocks, and the corresponding YANG lists. */
+static const struct block {
+    const char *keyword, *list;
+} blocks[] = {{"vrrp_instance", "instance"},     {"vrrp_sync_group", "sync-group"},
+              {"vrrp_script", "script"},         {"track_file", "file"},
+              {"vrrp_track_process", "process"}, {"bfd_instance", "bfd-session"},
+              {"track_group", "track-group"},    {NULL}};
 
 /*
  * The place in keepalived.conf that a message refers to. The agent writes that file with four
@@ -151,7 +104,8 @@ struct place {
      * by nesting level. Unused levels are "".
      */
     const char *lines[3];
-    const char *text; /* The message without its file and line prefix. */
+    const char *marks[3]; /* The comment above each of these lines, behind its '#'; or NULL. */
+    const char *text;     /* The message without its file and line prefix. */
 };
 
 static const char *next_line(const char *text)
@@ -160,21 +114,40 @@ static const char *next_line(const char *text)
     return text + (*text == '\n');
 }
 
-static const char *find_synonym(const struct synonym *table, const char *keyword)
+static bool is_block(const char *keyword)
 {
-    while (table->keyword && strcmp(table->keyword, keyword) != 0)
-        table++;
-    return table->setting;
+    const struct block *block = blocks;
+    while (block->keyword && strcmp(block->keyword, keyword) != 0)
+        block++;
+    return block->keyword;
+}
+
+static bool is_list(const char *name)
+{
+    const struct block *block = blocks;
+    while (block->list && strcmp(block->list, name) != 0)
+        block++;
+    return block->list;
 }
 
 static void find_line(const char *file, unsigned long number, struct place *place)
 {
+    const char *mark = NULL;
     for (; number && *file; number--, file = next_line(file)) {
         const size_t indent = strspn(file, " "), level = indent / 4;
-        for (size_t i = level + 1; i < 3; i++)
+        if (*file == '#') {
+            mark = file + 1;
+            continue;
+        }
+        for (size_t i = level + 1; i < 3; i++) {
             place->lines[i] = "";
-        if (level < 3 && file[indent] != '}')
+            place->marks[i] = NULL;
+        }
+        if (level < 3 && file[indent] != '}') {
             place->lines[level] = file + indent;
+            place->marks[level] = mark;
+        }
+        mark = NULL;
     }
 }
 
@@ -211,7 +184,7 @@ static int rate_head(const char *message, const char *line)
 {
     char block[WORD_SIZE], name[WORD_SIZE], words[LINE_SIZE];
     if (*line == ' ' || sscanf(copy_line(line, words), "%64s%*[ \"]%64[^\" ]", block, name) != 2 ||
-        !find_synonym(lists, block) || !strncmp(name, VRRP_OWN, strlen(VRRP_OWN)))
+        !is_block(block) || !strncmp(name, VRRP_OWN, strlen(VRRP_OWN)))
         return 0;
     const char *kind = strrchr(block, '_') + 1;
     const bool router = !strcmp(kind, strstr(message, "with member having") ? "group" : "instance");
@@ -258,31 +231,41 @@ static const char *find_head(const char *message, const char *file)
     return found;
 }
 
-static void find_by_words(const char *message, const char *file, struct place *place)
+/*
+ * Find the line that a message is about by the message's words.
+ * @param head The first line of the block to search, or NULL for the whole file.
+ */
+static void find_by_words(const char *message, const char *file, const char *head,
+                          struct place *place)
 {
-    const char *head = find_head(message, file), *first = head ? head : file;
-    unsigned long number = 1, found = head != NULL;
+    const char *found = head;
+    unsigned long number = 1;
     int best = 0;
-    for (const char *line = first; *line && !(head && *line == '}'); line = next_line(line)) {
+    for (const char *line = head ? head : file; *line && !(head && *line == '}');
+         line = next_line(line)) {
         const int rate = rate_setting(message, line, head != NULL);
-        found = rate > best ? number : found;
+        found = rate > best ? line : found;
         best = rate > best ? rate : best;
-        number++;
     }
-    find_line(first, found, place);
+    for (const char *line = file; found && line < found; line = next_line(line))
+        number++;
+    find_line(file, found ? number : 0, place);
 }
 
 static struct place locate(const char *message, const char *file)
 {
-    struct place place = {{"", "", ""}, message};
+    struct place place = {.lines = {"", "", ""}, .text = message};
     const char *line = *message == '(' ? strstr(message, "Line ") : NULL;
     char *end;
-    if (line) {
-        find_line(file, strtoul(line + strlen("Line "), &end, 10), &place);
-        place.text = end + strspn(end, ") ");
-    } else {
-        find_by_words(message, file, &place);
+    if (!line) {
+        find_by_words(message, file, find_head(message, file), &place);
+        return place;
     }
+    find_line(file, strtoul(line + strlen("Line "), &end, 10), &place);
+    place.text = end + strspn(end, ") ");
+    /* keepalived checks some settings only at the end of their block. */
+    if (*place.lines[0] && !*place.lines[1] && !*place.lines[2])
+        find_by_words(place.text, file, place.lines[0], &place);
     return place;
 }
 
@@ -302,21 +285,23 @@ static bool is_harmless(const char *message, const char *file)
 }
 
 /*
- * Derive the name of Noria's setting from lines of keepalived.conf.
- * @param lines The line of a keyword, and the line inside that keyword's block. Only their first
- *     words are used.
+ * Name the setting of a place, such as " instance web preempt hold-time". The innermost mark
+ * counts. A line without a mark has its leaf's name as its keyword.
  */
-static void name_setting(const char *const lines[2], char *setting, size_t size)
+static void name_setting(const struct place *place, char setting[LINE_SIZE])
 {
-    char keyword[WORD_SIZE];
-    snprintf(keyword, sizeof(keyword), "%.*s", (int)strcspn(lines[0], " \n"), lines[0]);
-    const char *synonym = find_synonym(keywords, keyword);
-    for (char *at = keyword; (at = strchr(at, '_'));)
+    size_t level = 2;
+    while (level && !place->marks[level])
+        level--;
+    /* The comment above global_defs is the file's heading. */
+    const bool marked = place->marks[level] && strncmp(place->lines[level], "global_defs", 11) != 0;
+    const size_t length = strlen(copy_line(marked ? place->marks[level] : "", setting));
+    if (level || !*place->lines[1])
+        return;
+    snprintf(setting + length, LINE_SIZE - length, " %.*s", (int)strcspn(place->lines[1], " \n"),
+             place->lines[1]);
+    for (char *at = setting + length; (at = strchr(at, '_'));)
         *at = '-';
-    const int length = (int)strcspn(lines[1], " \n");
-    const bool address = strcspn(lines[1], ".:") < (size_t)length;
-    snprintf(setting, size, "%s%s%.*s", synonym ? synonym : keyword, address ? " " : "",
-             address ? length : 0, lines[1]);
 }
 
 static const char *advise(const struct phrase *phrase, const char *message)
@@ -334,28 +319,21 @@ static enum outcome refuse_message(const char *message, const char *file, struct
 {
     struct place place = locate(message, file);
     const struct phrase *phrase = phrases;
-    char block[WORD_SIZE] = "", name[WORD_SIZE] = "", setting[LINE_SIZE];
-    char path[LINE_SIZE] = "/noria-vrrp:vrrp", object[LINE_SIZE] = "vrrp";
-    const bool named = sscanf(place.lines[0], "%64s%*[ \"]%64[^\" ]", block, name) == 2;
-    const char *list = named ? find_synonym(lists, block) : NULL;
-    if (list) {
+    char list[WORD_SIZE], name[WORD_SIZE], setting[LINE_SIZE], path[LINE_SIZE] = "/noria-vrrp:vrrp";
+    int length = 0;
+    name_setting(&place, setting);
+    if (sscanf(setting, "%64s %64s%n", list, name, &length) == 2 && is_list(list))
         snprintf(path, sizeof(path), "/noria-vrrp:vrrp/%s[name='%s']", list, name);
-        snprintf(object, sizeof(object), "vrrp %s %s", list, name);
-    }
-    /* Blocks such as static_ipaddress indent their lines by two levels, not one. */
-    if (!*place.lines[1])
-        place.lines[1] = place.lines[2];
+    else
+        length = 0;
     while (phrase->text && !strstr(place.text, phrase->text))
         phrase++;
     if (phrase->setting)
-        snprintf(setting, sizeof(setting), "%s",
+        snprintf(setting + length, sizeof(setting) - (size_t)length, " %s",
                  strstr(place.text, "noria.agent") ? "track-agent weight" : phrase->setting);
-    else
-        name_setting(place.lines + (list || !strcmp(block, "global_defs")), setting,
-                     sizeof(setting));
     return refuse(err, TAG_INVALID_VALUE, path,
-                  "keepalived does not take '%s%s%s': %s. keepalived says: %s", object,
-                  *setting ? " " : "", setting, advise(phrase, place.text), place.text);
+                  "keepalived does not take 'vrrp%s': %s. keepalived says: %s", setting,
+                  advise(phrase, place.text), place.text);
 }
 
 enum outcome vrrp_complaints_judge(const char *messages, const char *configuration,

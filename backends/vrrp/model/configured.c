@@ -3,6 +3,7 @@
  */
 #include "backends/vrrp/model/configured.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -67,4 +68,12 @@ unsigned vrrp_highest_priority(const struct schema *schema, const struct snapsho
         highest = priority > highest ? priority : highest;
     }
     return highest;
+}
+
+uint64_t vrrp_microseconds(const struct lyd_node *node, const char *leaf)
+{
+    char name[64];
+    snprintf(name, sizeof(name), "%s-fraction", leaf);
+    const double fraction = strtod(leaf_value_or(node, name, "0"), NULL);
+    return leaf_number(node, leaf) * 1000000 + (uint64_t)(fraction * 1e6 + 0.5);
 }

@@ -15,6 +15,12 @@
 /** Return an instance's advertisement interval, or 0 if `instance` is NULL. */
 uint64_t vrrp_interval_ms(const struct lyd_node *instance);
 
+/**
+ * Return a time that two leaves share, in microseconds.
+ * @param leaf The leaf with the whole seconds. The other leaf's name ends with "-fraction".
+ */
+uint64_t vrrp_microseconds(const struct lyd_node *node, const char *leaf);
+
 /** The members of all sync groups, sorted by name. The nodes are borrowed from the snapshot. */
 struct vrrp_members {
     const struct lyd_node **nodes; /**< The caller frees the array. */

@@ -82,8 +82,8 @@ static void write_announcements(const struct generation *generation, const struc
             vrrp_write_word(generation, word->keyword, arp, word->leaf);
     }
     if (extra)
-        fprintf(generation->out, "    garp_extra_if %s%s\n",
-                leaf_flag(arp, "extra-all") ? "all " : "", extra);
+        vrrp_write_line(generation, arp, "extra-interval", "garp_extra_if %s%s",
+                        leaf_flag(arp, "extra-all") ? "all " : "", extra);
 }
 
 static void write_own_interface(const struct generation *generation, const struct lyd_node *node)
@@ -93,16 +93,17 @@ static void write_own_interface(const struct generation *generation, const struc
     char own[VRRP_INTERFACE_ROOM];
     if (mac) {
         const char *name = leaf_value(mac, "interface"), *address = leaf_value(mac, "address");
-        fprintf(generation->out, "    use_vmac %s %s\n", name ? name : "", address ? address : "");
+        vrrp_write_line(generation, mac, NULL, "use_vmac %s %s", name ? name : "",
+                        address ? address : "");
         vrrp_write_flag(generation, "use_vmac_addr", mac, "for-addresses");
         vrrp_write_flag(generation, "vmac_xmit_base", mac, "transmit-base");
     }
     if (ipvlan) {
         const char *address = leaf_value(ipvlan, "address");
         const char *length = leaf_value(ipvlan, "prefix-length");
-        fprintf(generation->out, "    use_ipvlan %s %s%s%s %s\n", vrrp_ipvlan_of(node, own),
-                address ? address : "", length ? "/" : "", length ? length : "",
-                leaf_value(ipvlan, "mode"));
+        vrrp_write_line(generation, ipvlan, NULL, "use_ipvlan %s %s%s%s %s",
+                        vrrp_ipvlan_of(node, own), address ? address : "", length ? "/" : "",
+                        length ? length : "", leaf_value(ipvlan, "mode"));
     }
 }
 
@@ -128,8 +129,8 @@ static void write_transport(const struct generation *generation, const struct ly
     vrrp_write_word(generation, "unicast_ttl", node, "unicast-ttl");
     vrrp_write_flag(generation, "check_unicast_src", node, "check-unicast-source");
     if (strcmp(checksum, "detect") != 0)
-        fprintf(generation->out, "    old_unicast_checksum%s\n",
-                strcmp(checksum, "never") ? "" : " never");
+        vrrp_write_line(generation, node, "old-unicast-checksum", "old_unicast_checksum%s",
+                        strcmp(checksum, "never") ? "" : " never");
     vrrp_write_word(generation, "kernel_rx_buf_size", node, "receive-buffer");
     write_own_interface(generation, node);
     write_authentication(generation, node);
@@ -141,29 +142,33 @@ static void write_election(const struct generation *generation, const struct lyd
     const char *priority = leaf_value(node, "priority"), *strict = leaf_value(node, "strict");
     bool master = !strcmp(leaf_value(node, "initial-state"), "master");
     if (master)
-        fputs("    state MASTER\n", generation->out);
-    else if (!strcmp(priority, "255") && leaf_number(node, "preempt/hold-time"))
-        fputs("    state BACKUP\n", generation->out); /* else an owner begins as master */
+        vrrp_write_line(generation, node, "initial-state", "state MASTER");
+    else if (!strcmp(priority, "255") && vrrp_microseconds(node, "preempt/hold-time"))
+        vrrp_write_line(generation, node, "initial-state",
+                        "state BACKUP"); /* else an owner begins as master */
     fprintf(generation->out, "    version %c\n",
             strcmp(leaf_value(node, "version"), "vrrp-v2") ? '3' : '2');
     vrrp_write_word(generation, "virtual_router_id", node, "virtual-router-id");
     if (master || strcmp(priority, "100") != 0) /* of a first master the default is another */
         fprintf(generation->out, "    priority %s\n", priority);
     if (interval != 100)
-        fprintf(generation->out, "    advert_int %lu.%02lu\n", interval / 100, interval % 100);
+        vrrp_write_line(generation, node, "advertise-interval", "advert_int %lu.%02lu",
+                        interval / 100, interval % 100);
     if (!leaf_flag(node, "preempt/enabled"))
-        fputs("    nopreempt\n", generation->out);
-    else if (strcmp(leaf_value(node, "preempt/hold-time"), "0") != 0)
-        vrrp_write_word(generation, "preempt_delay", node, "preempt/hold-time");
-    fputs(leaf_flag(node, "accept-mode") ? "    accept\n" : "    no_accept\n", generation->out);
+        vrrp_write_line(generation, node, "preempt/enabled", "nopreempt");
+    else
+        vrrp_write_time(generation, "preempt_delay", node, "preempt/hold-time");
+    vrrp_write_line(generation, node, "accept-mode", "%s",
+                    leaf_flag(node, "accept-mode") ? "accept" : "no_accept");
     if (strcmp(leaf_value(node, "down-timer-advertisements"), "3") != 0)
         vrrp_write_word(generation, "down_timer_adverts", node, "down-timer-advertisements");
     if (!leaf_flag(node, "track-interface-of-instance"))
-        fputs("    dont_track_primary\n", generation->out);
+        vrrp_write_line(generation, node, "track-interface-of-instance", "dont_track_primary");
     if (strict)
-        fprintf(generation->out, "    strict_mode %s\n", strcmp(strict, "true") ? "off" : "on");
+        vrrp_write_line(generation, node, "strict", "strict_mode %s",
+                        strcmp(strict, "true") ? "off" : "on");
     if (!leaf_flag(node, "lower-priority-advertise"))
-        fputs("    lower_prio_no_advert true\n", generation->out);
+        vrrp_write_line(generation, node, "lower-priority-advertise", "lower_prio_no_advert true");
     vrrp_write_flag(generation, "higher_prio_send_advert true", node, "higher-priority-advertise");
     vrrp_write_flag(generation, "skip_check_adv_addr on", node, "skip-address-check");
     vrrp_write_flag(generation, "promote_secondaries", node, "promote-secondaries");
@@ -178,6 +183,7 @@ static void write_instance(const struct generation *generation, const struct lyd
     bool owner = !strcmp(leaf_value(node, "priority"), "255");
     const char *vrf = leaf_value(node, "vrf");
     vrrp_write_own_file(generation, VRRP_ORDER, name);
+    vrrp_mark(generation, node, NULL);
     fprintf(generation->out, "vrrp_instance \"%s\" {\n", name);
     vrrp_write_word(generation, vrf ? "vrf" : "interface", node, vrf ? "vrf" : "interface");
     write_election(generation, node);
@@ -254,8 +260,9 @@ static enum outcome write_group(struct generation *generation, const struct lyd_
             continue;
         if (!members++) {
             vrrp_write_own_file(generation, VRRP_GROUP_ORDER, leaf_value(group, "name"));
-            fprintf(generation->out, "vrrp_sync_group \"%s\" {\n    group {\n",
-                    leaf_value(group, "name"));
+            vrrp_mark(generation, group, NULL);
+            fprintf(generation->out, "vrrp_sync_group \"%s\" {\n", leaf_value(group, "name"));
+            vrrp_write_line(generation, group, "member", "group {");
         }
         fprintf(generation->out, "        \"%s\"\n", name);
     }

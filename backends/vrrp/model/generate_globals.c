@@ -34,6 +34,7 @@ static void write_scripts(const struct generation *generation, const struct lyd_
     }
     vrrp_write_quoted(generation, "notify_fifo", top, "notify-fifo");
     vrrp_write_command(generation, "notify_fifo_script", top, "notify-fifo-script");
+    vrrp_write_flag(generation, "fifo_write_vrrp_states_on_reload", top, "states-on-reload");
 }
 
 static void write_process(const struct generation *generation, const struct lyd_node *top)
@@ -57,12 +58,14 @@ static void write_process(const struct generation *generation, const struct lyd_
     vrrp_write_flag(generation, "vrrp_netlink_monitor_rcv_bufs_force", top,
                     "buffers/netlink-force");
     if (policy)
-        fprintf(generation->out, "    vrrp_rx_bufs_policy %s\n",
-                strcmp(policy, "mtu") ? "ADVERT" : "MTU");
+        vrrp_write_line(generation, top, "buffers/receive-policy", "vrrp_rx_bufs_policy %s",
+                        strcmp(policy, "mtu") ? "ADVERT" : "MTU");
     LY_LIST_FOR(lyd_child(child_node(top, "scheduling")), child)
     {
         if (!vrrp_is_child(child, "cpu"))
             continue;
+        if (!any)
+            vrrp_mark(generation, top, "scheduling/cpu");
         fprintf(generation->out, "%s %s", any ? "" : "    vrrp_cpu_affinity", lyd_get_value(child));
         any = true;
     }
@@ -78,7 +81,7 @@ static void write_protocol(const struct generation *generation, const struct lyd
                                                 {"virtual-mac-address-prefix", "vmac_addr_prefix"},
                                                 {0}};
     vrrp_write_words(generation, top, words);
-    write_seconds(generation, "vrrp_startup_delay", top, "startup-delay");
+    vrrp_write_time(generation, "vrrp_startup_delay", top, "startup-delay");
     write_seconds(generation, "vrrp_garp_interval", top, "announcements/arp-interval");
     write_seconds(generation, "vrrp_gna_interval", top,
                   "announcements/neighbor-advertisement-interval");
@@ -100,10 +103,11 @@ static void write_rates(const struct generation *generation, const struct lyd_no
     {
         if (!vrrp_is_child(group, "group"))
             continue;
+        vrrp_mark(generation, group, NULL);
         fputs("garp_group {\n", generation->out);
         write_seconds(generation, "garp_interval", group, "arp-interval");
         write_seconds(generation, "gna_interval", group, "neighbor-advertisement-interval");
-        fputs("    interfaces {\n", generation->out);
+        vrrp_write_line(generation, group, "interface", "interfaces {");
         LY_LIST_FOR(lyd_child(group), child)
         {
             if (vrrp_is_child(child, "interface"))
@@ -155,7 +159,9 @@ static void write_polls(const struct generation *generation)
         if (!polls(node) || is_named(generation, VRRP_INSTANCE, i, polls, interface) ||
             is_named(generation, VRRP_TOP "/link-poll", polled, NULL, interface))
             continue;
-        fprintf(generation->out, "%s    %s\n", any ? "" : "linkbeat_interfaces {\n", interface);
+        if (!any)
+            fputs("linkbeat_interfaces {\n", generation->out);
+        vrrp_write_line(generation, node, "linkbeat-polling", "%s", interface);
         any = true;
     }
     if (any)

@@ -174,7 +174,8 @@ static void write_untracked(const struct generation *generation, const struct ly
         fputs(" no_track", generation->out);
 }
 
-static void write_route(const struct generation *generation, const struct lyd_node *node)
+static void write_route(const struct generation *generation, const struct lyd_node *node,
+                        const char *destination)
 {
     static const struct vrrp_keyword parts[] = {{"alternative-gateway", "or"},
                                                 {"preferred-source", "src"},
@@ -202,7 +203,7 @@ static void write_route(const struct generation *generation, const struct lyd_no
     fputs("       ", generation->out);
     if (strcmp(type, "unicast") != 0)
         fprintf(generation->out, " %s", type);
-    fprintf(generation->out, " %s", leaf_value(node, "destination"));
+    fprintf(generation->out, " %s", destination);
     write_hop(generation, node);
     vrrp_write_parts(generation, node, parts);
     write_milliseconds(generation, "rtt", node, "round-trip-time");
@@ -220,6 +221,47 @@ static void write_route(const struct generation *generation, const struct lyd_no
     fputc('\n', generation->out);
 }
 
+/*
+ * Write the routes to one destination if this is their round. Those without a gateway are in the
+ * first round, because the kernel refuses a gateway that it cannot reach yet.
+ */
+static void write_in_round(const struct generation *generation, const struct lyd_node *node,
+                           bool second)
+{
+    if ((child_node(node, "gateway") || child_node(node, "next-hop")) != second)
+        return;
+    vrrp_mark(generation, node, NULL);
+    write_route(generation, node, leaf_value(node, "destination"));
+    CHILDREN(node, "further-route", further) {
+        vrrp_mark(generation, further, NULL);
+        write_route(generation, further, leaf_value(node, "destination"));
+    }
+}
+
+static void write_virtual_routes(const struct generation *generation, const struct lyd_node *node)
+{
+    if (!child_node(node, "virtual-route"))
+        return;
+    vrrp_write_line(generation, node, "virtual-route", "virtual_routes {");
+    for (int round = 0; round < 2; round++)
+        CHILDREN(node, "virtual-route", route)
+            write_in_round(generation, route, round);
+    fputs("    }\n", generation->out);
+}
+
+static void write_static_routes(const struct generation *generation)
+{
+    const struct entry_list list =
+        lookup_list(generation->schema, generation->snapshot, VRRP_TOP "/static-route");
+    if (!list.count)
+        return;
+    fputs("static_routes {\n", generation->out);
+    for (int round = 0; round < 2; round++)
+        for (size_t i = 0; i < list.count; i++)
+            write_in_round(generation, list.entries[i]->node, round);
+    fputs("}\n", generation->out);
+}
+
 /* Rules. */
 
 /* keepalived takes ranges alone. */
@@ -232,7 +274,8 @@ static void write_ports(const struct generation *generation, const char *keyword
                 ports);
 }
 
-static void write_rule(const struct generation *generation, const struct lyd_node *node)
+static void write_rule(const struct generation *generation, const struct lyd_node *node,
+                       const char *preference)
 {
     static const struct vrrp_keyword parts[] = {{"from", "from"},
                                                 {"to", "to"},
@@ -247,7 +290,6 @@ static void write_rule(const struct generation *generation, const struct lyd_nod
                                                 {"suppress-group", "suppress_ifgroup"},
                                                 {"table", "table"},
                                                 {"goto", "goto"},
-                                                {"preference", "preference"},
                                                 {"track-group", "track_group"},
                                                 {0}};
     const char *family = leaf_value(node, "address-family"), *mark = leaf_value(node, "mark");
@@ -260,6 +302,7 @@ static void write_rule(const struct generation *generation, const struct lyd_nod
     if (mark)
         fprintf(generation->out, " fwmark %s%s%s", mark, mask ? "/" : "", mask ? mask : "");
     vrrp_write_parts(generation, node, parts);
+    fprintf(generation->out, " preference %s", preference);
     write_ports(generation, "sport", node, "source-port");
     write_ports(generation, "dport", node, "destination-port");
     if (drop)
@@ -273,13 +316,23 @@ static void write_rule(const struct generation *generation, const struct lyd_nod
     fputc('\n', generation->out);
 }
 
+/* Write all rules with one preference. */
+static void write_rules(const struct generation *generation, const struct lyd_node *node)
+{
+    write_rule(generation, node, leaf_value(node, "preference"));
+    CHILDREN(node, "further-rule", further) {
+        vrrp_mark(generation, further, NULL);
+        write_rule(generation, further, leaf_value(node, "preference"));
+    }
+}
+
 void vrrp_write_placed(const struct generation *generation, const struct lyd_node *node)
 {
     vrrp_write_each(generation, node, "virtual-address", "virtual_ipaddress", write_address);
     vrrp_write_each(generation, node, "excluded-address", "virtual_ipaddress_excluded",
                     write_address);
-    vrrp_write_each(generation, node, "virtual-route", "virtual_routes", write_route);
-    vrrp_write_each(generation, node, "virtual-rule", "virtual_rules", write_rule);
+    write_virtual_routes(generation, node);
+    vrrp_write_each(generation, node, "virtual-rule", "virtual_rules", write_rules);
 }
 
 /* Static ones. */
@@ -313,6 +366,6 @@ void vrrp_write_static(const struct generation *generation)
 {
     vrrp_write_list(generation, VRRP_TOP "/track-group", write_track_group);
     write_static_block(generation, VRRP_TOP "/static-address", "static_ipaddress", write_address);
-    write_static_block(generation, VRRP_TOP "/static-route", "static_routes", write_route);
-    write_static_block(generation, VRRP_TOP "/static-rule", "static_rules", write_rule);
+    write_static_routes(generation);
+    write_static_block(generation, VRRP_TOP "/static-rule", "static_rules", write_rules);
 }

@@ -32,21 +32,23 @@ static void write_script(const struct generation *generation, const struct lyd_n
 
 static void write_file(const struct generation *generation, const struct lyd_node *node)
 {
-    fprintf(generation->out,
-            "track_file \"%s\" {\n    file \"%s\"\n    weight 1\n    init_file %s%s\n}\n",
-            leaf_value(node, "name"), leaf_value(node, "file"), leaf_value(node, "initial"),
-            leaf_flag(node, "overwrite") ? " overwrite" : "");
+    fprintf(generation->out, "track_file \"%s\" {\n    file \"%s\"\n", leaf_value(node, "name"),
+            leaf_value(node, "file"));
+    vrrp_write_line(generation, node, NULL, "weight 1");
+    vrrp_write_line(generation, node, "initial", "init_file %s%s", leaf_value(node, "initial"),
+                    leaf_flag(node, "overwrite") ? " overwrite" : "");
+    fputs("}\n", generation->out);
 }
 
 static void write_process(const struct generation *generation, const struct lyd_node *node)
 {
     const char *command = leaf_value(node, "command"), *match = leaf_value(node, "match");
     fprintf(generation->out, "vrrp_track_process \"%s\" {\n", leaf_value(node, "name"));
-    fprintf(generation->out, "    process %s\n", command);
+    vrrp_write_line(generation, node, "command", "process %s", command);
     if (strchr(command, ' ') || leaf_flag(node, "whole-command"))
-        fputs("    full_command\n", generation->out);
+        vrrp_write_line(generation, node, "whole-command", "full_command");
     if (strcmp(match, "exact") != 0)
-        fprintf(generation->out, "    param_match %s\n", match);
+        vrrp_write_line(generation, node, "match", "param_match %s", match);
     vrrp_write_word(generation, "quorum", node, "quorum");
     vrrp_write_word(generation, "quorum_max", node, "maximum");
     if (!is_zero(node, "start-delay"))
@@ -218,6 +220,7 @@ static void track_scripts(const struct generation *generation, const struct lyd_
     {
         if (!vrrp_is_child(child, "track-script"))
             continue;
+        vrrp_mark(generation, child, NULL);
         fprintf(generation->out, "        \"%s\"", leaf_value(child, "script"));
         write_weight(generation, child);
     }
@@ -235,6 +238,8 @@ static void track_files(const struct generation *generation, const struct lyd_no
     LY_LIST_FOR(lyd_child(node), child)
     {
         const char *weight = leaf_value(child, "weight");
+        if (weight)
+            vrrp_mark(generation, child, NULL);
         if (vrrp_is_child(child, "track-file"))
             fprintf(generation->out, "        \"%s\" weight %s%s\n", leaf_value(child, "file"),
                     weight, leaf_flag(child, "reverse") ? " reverse" : "");

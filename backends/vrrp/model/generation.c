@@ -3,6 +3,8 @@
  */
 #include "backends/vrrp/model/generation.h"
 
+#include <inttypes.h>
+#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,12 +24,58 @@ size_t vrrp_range_of(const struct generation *generation, const char *path, size
     return unit ? snapshot_range(generation->snapshot, unit, count) : 0;
 }
 
+static void write_names(FILE *out, const struct lyd_node *node)
+{
+    if (!node || !lyd_parent(node))
+        return;
+    write_names(out, lyd_parent(node));
+    fprintf(out, " %s", LYD_NAME(node));
+    if (node->schema->nodetype == LYS_LIST)
+        fprintf(out, " %s", lyd_get_value(lyd_child(node)));
+}
+
+void vrrp_mark(const struct generation *generation, const struct lyd_node *node, const char *leaf)
+{
+    if (!generation->tried)
+        return;
+    fputc('#', generation->out);
+    write_names(generation->out, node);
+    if (leaf)
+        fputc(' ', generation->out);
+    for (; leaf && *leaf; leaf++)
+        fputc(*leaf == '/' ? ' ' : *leaf, generation->out);
+    fputc('\n', generation->out);
+}
+
+void vrrp_write_line(const struct generation *generation, const struct lyd_node *node,
+                     const char *leaf, const char *format, ...)
+{
+    va_list arguments;
+    vrrp_mark(generation, node, leaf);
+    fputs("    ", generation->out);
+    va_start(arguments, format);
+    vfprintf(generation->out, format, arguments);
+    va_end(arguments);
+    fputc('\n', generation->out);
+}
+
+void vrrp_write_time(const struct generation *generation, const char *keyword,
+                     const struct lyd_node *node, const char *leaf)
+{
+    const uint64_t time = vrrp_microseconds(node, leaf);
+    if (time % 1000000)
+        vrrp_write_line(generation, node, leaf, "%s %" PRIu64 ".%06" PRIu64, keyword,
+                        time / 1000000, time % 1000000);
+    else if (time)
+        vrrp_write_word(generation, keyword, node, leaf);
+}
+
 void vrrp_write_word(const struct generation *generation, const char *keyword,
                      const struct lyd_node *node, const char *leaf)
 {
     const char *value = leaf_value(node, leaf);
     if (value)
-        fprintf(generation->out, "    %s %s\n", keyword, value);
+        vrrp_write_line(generation, node, leaf, "%s %s", keyword, value);
 }
 
 void vrrp_write_quoted(const struct generation *generation, const char *keyword,
@@ -35,7 +83,7 @@ void vrrp_write_quoted(const struct generation *generation, const char *keyword,
 {
     const char *value = leaf_value(node, leaf);
     if (value)
-        fprintf(generation->out, "    %s \"%s\"\n", keyword, value);
+        vrrp_write_line(generation, node, leaf, "%s \"%s\"", keyword, value);
 }
 
 /* keepalived reads a command twice, and takes octal numbers for characters in between. */
@@ -88,6 +136,7 @@ void vrrp_write_command(const struct generation *generation, const char *keyword
     const char *command = leaf_value(node, leaf);
     if (!command)
         return;
+    vrrp_mark(generation, node, leaf);
     fprintf(generation->out, "    %s \"", keyword);
     if (!generation->tried && lacks_temporary_folder(generation, node))
         fputs("/usr/bin/env -u TMPDIR ", generation->out);
@@ -122,7 +171,7 @@ void vrrp_write_flag(const struct generation *generation, const char *keyword,
                      const struct lyd_node *node, const char *leaf)
 {
     if (leaf_flag(node, leaf))
-        fprintf(generation->out, "    %s\n", keyword);
+        vrrp_write_line(generation, node, leaf, "%s", keyword);
 }
 
 void vrrp_write_words(const struct generation *generation, const struct lyd_node *node,
@@ -161,8 +210,9 @@ void vrrp_write_each(const struct generation *generation, const struct lyd_node 
         if (!vrrp_is_child(child, list))
             continue;
         if (!any)
-            fprintf(generation->out, "    %s {\n", block);
+            vrrp_write_line(generation, node, list, "%s {", block);
         any = true;
+        vrrp_mark(generation, child, NULL);
         write(generation, child);
     }
     if (any)
@@ -173,6 +223,8 @@ void vrrp_write_list(const struct generation *generation, const char *path,
                      void (*write)(const struct generation *, const struct lyd_node *))
 {
     size_t count, first = vrrp_range_of(generation, path, &count);
-    for (size_t i = first; i < first + count; i++)
+    for (size_t i = first; i < first + count; i++) {
+        vrrp_mark(generation, generation->snapshot->entries[i]->node, NULL);
         write(generation, generation->snapshot->entries[i]->node);
+    }
 }

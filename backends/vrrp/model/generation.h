@@ -55,6 +55,24 @@ const char *vrrp_ipvlan_of(const struct lyd_node *instance, char name[VRRP_INTER
  */
 size_t vrrp_range_of(const struct generation *generation, const char *path, size_t *count);
 
+/**
+ * In a text for `keepalived -t`, write a comment that names the setting of the next line, such as
+ * "# instance web preempt hold-time". A complaint about the line then finds the setting. The
+ * functions below mark their lines. Another line needs a mark, unless its keyword is the name of a
+ * leaf in its block.
+ * @param leaf A path below `node`, or NULL for the node itself.
+ */
+void vrrp_mark(const struct generation *generation, const struct lyd_node *node, const char *leaf);
+
+/** Write a line for a setting: its mark, four spaces, the formatted text, and a newline. */
+void vrrp_write_line(const struct generation *generation, const struct lyd_node *node,
+                     const char *leaf, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+
+/** Write the line 'keyword seconds' for a time of vrrp_microseconds(), unless the time is 0. */
+void vrrp_write_time(const struct generation *generation, const char *keyword,
+                     const struct lyd_node *node, const char *leaf);
+
 /** Write the line 'keyword value' if the leaf exists. */
 void vrrp_write_word(const struct generation *generation, const char *keyword,
                      const struct lyd_node *node, const char *leaf);

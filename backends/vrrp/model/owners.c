@@ -82,8 +82,9 @@ static enum outcome refuse_second(const struct owned *first, const struct owned 
     const char *name = leaf_value(lyd_parent(first->node), "name");
     char *path = lyd_path(second->node, LYD_PATH_STD, NULL, 0);
     refuse(err, TAG_INVALID_VALUE, path,
-           "The address %s is one of %s%s already: an address has one owner.", first->address,
-           name ? "the instance " : "the static addresses", name ? name : "");
+           "The address %s is one of %s%s already: an address has one owner, unless "
+           "both entries have 'shared true'.",
+           first->address, name ? "the instance " : "the static addresses", name ? name : "");
     free(path);
     return REFUSED;
 }
@@ -99,7 +100,9 @@ enum outcome vrrp_owners_check(const struct schema *schema, const struct snapsho
     if (owners.count)
         qsort(owners.owned, owners.count, sizeof(*owners.owned), compare);
     for (size_t i = 1; i < owners.count && outcome == DONE; i++)
-        if (!compare(&owners.owned[i - 1], &owners.owned[i]))
+        if (!compare(&owners.owned[i - 1], &owners.owned[i]) &&
+            !(leaf_flag(owners.owned[i - 1].node, "shared") &&
+              leaf_flag(owners.owned[i].node, "shared")))
             outcome = refuse_second(&owners.owned[i - 1], &owners.owned[i], err);
     free(owners.owned);
     return outcome;
