@@ -206,15 +206,34 @@ struct lyd_node *import_container(struct import *import, struct place place,
     return one_container(import, place, parent, name);
 }
 
+static LY_ERR new_entry(struct lyd_node *parent, const char *list, const char *first,
+                        const char *second, struct lyd_node **node)
+{
+    if (!import_is_text(first) || (second && !import_is_text(second)))
+        return LY_EVALID;
+    return second ? lyd_new_list(parent, NULL, list, 0, node, first, second)
+                  : lyd_new_list(parent, NULL, list, 0, node, first);
+}
+
+struct lyd_node *import_find_entry(struct import *import, struct lyd_node *parent, const char *list,
+                                   const char *first, const char *second)
+{
+    struct lyd_node *wanted, *found = NULL;
+    if (new_entry(parent, list, first, second, &wanted)) {
+        ly_err_clean(import->schema->ctx, NULL);
+        return NULL;
+    }
+    lyd_unlink_tree(wanted);
+    lyd_find_sibling_first(lyd_child(parent), wanted, &found);
+    lyd_free_tree(wanted);
+    return found;
+}
+
 struct lyd_node *import_entry(struct import *import, struct place place, struct lyd_node *parent,
                               const char *list, const char *first, const char *second)
 {
     struct lyd_node *node, *other;
-    LY_ERR error = LY_EVALID;
-    if (import_is_text(first) && (!second || import_is_text(second)))
-        error = second ? lyd_new_list(parent, NULL, list, 0, &node, first, second)
-                       : lyd_new_list(parent, NULL, list, 0, &node, first);
-    if (error) {
+    if (new_entry(parent, list, first, second, &node)) {
         const struct lysc_node *schema =
             lys_find_child(parent->schema, parent->schema->module, list, 0, 0, 0);
         char *why = import_explain(lysc_node_child(schema), ly_errmsg(import->schema->ctx));

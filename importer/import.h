@@ -95,6 +95,10 @@ struct lyd_node *import_container(struct import *import, struct place place,
 struct lyd_node *import_entry(struct import *import, struct place place, struct lyd_node *parent,
                               const char *list, const char *first, const char *second);
 
+/** Return the list entry with these keys, or NULL. The arguments are those of import_entry(). */
+struct lyd_node *import_find_entry(struct import *import, struct lyd_node *parent, const char *list,
+                                   const char *first, const char *second);
+
 /**
  * Set a leaf, replacing any earlier value, or add a value to a leaf-list.
  * @param path "name" or "container/name". Missing containers are created, and a name may be

@@ -78,11 +78,30 @@ void keepalived_virtual_server(struct import *import, const struct statement *al
                                const struct statement *statement);
 void keepalived_vrrp(struct import *import, const struct statement *all);
 
+/**
+ * Import a FIFO that the agent writes, with the program that reads it.
+ * @param script The statement that names the program, or NULL.
+ * @param parent, list Where the FIFO's entry goes.
+ */
+void keepalived_fifo(const struct reading *reading, const struct statement *fifo,
+                     const struct statement *script, struct lyd_node *parent, const char *list);
+
 /** Report a top-level setting that is not imported. */
 void keepalived_left(struct import *import, const struct statement *statement);
 
 /** Return whether the file makes keepalived send e-mail to anybody. */
 bool keepalived_mails(const struct statement *all);
+
+/**
+ * Import which of a virtual server's real servers cause no e-mail.
+ * @param node The virtual server's list entry.
+ */
+void keepalived_mute_reals(struct import *import, const struct statement *all,
+                           const struct statement *server, struct lyd_node *node);
+
+/** Like keepalived_mute_reals(), for a VRRP instance or sync group. */
+void keepalived_mute_vrrp(struct import *import, const struct statement *all,
+                          const struct statement *block, struct lyd_node *node);
 
 /** Import the e-mail settings. Call it after all virtual servers have been imported. */
 void keepalived_mail(struct import *import, const struct statement *all);
@@ -91,7 +110,8 @@ void keepalived_mail(struct import *import, const struct statement *all);
  * Return the real-server list entry that was imported from a statement, or NULL.
  * @param server The list entry of the virtual server to search.
  */
-struct lyd_node *keepalived_real(const struct lyd_node *server, const struct statement *statement);
+struct lyd_node *keepalived_real(struct import *import, struct lyd_node *server,
+                                 const struct statement *statement);
 
 /**
  * Import the hook scripts of a virtual server itself, and the hook scripts that all of its real
@@ -140,6 +160,9 @@ void keepalived_sync_daemon(struct import *import, struct place place, const cha
 void keepalived_checks(struct import *import, const struct statement *all,
                        const struct statement *server, const struct statement *real,
                        struct lyd_node *node);
+
+/** Import the 'regex' of a url block, with the block's regex_options. */
+void keepalived_regex(const struct reading *reading, const struct statement *statement);
 
 /** Return whether a keyword opens the block of a health check. */
 bool keepalived_is_check(const char *keyword);

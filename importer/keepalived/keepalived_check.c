@@ -2,6 +2,7 @@
  * keepalived's checks of a real server.
  */
 #include <ctype.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -94,49 +95,6 @@ static void take_status(const struct reading *reading, const struct statement *s
                     statement->words[i]);
 }
 
-/* Options of the expression become its own: "(?i)". */
-static void take_regex(const struct reading *reading, const struct statement *statement)
-{
-    static const char *const letters[][2] = {
-        {"caseless", "(?i)"},
-        {"multiline", "(?m)"},
-        {"dotall", "(?s)"},
-        {"extended", "(?x)"},
-        {"ungreedy", "(?U)"},
-        {"dupnames", "(?J)"},
-        {"utf", "(*UTF)"},
-        {"ucp", "(*UCP)"},
-        {"no_auto_capture", "(?n)"},
-        {"no_auto_possess", "(*NO_AUTO_POSSESS)"},
-        {"no_dotstar_anchor", "(*NO_DOTSTAR_ANCHOR)"},
-        {"no_start_optimize", "(*NO_START_OPT)"},
-    };
-    const struct statement *options = statement_find(reading->block, "regex_options", NULL);
-    char *head = import_text("%s", "");
-    for (size_t i = 1; options && i < options->count; i++) {
-        const char *letter = NULL;
-        for (size_t j = 0; j < sizeof(letters) / sizeof(*letters); j++)
-            if (!strcmp(options->words[i], letters[j][0]))
-                letter = letters[j][1];
-        if (!letter) {
-            import_left(reading->import, options->place,
-                        "regex_options %s: an expression cannot say it itself; write it so that it "
-                        "need not",
-                        options->words[i]);
-            continue;
-        }
-        /* Those with a star come first. */
-        char *more = letter[1] == '*' ? import_text("%s%s", letter, head)
-                                      : import_text("%s%s", head, letter);
-        free(head);
-        head = more;
-    }
-    char *regex = import_text("%s%s", head, statement->count > 1 ? statement->words[1] : "");
-    import_leaf(reading->import, statement->place, reading->node, "regex", regex);
-    free(regex);
-    free(head);
-}
-
 static void take_url(const struct reading *reading, const struct statement *statement)
 {
     static const struct keyword keywords[] = {
@@ -144,7 +102,7 @@ static void take_url(const struct reading *reading, const struct statement *stat
         {"digest", "digest"},
         {"status_code", .take = take_status},
         {"virtualhost", "virtual-host"},
-        {"regex", .take = take_regex},
+        {"regex", .take = keepalived_regex},
         {"regex_options", .why = ""},
         {"regex_no_match", "regex-no-match", "bool"},
         {"regex_min_offset", "regex-min-offset"},
@@ -153,11 +111,18 @@ static void take_url(const struct reading *reading, const struct statement *stat
         {NULL},
     };
     const struct statement *path = statement_find(statement->child, "path", NULL);
-    const char *value = statement_argument(path);
-    struct lyd_node *url = import_entry(reading->import, path ? path->place : statement->place,
-                                        reading->node, "url", value ? value : "/", NULL);
+    const char *value = path->words[1];
+    /* keepalived sends any text. Noria's paths begin with a slash, or are a proxy's URL. */
+    const bool valid = *value == '/' || (!strncmp(value, "http://", strlen("http://")) &&
+                                         strchr(value + strlen("http://"), '/'));
+    char *key = import_text("%s%s", valid ? "" : "/", value);
+    struct lyd_node *url =
+        import_entry(reading->import, path->place, reading->node, "url", key, NULL);
+    free(key);
     if (!url)
         return;
+    if (!valid)
+        import_leaf(reading->import, path->place, url, "request-target", value);
     take_keywords(reading->import, statement, url, keywords);
     if (import_find(url, "regex") || import_find(url, "digest"))
         import_leaf(reading->import, statement->place, reading->node, "max-body",
@@ -209,13 +174,19 @@ static void take_http(struct import *import, const struct source *source, struct
     take_web(import, source, node, "http");
 }
 
+static void take_password(const struct reading *reading, const struct statement *statement)
+{
+    import_secret(reading->import, statement->place, reading->node, "key-password",
+                  statement_argument(statement));
+}
+
 static void take_https(struct import *import, const struct source *source, struct lyd_node *node)
 {
     static const struct keyword keywords[] = {
         {"ca", "ca-file"},
         {"certificate", "certificate-file"},
         {"key", "key-file"},
-        {"password", .why = "a key must be without a password: openssl pkey -in KEY -out NEW"},
+        {"password", .take = take_password},
         {NULL},
     };
     take_web(import, source, node, "https");
@@ -368,26 +339,16 @@ static void take_interval(struct import *import, const struct source *source,
     const struct statement *found = statement_find(session->child, keyword, NULL);
     const char *text = statement_argument(found);
     import_number(import, found ? found->place : source->check->place, bfd, leaf,
-                  text ? strtol(text, NULL, 10) * 1000 : 10000);
+                  text ? lround(fmin(fabs(strtod(text, NULL)), 1e9) * 1000) : 10000);
 }
 
 /* What a session says and a check does not need; of VRRP's own session it is taken. */
 static const struct keyword session_keywords[] = {
-    {"neighbor_ip", .why = ""},
-    {"neighbour_ip", .why = ""},
-    {"source_ip", .why = ""},
-    {"min_rx", .why = ""},
-    {"min_tx", .why = ""},
-    {"idle_tx", .why = "a session that is down sends once a second (RFC 5880)"},
-    {"multiplier", .why = ""},
-    {"passive", .why = ""},
-    {"ttl", .why = "packets leave with 255 (RFC 5881)"},
-    {"hoplimit", .why = "packets leave with 255 (RFC 5881)"},
-    {"max_hops", .why = ""},
-    {"weight", .why = ""}, /* of VRRP */
-    {"vrrp", .why = ""},
-    {"checker", .why = ""},
-    {NULL},
+    {"neighbor_ip", .why = ""}, {"neighbour_ip", .why = ""}, {"source_ip", .why = ""},
+    {"min_rx", .why = ""},      {"min_tx", .why = ""},       {"idle_tx", .why = ""},
+    {"multiplier", .why = ""},  {"passive", .why = ""},      {"ttl", .why = ""},
+    {"hoplimit", .why = ""},    {"max_hops", .why = ""},     {"weight", .why = ""}, /* of VRRP */
+    {"vrrp", .why = ""},        {"checker", .why = ""},      {NULL},
 };
 
 static void take_bfd(struct import *import, const struct source *source, struct lyd_node *node)
@@ -405,8 +366,10 @@ static void take_bfd(struct import *import, const struct source *source, struct 
     take_keywords(import, session, node, session_keywords);
     const struct statement *passive = statement_find(session->child, "passive", NULL);
     const struct statement *hops = statement_find(session->child, "max_hops", NULL);
-    if (!take_argument(import, session, "neighbor_ip", node, "connect-address"))
-        take_argument(import, session, "neighbour_ip", node, "connect-address");
+    const struct statement *ttl = statement_find(session->child, "ttl", "hoplimit");
+    const struct statement *neighbor =
+        statement_find(session->child, "neighbor_ip", "neighbour_ip");
+    import_leaf(import, neighbor->place, node, "connect-address", neighbor->words[1]);
     take_argument(import, session, "source_ip", node, "bind-address");
     take_interval(import, source, session, "min_tx", bfd, "desired-min-tx-interval");
     take_interval(import, source, session, "min_rx", bfd, "required-min-rx-interval");
@@ -414,9 +377,15 @@ static void take_bfd(struct import *import, const struct source *source, struct 
         import_leaf(import, check->place, bfd, "local-multiplier", "5"); /* keepalived's default */
     if (passive)
         import_leaf(import, passive->place, bfd, "passive", "true");
-    if (statement_argument(hops))
-        import_number(import, hops->place, bfd, "rx-ttl",
-                      255 - strtol(statement_argument(hops), NULL, 10));
+    if (statement_find(session->child, "idle_tx", NULL))
+        take_interval(import, source, session, "idle_tx", bfd, "idle-tx-interval");
+    /* keepalived expects the neighbour to send with the same ttl. */
+    const long sent = ttl ? strtol(ttl->words[1], NULL, 10) : 255;
+    const long least = sent - (hops ? strtol(hops->words[1], NULL, 10) : 0);
+    if (ttl)
+        import_number(import, ttl->place, bfd, "tx-ttl", sent);
+    if (least != 255)
+        import_number(import, session->place, bfd, "rx-ttl", least > 0 ? least : 1);
 }
 
 /* "weight 2 reverse" */
@@ -428,16 +397,15 @@ static void take_weight(struct import *import, const struct statement *weight,
         import_leaf(import, weight->place, file, "reverse", "true");
 }
 
-/* What the file holds at first; 0 is what one stands for that is not there. */
+/* 'init_file [VALUE] [overwrite]' */
 static void take_initial(const struct reading *reading, const struct statement *statement)
 {
-    for (size_t i = 1; i < statement->count; i++)
-        if (strcmp(statement->words[i], "0")) {
-            import_left(reading->import, statement->place,
-                        "init_file: the check does not write its file; write it before noriad is "
-                        "started");
-            return;
-        }
+    for (size_t i = 1; i < statement->count; i++) {
+        const bool overwrite = !strcmp(statement->words[i], "overwrite");
+        import_leaf(reading->import, statement->place, reading->node,
+                    overwrite ? "initial-at-start" : "initial",
+                    overwrite ? "true" : statement->words[i]);
+    }
 }
 
 static void take_file(struct import *import, const struct source *source, struct lyd_node *node)
@@ -459,7 +427,7 @@ static void take_file(struct import *import, const struct source *source, struct
         import_left(import, check->place, "FILE_CHECK: there is no such track_file");
         return;
     }
-    take_keywords(import, track, node, of_file);
+    take_keywords(import, track, file, of_file);
     take_argument(import, track, "file", file, "path");
     const struct statement *weight = statement_find(check->child, "weight", NULL);
     weight = weight ? weight : statement_find(track->child, "weight", NULL);

@@ -508,18 +508,54 @@ static void correct_settings(struct statement *settings)
     }
 }
 
+/* Return whether two keywords of global_defs name the same FIFO. */
+static bool is_same_fifo(const struct statement *first, const char *one, const char *other)
+{
+    const char *a = statement_argument(statement_find(first, one, NULL));
+    const char *b = statement_argument(statement_find(first, other, NULL));
+    return a && b && !strcmp(a, b);
+}
+
+static void drop_setting(struct import *import, struct statement **first, const char *keyword,
+                         const char *why)
+{
+    const struct statement *found = statement_find(*first, keyword, NULL);
+    if (found)
+        import_left(import, found->place, "%s: %s; keepalived ignores it", keyword, why);
+    statement_drop_all(first, keyword);
+}
+
+/* Drop FIFOs and readers that keepalived ignores. */
+static void correct_fifos(struct import *import, struct statement **first)
+{
+    static const char *const fifos[][2] = {{"notify_fifo", "notify_fifo_script"},
+                                           {"vrrp_notify_fifo", "vrrp_notify_fifo_script"},
+                                           {"lvs_notify_fifo", "lvs_notify_fifo_script"}};
+    for (size_t i = 0; i < sizeof(fifos) / sizeof(*fifos); i++) {
+        if (i && is_same_fifo(*first, fifos[0][0], fifos[i][0]))
+            drop_setting(import, first, fifos[i][0], "notify_fifo has the same path");
+        if (!statement_find(*first, fifos[i][0], NULL))
+            drop_setting(import, first, fifos[i][1], "it has no FIFO");
+    }
+    if (is_same_fifo(*first, fifos[1][0], fifos[2][0]) && statement_find(*first, fifos[1][1], NULL))
+        drop_setting(import, first, fifos[2][1], "its FIFO has a reader already");
+}
+
 void keepalived_correct(struct import *import, struct statement **all)
 {
     correct_values(import, all);
-    correct_settings(merge_settings(all));
+    struct statement *settings = merge_settings(all);
+    correct_settings(settings);
     if (!import->other_node && !import->alone)
         correct_for_node(import, all);
+    if (settings)
+        correct_fifos(import, &settings->child);
     correct_ssl(import, *all);
     correct_tracked(import, all);
     correct_servers(import, all);
     correct_placed(import, all);
     correct_instances(import, all);
-    correct_owners(import, *all);
+    correct_owners(*all);
     correct_groups(import, all);
     while (*all)
         if ((*all)->left)

@@ -63,11 +63,8 @@ void correct_instances(struct import *import, struct statement **all);
  */
 void correct_own_macs(struct import *import, struct statement *instance, bool ipv6);
 
-/**
- * Drop each VRRP address that an earlier line already assigns. Also drop an instance that has no
- * address left.
- */
-void correct_owners(struct import *import, struct statement *all);
+/** Add the word "shared" to each VRRP address that several lines have. */
+void correct_owners(struct statement *all);
 
 /**
  * Correct the members of VRRP sync groups, and the tracking weights that keepalived ignores in a

@@ -91,74 +91,47 @@ static char *key_of(const struct statement *line, const char *interface)
                        IN6_IS_ADDR_LINKLOCAL(&bytes) ? device_of(line, interface) : "");
 }
 
+/* An address, and the first line that has it. */
+struct claim {
+    char *key; /* owned */
+    struct statement *line;
+};
+
 static int compare(const void *a, const void *b)
 {
-    return strcmp(a, b);
+    return strcmp(((const struct claim *)a)->key, ((const struct claim *)b)->key);
 }
 
-static void claim(struct import *import, void **owned, struct statement *block,
-                  const char *interface)
+static void free_claim(void *claim)
 {
-    for (struct statement **at = &block->child; *at;) {
-        char *key = key_of(*at, interface);
-        char *const *found = import_need(tsearch(key, owned, compare));
-        if (*found == key) {
-            at = &(*at)->next;
+    free(((struct claim *)claim)->key);
+    free(claim);
+}
+
+static void claim(void **owned, struct statement *block, const char *interface)
+{
+    for (struct statement *line = block->child; line; line = line->next) {
+        struct claim *own = import_need(malloc(sizeof(*own)));
+        *own = (struct claim){key_of(line, interface), line};
+        const struct claim *first = *(struct claim **)import_need(tsearch(own, owned, compare));
+        if (first == own)
             continue;
-        }
-        import_left(import, (*at)->place,
-                    "%s %s: an earlier line has this address, and Noria places an address once",
-                    strcmp(block->words[0], "static_ipaddress") ? "virtual-address"
-                                                                : "static-address",
-                    (*at)->words[0]);
-        statement_drop(at);
-        free(key);
+        statement_set(first->line, first->line->count, "shared");
+        statement_set(line, line->count, "shared");
+        free_claim(own);
     }
 }
 
-/* Return whether the instance has a non-empty block with this keyword. */
-static bool has_lines(const struct statement *instance, const char *keyword)
-{
-    for (const struct statement *block = instance->child; block; block = block->next)
-        if (!strcmp(block->words[0], keyword) && block->child)
-            return true;
-    return false;
-}
-
-static void claim_all(struct import *import, void **owned, struct statement *instance,
-                      const char *keyword)
-{
-    for (struct statement *block = instance->child; block; block = block->next)
-        if (!strcmp(block->words[0], keyword))
-            claim(import, owned, block, interface_of(instance));
-}
-
-/*
- * Add an instance's addresses to the set `owned`, and drop those that an earlier line already
- * assigns. If no address is left, drop the whole instance: it would lose its address family, and
- * its peers would not accept it.
- */
-static void claim_instance(struct import *import, void **owned, struct statement *instance)
-{
-    const bool had = has_lines(instance, "virtual_ipaddress");
-    claim_all(import, owned, instance, "virtual_ipaddress");
-    instance->left = had && !has_lines(instance, "virtual_ipaddress");
-    if (instance->left)
-        import_left(import, instance->place,
-                    "vrrp_instance %s: it is left out, as earlier lines have all its addresses; "
-                    "give it an address of its own",
-                    instance->words[1]);
-    else
-        claim_all(import, owned, instance, "virtual_ipaddress_excluded");
-}
-
-void correct_owners(struct import *import, struct statement *all)
+void correct_owners(struct statement *all)
 {
     void *owned = NULL;
-    for (struct statement *one = all; one; one = one->next)
+    for (struct statement *one = all; one; one = one->next) {
+        const bool instance = !one->left && !strcmp(one->words[0], "vrrp_instance");
         if (!strcmp(one->words[0], "static_ipaddress"))
-            claim(import, &owned, one, "eth0");
-        else if (!one->left && !strcmp(one->words[0], "vrrp_instance"))
-            claim_instance(import, &owned, one);
-    tdestroy(owned, free);
+            claim(&owned, one, "eth0");
+        for (struct statement *block = one->child; instance && block; block = block->next)
+            if (has_addresses(block))
+                claim(&owned, block, interface_of(one));
+    }
+    tdestroy(owned, free_claim);
 }

@@ -18,22 +18,6 @@ static bool is_digest(const char *text)
     return digits == DIGITS && !text[digits];
 }
 
-static void correct_path(struct import *import, struct statement *url)
-{
-    for (struct statement *path = url->child; path; path = path->next) {
-        if (strcmp(path->words[0], "path") != 0 || path->count < 2 || *path->words[1] == '/' ||
-            strstr(path->words[1], "://"))
-            continue;
-        char *whole = import_text("/%s", path->words[1]);
-        import_left(import, path->place,
-                    "path: keepalived sends it without a slash, which HTTP forbids; Noria asks "
-                    "for %s",
-                    whole);
-        statement_set(path, 1, whole);
-        free(whole);
-    }
-}
-
 static void correct_url(struct import *import, struct statement *url)
 {
     const struct statement *digest = statement_find(url->child, "digest", NULL);
@@ -56,7 +40,6 @@ static bool correct_web(struct import *import, struct statement *check)
         if (strcmp(now->words[0], "url") != 0) {
             at = &now->next;
         } else if (statement_argument(statement_find(now->child, "path", NULL))) {
-            correct_path(import, now);
             correct_url(import, now);
             any = true;
             at = &now->next;

@@ -389,6 +389,50 @@ static void correct_settings(struct server *server)
     correct_quorum(server);
 }
 
+/* Return whether all members of a group are single ports of one address. */
+static bool has_one_address(const struct server *server)
+{
+    const struct statement *first = server->group->child;
+    for (const struct statement *one = first; one; one = one->next)
+        if (strcmp(one->words[0], first->words[0]) != 0 || strpbrk(one->words[0], "-/"))
+            return false;
+    return first && !has_port_0(server);
+}
+
+/*
+ * With nftables_ipvs, keepalived makes one service of a group without marks. Clients notice that
+ * only with persistence: it then covers all members, and no connection changes its port. Noria's
+ * extra-port does the same for one address.
+ */
+static void correct_marked_group(struct server *server)
+{
+    struct statement *statement = server->statement;
+    const struct statement *first = server->group ? server->group->child : NULL;
+    if (!first || !keepalived_global(server->all, "nftables_ipvs") ||
+        statement_find(first, "fwmark", NULL) ||
+        !statement_find(statement->child, "persistence_timeout", NULL))
+        return;
+    if (!has_one_address(server)) {
+        import_left(server->import, statement->place,
+                    "virtual_server group %s: with nftables_ipvs, persistence covers the whole "
+                    "group, but in Noria each address and port; mark the packets yourself, and "
+                    "give the virtual server that mark",
+                    statement->words[2]);
+        return;
+    }
+    statement_set(statement, 1, first->words[0]);
+    statement_set(statement, 2, first->words[1]);
+    for (const struct statement *one = first->next; one; one = one->next)
+        statement_add(&statement->child, one->place, "extra-port", one->words[1]);
+    for (struct statement *one = statement->child; one; one = one->next) {
+        const bool real = !strcmp(one->words[0], "real_server");
+        if (real && strcmp(one->words[2], "0") != 0)
+            keep_port_of_checks(one, one->words[2]);
+        if (real || !strcmp(one->words[0], "sorry_server"))
+            statement_set(one, 2, "0");
+    }
+}
+
 static const struct statement *group_of(const struct statement *all, const char *name)
 {
     for (; all; all = all->next)
@@ -433,6 +477,7 @@ static bool correct_server(struct server *server)
     }
     correct_settings(server);
     correct_ports(server);
+    correct_marked_group(server);
     correct_checks(server->import, statement);
     return true;
 }

@@ -90,6 +90,19 @@ static void add_timeout(struct statement *script)
         statement_add(&script->child, script->place, "timeout", interval ? interval : "1");
 }
 
+/* Limit max_hops of a bfd_instance to its ttl, as keepalived does. -1 means any number of hops. */
+static void correct_hops(struct statement *session, const struct statement *neighbor)
+{
+    if (!statement_find(session->child, "ttl", "hoplimit") && strchr(neighbor->words[1], ':'))
+        statement_add(&session->child, session->place, "hoplimit", "64");
+    const char *ttl = statement_argument(statement_find(session->child, "ttl", "hoplimit"));
+    ttl = ttl ? ttl : "255";
+    for (struct statement *one = session->child; one; one = one->next)
+        if (!strcmp(one->words[0], "max_hops") &&
+            strtoul(one->words[1], NULL, 10) > strtoul(ttl, NULL, 10))
+            statement_set(one, 1, ttl);
+}
+
 /* Record the definition of something that can be tracked. Return whether it is usable. */
 static bool take_definition(struct tracking *tracking, const struct definition *definition,
                             struct statement *statement)
@@ -107,6 +120,8 @@ static bool take_definition(struct tracking *tracking, const struct definition *
     bool usable = name && statement_argument(needed);
     if (usable && !strcmp(definition->keyword, "vrrp_script"))
         add_timeout(statement);
+    if (usable && !strcmp(definition->keyword, "bfd_instance"))
+        correct_hops(statement, needed);
     if (name)
         add(tracking, definition->kind, name, usable,
             usable ? statement_find(statement->child, "weight", NULL) : NULL);

@@ -90,26 +90,44 @@ static void take_daemon(const struct reading *reading, const struct statement *s
     set_daemon(reading, statement, "backup");
 }
 
-/* 'lvs_notify_fifo PATH [USER [GROUP]]' */
+/* 'KEYWORD PATH [USER [GROUP]]'. The reader's user gets the FIFO, which only its owner can open. */
+void keepalived_fifo(const struct reading *reading, const struct statement *fifo,
+                     const struct statement *script, struct lyd_node *parent, const char *list)
+{
+    struct import *import = reading->import;
+    const char *path = statement_argument(fifo);
+    const struct account owner = {account_of_hook(reading->all, script ? script : fifo).user, NULL};
+    struct lyd_node *node = import_entry(import, fifo->place, parent, list, path ? path : "", NULL);
+    if (!node)
+        return;
+    if (strcmp(owner.user, "root") != 0)
+        import_leaf(import, fifo->place, node, "user", owner.user);
+    if (fifo->count > 3 && !script)
+        import_left(import, fifo->place, "%s: it is of the group of its user", fifo->words[0]);
+    char *command = script ? account_command(import, reading->all, script, owner) : NULL;
+    if (command)
+        import_leaf(import, script->place, node, "script", command);
+    free(command);
+}
+
+/* lvs_notify_fifo, or notify_fifo. With VRRP, keepalived starts the reader of the latter. */
 static void take_fifo(const struct reading *reading, const struct statement *statement)
 {
-    const char *path = statement_argument(statement);
-    struct import *import = reading->import;
-    struct lyd_node *engine =
-        import_container(import, statement->place, NULL, "noria-health:health-engine");
-    struct lyd_node *fifo =
-        import_entry(import, statement->place, engine, "notify-fifo", path ? path : "", NULL);
-    if (fifo && statement->count > 2)
-        import_leaf(import, statement->place, fifo, "user", statement->words[2]);
-    if (fifo && statement->count > 3)
-        import_left(import, statement->place, "%s: it is of the group of its user",
-                    statement->words[0]);
+    const bool own = !strcmp(statement->words[0], "lvs_notify_fifo");
+    const struct statement *script =
+        keepalived_global(reading->all, own ? "lvs_notify_fifo_script" : "notify_fifo_script");
+    if (!own && statement_find(reading->all, "vrrp_instance", NULL))
+        script = NULL;
+    keepalived_fifo(
+        reading, statement, script,
+        import_container(reading->import, statement->place, NULL, "noria-health:health-engine"),
+        "notify-fifo");
 }
 
 #define PROCESS "of keepalived's processes; Nice= and the like of noriad.service are Noria's"
 #define SNMP "configure Noria's own SNMP agent (docs/snmp.md)"
 #define DBUS "subscribe to Noria's notifications; it has no D-Bus"
-#define MARKS "for very many addresses, mark their packets and give the group the mark"
+#define MARKS "Noria chooses its marks and their place in the packet filter itself"
 #define FILES "of the reading of keepalived's files; noriad --check tries one before it holds"
 #define RELOAD "a commit is tried as a whole before it holds; who wants a time commits then"
 #define BUFFERS "Noria's own sockets need no such setting"
@@ -131,10 +149,9 @@ static const struct keyword global[] = {
     {"email_faults", .why = "let the recipient have the alarms, too (docs/health.md)"},
     {"checker_log_all_failures", .why = ""},
     {"lvs_notify_fifo", .take = take_fifo},
-    {"lvs_notify_fifo_script", .why = "start it beside noriad, and name its FIFO"},
-    {"rs_init_notifies", .why = ""}, /* the first verdict is told, too */
-    {"fifo_write_vrrp_states_on_reload", .why = "a commit changes no state of VRRP's others"},
-    {"vrrp_notify_priority_changes", .why = "read effective-priority of the instance instead"},
+    {"lvs_notify_fifo_script", .why = ""},
+    {"rs_init_notifies", .why = ""},             /* the first verdict is told, too */
+    {"vrrp_notify_priority_changes", .why = ""}, /* the FIFOs always get them */
     {"process_names", .why = PROCESS},
     {"process_name", .why = PROCESS},
     {"vrrp_process_name", .why = PROCESS},
@@ -164,7 +181,7 @@ static const struct keyword global[] = {
                          "(docs/directors.md)"},
     {"lvs_flush_on_stop",
      .why = "Noria leaves the table as it is when it ends; ipvsadm -C clears it"},
-    {"nftables_ipvs", .why = MARKS},
+    {"nftables_ipvs", .why = ""},
     {"nftables_ipvs_priority", .why = MARKS},
     {"nftables_ipvs_start_fwmark", .why = MARKS},
     {"nftables_counters", .why = PACKETS},

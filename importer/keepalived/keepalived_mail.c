@@ -8,11 +8,35 @@
 
 #define RECIPIENT "keepalived"
 
-/* The first that is said decides. */
-static bool is_on(const struct statement *own, const struct statement *of_kind,
-                  const struct statement *of_all, bool otherwise)
+/*
+ * Return whether keepalived sends e-mail about a block. The block's own smtp_alert decides, then
+ * that of its kind, then the global one. A real server does not inherit from its virtual server,
+ * and is the only block that is on by default.
+ */
+static bool is_told(const struct statement *all, const struct statement *block)
 {
-    return statement_on(own, statement_on(of_kind, statement_on(of_all, otherwise)));
+    const bool vrrp = !strncmp(block->words[0], "vrrp_", strlen("vrrp_"));
+    const bool of_all =
+        statement_on(keepalived_global(all, "smtp_alert"), !strcmp(block->words[0], "real_server"));
+    const bool of_kind = statement_on(
+        keepalived_global(all, vrrp ? "smtp_alert_vrrp" : "smtp_alert_checker"), of_all);
+    return statement_on(statement_find(block->child, "smtp_alert", NULL), of_kind);
+}
+
+/* Return whether a list has a block with this keyword whose is_told() is `told`. */
+static bool has(const struct statement *all, const struct statement *first, const char *keyword,
+                bool told)
+{
+    for (const struct statement *one = first; one; one = one->next)
+        if (strcmp(one->words[0], keyword) ? has(all, one->child, keyword, told)
+                                           : one->rule && is_told(all, one) == told)
+            return true;
+    return false;
+}
+
+static bool tells_of_vrrp(const struct statement *all)
+{
+    return has(all, all, "vrrp_instance", true) || has(all, all, "vrrp_sync_group", true);
 }
 
 static void set_transport(struct import *import, const struct statement *all, struct lyd_node *mail)
@@ -20,13 +44,9 @@ static void set_transport(struct import *import, const struct statement *all, st
     const struct statement *server = keepalived_global(all, "smtp_server");
     const struct statement *helo = keepalived_global(all, "smtp_helo_name");
     const struct statement *timeout = keepalived_global(all, "smtp_connect_timeout");
-    struct place place =
-        server ? server->place : keepalived_global(all, "notification_email")->place;
-    /* Without one keepalived talks to its own node. */
-    import_leaf(import, place, mail, "smtp/server",
-                server ? statement_argument(server) : "127.0.0.1");
-    if (server && server->count > 2)
-        import_leaf(import, place, mail, "smtp/port", server->words[2]);
+    import_leaf(import, server->place, mail, "smtp/server", statement_argument(server));
+    if (server->count > 2)
+        import_leaf(import, server->place, mail, "smtp/port", server->words[2]);
     if (helo)
         import_leaf(import, helo->place, mail, "smtp/helo-name", statement_argument(helo));
     if (timeout)
@@ -60,59 +80,64 @@ static const char *name_of(const struct import *import, const struct statement *
     return NULL;
 }
 
-/*
- * Of virtual servers keepalived tells unless it is told not to. Where it tells of some alone, their
- * names are what is asked for.
- */
-static void set_servers(struct import *import, const struct statement *all,
-                        struct lyd_node *recipient)
+static struct lyd_node *add_recipient(struct import *import, const struct statement *email,
+                                      const char *name, const char *event)
 {
-    const struct statement *of_kind = keepalived_global(all, "smtp_alert_checker"), *one;
-    const struct statement *of_all = keepalived_global(all, "smtp_alert");
-    struct place place = ((const struct place *)recipient->priv)[0];
-    size_t on = 0, off = 0;
-    for (int round = 0; round < 2; round++) {
-        for (one = all; one; one = one->next) {
-            if (strcmp(one->words[0], "virtual_server"))
-                continue;
-            bool told =
-                is_on(statement_find(one->child, "smtp_alert", NULL), of_kind, of_all, true);
-            const char *name = told && round ? name_of(import, one) : NULL;
-            on += told && !round;
-            off += !told && !round;
-            if (name && off)
-                import_leaf(import, one->place, recipient, "virtual-server", name);
-        }
+    struct lyd_node *mail = import_container(import, email->place, NULL, "noria-mail:mail");
+    struct lyd_node *recipient = import_find_entry(import, mail, "recipient", name, NULL);
+    if (!recipient) {
+        recipient = import_entry(import, email->place, mail, "recipient", name, NULL);
+        set_addresses(import, email, recipient);
     }
-    if (!on)
-        return;
-    import_leaf(import, place, recipient, "event", "real-server");
-    import_leaf(import, place, recipient, "event", "quorum");
+    import_leaf(import, email->place, recipient, "event", event);
+    return recipient;
 }
 
-/* Of VRRP it tells where it is told to. */
-static void set_vrrp(struct import *import, const struct statement *all, struct lyd_node *recipient)
+/* If only some quorums cause e-mail, a second recipient names their virtual servers. */
+static void add_quorums(struct import *import, const struct statement *all,
+                        const struct statement *email)
 {
-    const struct statement *of_kind = keepalived_global(all, "smtp_alert_vrrp");
-    const struct statement *of_all = keepalived_global(all, "smtp_alert"), *one;
-    const struct statement *faults = keepalived_global(all, "no_email_faults");
-    for (one = all; one; one = one->next)
-        if ((!strcmp(one->words[0], "vrrp_instance") ||
-             !strcmp(one->words[0], "vrrp_sync_group")) &&
-            is_on(statement_find(one->child, "smtp_alert", NULL), of_kind, of_all, false)) {
-            import_leaf(import, one->place, recipient, "event", "vrrp");
-            if (faults)
-                import_left(import, faults->place,
-                            "no_email_faults: of VRRP every state is told, or none; leave vrrp out "
-                            "of the recipient's events");
-            return;
-        }
+    const bool some = has(all, all, "virtual_server", false);
+    struct lyd_node *recipient =
+        add_recipient(import, email, some ? RECIPIENT "-quorum" : RECIPIENT, "quorum");
+    for (const struct statement *one = all; some && one; one = one->next)
+        if (!strcmp(one->words[0], "virtual_server") && is_told(all, one))
+            import_leaf(import, one->place, recipient, "virtual-server", name_of(import, one));
+}
+
+static bool has_recipients(const struct statement *all)
+{
+    const struct statement *email = keepalived_global(all, "notification_email");
+    return email && (email->child || email->count > 1);
 }
 
 bool keepalived_mails(const struct statement *all)
 {
-    const struct statement *email = keepalived_global(all, "notification_email");
-    return email && (email->child || email->count > 1);
+    return has_recipients(all) && statement_argument(keepalived_global(all, "smtp_server"));
+}
+
+void keepalived_mute_reals(struct import *import, const struct statement *all,
+                           const struct statement *server, struct lyd_node *node)
+{
+    if (!keepalived_mails(all) || !import_find(node, "health") ||
+        !has(all, server->child, "real_server", false) || !has(all, all, "real_server", true))
+        return;
+    for (const struct statement *one = server->child; one; one = one->next) {
+        struct lyd_node *real = keepalived_real(import, node, one);
+        if (real && !is_told(all, one))
+            import_leaf(import, one->place, real, "noria-health:health/mail", "false");
+    }
+}
+
+void keepalived_mute_vrrp(struct import *import, const struct statement *all,
+                          const struct statement *block, struct lyd_node *node)
+{
+    if (!keepalived_mails(all))
+        return;
+    if (!is_told(all, block) && tells_of_vrrp(all))
+        import_leaf(import, block->place, node, "mail", "none");
+    else if (is_told(all, block) && keepalived_global(all, "no_email_faults"))
+        import_leaf(import, block->place, node, "mail", "except-fault");
 }
 
 void keepalived_mail(struct import *import, const struct statement *all)
@@ -120,22 +145,23 @@ void keepalived_mail(struct import *import, const struct statement *all)
     const struct statement *email = keepalived_global(all, "notification_email");
     const struct statement *from = keepalived_global(all, "notification_email_from");
     const struct statement *node = keepalived_global(all, "router_id");
-    if (!keepalived_mails(all))
+    if (!has_recipients(all))
         return;
-    struct lyd_node *mail = import_container(import, email->place, NULL, "noria-mail:mail");
-    struct lyd_node *recipient =
-        import_entry(import, email->place, mail, "recipient", RECIPIENT, NULL);
-    if (!recipient)
-        return;
-    set_addresses(import, email, recipient);
-    set_servers(import, all, recipient);
-    set_vrrp(import, all, recipient);
-    /* Nothing asked for would mean the usual. */
-    if (!import_find(recipient, "event")) {
-        import_left(import, email->place, "notification_email: nothing is to be told to it");
-        lyd_free_tree(recipient);
+    const bool reals = has(all, all, "real_server", true), vrrp = tells_of_vrrp(all);
+    const bool quorums = has(all, all, "virtual_server", true);
+    if (!keepalived_mails(all) || !(reals || quorums || vrrp)) {
+        import_left(import, email->place, "notification_email: %s",
+                    keepalived_mails(all) ? "nothing is to be told to it"
+                                          : "keepalived sends no e-mail without smtp_server");
         return;
     }
+    if (reals)
+        add_recipient(import, email, RECIPIENT, "real-server");
+    if (quorums)
+        add_quorums(import, all, email);
+    if (vrrp)
+        add_recipient(import, email, RECIPIENT, "vrrp");
+    struct lyd_node *mail = import_container(import, email->place, NULL, "noria-mail:mail");
     if (from)
         import_leaf(import, from->place, mail, "from", statement_argument(from));
     if (statement_argument(node))

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "importer/keepalived/keepalived_correct.h"
+
 /* A word of ip(8) and its leaf. */
 struct word {
     const char *name, *leaf;
@@ -28,6 +30,7 @@ static const struct word address_words[] = {{"dev", "interface"},
                                             {"mngtmpaddr", "manage-temporary", TRUE},
                                             {"autojoin", "autojoin", TRUE},
                                             {"use_vmac", "own-mac", TRUE},
+                                            {"shared", "shared", TRUE}, /* by correct_owners() */
                                             {"no_track", "no-track", TRUE},
                                             {NULL}};
 
@@ -150,6 +153,26 @@ static bool take_word(struct import *import, const struct statement *line, size_
     return taken;
 }
 
+/*
+ * Add an entry to a list. If the list has the key already, add the entry to the list `further` of
+ * the earlier one.
+ */
+static struct lyd_node *add_entry(struct import *import, struct place place,
+                                  struct lyd_node *parent, const char *list, const char *key,
+                                  const char *further)
+{
+    struct lyd_node *first = import_find_entry(import, parent, list, key, NULL);
+    char number[24];
+    if (!first)
+        return import_entry(import, place, parent, list, key, NULL);
+    const struct lyd_node *last = lyd_child(first)->prev; /* the list is the entry's last node */
+    snprintf(number, sizeof(number), "%lu",
+             strcmp(LYD_NAME(last), further)
+                 ? 1
+                 : strtoul(lyd_get_value(lyd_child(last)), NULL, 10) + 1);
+    return import_entry(import, place, first, further, number, NULL);
+}
+
 /* Addresses. */
 
 static bool take_broadcast(struct import *import, const struct statement *line, size_t *at,
@@ -167,6 +190,15 @@ static void take_address(struct import *import, const struct statement *line,
 {
     const char *text = line->words[0], *slash = strchr(text, '/');
     char *address = import_text("%.*s", (int)strcspn(text, "/"), text);
+    if (!strcmp(list, "virtual-address") && statement_value(line, "dev") &&
+        import_find_entry(import, parent, list, address, NULL)) {
+        import_left(
+            import, line->place,
+            "%s: the instance has it already, so it becomes an excluded-address; move it "
+            "to virtual_ipaddress_excluded on all nodes, as their advertisements must agree",
+            text);
+        list = "excluded-address";
+    }
     struct lyd_node *node = import_entry(import, line->place, parent, list, address, NULL);
     bool understood = node != NULL;
     if (node && slash)
@@ -280,7 +312,8 @@ static void take_route(struct import *import, const struct statement *line, stru
         return;
     }
     char *destination = prefix_of(line->words[at], gateway);
-    struct lyd_node *node = import_entry(import, line->place, parent, list, destination, NULL);
+    struct lyd_node *node =
+        add_entry(import, line->place, parent, list, destination, "further-route");
     if (node && !take_route_words(import, line, at, node)) {
         import_left(import, line->place, "%s %s: left out whole", block, destination);
         lyd_free_tree(node);
@@ -334,7 +367,8 @@ static void take_rule(struct import *import, const struct statement *line, struc
                     block);
         return;
     }
-    struct lyd_node *node = import_entry(import, line->place, parent, list, preference, NULL);
+    struct lyd_node *node =
+        add_entry(import, line->place, parent, list, preference, "further-rule");
     bool understood = node != NULL;
     for (size_t i = 0; i < line->count && understood; i++) {
         if (is_preference(line->words[i]))

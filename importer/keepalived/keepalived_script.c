@@ -99,17 +99,15 @@ void keepalived_scripts(struct import *import, const struct statement *all,
         take_hook(&hooks, scripts[i].script, scripts[i].leaf, node);
 }
 
-struct lyd_node *keepalived_real(const struct lyd_node *server, const struct statement *statement)
+struct lyd_node *keepalived_real(struct import *import, struct lyd_node *server,
+                                 const struct statement *statement)
 {
-    struct lyd_node *real;
-    LY_LIST_FOR(lyd_child(server), real)
-    {
-        const struct place *place = real->priv;
-        if (!strcmp(real->schema->name, "real-server") && place &&
-            place->file == statement->place.file && place->line == statement->place.line)
-            return real;
-    }
-    return NULL;
+    if (strcmp(statement->words[0], "real_server") != 0 || statement->count < 3)
+        return NULL;
+    struct lyd_node *real =
+        import_find_entry(import, server, "real-server", statement->words[1], statement->words[2]);
+    const struct place place = import_place(real); /* a second line with its keys is left out */
+    return place.file == statement->place.file && place.line == statement->place.line ? real : NULL;
 }
 
 void keepalived_own_scripts(struct import *import, const struct statement *all,
@@ -119,8 +117,7 @@ void keepalived_own_scripts(struct import *import, const struct statement *all,
                                             {"notify_down", "notify-down"}};
     const struct hooks hooks = {import, all, node, choose_user(all, server)};
     for (const struct statement *one = server->child; one; one = one->next) {
-        struct lyd_node *real =
-            strcmp(one->words[0], "real_server") ? NULL : keepalived_real(node, one);
+        struct lyd_node *real = keepalived_real(import, node, one);
         for (size_t i = 0; real && i < 2; i++) {
             const struct statement *own = statement_find(one->child, leaves[i][0], NULL);
             if (own && !common_script(server, leaves[i][0]))

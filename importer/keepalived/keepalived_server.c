@@ -115,7 +115,7 @@ static const struct keyword real_keywords[] = {
     {"lthreshold", "lower-threshold"},
     {"notify_up", .why = ""},
     {"notify_down", .why = ""},
-    {"smtp_alert", .why = "a recipient chooses virtual servers (/mail/recipient/virtual-server)"},
+    {"smtp_alert", .why = ""},
     {"snmp_name", "description"},
     {"inhibit_on_failure", .why = ""},
     {"alpha", .why = ""},
@@ -193,6 +193,7 @@ static const struct keyword server_keywords[] = {
     {"omega", .why = ""},
     {"smtp_alert", .why = ""},
     {"ha_suspend", .why = ""},
+    {"extra-port", "extra-port"}, /* by correct_marked_group() */
     {NULL},
 };
 
@@ -235,7 +236,7 @@ static void set_inhibit(struct import *import, const struct statement *server,
                                           ? NULL
                                           : statement_find(one->child, "inhibit_on_failure", NULL);
         struct lyd_node *real =
-            own && statement_on(own, false) != of_all ? keepalived_real(node, one) : NULL;
+            own && statement_on(own, false) != of_all ? keepalived_real(import, node, one) : NULL;
         if (!real)
             continue;
         struct lyd_node *its = import_container(import, own->place, real, "noria-health:health");
@@ -491,5 +492,6 @@ void keepalived_virtual_server(struct import *import, const struct statement *al
     share_checks(import, node);
     set_inhibit(import, statement, node);
     keepalived_own_scripts(import, all, statement, node);
+    keepalived_mute_reals(import, all, statement, node);
     service_take_out_portless(import, node);
 }

@@ -175,6 +175,17 @@ static void take_extra(const struct reading *reading, const struct statement *st
                         "gratuitous-arp/extra-interval", statement->words[i]);
 }
 
+static void take_no_peer(const struct reading *reading, const struct statement *statement)
+{
+    const struct statement *peers = statement_find(reading->block, "unicast_peer", NULL);
+    if (peers && peers->child)
+        return;
+    import_left(reading->import, statement->place,
+                "unicast_fault_no_peer: keepalived keeps the instance in its fault state, so it is "
+                "not enabled; add a peer before you enable it");
+    import_leaf(reading->import, statement->place, reading->node, "enabled", "false");
+}
+
 static void take_placed(const struct reading *reading, const struct statement *statement)
 {
     keepalived_place(reading->import, reading->node, NULL, statement);
@@ -200,7 +211,7 @@ static const struct keyword instance_keywords[] = {
     {"mcast_dst_ip", "multicast-destination"},
     {"unicast_ttl", "unicast-ttl"},
     {"check_unicast_src", "check-unicast-source", "bool"},
-    {"unicast_fault_no_peer", .why = "an instance without peers speaks multicast"},
+    {"unicast_fault_no_peer", .take = take_no_peer},
     {"old_unicast_checksum", .take = take_checksum},
     {"use_vmac_addr", "virtual-mac/for-addresses", "true"},
     {"use_ipvlan", .take = take_ipvlan},
@@ -210,7 +221,7 @@ static const struct keyword instance_keywords[] = {
     {"notify_master_rx_lower_pri", .take = take_rival},
     {"nopreempt", "preempt/enabled", "false"},
     {"preempt", "preempt/enabled", "true"},
-    {"preempt_delay", .take = keepalived_vrrp_whole},
+    {"preempt_delay", .take = keepalived_vrrp_delay},
     {"accept", "accept-mode", "true"},
     {"no_accept", "accept-mode", "false"},
     {"down_timer_adverts", "down-timer-advertisements"},
@@ -285,6 +296,7 @@ static void take_instance(struct import *import, const struct statement *all,
         import_leaf(import, statement->place, node, "address-family", "ipv6");
     reading.block = statement->child;
     keywords_take(&reading, instance_keywords);
+    keepalived_mute_vrrp(import, all, statement, node);
     choose_id_space(import, node);
 }
 
@@ -317,6 +329,7 @@ static void take_group(struct import *import, const struct statement *all,
     struct reading reading = {
         .import = import, .all = all, .node = node, .block = statement->child};
     keywords_take(&reading, group_keywords);
+    keepalived_mute_vrrp(import, all, statement, node);
 }
 
 /* All of it. */

@@ -46,4 +46,7 @@ void keepalived_vrrp_track(const struct reading *reading, const struct statement
 void keepalived_vrrp_tracked(struct import *import, const struct statement *all,
                              const struct statement *statement, struct lyd_node *vrrp);
 
+/** Import preempt_delay or vrrp_startup_delay as whole seconds and their fraction. */
+void keepalived_vrrp_delay(const struct reading *reading, const struct statement *statement);
+
 #endif

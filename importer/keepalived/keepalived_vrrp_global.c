@@ -8,6 +8,8 @@
 #include "importer/keepalived/keepalived_place.h"
 #include "importer/keepalived/keepalived_vrrp.h"
 
+#define NO_INSTANCE "Noria runs keepalived only for a vrrp_instance; "
+
 static bool add(const struct reading *reading, const struct statement *statement, const char *leaf,
                 const char *value)
 {
@@ -16,27 +18,25 @@ static bool add(const struct reading *reading, const struct statement *statement
 
 /* Settings. */
 
-/* The agent's keepalived runs only VRRP, so its notify_fifo can stand for vrrp_notify_fifo. */
+/*
+ * The agent's keepalived runs only VRRP, so its notify_fifo can stand for vrrp_notify_fifo. If the
+ * file has both, the agent writes the second one.
+ */
 static bool is_second_fifo(const struct statement *all, const struct statement *statement)
 {
     return !strncmp(statement->words[0], "vrrp_notify_fifo", strlen("vrrp_notify_fifo")) &&
            keepalived_global(all, "notify_fifo");
 }
 
-static bool keeps_fifo(const struct reading *reading, const struct statement *statement)
-{
-    if (!is_second_fifo(reading->all, statement))
-        return true;
-    import_left(reading->import, statement->place,
-                "%s: Noria's VRRP writes to one FIFO; read its lines from notify_fifo",
-                statement->words[0]);
-    return false;
-}
-
 static void take_fifo(const struct reading *reading, const struct statement *statement)
 {
-    if (!keeps_fifo(reading, statement) ||
-        !add(reading, statement, "notify-fifo", statement_argument(statement)))
+    if (is_second_fifo(reading->all, statement)) {
+        keepalived_fifo(reading, statement,
+                        keepalived_global(reading->all, "vrrp_notify_fifo_script"), reading->node,
+                        "further-fifo");
+        return;
+    }
+    if (!add(reading, statement, "notify-fifo", statement_argument(statement)))
         return;
     const char *path = statement->words[1];
     const char *user = account_of_hook(reading->all, statement).user;
@@ -50,7 +50,7 @@ static void take_fifo(const struct reading *reading, const struct statement *sta
 static void take_hook(const struct reading *reading, const struct statement *statement)
 {
     const char *keyword = statement->words[0];
-    if (keeps_fifo(reading, statement))
+    if (!is_second_fifo(reading->all, statement))
         keepalived_vrrp_command(reading, statement,
                                 !strcmp(keyword, "startup_script")    ? "startup-script"
                                 : !strcmp(keyword, "shutdown_script") ? "shutdown-script"
@@ -101,7 +101,8 @@ static const struct keyword settings[] = {
     {"vrrp_notify_fifo", .take = take_fifo},
     {"vrrp_notify_fifo_script", .take = take_hook},
     {"vrrp_strict", "strict", "bool"},
-    {"vrrp_startup_delay", .take = keepalived_vrrp_whole},
+    {"vrrp_startup_delay", .take = keepalived_vrrp_delay},
+    {"fifo_write_vrrp_states_on_reload", "states-on-reload", "true"},
     {"vrrp_mcast_group4", "multicast-group"},
     {"vrrp_mcast_group6", "multicast-group-ipv6"},
     {"log_unknown_vrids", "log-unknown-routers", "true"},
@@ -150,7 +151,8 @@ bool keepalived_vrrp_is_global(const char *keyword)
 /* Whether a setting says something without VRRP, too. */
 static bool is_of_others(const struct statement *all, const char *name)
 {
-    return !strcmp(name, "notify_fifo") || (!strcmp(name, "router_id") && keepalived_mails(all));
+    return !strcmp(name, "notify_fifo") || !strcmp(name, "notify_fifo_script") ||
+           (!strcmp(name, "router_id") && keepalived_mails(all));
 }
 
 static void take_setting(const struct reading *reading, const struct statement *statement,
@@ -165,8 +167,10 @@ static void take_setting(const struct reading *reading, const struct statement *
         keywords_take(&single, settings);
     else if (setting && !(setting->why && !*setting->why) &&
              !is_of_others(reading->all, setting->name))
-        import_left(reading->import, statement->place,
-                    "%s: there is no VRRP that it would be about", setting->name);
+        import_left(reading->import, statement->place, "%s: %s", setting->name,
+                    strstr(setting->name, "_script") ? NO_INSTANCE
+                        "let a systemd unit run the script"
+                                                     : "there is no VRRP that it would be about");
 }
 
 /* Blocks. */
@@ -341,7 +345,9 @@ void keepalived_vrrp_globals(struct import *import, const struct statement *all,
         if (is_block(one->words[0]) && wanted)
             take_block(&reading, one, interface ? interface : "eth0", &groups);
         else if (is_block(one->words[0]))
-            import_left(import, one->place, "%s: there is no VRRP that it would be about",
-                        one->words[0]);
+            import_left(import, one->place, "%s: %s", one->words[0],
+                        strstr(one->words[0], "static_")
+                            ? NO_INSTANCE "put it into the node's network configuration"
+                            : "there is no VRRP that it would be about");
     }
 }

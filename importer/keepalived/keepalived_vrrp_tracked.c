@@ -75,16 +75,29 @@ void keepalived_vrrp_scaled(const struct reading *reading, const struct statemen
 
 void keepalived_vrrp_whole(const struct reading *reading, const struct statement *statement)
 {
-    static const char *const leaves[][2] = {{"vrrp_startup_delay", "startup-delay"},
-                                            {"interval", "interval"},
+    static const char *const leaves[][2] = {{"interval", "interval"},
                                             {"timeout", "timeout"},
-                                            {"preempt_delay", "preempt/hold-time"},
                                             {"min_rx", "min-receive"},
                                             {"min_tx", "min-transmit"},
                                             {"idle_tx", "idle-transmit"}};
     for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++)
         if (!strcmp(statement->words[0], leaves[i][0]))
             keepalived_vrrp_scaled(reading, statement, leaves[i][1], 1);
+}
+
+void keepalived_vrrp_delay(const struct reading *reading, const struct statement *statement)
+{
+    const char *leaf =
+        strcmp(statement->words[0], "preempt_delay") ? "startup-delay" : "preempt/hold-time";
+    const char *point = strchr(statement->words[1], '.');
+    char *name = import_text("%s-fraction", leaf),
+         *fraction = import_text("0%s", point ? point : "");
+    if (import_number(reading->import, statement->place, reading->node, leaf,
+                      strtol(statement->words[1], NULL, 10)) &&
+        (point || !lyd_find_path(reading->node, name, 0, NULL)))
+        import_leaf(reading->import, statement->place, reading->node, name, fraction);
+    free(fraction);
+    free(name);
 }
 
 /* Scripts, files, processes, sessions. */
@@ -227,6 +240,35 @@ void keepalived_vrrp_track(const struct reading *reading, const struct statement
                 take_tracked(reading, &tracked[i], one);
 }
 
+/* Return whether a block with this keyword, at any depth, has the line 'NAME' or 'name NAME'. */
+static bool names(const struct statement *first, const char *block, const char *name)
+{
+    for (const struct statement *one = first; one; one = one->next) {
+        const bool own = !strcmp(one->words[0], block);
+        for (const struct statement *line = one->child; own && line; line = line->next)
+            if (!strcmp(line->words[line->rule && line->count > 1], name))
+                return true;
+        if (!own && names(one->child, block, name))
+            return true;
+    }
+    return false;
+}
+
+/* Return whether only checks use a BFD session. keepalived would take BFD's port from them. */
+static bool is_of_checks(struct import *import, const struct statement *all,
+                         const struct statement *session)
+{
+    if (!names(all, "BFD_CHECK", session->words[1]))
+        return false;
+    if (!names(all, "track_bfd", session->words[1]))
+        return true;
+    import_left(import, session->place,
+                "bfd_instance %s: VRRP and the checks cannot both speak BFD on one node; let the "
+                "instance track the virtual server, and delete the bfd-session",
+                session->words[1]);
+    return false;
+}
+
 void keepalived_vrrp_tracked(struct import *import, const struct statement *all,
                              const struct statement *statement, struct lyd_node *vrrp)
 {
@@ -241,6 +283,8 @@ void keepalived_vrrp_tracked(struct import *import, const struct statement *all,
         {"track_process", "process", process_keywords},
         {"bfd_instance", "bfd-session", bfd_keywords},
     };
+    if (!strcmp(statement->words[0], "bfd_instance") && is_of_checks(import, all, statement))
+        return;
     for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
         if (strcmp(statement->words[0], kinds[i].keyword))
             continue;

@@ -26,7 +26,8 @@ vrrp_garp_interval 0|vrrp_garp_interval 0.01
 vrrp_gna_interval 0|vrrp_gna_interval 0.001
 vrrp_mcast_group4 224.0.0.19|vrrp_mcast_group4 192.0.2.19
 vrrp_mcast_group6 ff02::13
-vrrp_startup_delay 5
+vrrp_startup_delay 5|vrrp_startup_delay 0.25|vrrp_startup_delay 5.000001
+fifo_write_vrrp_states_on_reload
 vrrp_rx_bufs_policy MTU|vrrp_rx_bufs_policy ADVERT;vrrp_rx_bufs_multiplier 4
 max_auto_priority 20|max_auto_priority|max_auto_priority -1
 2script_user root|script_user root;enable_script_security|script_user nobody|script_user bin daemon
@@ -55,7 +56,7 @@ BFD = """
 2source_ip 192.0.2.1
 2min_rx 50;min_tx 60|idle_tx 2000
 2weight 9|weight -9 reverse
-max_hops 3|ttl 9
+2max_hops 3|ttl 9|max_hops -1|ttl 9;max_hops 20
 passive
 """
 
@@ -74,7 +75,7 @@ INSTANCE = """
 7priority 100|priority 150|priority 255|priority 1
 3advert_int 2|advert_int 0.5|advert_int 1.234
 2nopreempt|preempt
-2preempt_delay 10|preempt_delay 0
+2preempt_delay 10|preempt_delay 0|preempt_delay 0.5|preempt_delay 2.75
 2accept|no_accept|accept;no_accept|no_accept;accept
 strict_mode|strict_mode off
 2authentication {;auth_type PASS;auth_pass ü1234567;}|authentication {;auth_type AH;auth_pass x;}
@@ -100,6 +101,7 @@ kernel_rx_buf_size 65536
 linkbeat_use_polling
 notify_deleted
 virtual_ipaddress_excluded {;192.0.2.20@N;2001:db8:1::@N/64;}
+virtual_ipaddress_excluded {;198.51.100.9 dev eth1;}|virtual_ipaddress_excluded {;192.0.2.11;}
 """
 
 IPV4 = """
@@ -136,6 +138,8 @@ default via 192.0.2.254 table @N|any dev eth0 table @N|src 192.0.2.1 10.0.0.@N d
 10.3@N.0.0/16 dev eth1 protocol static|10.3@N.0.0/16 dev eth1 protocol static no_track
 10.4@N.0.0/16 dev eth1 metric 5 scope link mtu lock 1400|mtu lock 1400 10.4@N.0.0/16 dev eth1
 2001:db8:@N::/48 dev eth0|default6 dev eth0 metric @N|10.5@N.0.0/16 via 2001:db8::fe
+2to 10.@N.0.0/16 dev eth1 metric 7|to 10.@N.0.0/16 dev eth1 table 9;10.@N.0.0/16 dev eth0 tos 16
+10.@N.0.0/16 via 192.0.2.252 dev eth0|default via 192.0.2.253 metric 9
 """
 
 RULES = """
@@ -143,6 +147,7 @@ from 10.@N.0.0/16 table 5|from 10.0.0.@N lookup 5|from all to 10.@N.0.0/16 table
 fwmark 0x1@N/0xff table 6 order 10@N|iif eth1 prohibit priority 10@N|iif eth1 type blackhole
 to 2001:db8::@N table 7 preference 20@N|from 10.0.0.0/8 to 2001:db8::/32 table 7 order 20@N
 oif eth1 table 8 protocol 4|oif eth1 table 8 protocol 4 no_track|oif eth1 table 8 pref 30@N
+2to 10.9.0.0/16 table 9 preference 10@N|from 2001:db8:9::/48 table 9;iif eth2 goto 900 order 20@N
 """
 
 GROUP = "3sync_group_tracking_weight|global_tracking\n"
@@ -195,11 +200,8 @@ REFUSED = [
     + ROUTER.format("A", 61, "track_script {;open weight 5;}", "10.61.0.1"),
     "global_defs {;notify_fifo @FOLDER/fifo;notify_fifo_script @FOLDER/open root #;}",
     ROUTER.format("B", 62, "notify_stop @FOLDER/open root #", "10.62.0.1"),
-    "static_ipaddress {;10.63.0.1 dev eth2;};"
-    + ROUTER.format("C", 63, "strict_mode", "10.63.0.1/24 #"),
-    ROUTER.format("D", 64, "", "fe80::64/64") + ";" + ROUTER.format("E", 65, "", "fe80::64/64 #"),
-    ROUTER.format("F", 66, "", "10.66.0.1") + ";"
-    + ROUTER.format("G", 67, "version 3", "10.66.0.1 #;10.67.0.1"),
+    ROUTER.format("C", 63, "", "10.63.0.1;10.63.0.1 dev eth1 #"),
+    ROUTER.format("D", 64, "unicast_fault_no_peer #", "10.64.0.1"),
     "SSL {;ca /root/ca.pem #;key /home/lb/key.pem #;};virtual_server 10.0.0.1 443 {;protocol TCP;"
     "lb_algo rr;lb_kind NAT;real_server 127.0.0.1 1 {;SSL_GET {;url {;path /;};};};}",
 ]

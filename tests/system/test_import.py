@@ -313,6 +313,7 @@ virtual_server 192.0.2.1 80 { protocol TCP
   lb_algo rr
   lb_kind NAT
   ha_suspend
+  smtp_alert
   omega
   quorum_up /usr/bin/true
   quorum_down "/usr/bin/false 'two words' one"
@@ -347,7 +348,7 @@ def test_scripts_and_e_mail_of_keepalived(tmp_path, daemon_factory):
                           "hook-user": ["nobody"] * 2,
                           "hook-arguments": ["own"] * 2, "hook-at-start": ["true"], "omega": ["true"], "ha-suspend": ["true"]}
         assert sorted(session.get("mail/recipient/address")) == [
-            "boss@example.org", "ops@example.org"]
+            "boss@example.org"] * 2 + ["ops@example.org"] * 2
         assert session.get("mail/recipient/virtual-server") == ["tcp-192.0.2.1-80"]
         assert sorted(session.get("mail/recipient/event")) == ["quorum", "real-server"]
         assert session.get("mail/smtp/port") == ["2525"]

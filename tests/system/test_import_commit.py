@@ -46,7 +46,7 @@ NOISE = re.compile(r" \(using VRID\)| use_vmac| weight 1(?= no_track)| proto 18(
 HOOK = re.compile(r"'/usr/bin/env' '[^']*noria-hook' '([^':]+):?([^']*)' \S+ (?:'/usr/bin/setpriv' "
                   r"'--reuid=(\S+)' '--regid=(\S+)' '--clear-groups' )?(.*), uid:gid 0:0")
 GLOBAL = re.compile(r"mcast group|(ARP|NA) interval|nftables|strict|startup_delay|rx_bufs|prefix|"
-                    r"Max auto priority = [1-9]|Router ID")
+                    r"Max auto priority = [1-9]|Router ID|states on reload")
 
 
 def seeds(count):
@@ -218,6 +218,10 @@ SAME = {
         ["script_user", "notify"]),
     "one VRID with other peers": (router(PEER(2)) + router(PEER(3), 2) + router("", 3), []),
     "one VRID with other groups": (router() + router("mcast_dst_ip 224.0.0.20", 2), []),
+    "one address thrice": (
+        "static_ipaddress {;192.0.2.11 dev eth1;};" + router()
+        + router("strict_mode", 1, "twin").replace("51", "52"), []),
+    "fractions": ("global_defs {;vrrp_startup_delay 0.25;};" + router("preempt_delay 1.5"), []),
     "label": (router(address="label web"), []),
     "router_id": ('global_defs {;router_id "lb 1 (north)";};' + router(), []),
     "ipvlan": (router("use_ipvlan own0 192.0.2.9/24 private"), []),
@@ -260,9 +264,11 @@ COMMITS = {
         + router("", 2, LONG + "2").replace("51", "52")
         + f"vrrp_sync_group G {{;group {{;{LONG}1;{LONG}2;}};}};",
         ["vrrp_instance", "vrrp_instance"], LONG[:56] + "-", 6),
-    "only address of a strict instance": (
-        router() + router("strict_mode", 1, "twin").replace("51", "52"),
-        ["vrrp_instance", "virtual-address"], "twin", 0),
+    "readers without a FIFO": (
+        "global_defs {;lvs_notify_fifo_script /usr/bin/true;notify_fifo_script /usr/bin/true;};",
+        ["lvs_notify_fifo_script", "notify_fifo_script"], "script", 0),
+    "e-mail without a server": ("global_defs {;notification_email {;a@example.org;};smtp_alert;};",
+                                ["notification_email"], "mail", 0),
     "VMAC on a VMAC": (router("use_vmac;use_vmac_addr", address="use_vmac"),
                        ["use_vmac"], "own-mac", 0),
 }
@@ -323,7 +329,21 @@ HOLD = "<preempt><hold-time>12</hold-time></preempt>"
 WEIGHT = "<track-interface><interface>eth1</interface><weight>5</weight></track-interface>"
 GROUP = "<sync-group><name>g</name><member>web</member>{}</sync-group>"
 ROUTE = "<destination>10.0.0.0/8</destination><interface>eth0</interface><table>none</table>"
+BFD = "<bfd-session><name>{}</name><neighbor>192.0.2.2</neighbor>{}</bfd-session>".format
 REFUSED = {
+    "bfd-session b max-hops'":
+        instance() + BFD("b", "<hop-limit>3</hop-limit><max-hops>4</max-hops>"),
+    "bfd-session b source'": instance() + BFD("b", "<source>2001:db8::1</source>"),
+    "bfd-session b neighbor'": instance() + BFD("a", "") + BFD("b", ""),
+    f"bfd-session {LONG} name'": instance() + BFD(LONG, ""),
+    "file f file'": instance() + "<file><name>f</name><file>/dev/null</file>"
+                                 "<overwrite>true</overwrite></file>",
+    "startup-delay'": instance() + "<startup-delay>9999</startup-delay>",
+    "instance web gratuitous-arp delay'":
+        instance(more="<gratuitous-arp><delay>9999</delay></gratuitous-arp>"),
+    "instance web virtual-rule 7 further-rule 1'": instance(
+        more="<virtual-rule><preference>7</preference><table>7</table><further-rule><number>1"
+             "</number><table>none</table></further-rule></virtual-rule>"),
     "instance web accept-mode': set it to false":
         STRICT + instance(more="<version>vrrp-v2</version>", interval=100),
     "instance web preempt hold-time': it needs initial-state backup":

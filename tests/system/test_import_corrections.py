@@ -100,10 +100,10 @@ CASES = {
     "a name with a colon": (
         instance().replace("VI_1", "web:80"), None, ["1 vrrp_instance"], ["<name>web_80<"]),
     "a delay with a fraction": (
-        instance("preempt_delay 2.5"), None, ["5 preempt_delay"], ["<hold-time>3<"]),
+        instance("preempt_delay 2.5"), None, [], ["<hold-time>2<", "<hold-time-fraction>0.5<"]),
     "an address of two instances": (
         instance() + instance(addresses="192.0.2.10/24\n192.0.2.9").replace("1 {", "2 {")
-        .replace("51", "52"), None, ["16 virtual-address"], ["192.0.2.9<", "!<prefix-length>"]),
+        .replace("51", "52"), None, [], ["192.0.2.9<", "<prefix-length>24<", "<shared>true<"]),
     "a quorum of 0": (server("quorum 0"), "Setting to 1", ["5 quorum"], ["<quorum>1<"]),
     "another family": (
         server("real_server 2001:db8::1 80 {\n}"), "Address family .* don't match",
@@ -221,8 +221,8 @@ CASES = {
             "track_script {\nchk\n}"), None, ["2 script"],
         ["<command>/usr/bin/killall -0 nginx<", "<script>chk<"]),
     "a path without a slash": (
-        server("", "HTTP_GET {\nurl {\npath health?a=1\n}\n}"), None, ["9 path"],
-        ["<path>/health?a=1<"]),
+        server("", "HTTP_GET {\nurl {\npath health?a=1\n}\n}"), None, [],
+        ["<path>/health?a=1<", "<request-target>health?a=1<"]),
     "an ipvlan without an address": (
         instance("use_ipvlan"), "requires a source ip address", ["1 vrrp_instance"],
         ["!<instance>"]),

@@ -96,6 +96,7 @@ VALUES = {
     "password": "s3cret", "ca": "/ca.pem", "certificate": "/c.pem", "key": "/k.pem",
     "checker_log_all_failures": "on", "log_all_failures": "on",
     "smtp_alert": "off", "smtp_alert_vrrp": "on", "smtp_alert_checker": "off",
+    ("virtual_server", "smtp_alert"): "on",
     ("BFD_CHECK", "name"): "near", ("FILE_CHECK", "track_file"): "other",
     "ip_family": "inet6", "lb_algo": "rr", "lb_kind": "DR", "neighbour_ip": "10.0.0.4",
     "nb_get_retry": "7",
@@ -115,6 +116,8 @@ BESIDE = {
     "notify_fifo_script": "notify_fifo /run/f", "nftables_priority": "nftables t",
     "nftables_ifindex": "nftables t", "nftables_counters": "nftables t",
     "vrrp_rx_bufs_multiplier": "vrrp_rx_bufs_policy MTU", "script_user": "",
+    "lvs_notify_fifo_script": "lvs_notify_fifo /run/f",
+    "vrrp_notify_fifo_script": "vrrp_notify_fifo /run/f",
     "vrrp_mcast_group6": "", ("real_server", "smtp_alert"): "",
 }
 
@@ -124,6 +127,8 @@ NOTHING_LOST = {
     ("global_defs", "dynamic_interfaces"): "Noria's VRRP always has it",
     ("global_defs", "no_checker_emails"): "nothing is sent about single checks",
     ("global_defs", "rs_init_notifies"): "the first verdict is told",
+    ("global_defs", "vrrp_notify_priority_changes"): "the FIFOs always get them",
+    ("global_defs", "nftables_ipvs"): "it changes only groups with persistence",
     ("bfd_instance", "weight"): "it is of VRRP",
     ("bfd_instance", "vrrp"): "who uses it says so",
     ("bfd_instance", "checker"): "who uses it says so",
@@ -169,6 +174,7 @@ def configuration(block, lines, keyword):
     return f"""{of("")}
 global_defs {{
 {"" if keyword == "notification_email" else "notification_email { ops@example.org }"}
+smtp_server 192.0.2.26
 {of("global_defs")}
 }}
 track_file other {{

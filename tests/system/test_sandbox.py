@@ -11,6 +11,7 @@ from cli import advice_of, noria
 from daemon import SOURCE
 from netconf import wait_for
 from service_manager import IN_A_GUEST, SOCKET, booted
+from test_import import run as import_file
 
 pytestmark = [pytest.mark.kernel, pytest.mark.once, IN_A_GUEST]
 
@@ -195,6 +196,51 @@ def test_sandbox_hooks_and_scripts_of_vrrp_run_as_the_script_user(node):
              pause=0.5)
     assert node("cat", "/tmp/users") == "nobody"
     configure("delete vrrp instance other")
+
+
+IMPORTED = """
+global_defs {
+lvs_notify_fifo /run/lines
+lvs_notify_fifo_script "/srv/who reader" daemon
+}
+vrrp_instance moved {
+interface sand0
+virtual_router_id 53
+notify_backup "/srv/who backup" nobody daemon
+notify "/srv/who any" root
+virtual_ipaddress {
+203.0.113.4
+}
+}
+virtual_server 203.0.113.81 80 {
+protocol TCP
+lb_algo rr
+lb_kind NAT
+quorum_up "/srv/who quorum" root
+real_server 127.0.0.1 1 {
+notify_down "/srv/who down" nobody nogroup
+TCP_CHECK {
+warmup 0
+retry 0
+}
+}
+}
+"""
+
+
+def test_sandbox_imported_hooks_change_their_user(node):
+    """The import gives these hooks their users by setpriv."""
+    write_script(node, "/srv/who", 'echo $1 $(id -un) $(id -Gn) >/tmp/who-$1')
+    imported = import_file("--other-node", "keepalived", "-",
+                           text=IMPORTED)
+    assert imported.stdout.count("setpriv") == 2, imported.stderr
+    assert noria(SOCKET, "load", "-", text=imported.stdout).status == 0
+    assert noria(SOCKET, "commit").status == 0
+    wait_for(lambda: node("sh", "-c", "cat /tmp/who-*").splitlines() == [
+        "any root root", "backup nobody daemon", "down nobody nogroup", "quorum root root",
+        "reader daemon daemon"], "the hooks", pause=0.5)
+    configure("delete vrrp instance moved", "delete virtual-server tcp-203.0.113.81-80",
+              "delete health-engine notify-fifo /run/lines")
 
 
 def test_sandbox_keeps_the_processes_of_the_agent_closed(node):
