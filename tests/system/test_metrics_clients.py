@@ -172,7 +172,7 @@ def silent(name):
     return {f'up{{job="noria",instance="{name}"}}': 0}
 
 
-TILES = ["Verdict", "Silent nodes", "Alarms", "Services without quorum", "Real servers down",
+TILES = ["Status", "Silent nodes", "Alarms", "Services without quorum", "Real servers down",
          "Backends down", "Cluster has quorum"]
 # The series, what the tiles show, and whether NoriaVrrpMasters fires.
 PAIRS = {

@@ -293,7 +293,7 @@ def test_the_collection_logs_in_by_a_certificate(site, tmp_path):
         "ansible_host": site.alpha.address, "ansible_user": "anna", "noria_port": 22,
         "ansible_ssh_private_key_file": str(site.folder / "key")}}}, site.client, warnings=True)
     output = play([play_of([
-        {"noria.noria.config": {"confirm": 120, "watch": 0, "verdict": "critical", "config": {
+        {"noria.noria.config": {"confirm": 120, "watch": 0, "status": "critical", "config": {
             "virtual-server": [{"name": "web", "description": "by the collection"}]}}},
         {"noria.noria.backup": {"dest": "anna.xml"}},
         {"noria.noria.backup": {"dest": "olga.xml"}, "vars": {"noria_user": "olga"}},
