@@ -231,14 +231,17 @@ static void observe_table(struct survey *survey, const struct entry *entry, size
         return;
     }
     server->capacity = server->real_count ? IPVS_CAPACITY_ROOM : IPVS_CAPACITY_NONE;
-    /* The weights of a backup that is a real server do not show what it could serve as master. */
-    if ((survey->reads_all || survey->reading || can_fill_up(server, limited)) &&
-        !ipvs_backup_own_real(survey->engine, entry->node)) {
+    if (survey->reads_all || survey->reading || can_fill_up(server, limited)) {
+        /* The weights of a backup that is a real server do not show what it can serve as master. */
+        const bool backup = ipvs_backup_own_real(survey->engine, entry->node);
         service = read_service(survey, &survey->reads_left, &id, &own);
         const enum ipvs_capacity first = ipvs_capacity_of(service),
-                                 others = read_members(survey, entry->node);
-        server->capacity = first > others ? first : others;
-        const bool lacks = !service || find_reals(survey, service, server->real_count) ||
+                                 others = read_members(survey, entry->node),
+                                 worst = first > others ? first : others;
+        if (!backup || worst == IPVS_CAPACITY_ABSENT)
+            server->capacity = worst;
+        const bool lacks = !service ||
+                           (!backup && find_reals(survey, service, server->real_count)) ||
                            others == IPVS_CAPACITY_ABSENT;
         server->changing = lacks && is_changing(survey, entry, server);
     }

@@ -55,7 +55,8 @@ static void check_backup_only(struct diagnosis *diagnosis, const struct lyd_node
         return;
     diagnosis_begin_line(diagnosis, STATUS_WARNING, "backup-only");
     table_cell(diagnosis->table, PLAIN,
-               "is not needed, and resets open connections when the address moves");
+               "resets open connections when the address moves; only firewall marks and members "
+               "of an earlier version need it");
     table_cell(diagnosis->table, PLAIN,
                "noria set director main parameters backup-only false; noria commit");
 }

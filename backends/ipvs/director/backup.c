@@ -85,18 +85,20 @@ static int read_links(struct ipvs_prefixes *own, struct ipvs_prefixes *reachable
 }
 
 /*
- * Add an instance's addresses to a set. Return false if out of memory.
- * @param except Addresses to leave out, or NULL.
+ * Add the addresses of an instance that is not known to be master. Return false if out of memory.
+ * An address that is on this node is left out if the instance's role is unknown, or if another
+ * instance shares the address.
  */
 static bool add_instance(struct ipvs_prefixes *set, const struct lyd_node *instance,
-                         const struct ipvs_prefixes *except)
+                         const struct ipvs_prefixes *reachable, bool unknown)
 {
     static const char *const lists[] = {"virtual-address", "excluded-address"};
     struct ipvs_prefix address;
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
         CHILDREN(instance, lists[i], entry)
             if (ipvs_prefix_parse(leaf_value(entry, "address"), &address) &&
-                !(except && ipvs_prefixes_have(except, &address)) &&
+                !((unknown || leaf_flag(entry, "shared")) &&
+                  ipvs_prefixes_have(reachable, &address)) &&
                 !ipvs_prefixes_add(set, &address))
                 return false;
     return true;
@@ -119,8 +121,8 @@ static int read_addresses(const struct agent *agent, struct addresses *addresses
         if (!read)
             error = read_links(&addresses->own, &reachable);
         read = true;
-        if (!error && !add_instance(&addresses->elsewhere, entry->node,
-                                    role == STANDING_UNKNOWN ? &reachable : NULL))
+        if (!error &&
+            !add_instance(&addresses->elsewhere, entry->node, &reachable, role == STANDING_UNKNOWN))
             error = ENOMEM;
     }
     ipvs_prefixes_sort(&addresses->elsewhere);
