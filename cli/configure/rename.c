@@ -11,7 +11,6 @@
 #include "cli/grammar/change.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/rename.h"
-#include "cli/grammar/wording.h"
 #include "view/data.h"
 
 /* Find out whether the running datastore has the entry that the path 'place' leads to. */
@@ -53,15 +52,6 @@ static enum outcome check_free(struct session *session, struct lyd_node *place, 
                   LYD_NAME(entry), name);
 }
 
-/* Return the words that name an entry, such as "vrrp instance web". The caller frees them. */
-static char *words_of(const struct lyd_node *entry)
-{
-    char *path = lyd_path(entry, LYD_PATH_STD, NULL, 0);
-    char *words = path ? wording_of_path(path) : NULL;
-    free(path);
-    return words;
-}
-
 static enum outcome refuse_ambiguous(const struct ly_set *entries, const char *name,
                                      struct error *err)
 {
@@ -71,7 +61,7 @@ static enum outcome refuse_ambiguous(const struct ly_set *entries, const char *n
     if (!out)
         return fail_memory(err);
     for (uint32_t i = 0; i < entries->count; i++) {
-        char *words = words_of(entries->dnodes[i]);
+        char *words = rename_words_of(entries->dnodes[i]);
         fprintf(out, "\n  noria rename %s ", words ? words : "...");
         word_write(out, name);
         free(words);

@@ -8,6 +8,7 @@
 #include "cli/grammar/line.h"
 #include "cli/grammar/place.h"
 #include "cli/grammar/value.h"
+#include "cli/grammar/wording.h"
 
 #define SERVER "/noria-virtual-server:virtual-servers/virtual-server"
 #define VRRP "/noria-vrrp:vrrp/"
@@ -358,4 +359,12 @@ enum outcome rename_entry(struct lyd_node *tree, const struct lyd_node *place, c
     free(value);
     free(path);
     return outcome;
+}
+
+char *rename_words_of(const struct lyd_node *entry)
+{
+    char *path = lyd_path(entry, LYD_PATH_STD, NULL, 0);
+    char *words = path ? wording_of_path(path) : NULL;
+    free(path);
+    return words;
 }

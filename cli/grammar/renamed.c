@@ -7,13 +7,15 @@
 #include "cli/grammar/line.h"
 #include "cli/grammar/pairs.h"
 #include "cli/grammar/rename.h"
-#include "cli/grammar/wording.h"
 
 /*
  * Each deleted entry is compared with each added sibling. If there are more such pairs than this,
  * the entries are shown as deleted and added.
  */
 #define PAIRS_MAX 40000
+
+/* Each rename costs a walk of both trees. Further ones appear as a deletion and an addition. */
+#define RENAMES_MAX 50
 
 /* One object under its old and its new name. */
 struct twins {
@@ -108,8 +110,7 @@ static bool find(const struct lyd_node *old, const struct lyd_node *new, struct 
 static bool take(FILE *out, struct lyd_node *tree, const struct twins *twins)
 {
     const char *name = lyd_get_value(lyd_child(twins->new));
-    char *path = lyd_path(twins->old, LYD_PATH_STD, NULL, 0);
-    char *words = path ? wording_of_path(path) : NULL;
+    char *words = rename_words_of(twins->old);
     struct lyd_node *place = NULL;
     const bool done = words && !lyd_dup_single(twins->old, NULL, LYD_DUP_WITH_PARENTS, &place) &&
                       rename_entry(tree, place, name, NULL) == DONE;
@@ -120,7 +121,6 @@ static bool take(FILE *out, struct lyd_node *tree, const struct twins *twins)
     }
     lyd_free_all(place);
     free(words);
-    free(path);
     return done;
 }
 
@@ -133,7 +133,7 @@ struct lyd_node *renamed_write(FILE *out, const struct lyd_node *old, const stru
         lyd_dup_siblings(old, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &copy))
         return NULL;
     /* A rename updates references, so the search starts again after each one. */
-    while (find(copy, new, &twins) && take(out, copy, &twins))
+    for (int i = 0; i < RENAMES_MAX && find(copy, new, &twins) && take(out, copy, &twins); i++)
         any = true;
     if (any)
         return copy;
