@@ -86,7 +86,9 @@ static void start_readers(struct notify_fifos *fifos)
 {
     for (size_t i = 0; i < fifos->count; i++) {
         const char *script = leaf_value(fifos->list[i].entry->node, "script");
-        if (script)
+        if (script && fifos->list[i].fd < 0)
+            report(&fifos->list[i], "is not run: its FIFO cannot be opened");
+        else if (script)
             start_reader(&fifos->list[i], script);
     }
 }

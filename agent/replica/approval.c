@@ -10,7 +10,8 @@
 
 /*
  * The top-level containers that a node may receive without approval. The other containers admit
- * users, write to disks, or take over a cluster's programs.
+ * users, write to disks, or take over a cluster's programs. These containers may name hooks and
+ * scripts, because the members of a group trust each other fully.
  */
 static const char *const harmless[] = {
     "virtual-servers", "directors",       "health-engine", "vrrp",       "mail",

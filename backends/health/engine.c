@@ -112,7 +112,7 @@ void health_engine_lacks(struct health_engine *engine, const char *error)
 {
     uint64_t now = uv_hrtime();
     if (!engine->lacked) {
-        log_warning(AREA_HEALTH, "checks cannot be run: %s; verdicts stay as they are", error);
+        log_warning(AREA_HEALTH, "checks cannot be run: %s; their results stay as they are", error);
         watch_engine(engine, error);
         health_timer_set(engine->timers, &engine->relief, now + LACKED_FOR);
     }
