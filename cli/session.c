@@ -534,3 +534,8 @@ const char *session_peer(const struct session *session)
 {
     return session->peer;
 }
+
+bool session_is_local(const struct session *session)
+{
+    return !strcmp(session->peer, "the agent");
+}

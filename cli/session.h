@@ -151,4 +151,7 @@ uint32_t session_id(const struct session *session);
  */
 const char *session_peer(const struct session *session);
 
+/** Return whether the session's peer is the agent of this node. */
+bool session_is_local(const struct session *session);
+
 #endif

@@ -1,5 +1,6 @@
 #include "cli/configure/preview.h"
 
+#include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -8,6 +9,8 @@
 #include "view/data.h"
 
 #define CLUSTER "xmlns=\"urn:noria:yang:noria-cluster\""
+#define INTERFACES                                                                                 \
+    "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><interface/></instance></vrrp>"
 #define VOLUME "xmlns=\"urn:noria:yang:noria-volume\""
 #define STORAGE "xmlns=\"urn:noria:yang:noria-storage\""
 
@@ -108,12 +111,46 @@ static bool is_agreed(void)
 }
 
 /*
+ * Warn of each VRRP instance that the commit moves from an interface of this node to a missing one.
+ * The agent accepts that, because an interface may appear later. Return whether there is a warning.
+ */
+static bool warn_of_interfaces(struct session *session)
+{
+    struct lyd_node *running = NULL, *candidate = NULL;
+    bool warned = false;
+    session_get_config(session, NC_DATASTORE_RUNNING, INTERFACES, &running, NULL);
+    if (data_find(running, "instance"))
+        session_get_config(session, NC_DATASTORE_CANDIDATE, INTERFACES, &candidate, NULL);
+    DATA_FOR(candidate, "instance", after) {
+        const char *name = data_text(after, "name"), *interface = data_text(after, "interface");
+        if (!*interface || if_nametoindex(interface))
+            continue;
+        DATA_FOR(running, "instance", before) {
+            if (!data_is(before, "name", name) || !if_nametoindex(data_text(before, "interface")))
+                continue;
+            terminal_print(WARNING,
+                           "This node has no interface %s. The VRRP instance %s will give up its "
+                           "addresses.\n",
+                           interface, name);
+            warned = true;
+        }
+    }
+    lyd_free_all(candidate);
+    lyd_free_all(running);
+    return warned;
+}
+
+/*
  * The preview is read again after the user's answer, because the cluster or the candidate may have
  * changed meanwhile.
  */
 bool preview_is_accepted(struct session *session)
 {
-    if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO) || !may_have_preview(session))
+    if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO))
+        return true;
+    if (session_is_local(session) && warn_of_interfaces(session) && !is_agreed())
+        return false;
+    if (!may_have_preview(session))
         return true;
     struct lyd_node *preview = read_preview(session);
     bool accepted = true, holds = false;

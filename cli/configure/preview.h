@@ -1,5 +1,5 @@
 /*
- * Before a commit, show a user at a terminal what the commit would do to the cluster.
+ * Before a commit, show a user at a terminal what the commit would interrupt.
  */
 #ifndef NORIA_CLIENT_PREVIEW_H
 #define NORIA_CLIENT_PREVIEW_H

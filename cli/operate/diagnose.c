@@ -518,7 +518,7 @@ static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
 static bool enter_director(struct diagnosis *diagnosis)
 {
     const char *director = data_text(diagnosis->server, "director");
-    if (strcmp(session_peer(diagnosis->session), "the agent") != 0) {
+    if (!session_is_local(diagnosis->session)) {
         diagnosis_begin_line(diagnosis, STATUS_WARNING, "the node");
         table_cell(diagnosis->table, PLAIN,
                    "its addresses, settings and ways to real servers cannot be seen from here");

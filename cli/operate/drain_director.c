@@ -362,7 +362,7 @@ void director_mention(struct session *session, const char *host)
     bool offers = false;
     session_get(session, GROUP_FILTER, &group, NULL);
     const struct lyd_node *member = find_member(group, host);
-    if (member || (!strcmp(session_peer(session), "the agent") && !session_member(session) &&
+    if (member || (session_is_local(session) && !session_member(session) &&
                    node_has_address(host, interface)))
         director_read_offers(session, &servers, NULL);
     DATA_FOR(servers, "virtual-server", server)

@@ -147,7 +147,7 @@ static bool add_state(struct support *support, struct error *err)
 
 static bool gather(struct support *support, struct error *err)
 {
-    bool here = !strcmp(session_peer(support->session), "the agent");
+    bool here = session_is_local(support->session);
     static const char version[] = "noria " NORIA_VERSION "\n";
     bool added = add_state(support, err) &&
                  archive_add(support->archive, "version", version, sizeof(version) - 1);

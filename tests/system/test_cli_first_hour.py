@@ -96,6 +96,22 @@ def test_cli_shows_the_progress_of_long_work(daemon):
     assert set(terminal.progress) == {"Committing"} and not terminal.in_progress
 
 
+def test_cli_asks_before_an_instance_moves_to_a_missing_interface(daemon):
+    subprocess.run("ip link add typo0 type veth peer name typo1".split(), check=True)
+    try:
+        do(daemon, "set vrrp instance edge interface typo0 vrid 9 virtual-address 192.0.2.9/24")
+        assert Terminal(daemon, "commit").end().lines == ["Committed."]
+        do(daemon, "set vrrp instance edge interface typo")
+        terminal = Terminal(daemon, "commit")
+        terminal.wait_for("[y/N]")
+        terminal.type("n\n")
+        assert "This node has no interface typo. The VRRP instance edge" in terminal.end().out
+        assert "interface typo0" in do(daemon, "config vrrp")
+    finally:
+        do(daemon, "configure", text="delete vrrp\ncommit\n")
+        subprocess.run("ip link delete typo0".split(), check=True)
+
+
 def test_cli_suggests_a_command_of_groups(daemon):
     assert "did you mean 'hand-over'?" in noria(daemon, "group", "handover").err
 
