@@ -33,6 +33,35 @@ def comparable(output):
     return lines
 
 
+# The lines that a command may print, by a regular expression that finds the command.
+USUAL = re.findall(r"^([^#\s].*)\n((?:    .*\n)+)", (SCENES / "usual-output").read_text(), re.M)
+NOTHING = "(nothing)"
+# A complaint or a question. A pattern that begins with '*' is too vague to name one.
+NOTICE = re.compile(r"noria[\w-]*: |\[?(warning|error|cannot|timeout)\b|.*\[y/N\]", re.I)
+
+
+def matches(pattern, line):
+    """A '*' stands for any text."""
+    return (not (pattern.startswith("*") and NOTICE.match(line)) and
+            re.fullmatch(re.escape(pattern).replace(r"\*", ".*"), line))
+
+
+def unexpected(command, output, named=""):
+    """The lines of an output that are neither usual for the command, nor named by its scene."""
+    command = re.sub(r"^sudo | +#.*", "", command)
+    usual = "".join(lines for commands, lines in USUAL if re.search(commands, command)) or NOTHING
+    patterns = [line.removeprefix("? ") for line in comparable(f"{usual}\n{named}")]
+    return [line for line in comparable(output) or [NOTHING]
+            if not any(matches(pattern, line) for pattern in patterns)]
+
+
+def missing(output, named):
+    """The lines that a scene demands, and that an output lacks."""
+    lines = comparable(output)
+    return [pattern for pattern in comparable(named) if not pattern.startswith("? ")
+            and not any(matches(pattern, line) for line in lines)]
+
+
 @dataclasses.dataclass
 class Command:
     text: str
@@ -70,25 +99,26 @@ class Block:
 
 
 def blocks(page):
-    """The indented and the fenced blocks of a page."""
+    """The indented and the fenced blocks of a page, without its drawings."""
     text, section, found = PAGES[page].read_text(), "", []
     for match in re.finditer(r"^#+ (.*)|^ *```.*\n((?:.*\n)*?) *```|"
                              r"(?<=\n\n)((?: {4}.*\n+)+)", text, re.M):
         section = match[1] or section
-        if not match[1]:
+        if not match[1] and "──" not in match[0]:
             found.append(Block(page, text.count("\n", 0, match.start()) + 1, section,
                                textwrap.dedent(match[2] or match[3]).strip()))
     return found
 
 
-NOT_RUN = re.findall(r"^    (\S+) +(.+)", (SCENES / "not-run").read_text(), re.M)  # page, text
+# The page, the text, and the test that runs it in place of a scene.
+NOT_RUN = re.findall(r"^    (\S+) +(.+?)  +(\S+)$", (SCENES / "not-run").read_text(), re.M)
 
 
 def is_listed(block, command=None):
     """Whether scenes/not-run has a whole block, or one of its commands."""
     return any(page == block.page and (block.text.startswith(text[2:]) if text.startswith("> ")
                                        else command and command.text.startswith(text))
-               for page, text in NOT_RUN)
+               for page, text, _ in NOT_RUN)
 
 
 @dataclasses.dataclass
@@ -99,6 +129,7 @@ class Cue:
     statuses: tuple = (0,)
     file: str = ""  # the block is not run, but added to this file
     named: bool = False
+    output: str = ""  # the lines that the scene names
 
 
 @dataclasses.dataclass
@@ -124,11 +155,13 @@ class Scene:
         assert not settings, f"{name}: unknown settings {settings}"
 
     def cue(self, line, done):
-        """The line '> OPTIONS: TEXT' names the next block that has the text, or an earlier one."""
+        """'> OPTIONS: TEXT' names the next block that has the text, or else any of the page."""
+        line, _, output = line.partition("\n")
         options, text = line[1:].split(": ", 1)
-        found = [block for block in self.blocks[done:] + self.blocks[:done] if text in block.text]
+        found = [block for block in self.blocks[done:] + self.blocks[:done] + blocks(self.page)
+                 if text in block.text]
         assert found, f"scene {self.name}: no block of {self.page} has '{text}'"
-        cue = Cue(found[0], named=True)
+        cue = Cue(found[0], named=True, output=output)
         for option in options.split():
             name, _, value = option.partition("=")
             if name == "status":
@@ -144,10 +177,15 @@ class Scene:
         return self.nodes if name == "all" else (name,)
 
     def step(self, line):
+        """A command that the page has between its words counts as a block."""
         name, sign, text = re.fullmatch(r"([\w-]+)([#?]) (.*)", line, re.S).groups()
-        if text.startswith("`"):
-            assert text in PAGES[self.page].read_text(), f"{self.page} no longer says {text}"
-        return Step(text.strip("`").replace("\n    ", "\n"), self.nodes_of(name), sign == "?")
+        if not text.startswith("`"):
+            return Step(text.replace("\n    ", "\n"), self.nodes_of(name), sign == "?")
+        text, _, output = text.partition("\n")
+        before, found, _ = PAGES[self.page].read_text().partition(text)
+        assert found, f"{self.page} no longer says {text}"
+        return Cue(Block(self.page, before.count("\n") + 1, "", text.strip("`")),
+                   self.nodes_of(name), named=True, output=output)
 
     def plan(self):
         """Steps and cues, with each block in the page's order."""
@@ -157,9 +195,11 @@ class Scene:
                 plan.append(self.step(line))
                 continue
             cue = self.cue(line, done)
-            at = self.blocks.index(cue.block)
-            plan += [*map(Cue, self.blocks[done:at]), cue]
-            done = max(done, at + 1)
+            if cue.block in self.blocks[done:]:
+                at = self.blocks.index(cue.block)
+                plan += map(Cue, self.blocks[done:at])
+                done = at + 1
+            plan.append(cue)
         return [*plan, *map(Cue, self.blocks[done:])]
 
 

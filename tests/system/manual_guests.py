@@ -35,8 +35,23 @@ done
 ANSWERS = {r"\[y/N\] $": "y", r"(New password.*|Again): $": "correct horse"}
 NO_VALUE = re.compile(r"= No Such |\A.*= No more variables")
 # A reader repeats these until the node has come that far.
-LOOKS = re.compile(r"(sudo )?noria( --member \w+| -H \S+)?( +#.*|$| (status|servers|diagnose|"
+LOOKS = re.compile(r"curl |(sudo )?noria( --member \w+| -H \S+)?( +#.*|$| (status|servers|diagnose|"
                    r"cluster|vrrp|volumes|storage|alarms|graph|group( conflicts)?$))")
+
+
+def difference(command, output, named="", before=None):
+    """
+    How an output differs from the page's, or else from the usual lines and those that are named.
+    The last command of a block gets what the others have printed before it.
+    """
+    if command.output:
+        return "\n".join(difflib.unified_diff(manual.comparable(command.output),
+                                              manual.comparable(output), "page", "node",
+                                              lineterm=""))
+    lacks = [] if before is None else manual.missing(f"{before}\n{output}", named)
+    return "".join([*(f"\nunexpected: {line}"
+                      for line in manual.unexpected(command.text, output, named)[:20]),
+                    *(f"\nmissing: {line}" for line in lacks)])
 
 
 class Node:
@@ -77,7 +92,7 @@ class Node:
     def request(self, text):
         try:
             with Session(SOCKET) as session:
-                return 0, session.rpc(text)[:400]
+                return 0, session.rpc(text)
         except RpcError as error:
             return 1, str(error)
 
@@ -89,16 +104,13 @@ class Play:
         self.nodes, self.first = nodes, next(iter(nodes))
         self.failures, self.token = 0, ""
 
-    def attempt(self, place, name, text, act, statuses=(0,), shown="", repeated=False):
-        """Do something on a node, print it, and judge its status, or the output that is shown."""
+    def attempt(self, place, name, text, act, statuses=(0,), judge=lambda _: "", repeated=False):
+        """Do something on a node, and judge its status and its output. Returns the output."""
         began, pause = time.monotonic(), 0.3
         while True:
             status, output = act(self.nodes[name])
-            lines = manual.comparable(shown), manual.comparable(output)
             fault = (f"exit status {status}" if status not in statuses else
-                     "SNMP has no value" if NO_VALUE.search(output) else
-                     "\n".join(difflib.unified_diff(*lines, "page", "node", lineterm=""))
-                     if shown else "")
+                     "SNMP has no value" if NO_VALUE.search(output) else judge(output))
             if not fault or not repeated or time.monotonic() > began + (
                     20 if self.failures else LONG / 2):
                 break
@@ -109,6 +121,7 @@ class Play:
         if fault:
             self.failures += 1
             print(f"\nFAILED at {place}: {fault}\n{self.nodes[name].run('noria')[1]}", flush=True)
+        return output
 
     def step(self, step):
         for name in step.nodes:
@@ -118,11 +131,13 @@ class Play:
     def typed(self, command):
         return command.replace("noria1-TOKEN", self.token)
 
-    def command(self, cue, name, command):
+    def command(self, cue, name, command, before):
         if command.text.startswith("cat ") and command.output:  # the reader's own file
             self.nodes[name].write(command.text[4:], command.output)
-        self.attempt(cue.block, name, command.text, lambda node: node.run(self.typed(command.text)),
-                     cue.statuses, command.output, bool(LOOKS.match(command.text)))
+        return self.attempt(
+            cue.block, name, command.text, lambda node: node.run(self.typed(command.text)),
+            cue.statuses, lambda output: difference(command, output, cue.output, before),
+            bool(LOOKS.match(command.text)))
 
     def cue(self, cue):
         block = cue.block
@@ -131,11 +146,15 @@ class Play:
                 self.attempt(block, name, f"(add to {cue.file})",
                              lambda node: node.write(cue.file, block.text))
             elif block.is_request:
-                self.attempt(block, name, block.text, lambda node: node.request(block.text))
+                self.attempt(block, name, block.text, lambda node: node.request(block.text),
+                             judge=lambda reply: difference(manual.Command(block.text), reply,
+                                                            cue.output, ""))
             else:
-                for command in block.commands:
-                    if not manual.is_listed(block, command):
-                        self.command(cue, command.node or name, command)
+                commands = [each for each in block.commands if not manual.is_listed(block, each)]
+                printed = ""
+                for command in commands:
+                    printed += "\n" + self.command(cue, command.node or name, command,
+                                                   printed if command is commands[-1] else None)
 
     def play(self, scene):
         self.step(manual.Step("start_node", scene.nodes, False))

@@ -121,15 +121,16 @@ def test_drain_yml_waits_for_the_connections(play, ipvs):
 
 def test_no_request_fails_during_a_rolling_change(play, ipvs, tmp_path):
     """The tasks stop a server. It starts some seconds after they have ended, as after a reboot."""
-    (tmp_path / "stop.yml").write_text(json.dumps([{"ansible.builtin.raw": (
+    block, = (each for each in manual.blocks("docs/ansible.md") if "patch.yml" in each.text)
+    (tmp_path / "patch.yml").write_text(json.dumps([{"ansible.builtin.raw": (
         f"cd {tmp_path}; name={{{{ inventory_hostname }}}}; touch $name.stop; echo $name >>notes; "
         "(sleep 6; rm $name.stop) </dev/null >/dev/null 2>&1 &")}]))
     table = sorted(ipvs("-Sn").splitlines())
     with client(5) as traffic, concurrent.futures.ThreadPoolExecutor() as pool:
         answers = pool.submit(traffic.stdout.read)
         try:
-            play([play_of([], "web", roles=["noria.noria.rolling"], serial=1)],
-                 rolling_tasks="stop.yml", rolling_directors=["lb1"])
+            play([{**each, "gather_facts": False} for each in yaml.safe_load(block.text)],
+                 rolling_directors=["lb1"])
         finally:
             traffic.stdin.close()
         assert set(answers.result().splitlines()) == set(ADDRESSES)

@@ -3,6 +3,7 @@
 scenes/README.md says what a new block or page needs.
 """
 
+import os
 import re
 import shlex
 import socket
@@ -62,10 +63,13 @@ def test_each_block_of_the_manual_is_run_or_listed():
         assert set(scene.sections) <= set(headings), scene.name
         assert not scene.slow or [str(cue.block) for cue in cues if not cue.named] == [], (
             f"CI does not play scenes/{scene.name}.scene: name these blocks there, and run it")
-    for page, text in manual.NOT_RUN:
+    for page, text, test in manual.NOT_RUN:
         assert any(block.text.startswith(text.removeprefix("> ")) or
                    any(command.text.startswith(text) for command in block.commands)
                    for block in manual.blocks(page)), f"scenes/not-run: {page} has no '{text}'"
+        file, _, function = test.partition("::")
+        source = (SOURCE / file).read_text()
+        assert not function or re.search(rf"^(def )?{function}\(", source, re.M), test
 
 
 def test_the_manual_is_read_and_compared_exactly():
@@ -75,6 +79,18 @@ def test_the_manual_is_read_and_compared_exactly():
     shown = manual.comparable("web  2 min  2 of 2  310  1.2 MiB  0 B")
     assert manual.comparable("web 3 d 4 h 2 of 2 0 0 B 0 B\n\n") == shown
     assert manual.comparable("web  2 min  1 of 2  310  1.2 MiB  0 B") != shown
+
+
+def test_an_output_that_the_reader_does_not_expect_is_found():
+    warning, question = "noria: The disk is slow.", "Commit? [y/N] y"
+    assert manual.unexpected("sudo noria commit  # why", "Committed.\n") == []
+    assert manual.unexpected("noria commit", f"{warning}\nCommitted.") == [warning]
+    assert manual.unexpected("noria commit", "") == [manual.NOTHING]
+    assert manual.unexpected("noria set a", "") == []
+    assert manual.unexpected("noria set a", "Committed.") == ["Committed."]
+    assert manual.unexpected("a", f"b\n{warning}\n{question}", "*") == [warning, question]
+    assert manual.unexpected("a", f"{warning}\n{question}", "noria: * slow.\n? Commit? *") == []
+    assert manual.missing("web  up  2 s", "web up *\nmail up *\n? news *") == ["mail up *"]
 
 
 def test_blocks_that_configure_end_with_a_commit_or_a_validation():
@@ -121,6 +137,44 @@ def test_the_manual_is_short():
     words = {name: len(page.read_text().split()) for name, page in manual.PAGES.items()
              if name != "docs/developing.md"}
     assert sum(words.values()) <= 28000, words
+
+
+def page_block(page, text):
+    [found] = [block.text for block in manual.blocks(page) if text in block.text]
+    return found
+
+
+@pytest.mark.once
+def test_promtool_accepts_the_configuration_of_the_page(installation, tmp_path):
+    text = page_block("docs/metrics.md", "scrape_configs")
+    (tmp_path / "prometheus.yml").write_text(text.replace("/usr/", f"{installation}/usr/"))
+    done = subprocess.run(["promtool", "check", "config", tmp_path / "prometheus.yml"],
+                          capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (0, ""), done.stdout
+    assert "1 rule files found" in done.stdout
+
+
+def test_the_packages_get_the_enterprise_number_of_the_page():
+    """test_monitoring_files.py shows what CMake makes of the number."""
+    setting, program = page_block("docs/snmp.md", "NORIA_ENTERPRISE").split()
+    assert program == "tools/package"
+    planned = subprocess.run(
+        ["env", setting, "make", "--dry-run", "-f", "debian/rules", "override_dh_auto_configure"],
+        cwd=SOURCE, capture_output=True, text=True, check=True).stdout
+    assert f"-D{setting}" in planned.split()
+
+
+@pytest.mark.once
+@pytest.mark.guests
+@pytest.mark.named("manual")
+def test_the_demonstration_of_the_manual_runs():
+    """What tools/demo starts after it has built Noria."""
+    done = subprocess.run(
+        [SOURCE / "tools" / "lab", "-m", "1G", "-t", "600", "--", "sh", "-c",
+         'modprobe ip_vs; exec "$0"', SOURCE / "tests" / "demo" / "director"],
+        env={**os.environ, "NORIA_BUILD": str(BUILD.resolve())}, stdin=subprocess.DEVNULL,
+        capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (0, ""), done.stdout
 
 
 def test_the_request_of_the_manual_page_is_answered(shown):

@@ -11,6 +11,7 @@ import urllib.request
 
 import pytest
 
+import manual
 from daemon import SOURCE, free_port
 from health import QUICK, check, health
 from munin import Master
@@ -95,7 +96,9 @@ def expressions():
 @pytest.mark.once
 def test_metrics_dashboard_and_rules_ask_for_metrics_that_there_are(agent, prometheus):
     rules = [rule for group in prometheus.ask("rules")["groups"] for rule in group["rules"]]
-    asked = expressions() + [rule["query"] for rule in rules]
+    [of_the_manual] = [block.text for block in manual.blocks("docs/metrics.md")
+                       if block.text.startswith("histogram_quantile")]
+    asked = [*expressions(), *(rule["query"] for rule in rules), of_the_manual]
     assert len(rules) > 10 and len(asked) > 30
     for expression in asked:
         names = set(re.findall(r"noria_\w+", expression))

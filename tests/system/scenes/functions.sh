@@ -127,6 +127,9 @@ disk() {
     mv "$(losetup --show --find "$file")" "$1"
 }
 
+# A guest reaches no mirror. apt then knows only the packages that tools/packages has installed.
+without_mirror() { rm -rf /var/lib/apt/{lists/*,extended_states} /etc/apt/sources.list.d/*; }
+
 # What a whole boot does for LVM and clusters, and other scenes can spare.
 finish_boot() {
     systemd-tmpfiles --create --prefix=/run
