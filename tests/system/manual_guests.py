@@ -35,8 +35,9 @@ done
 ANSWERS = {r"\[y/N\] $": "y", r"(New password.*|Again): $": "correct horse"}
 NO_VALUE = re.compile(r"= No Such |\A.*= No more variables")
 # A reader repeats these until the node has come that far.
-LOOKS = re.compile(r"curl |(sudo )?noria( --member \w+| -H \S+)?( +#.*|$| (status|servers|diagnose|"
-                   r"cluster|vrrp|volumes|storage|alarms|graph|group( conflicts)?$))")
+LOOKS = re.compile(r"(curl|snmpwalk|snmptable) |(sudo )?noria( --member \w+| -H \S+)?"
+                   r"( +#.*|$| (status|servers|diagnose|cluster|vrrp|volumes|storage|alarms|graph|"
+                   r"group( conflicts)?$))")
 
 
 def difference(command, output, named="", before=None):
