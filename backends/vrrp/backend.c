@@ -39,7 +39,10 @@ static void on_changed(struct vrrp_process *process, const char *reason)
     vrrp->heartbeat.missed = 0;
     vrrp->heartbeat.asked = vrrp->heartbeat.works = false;
     vrrp->answered = milliseconds_now();
+    vrrp->has_answered = false;
     vrrp->failed = reason;
+    if (process->pid && process->wanted && vrrp->no_instances) /* its FIFO will say nothing */
+        vrrp_process_account(process);
     if (!process->pid)
         vrrp_tell_end(vrrp);
     if (reason)

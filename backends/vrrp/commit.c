@@ -176,7 +176,8 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
     note_all_enabled(vrrp, changes);
     vrrp_holds_write(vrrp);
     vrrp_own_write(vrrp, changes);
-    if (!text->instances) {
+    vrrp->no_instances = !text->instances;
+    if (!text->needed) {
         vrrp_process_end(&vrrp->process);
         /* If keepalived still runs, it may hang, so backend.c reports "up" only after its exit. */
         if (!vrrp->process.pid)

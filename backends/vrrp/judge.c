@@ -274,7 +274,7 @@ static void judge_static(const struct vrrp_observation *seen, const struct lyd_n
     if (seen->engine == VRRP_ENGINE_UNUSED)
         judgement_add_for(judgement, STATIC_MISSING, address,
                           "The address is not placed, as keepalived runs only while an instance "
-                          "is enabled.");
+                          "is enabled, unless run-without-instances is true.");
     else if (seen->engine == VRRP_ENGINE_RUNNING)
         judgement_add_for(judgement, STATIC_MISSING, address, "The address is not on %s.",
                           interface)

@@ -24,7 +24,7 @@ enum vrrp_topic {
 
 /** The state of the keepalived process. */
 enum vrrp_engine {
-    VRRP_ENGINE_UNUSED,   /**< No instance is enabled, so keepalived need not run. */
+    VRRP_ENGINE_UNUSED,   /**< keepalived need not run. */
     VRRP_ENGINE_STARTING, /**< keepalived is starting, or its start waits for the device group. */
     VRRP_ENGINE_DOWN,     /**< keepalived has exited, or cannot be started. */
     VRRP_ENGINE_SILENT,   /**< keepalived runs, but does not answer. */

@@ -46,7 +46,8 @@ static enum vrrp_engine find_engine(const struct vrrp *vrrp)
         return VRRP_ENGINE_SILENT;
     if (!vrrp->process.wanted)
         return VRRP_ENGINE_UNUSED;
-    if (vrrp->process.pid)
+    /* Without instances, no condition of an instance shows that keepalived has not begun. */
+    if (vrrp->process.pid && (vrrp->has_answered || !vrrp->no_instances))
         return VRRP_ENGINE_RUNNING;
     return vrrp->failed ? VRRP_ENGINE_DOWN : VRRP_ENGINE_STARTING;
 }

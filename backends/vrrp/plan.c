@@ -45,7 +45,7 @@ static void await_keepalived(uv_timer_t *timer)
     struct vrrp_plan *plan = timer->data;
     struct backend_step *step = plan->step;
     plan->stuck = is_stuck(plan->vrrp);
-    if (!plan->stuck || step->rollback || !plan->text.instances)
+    if (!plan->stuck || step->rollback || !plan->text.needed)
         step_done(step, DONE);
     else if (plan->waits++ < WAITS_MAX)
         uv_timer_start(timer, await_keepalived, WAIT_MS, 0);
@@ -139,12 +139,12 @@ static enum outcome try_part(struct vrrp_plan *plan, struct error *err)
     return outcome;
 }
 
-/* All of it; without instances keepalived need not run, and nothing is tried. */
+/* All of it; if keepalived need not run, nothing is tried. */
 static enum outcome try_all(struct vrrp_plan *plan, bool *begun, struct error *err)
 {
     vrrp_text_clear(&plan->trial);
     enum outcome outcome = generate(plan, err);
-    *begun = outcome == DONE && plan->text.instances;
+    *begun = outcome == DONE && plan->text.needed;
     if (!*begun)
         return outcome;
     outcome = vrrp_generate_slice(plan->vrrp->backend->schema, plan->step->changes->after,

@@ -58,6 +58,8 @@ struct vrrp {
     unsigned unanswered; /**< The number of consecutive unanswered requests for a state dump. */
     int64_t answered;    /**< When keepalived last answered or started, by milliseconds_now(). */
     int64_t awaited;     /**< Since when a state dump is awaited, by milliseconds_now(), or 0. */
+    bool has_answered;   /**< This keepalived has answered at least once. */
+    bool no_instances;   /**< No instance is enabled, so keepalived answers only by its record. */
     bool failed;         /**< keepalived has exited unexpectedly, or could not be started. */
     uint64_t started;    /**< When the backend started, on the loop's clock. */
     uv_timer_t again;    /**< Repeats the evaluation of conditions that may end without an event. */

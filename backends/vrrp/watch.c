@@ -10,6 +10,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "backends/vrrp/keepalived/record.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/vrrp.h"
@@ -116,7 +117,24 @@ static void note_answer(struct vrrp *vrrp)
     vrrp->unanswered = 0;
     vrrp->awaited = 0;
     vrrp->answered = milliseconds_now();
+    vrrp->has_answered = true;
     vrrp_observe_all(vrrp);
+}
+
+/*
+ * Without instances, keepalived writes no dump, so the record is its answer. The VRRP process
+ * writes the record even while its parent is stopped.
+ */
+static void take_record_as_answer(struct vrrp *vrrp)
+{
+    size_t size;
+    char *data = read_own(vrrp, VRRP_RECORD, &size);
+    if (data && vrrp_record_is_whole(data, size)) {
+        take_record(vrrp);
+        if (vrrp->process.pid && !vrrp_process_is_stopped(&vrrp->process))
+            note_answer(vrrp);
+    }
+    free(data);
 }
 
 /* The file is written piece by piece: what is not whole comes again. */
@@ -124,6 +142,8 @@ static void on_file(uv_fs_event_t *watch, const char *name, int events, int stat
 {
     struct vrrp *vrrp = watch->data;
     size_t size;
+    if (name && vrrp->no_instances && !strcmp(name, VRRP_RECORD))
+        take_record_as_answer(vrrp);
     if (!name || strcmp(name, VRRP_DUMP) != 0)
         return;
     char *data = read_own(vrrp, VRRP_DUMP, &size);

@@ -145,6 +145,12 @@ bool keepalived_is_inherited(const char *keyword);
 bool keepalived_vrrp_is_global(const char *keyword);
 
 /**
+ * Return whether the agent has to run keepalived for a file: for an instance, a static entry, or a
+ * startup or shutdown script.
+ */
+bool keepalived_vrrp_is_needed(const struct statement *all);
+
+/**
  * Configure both IPVS synchronisation daemons, master and backup, of the director "main".
  * @param instance The imported name of the VRRP instance that the daemons follow, or NULL for none.
  * @param id The daemons' sync ID. NULL means 0.

@@ -240,6 +240,25 @@ static void correct_rules(struct import *import, struct statement *block, unsign
 
 /* Applying the corrections to whole blocks. */
 
+static bool is_same_line(const struct statement *a, const struct statement *b)
+{
+    bool same = a->count == b->count;
+    for (size_t i = 0; same && i < a->count; i++)
+        same = !strcmp(a->words[i], b->words[i]);
+    return same;
+}
+
+/* Drop each line that repeats an earlier one. The kernel keeps such an address once. */
+static void drop_repeated(struct statement *block)
+{
+    for (struct statement *line = block->child; line; line = line->next)
+        for (struct statement **at = &line->next; *at;)
+            if (is_same_line(line, *at))
+                statement_drop(at);
+            else
+                at = &(*at)->next;
+}
+
 static void correct_block(struct import *import, struct statement *block, unsigned next[2])
 {
     static const char *const addresses[] = {"static_ipaddress", "virtual_ipaddress",
@@ -248,6 +267,9 @@ static void correct_block(struct import *import, struct statement *block, unsign
         if (!strcmp(block->words[0], addresses[i]))
             correct_addresses(import, block);
     const char *keyword = block->words[0];
+    /* In virtual_ipaddress, a repeated line counts: advertisements carry the address twice. */
+    if (!strcmp(keyword, "static_ipaddress") || !strcmp(keyword, "virtual_ipaddress_excluded"))
+        drop_repeated(block);
     const bool rules = !strcmp(keyword, "static_rules") || !strcmp(keyword, "virtual_rules");
     if (rules || !strcmp(keyword, "static_routes") || !strcmp(keyword, "virtual_routes"))
         correct_routing(import, block);

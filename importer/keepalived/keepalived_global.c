@@ -116,7 +116,7 @@ static void take_fifo(const struct reading *reading, const struct statement *sta
     const bool own = !strcmp(statement->words[0], "lvs_notify_fifo");
     const struct statement *script =
         keepalived_global(reading->all, own ? "lvs_notify_fifo_script" : "notify_fifo_script");
-    if (!own && statement_find(reading->all, "vrrp_instance", NULL))
+    if (!own && keepalived_vrrp_is_needed(reading->all))
         script = NULL;
     keepalived_fifo(
         reading, statement, script,

@@ -334,6 +334,22 @@ static void take_group(struct import *import, const struct statement *all,
 
 /* All of it. */
 
+/* Whether the imported settings have work for keepalived, but no enabled instance. */
+static bool runs_without_instances(const struct lyd_node *vrrp)
+{
+    bool work = false;
+    for (const struct lyd_node *node = lyd_child(vrrp); node; node = node->next) {
+        const char *name = LYD_NAME(node);
+        struct lyd_node *enabled = NULL;
+        if (!strcmp(name, "instance") && (lyd_find_path(node, "enabled", 0, &enabled) ||
+                                          !strcmp(lyd_get_value(enabled), "true")))
+            return false;
+        work = work || !strncmp(name, "static-", strlen("static-")) ||
+               !strcmp(name, "startup-script") || !strcmp(name, "shutdown-script");
+    }
+    return work;
+}
+
 void keepalived_vrrp(struct import *import, const struct statement *all)
 {
     const struct statement *defs = statement_find(all, "global_defs", NULL), *one;
@@ -349,4 +365,6 @@ void keepalived_vrrp(struct import *import, const struct statement *all)
         else if (!strcmp(one->words[0], "vrrp_sync_group"))
             take_group(import, all, one, vrrp);
     }
+    if (runs_without_instances(vrrp))
+        import_leaf(import, all->place, vrrp, "run-without-instances", "true");
 }

@@ -8,7 +8,7 @@
 #include "importer/keepalived/keepalived_place.h"
 #include "importer/keepalived/keepalived_vrrp.h"
 
-#define NO_INSTANCE "Noria runs keepalived only for a vrrp_instance; "
+#define NO_VRRP "there is no VRRP that it would be about"
 
 static bool add(const struct reading *reading, const struct statement *statement, const char *leaf,
                 const char *value)
@@ -167,10 +167,7 @@ static void take_setting(const struct reading *reading, const struct statement *
         keywords_take(&single, settings);
     else if (setting && !(setting->why && !*setting->why) &&
              !is_of_others(reading->all, setting->name))
-        import_left(reading->import, statement->place, "%s: %s", setting->name,
-                    strstr(setting->name, "_script") ? NO_INSTANCE
-                        "let a systemd unit run the script"
-                                                     : "there is no VRRP that it would be about");
+        import_left(reading->import, statement->place, "%s: " NO_VRRP, setting->name);
 }
 
 /* Blocks. */
@@ -330,11 +327,21 @@ static void take_runner(const struct reading *reading)
                     "user keepalived_script; Noria runs them as root unless you set script-user");
 }
 
+bool keepalived_vrrp_is_needed(const struct statement *all)
+{
+    static const char *const blocks[] = {"vrrp_instance", "static_ipaddress", "static_routes",
+                                         "static_rules", NULL};
+    for (size_t i = 0; blocks[i]; i++)
+        if (statement_find(all, blocks[i], NULL))
+            return true;
+    return keepalived_global(all, "startup_script") || keepalived_global(all, "shutdown_script");
+}
+
 void keepalived_vrrp_globals(struct import *import, const struct statement *all,
                              const struct statement *globals, struct lyd_node *vrrp)
 {
     struct reading reading = {.import = import, .all = all, .node = vrrp};
-    bool wanted = statement_find(all, "vrrp_instance", NULL) != NULL;
+    bool wanted = keepalived_vrrp_is_needed(all);
     const char *interface = statement_argument(statement_find(globals, "default_interface", NULL));
     unsigned groups = 0;
     if (wanted)
@@ -345,9 +352,6 @@ void keepalived_vrrp_globals(struct import *import, const struct statement *all,
         if (is_block(one->words[0]) && wanted)
             take_block(&reading, one, interface ? interface : "eth0", &groups);
         else if (is_block(one->words[0]))
-            import_left(import, one->place, "%s: %s", one->words[0],
-                        strstr(one->words[0], "static_")
-                            ? NO_INSTANCE "put it into the node's network configuration"
-                            : "there is no VRRP that it would be about");
+            import_left(import, one->place, "%s: " NO_VRRP, one->words[0]);
     }
 }

@@ -269,6 +269,15 @@ def vrrp_file(seed, folder):
             + "".join(draw.instance(number) for number in range(1, 5))).replace(";", "\n")
 
 
+def static_file(seed):
+    """Static entries without an instance."""
+    draw = Draw(seed)
+    static = draw.block("static_routes", ROUTES) + draw.block("static_rules", RULES)
+    return (f"global_defs {{;router_id test;{draw.options(GLOBALS)};}};{draw.options(LINKS)};"
+            "static_ipaddress {;192.0.2.80/32 dev lo;};" + static.replace("@N", "5")
+            ).replace(";", "\n")
+
+
 def refused_file(seed, folder):
     """A file of vrrp_file() with lines that the import refuses, and their numbers.
 

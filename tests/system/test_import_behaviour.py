@@ -19,6 +19,7 @@ from test_import_commit import fixture_agent  # noqa: F401 (a fixture)
 from test_import_scripts import convert, running, take_told
 from test_import_scripts import fixture_tell  # noqa: F401 (a fixture)
 from test_mail import fixture_sendmail  # noqa: F401 (a fixture)
+from verdict import Verdict
 
 
 def exactly(text, *options):
@@ -62,6 +63,36 @@ def test_repeated_addresses_routes_and_rules_are_placed(agent, tmp_path):
     with committed(agent, exactly(PLACED)):
         wait_for(lambda: placed(agent.run / "vrrp" / "keepalived.pid") == theirs, f"{theirs}",
                  pause=0.2)
+
+
+STATIC = ("static_ipaddress {;192.0.2.11/32 dev lo;192.0.2.11/32 dev lo;};"
+          "static_routes {;10.8.0.0/16 dev live;};"
+          "static_rules {;from 10.7.0.0/16 table 7 preference 70;};")
+
+
+@pytest.mark.once
+@pytest.mark.parametrize("static, count", [(STATIC, 3), ("", 0)], ids=["static", "scripts"])
+def test_a_file_without_instances_does_the_same(agent, tmp_path, tell, static, count):
+    text = (f'global_defs {{;startup_script "{tell} up" root;'
+            f'shutdown_script "{tell} down" root;}};{static}' + checked("TCP_CHECK {;}"))
+    with keepalived(text.replace(";", "\n"), tmp_path, "-P", prefix=ISOLATED):
+        started = take_told(tell, 1)
+        wait_for(lambda: len(placed(tmp_path / "main.pid")) == count, "all to be placed", pause=0.2)
+        theirs = placed(tmp_path / "main.pid")
+    wait_for_end(agent)
+    with committed(agent, exactly(text)) as session:
+        assert take_told(tell, 1) == started
+        wait_for(lambda: placed(agent.run / "vrrp" / "keepalived.pid") == theirs, f"{theirs}",
+                 pause=0.2)
+        wait_for(lambda: not Verdict(session).find("vrrp-not-running"), "an answer")
+    assert take_told(tell, 1) == {"down": started["up"]}
+
+
+def test_a_startup_script_runs_as_its_user(agent, tell):
+    """keepalived 2.2.7 itself ends when it reads this file."""
+    wait_for_end(agent)
+    with committed(agent, exactly(f'global_defs {{;startup_script "{tell} up" nobody;}};')):
+        assert take_told(tell, 1)["up"].startswith("65534 ")
 
 
 def test_an_address_is_shared_only_if_all_its_entries_say_so(agent):

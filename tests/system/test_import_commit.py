@@ -16,7 +16,7 @@ import subprocess
 import pytest
 
 from daemon import BUILD, YANG_DIRS, Daemon
-from keepalived_files import refused_file, servers_file, vrrp_file
+from keepalived_files import refused_file, servers_file, static_file, vrrp_file
 from netconf import RpcError, wait_for
 from test_import import SAMPLES, left, run
 from vrrp import Node, instance, vrrp
@@ -176,6 +176,15 @@ def test_random_instances_do_the_same(agent, tmp_path, seed):
     (tmp_path / "original.conf").write_text(text)
     theirs = assert_same(text, commit(agent, imported(text)), tmp_path)
     assert sum("Virtual Router ID" in line for line in theirs) == 4
+
+
+@pytest.mark.once
+@pytest.mark.parametrize("seed", seeds(3))
+def test_random_static_entries_do_the_same(agent, tmp_path, seed):
+    text = static_file(seed)
+    xml = imported(text)
+    assert "<run-without-instances>true" in xml
+    assert any("192.0.2.80" in line for line in assert_same(text, commit(agent, xml), tmp_path))
 
 
 @pytest.mark.parametrize("seed", seeds(6))

@@ -70,3 +70,9 @@ void vrrp_record_read(const char *text, size_t length,
         }
     }
 }
+
+bool vrrp_record_is_whole(const char *text, size_t length)
+{
+    static const char last[] = "------< Interfaces >------";
+    return memmem(text, length, last, strlen(last)) != NULL;
+}

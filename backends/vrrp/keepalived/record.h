@@ -5,6 +5,7 @@
 #ifndef NORIA_VRRP_RECORD_H
 #define NORIA_VRRP_RECORD_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /** The name of keepalived's text dump, which keepalived writes into its $TMPDIR. */
@@ -32,5 +33,8 @@ void vrrp_record_read(const char *text, size_t length,
                       void (*take)(enum vrrp_kind kind, const char *name, const char *field,
                                    const char *value, void *arg),
                       void *arg);
+
+/** Return whether the text has reached its last section, of which the agent needs nothing. */
+bool vrrp_record_is_whole(const char *text, size_t length);
 
 #endif

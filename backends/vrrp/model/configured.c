@@ -77,3 +77,18 @@ uint64_t vrrp_microseconds(const struct lyd_node *node, const char *leaf)
     const double fraction = strtod(leaf_value_or(node, name, "0"), NULL);
     return leaf_number(node, leaf) * 1000000 + (uint64_t)(fraction * 1e6 + 0.5);
 }
+
+bool vrrp_has_statics(const struct schema *schema, const struct snapshot *snapshot)
+{
+    return lookup_list(schema, snapshot, VRRP_STATIC).count ||
+           lookup_list(schema, snapshot, VRRP_TOP "/static-route").count ||
+           lookup_list(schema, snapshot, VRRP_TOP "/static-rule").count;
+}
+
+bool vrrp_runs_without_instances(const struct schema *schema, const struct snapshot *snapshot)
+{
+    const struct lyd_node *top = lookup_container(schema, snapshot, VRRP_TOP);
+    return top && leaf_flag(top, "run-without-instances") &&
+           (vrrp_has_statics(schema, snapshot) || leaf_value(top, "startup-script") ||
+            leaf_value(top, "shutdown-script"));
+}

@@ -12,6 +12,12 @@
 #define VRRP_GROUP VRRP_TOP "/sync-group"
 #define VRRP_STATIC VRRP_TOP "/static-address"
 
+/** Return whether there is a static address, route or rule. */
+bool vrrp_has_statics(const struct schema *schema, const struct snapshot *snapshot);
+
+/** Return whether keepalived has to run even if no instance is enabled. */
+bool vrrp_runs_without_instances(const struct schema *schema, const struct snapshot *snapshot);
+
 /** Return an instance's advertisement interval, or 0 if `instance` is NULL. */
 uint64_t vrrp_interval_ms(const struct lyd_node *instance);
 

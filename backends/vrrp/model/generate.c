@@ -309,6 +309,12 @@ static enum outcome generate(struct generation *generation, struct vrrp_text *te
         outcome = write_groups(generation, err);
     free(generation->members.nodes);
     text->instances = generation->instances;
+    text->needed =
+        text->instances || vrrp_runs_without_instances(generation->schema, generation->snapshot);
+    /* For scripts alone, keepalived would not start the VRRP process, which answers the agent. */
+    if (text->needed && !text->instances && !generation->tried &&
+        !vrrp_has_statics(generation->schema, generation->snapshot))
+        fputs("static_ipaddress {\n}\n", generation->out);
     if (fclose(generation->out) && outcome == DONE)
         outcome = fail_memory(err);
     if (outcome != DONE)

@@ -24,7 +24,8 @@ struct vrrp_host {
 struct vrrp_text {
     char *text;       /**< Owned. */
     size_t length;    /**< Excludes the terminating zero. */
-    size_t instances; /**< The number of enabled instances. If it is 0, keepalived need not run. */
+    size_t instances; /**< The number of enabled instances. */
+    bool needed;      /**< keepalived has to run. */
 };
 
 /**
