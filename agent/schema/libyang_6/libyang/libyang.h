@@ -7,6 +7,8 @@
 
 #include_next <libyang/libyang.h>
 
+#include <limits.h>
+#include <openssl/evp.h>
 #include <stdlib.h>
 
 #define LY_ARRAY_COUNT LYA_COUNT
@@ -58,19 +60,10 @@ static inline LY_ERR lyd_new_term_bin(struct lyd_node *parent, const struct lys_
                                       const char *name, const void *value, size_t size,
                                       uint32_t options, struct lyd_node **node)
 {
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    const unsigned char *bytes = value;
-    char *text = malloc((size + 2) / 3 * 4 + 1), *end = text;
+    char *text = size <= INT_MAX / 2 ? malloc((size + 2) / 3 * 4 + 1) : NULL;
     if (!text)
         return LY_EMEM;
-    for (size_t at = 0; at < size; at += 3) {
-        uint32_t bits = 0;
-        for (size_t i = 0; i < 3; i++)
-            bits = bits << 8 | (at + i < size ? bytes[at + i] : 0);
-        for (size_t i = 0; i < 4; i++)
-            *end++ = at + i <= size ? digits[bits >> (18 - 6 * i) & 63] : '=';
-    }
-    *end = '\0';
+    EVP_EncodeBlock((unsigned char *)text, value, (int)size);
     const LY_ERR result = lyd_new_term(parent, module, name, text, options, node);
     free(text);
     return result;
