@@ -13,13 +13,15 @@
 
 /*
  * Add the folders of a colon-separated list to libyang's module search path. Skip folders that do
- * not exist.
+ * not exist, or that the path has already: with libyang 6, it begins with libyang's own folder.
  */
 static bool add_folders(struct ly_ctx *ctx, char *list)
 {
-    for (const char *folder; (folder = strsep(&list, ":"));)
-        if (!access(folder, X_OK) && ly_ctx_set_searchdir(ctx, folder))
+    for (const char *folder; (folder = strsep(&list, ":"));) {
+        const LY_ERR result = access(folder, X_OK) ? LY_SUCCESS : ly_ctx_set_searchdir(ctx, folder);
+        if (result && result != LY_EEXIST)
             return false;
+    }
     return true;
 }
 
