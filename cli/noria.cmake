@@ -11,6 +11,9 @@ add_library(noria_client STATIC ${client_sources}
   agent/schema/modules.c agent/schema/sample.c agent/schema/schema_types.c)
 target_include_directories(noria_client PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(noria_client PUBLIC noria_grammar noria_view PkgConfig::NORIA_CLIENT crypt)
+if(libyang_version EQUAL 6) # for lyd_new_term_bin() of agent/schema/libyang_6
+  target_link_libraries(noria_client PUBLIC crypto)
+endif()
 target_compile_definitions(noria_client PUBLIC $<TARGET_PROPERTY:noria,INTERFACE_COMPILE_DEFINITIONS>)
 add_executable(noria-cli cli/main.c)
 # In a folder of its own: a target of this name is there already.
@@ -22,7 +25,7 @@ install(FILES dist/noria.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES cli/completion.bash RENAME noria
   DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
 install(FILES cli/completion.zsh RENAME _noria
-  DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
+  DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/${NORIA_ZSH_COMPLETIONS})
 
 # noria.conf(5) and noria-alarms(7), from the modules that are installed (dist/install.cmake).
 add_executable(noria-reference cli/reference/alarms.c cli/reference/main.c cli/reference/roff.c

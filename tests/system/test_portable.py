@@ -41,12 +41,14 @@ def make_system(root, release, *files):
 
 
 def copy_needed_modules(root, folder):
-    """Copy those that the build misses in an empty system; return their names."""
+    """Copy those that the build misses in an empty system, and an import; return their names."""
     names = re.findall(r"([\w-]+)@([\d-]+)\.yang", configure(root).stderr)
     (root / folder).mkdir(parents=True)
     for name, revision in names:
         undated = YUMA / f"ietf-derived/{name}.yang"
         shutil.copy(next(YUMA.glob(f"*/{name}@{revision}.yang"), undated), root / folder)
+    # Debian's copy of notifications.yang imports it.
+    shutil.copy(YUMA / "netconfcentral/yuma-ncx.yang", root / folder)
     return [name for name, _ in names]
 
 
@@ -82,21 +84,41 @@ def test_the_build_names_the_missing_modules_and_revisions(tmp_path):
     make_system(tmp_path, "ID=fedora\n")
     copy_needed_modules(tmp_path, "ietf")
     (tmp_path / "ietf/ietf-alarms@2019-09-11.yang").unlink()
-    other = tmp_path / "ietf/notifications.yang"
+    (tmp_path / "ietf/yuma-ncx.yang").unlink()
+    (tmp_path / "ietf/ietf-netconf@2013-09-29.yang").touch()  # the agent would take the newest
+    other = tmp_path / "ietf/nc-notifications.yang"
     other.write_text(other.read_text().replace("2008-07-14", "2008-07-15"))
     done = configure(tmp_path, "-DNORIA_STANDARD_YANG_DIRS=/ietf")
     assert done.returncode != 0
-    assert re.findall(r"\S+\.yang", done.stderr) == ["ietf-alarms@2019-09-11.yang",
-                                                     "notifications@2008-07-14.yang"]
+    assert re.findall(r"^ {4}(\S.*)", done.stderr.replace(f"{tmp_path}/ietf/", ""), re.M) == [
+        "ietf-alarms@2019-09-11.yang",
+        "ietf-netconf@2011-06-01.yang, in place of the revision '2013-09-29' in "
+        "ietf-netconf@2013-09-29.yang",
+        "nc-notifications@2008-07-14.yang, in place of the revision '2008-07-15' in "
+        "nc-notifications.yang",
+        "yuma-ncx.yang, which notifications.yang imports"]
+
+
+@pytest.mark.parametrize("name", ["NORIA_STANDARD_YANG_DIRS", "NORIA_HEARTBEAT_DAEMON"])
+def test_the_build_refuses_a_relative_path(tmp_path, name):
+    make_system(tmp_path, "ID=fedora\n")
+    done = configure(tmp_path, f"-D{name}=here")
+    assert done.returncode != 0 and f"{name} needs a full path, not 'here'." in done.stderr
+
+
+def test_the_manual_lists_the_modules_that_the_build_asks_for(tmp_path):
+    make_system(tmp_path, "ID=fedora\n")
+    asked = re.findall(r"([\w-]+)@([\d-]+)\.yang", configure(tmp_path).stderr)
+    page = (SOURCE / "docs/operating.md").read_text()
+    listed = re.findall(r"`([\w-]+)` \| (\d{4}-\d\d-\d\d)", page)
+    assert asked and sorted(listed) == sorted(asked)
 
 
 def test_the_modules_that_the_build_asks_for_are_enough(tmp_path):
     make_system(tmp_path, "ID=fedora\n")
     assert "ietf-netconf" in copy_needed_modules(tmp_path, "ietf")
-    # Debian's copy of notifications.yang imports it.
-    shutil.copy(YUMA / "netconfcentral/yuma-ncx.yang", tmp_path / "ietf")
     done = run(BUILD / "noriad", "--check", "-c", SOURCE / "dist/noria.xml", "--yang-dirs",
-               f"{SOURCE}/yang:/usr/share/yang/modules/libyang:{tmp_path}/ietf")
+               f"{SOURCE}/yang:{tmp_path}/ietf")
     assert done.returncode == 0, done.stderr
 
 
@@ -106,6 +128,7 @@ def test_the_modules_that_the_build_asks_for_are_enough(tmp_path):
     ("c == '\"' ? \"dpkg-query\" : 0", "the program dpkg-query"),
     ('"Install "\n"drbd-utils."', "the package drbd-utils"),
     ('{.package = "libnew1"}', "the package libnew1"),
+    ('{"libnew.so.1", "libnew1"}', "the package libnew1"),
     ('getpwnam("Debian-snmp")', "the name Debian-snmp"),
     ('/* "apt install bird2" */ "install the package " NORIA_PACKAGE_BIRD', None)])
 def test_the_check_of_the_source_finds_a_distributions_names(tmp_path, code, fault):

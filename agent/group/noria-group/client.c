@@ -12,6 +12,7 @@
 #include "agent/group/roster.h"
 #include "base/library.h"
 #include "base/milliseconds.h"
+#include "distribution.h"
 
 #define CONNECT_MS 20 /* the interval between attempts to connect */
 #define BUSY_MS 1     /* the delay before retrying a packet that corosync has not accepted */
@@ -49,8 +50,9 @@ void client_open_libraries(void)
 {
     static const struct library_function of_cpg[] = {CPG_FUNCTIONS(LIBRARY_FUNCTION){NULL}};
     static const struct library_function of_cmap[] = {CMAP_FUNCTIONS(LIBRARY_FUNCTION){NULL}};
-    static struct library libraries[] = {{"libcpg.so.4", "libcpg4", of_cpg, false},
-                                         {"libcmap.so.4", "libcmap4", of_cmap, false}};
+    static struct library libraries[] = {
+        {.file = "libcpg.so.4", .package = NORIA_PACKAGE_LIBCPG, .functions = of_cpg},
+        {.file = "libcmap.so.4", .package = NORIA_PACKAGE_LIBCMAP, .functions = of_cmap}};
     char error[256];
     for (size_t i = 0; i < sizeof(libraries) / sizeof(*libraries); i++)
         if (!library_open(&libraries[i], error, sizeof(error)))
