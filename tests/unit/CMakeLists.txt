@@ -3,6 +3,9 @@ pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
 if(CMOCKA_VERSION VERSION_GREATER_EQUAL 2)
   include_directories(SYSTEM cmocka_2)
 endif()
+if(CMAKE_CROSSCOMPILING_EMULATOR)
+  add_compile_definitions(NORIA_EMULATED=1) # emulation.h
+endif()
 file(GLOB tests CONFIGURE_DEPENDS *.c)
 noria_drop_left_out_tests(tests)
 # ThreadSanitizer has something to see only in tests whose code runs on several threads.

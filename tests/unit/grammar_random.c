@@ -3,6 +3,7 @@
  * back as the same, and the edit between two configurations makes one of the other. NORIA_SEED
  * chooses another sequence.
  */
+#include "tests/unit/emulation.h"
 #include "tests/unit/given.h"
 #include "tests/unit/lines_of.h"
 #include "tests/unit/random_edit.h"
@@ -14,7 +15,7 @@
 
 #include <cmocka.h>
 
-#define ROUNDS 300
+#define ROUNDS ROUNDS_OF(300)
 
 /* Edits that each configuration is made of. */
 #define EDITS 4

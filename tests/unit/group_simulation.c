@@ -13,6 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "tests/unit/emulation.h"
 #include "tests/unit/group_clients.h"
 
 #include <cmocka.h>
@@ -324,7 +325,7 @@ static bool play_seeds(void (*play_one)(uint64_t seed))
 {
     const char *many = getenv("NORIA_SEEDS"), *one = getenv("NORIA_SEED");
     const uint64_t first = one ? strtoull(one, NULL, 10) : 1;
-    const uint64_t count = many ? strtoull(many, NULL, 10) : one ? 1 : 300;
+    const uint64_t count = many ? strtoull(many, NULL, 10) : one ? 1 : ROUNDS_OF(300);
     for (uint64_t seed = first; seed < first + count; seed++) {
         play_one(seed);
         clean_up();

@@ -5,6 +5,7 @@
  * takes about 10 times the processor time, and quadratic work 100 times. The uses of one grouping
  * count as one list. NORIA_LIST chooses the lists whose path has a text, and prints their times.
  */
+#include "tests/unit/emulation.h"
 #include "tests/unit/given.h"
 #include "tests/unit/random_edit.h"
 
@@ -152,8 +153,8 @@ static bool grows_linearly(const char *path, const char *template)
     double few[PHASES], many[PHASES];
     for (int attempt = 0; steep && attempt < ATTEMPTS; attempt++) {
         measure(template, LONG_LIST_MAX / 10, few);
-#ifdef __SANITIZE_ADDRESS__
-        return true; /* the times would be those of the sanitizer */
+#if defined __SANITIZE_ADDRESS__ || NORIA_EMULATED
+        return true; /* the times would be those of the sanitizer or the emulator */
 #endif
         measure(template, LONG_LIST_MAX, many);
         for (int phase = 0; phase < PHASES; phase++)

@@ -2,6 +2,7 @@
  * The three-way merge: examples, and random edits of all modules against a model that knows only
  * paths and values. NORIA_SEED chooses another sequence.
  */
+#include "tests/unit/emulation.h"
 #include "tests/unit/given.h"
 #include "tests/unit/random_edit.h"
 
@@ -14,7 +15,7 @@
 #ifdef __SANITIZE_ADDRESS__
 #define ROUNDS 200
 #else
-#define ROUNDS 1500
+#define ROUNDS ROUNDS_OF(1500)
 #endif
 
 #define WEB(content) SERVERS "<virtual-server><name>web</name>" content "</virtual-server>" END

@@ -15,6 +15,7 @@
 #include <libyang/libyang.h>
 
 #include "agent/netconf/wire/frame.h"
+#include "tests/unit/emulation.h"
 
 #include <cmocka.h>
 
@@ -145,7 +146,7 @@ static size_t random_message(char *message, size_t room, bool chunked)
 static void random_messages_in_random_pieces(void **state)
 {
     static char message[100000];
-    for (int round = 0; round < 300; round++) {
+    for (int round = 0; round < ROUNDS_OF(300); round++) {
         struct sending sending = {0};
         bool chunked = pick(2);
         for (unsigned i = pick(12); i < 12; i++) {
@@ -352,7 +353,7 @@ static void a_look_finds_what_libyang_finds(void **state)
     unsigned parsed = 0, with_id = 0, deep = 0;
     assert_int_equal(ly_ctx_new(NULL, LY_CTX_NO_YANGLIBRARY, &bare), 0);
     ly_log_options(LY_LOSTORE_LAST);
-    for (int round = 0; round < 4000; round++) {
+    for (int round = 0; round < ROUNDS_OF(4000); round++) {
         struct lyd_node *tree = NULL;
         char *text;
         size_t size;
@@ -376,7 +377,7 @@ static void a_look_finds_what_libyang_finds(void **state)
         lyd_free_all(tree);
         free(text);
     }
-    assert_true(parsed > 2000 && with_id > 200 && deep > 20);
+    assert_true(parsed > ROUNDS_OF(2000) && with_id > ROUNDS_OF(200) && deep > ROUNDS_OF(20));
     ly_ctx_destroy(bare);
 }
 

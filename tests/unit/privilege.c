@@ -25,6 +25,7 @@
 
 #include "privilege/privilege.h"
 #include "privilege/root.h"
+#include "tests/unit/emulation.h"
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
@@ -227,6 +228,7 @@ static void test_fifo(void **state)
 /* Programs are children of the process that asks, which takes their status. */
 static void test_start(void **state)
 {
+    skip_without_vfork();
     static char *const good[] = {"sh", "-c", "echo \"$1$WORD\"; exit 7", "sh", "a", NULL};
     static char *const bad[] = {"/nowhere/program", NULL};
     static char *const environment[] = {"WORD=b", "PATH=/usr/bin:/bin", NULL};
@@ -304,6 +306,7 @@ static void *start_nothing(void *arg)
 
 static void test_many(void **state)
 {
+    skip_without_vfork();
     pthread_t threads[8];
     for (size_t i = 0; i < COUNT(threads); i++)
         assert_int_equal(pthread_create(&threads[i], NULL, start_nothing, NULL), 0);
@@ -315,6 +318,7 @@ static void test_many(void **state)
 /* Who has no descriptors left can still end programs, and is told why there are no more. */
 static void test_few_descriptors(void **state)
 {
+    skip_without_vfork();
     struct rlimit limit, few;
     char *const arguments[] = {"sleep", "600", NULL};
     struct privilege_program program = {.arguments = arguments,

@@ -22,6 +22,7 @@
 #include <unistd.h>
 
 #include "agent/program/program.h"
+#include "tests/unit/emulation.h"
 
 #include <cmocka.h>
 
@@ -139,6 +140,7 @@ static void input_may_be_larger_than_a_pipe(void **state)
 
 static void faults_of_the_start_are_told(void **state)
 {
+    skip_without_vfork();
     char *missing[] = {"noria-no-such-program", NULL}, *pathless[] = {"/nowhere/program", NULL};
     char *forbidden[] = {"/etc/passwd", NULL}, *fine[] = {"true", NULL};
     char text[PROGRAM_ENDING_SIZE];
@@ -159,6 +161,7 @@ static void faults_of_the_start_are_told(void **state)
 
 static void users_are_taken_on(void **state)
 {
+    skip_without_vfork();
     const char *missing;
     char *id[] = {"id", NULL};
     assert_null(program_user_new("noria-no-such-user", NULL, &missing));
@@ -187,6 +190,7 @@ static void users_are_taken_on(void **state)
 /* One that we may not be: by a process that has lost its rights. */
 static void a_forbidden_user_is_told(void **state)
 {
+    skip_without_vfork();
     const char *missing;
     struct program_user *user = program_user_new("root", NULL, &missing);
     pid_t child = fork();
@@ -211,6 +215,7 @@ static void a_forbidden_user_is_told(void **state)
 
 static void who_hangs_is_ended(void **state)
 {
+    skip_without_vfork();
     char text[PROGRAM_ENDING_SIZE], *arguments[] = {"sleep", "1000", NULL};
     struct ending ending = run((struct program_options){.limit_ms = 20}, arguments);
     assert_true(ending.result.late);
@@ -380,12 +385,12 @@ static void a_thousand_leave_nothing(void **state)
     size_t before = count_descriptors();
     struct program_options options = {
         .output_max = 10, .errors_max = 10, .input = "x", .input_size = 1, .limit_ms = 60000};
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < ROUNDS_OF(100); i++) {
         for (int k = 0; k < 10; k++)
             begin(&loop, options, k ? arguments : missing, &ending);
         uv_run(&loop, UV_RUN_DEFAULT);
     }
-    assert_int_equal(ending.calls, 1000);
+    assert_int_equal(ending.calls, ROUNDS_OF(1000));
     assert_int_equal(ending.result.late, false);
     assert_int_equal(count_descriptors(), before);
     assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);

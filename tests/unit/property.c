@@ -7,6 +7,7 @@
  * validation, though nothing is validated. NORIA_SEED and NORIA_EDITS choose another sequence and
  * its length.
  */
+#include "tests/unit/emulation.h"
 #include "tests/unit/given.h"
 #include "tests/unit/random_edit.h"
 
@@ -23,7 +24,7 @@
 #ifdef __SANITIZE_ADDRESS__
 #define EDITS 500
 #else
-#define EDITS 3000
+#define EDITS ROUNDS_OF(3000)
 #endif
 
 /* So many changes are made between two readings of what is stored. */

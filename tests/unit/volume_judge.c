@@ -4,6 +4,7 @@
  * The words are those of drbd_strings.c: in Linux for DRBD 8.4, and in drbd-headers for DRBD 9.
  * "?" and "TOO_LARGE" are what those files give for a number without a name.
  */
+#include "tests/unit/emulation.h"
 #include "tests/unit/given.h"
 
 #include "agent/datastore/lookup.h"
@@ -141,13 +142,16 @@ static void only_the_listed_states_are_well(void **unused)
         given.peer_disk = DIGIT(disks);
         if (rest)
             break;
-        bool well;
-        const char *kinds = judged(&given, &well);
         const bool listed = is_in(given.role, " Primary Secondary ") &&
                             is_in(given.disk, " UpToDate ") && is_in(given.link, " Connected ") &&
                             is_in(given.peer_role, " Primary Secondary ") &&
                             is_in(given.flow, " Established VerifyS VerifyT ") &&
                             is_in(given.peer_disk, " UpToDate ");
+        /* An emulator gets a sample. With a prime step, the sample has each word. */
+        if (NORIA_EMULATED && !listed && number % 53)
+            continue;
+        bool well;
+        const char *kinds = judged(&given, &well);
         const bool no_data =
             is_in(given.role, " Primary ") && !is_in(given.disk, " UpToDate ? ") &&
             !(is_in(given.link, " Connected ") && is_in(given.peer_disk, " UpToDate "));
