@@ -99,9 +99,9 @@ size_t table_rows(const struct table *table);
 void table_show(struct table *table, int indent);
 
 /**
- * Write the table to standard output as a JSON array, and free it. Each row becomes an object. The
- * member names come from the headings ("what-to-do"), and an empty heading gives "result". Empty
- * cells are left out.
+ * Write the table to standard output as a JSON array, and free it. Each row becomes an object. Each
+ * key is made from a heading: "WHAT TO DO" becomes "what-to-do". A column without a heading gets
+ * the key "result". Empty cells are left out.
  */
 void table_json(struct table *table);
 

@@ -221,9 +221,9 @@ bool cluster_leaves_engine(const struct backend_step *step)
 }
 
 /*
- * Finish the prepare step with the result of the engine's check of the change. Errors are ignored
- * for the rollback of an unconfirmed commit, which must not be blocked. The apply step then reports
- * whatever the cluster rejects.
+ * The engine has checked the change, so finish the prepare step. Nothing may block the rollback of
+ * an unconfirmed commit, so errors are ignored there. The apply step then reports whatever the
+ * cluster rejects.
  */
 static void on_reviewed(void *arg, enum outcome outcome, struct error *err)
 {

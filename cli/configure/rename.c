@@ -113,8 +113,8 @@ static enum outcome find_by_name(const struct lyd_node *tree, const char *old_na
 }
 
 /*
- * Return whether the last typed word is the key of the list entry in `place`. It is not if the user
- * went on to name a leaf of the entry, which the parsed path does not include.
+ * Return whether the last typed word is the key of the list entry in `place`. Return false if the
+ * user typed the name of a leaf after the key. The parsed path does not include that leaf.
  */
 static bool ends_with_key(const struct lyd_node *place, const char *word)
 {

@@ -41,7 +41,8 @@ struct endpoint_address {
 };
 
 /**
- * Parse a word such as "192.0.2.80:80" without a schema. A prefix length is dropped.
+ * Parse an address such as "192.0.2.80:80". No YANG schema is needed. A prefix length, such as
+ * "/24", is ignored.
  * @return false if the word is not an address.
  */
 bool endpoint_read_address(const char *word, struct endpoint_address *address);

@@ -20,7 +20,10 @@ struct level {
     const struct rule *rules;
 };
 
-/** The state of building the statements. Initialise it with builder_begin(). It owns nothing. */
+/**
+ * The parser's state while it builds the tree of statements. Initialise it with builder_begin(). It
+ * owns nothing.
+ */
 struct builder {
     struct import *import;
     struct level levels[BUILDER_DEPTH];
