@@ -210,6 +210,7 @@ def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask)
         commit(second, daemons, "set director main parameters backup-only true\n")
         follow_advice(second, "backup-only")
         assert not diagnose(first, "backup-only") + diagnose(second, "backup-only")
+        wait_for_weights(second, {11: 0, 12: 1})
         assert ask("connect 30") == ask("pause 0.05") == 8
         wait_for(lambda: has_learnt(second), "the synchronisation", pause=0.5)
         for command, master, backup, own in (("fail-over", second, first, {11: 1, 12: 0}),
@@ -222,7 +223,8 @@ def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask)
 
         first.daemon.kill()  # its kernel and its real server go on
         first.kill_keepalived()
-        run(*inside(first), "ip", "addr", "del", f"{ADDRESS}/24", "dev", "eth0")
+        # The VRRP process may have removed the address when its parent ended.
+        run(*inside(first), "ip", "addr", "flush", "dev", "eth0", "to", ADDRESS)
         wait_for_weights(second, {11: 1, 12: 1})
         assert ask("count") == ask("count") == 8
 
