@@ -233,7 +233,7 @@ class Draw(random.Random):
         if options.count("use_vmac") == 2:  # a third has keepalived put a VMAC on the VMAC
             more = more.replace("use_vmac", "")
         if "use_vmac" not in options and family == IPV4 and self.random() < 0.2:
-            options += ";use_ipvlan " + self.choice(["own@N 192.0.2.3@N/24 vepa", "192.0.2.3@N"])
+            options += ";use_ipvlan " + self.choice(["ipvl@N 192.0.2.3@N/24 vepa", "192.0.2.3@N"])
         return (f"vrrp_instance VI_@N {{;interface {interface};virtual_router_id 5@N;{options};"
                 f"virtual_ipaddress {{;{first};{second} {more};}};"
                 + self.block("virtual_routes", ROUTES) + self.block("virtual_rules", RULES)

@@ -233,7 +233,7 @@ SAME = {
     "fractions": ("global_defs {;vrrp_startup_delay 0.25;};" + router("preempt_delay 1.5"), []),
     "label": (router(address="label web"), []),
     "router_id": ('global_defs {;router_id "lb 1 (north)";};' + router(), []),
-    "ipvlan": (router("use_ipvlan own0 192.0.2.9/24 private"), []),
+    "ipvlan": (router("use_ipvlan ipvl0 192.0.2.9/24 private"), []),
     "ipvlan without a name": (router("use_ipvlan 192.0.2.9", address="dev eth1"), []),
 }
 

@@ -175,7 +175,8 @@ def test_the_state_of_sessions(daemon, session):
         assert transport.endswith(":netconf-unix")
         assert "source-host" not in reply
         assert re.search(r"<login-time>\d{4}-\d\d-\d\dT", reply)
-        assert len(find(monitoring(session, "<sessions/>"), "session", MONITORING)) == 2
+        wait_for(lambda: len(find(monitoring(session, "<sessions/>"), "session", MONITORING)) == 2,
+                 "the end of the session that awaited the start")
 
 
 def test_statistics(daemon, session):

@@ -175,7 +175,7 @@ def test_resilience_the_agent_starts_beside_a_hanging_mount(daemon_factory, shar
     with hanging_mount(holder, share), daemon.start().session() as session:
         assert_steers(session)
         wait_for(lambda: "No password can be read" in result_of(session, 0)[1], "the cause")
-        assert Verdict(session).find("check-degraded")
+        wait_for(lambda: Verdict(session).find("check-degraded"), "the condition")
     with daemon.session() as session:
         wait_for(lambda: "refused" in result_of(session, 0)[1], "a check that reaches the server")
 
