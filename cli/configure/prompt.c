@@ -367,12 +367,11 @@ static bool begin_editor(struct prompt *prompt)
 struct prompt *prompt_begin(struct session *session)
 {
     struct prompt *prompt = calloc(1, sizeof(*prompt));
-    const char *peer = session_peer(session);
     if (!prompt)
         return NULL;
     prompt->session = session;
-    bool local = !strcmp(peer, "the agent");
-    if (asprintf(&prompt->text, "%s# ", local ? "noria" : peer) < 0)
+    const char *peer = session_is_local(session) ? "noria" : session_peer(session);
+    if (asprintf(&prompt->text, "%s# ", peer) < 0)
         prompt->text = NULL;
     if (prompt->text && (!isatty(STDIN_FILENO) || begin_editor(prompt)))
         return prompt;
