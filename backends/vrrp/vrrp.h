@@ -51,7 +51,7 @@ struct vrrp {
     struct vrrp_lines lines;
     int fifo; /**< keepalived's notification FIFO, or -1. */
     uv_poll_t listen;
-    struct notify_fifos *copies; /**< The operator's FIFOs that get its lines, too. Owned. */
+    struct notify_fifos *copies; /**< The FIFOs that get copies of keepalived's lines. Owned. */
     uv_fs_event_t watch;         /**< Watches the folder for a new state dump. */
     /** Requests a state dump periodically, even if no client reads the state. */
     uv_timer_t account_due;

@@ -17,7 +17,7 @@
 /* Each rename costs a walk of both trees. Further ones appear as a deletion and an addition. */
 #define RENAMES_MAX 50
 
-/* One object under its old and its new name. */
+/* A renamed list entry, in the tree before the rename and in the tree after it. */
 struct twins {
     struct lyd_node *old;
     const struct lyd_node *new;
