@@ -61,6 +61,11 @@ def with_bfd(configuration):
             + re.sub(r"(local as \d+;)", r"\1 bfd on;", configuration))
 
 
+def with_quick_retry(configuration):
+    """By default, a director's bird waits for a minute after a session has failed."""
+    return configuration.replace("64513;", "64513; error wait time 1, 1;")
+
+
 def shell(node, text):
     return subprocess.run([*node.prefix, "sh", "-ec", text], check=True, capture_output=True,
                           text=True).stdout
@@ -192,9 +197,7 @@ class Site(contextlib.ExitStack):
         self.start_daemon(name, node, "bird", "-f", "-c", path, "-s", self.folder / f"{name}.ctl")
 
     def start_director_bird(self, director):
-        """By default, bird waits for a minute after a session has failed."""
-        self.start_bird(director.name, director.node, recipe_of(director).replace(
-            "64513;", "64513; error wait time 1, 1;"))
+        self.start_bird(director.name, director.node, with_quick_retry(recipe_of(director)))
 
     def configuration(self, timers="delay-loop 1 timeout 30"):
         """The manual's lines for 'noria configure', with all real servers and quicker checks."""

@@ -19,6 +19,7 @@ import sanitizer
 SLOW = tuple(f"test_{word}" for word in (
     "faults", "cluster", "volume", "shared_storage", "soak", "vrrp", "compute", "ansible",
     "failover", "health_udp", "keepalived_mib", "munin", "metrics", "snmp_child", "health_child"))
+FAILED = pytest.StashKey()  # whether the body of a test has failed
 
 
 def pytest_addoption(parser):
@@ -81,6 +82,14 @@ def pytest_runtest_makereport(item, call):
         record("report", f"system/{item.nodeid}")
         report.outcome = "failed"
         report.longrepr = "\n\n".join([report.longreprtext, *reports])
+    item.stash[FAILED] = report.when == "call" and report.failed
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_runtest_teardown(item):
+    """A failed test may have spoiled the fixtures of its file, so the next test gets new ones."""
+    if item.stash.get(FAILED, False):
+        item.session._setupstate.teardown_exact(item.session)
 
 
 def pytest_runtest_logreport(report):

@@ -105,7 +105,7 @@ def test_another_name_changes_nothing_in_the_kernel(webs, daemon, session, ipvs,
     settings = f"{ONCE}<alpha>{alpha}</alpha>{HTTP}"
     session.set(web_servers(settings))
     wait_for(lambda: weights(ipvs) == SECOND, "the first checks")
-    before = daemon.log().count("steering: ")
+    before = wait_for(lambda: daemon.log().count("steering: "), "the log of the first checks")
     session.set(servers(server("web", operation="delete") + web_server(settings, name="shop")))
     assert weights(ipvs) == SECOND
     stays(lambda: weights(ipvs) == SECOND, "the same table", 0.5)

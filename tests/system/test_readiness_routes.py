@@ -7,7 +7,7 @@ import signal
 import pytest
 
 from ecmp import (ADDRESS, REALS, Site, carried, count_lost, recipe_of, set_reachable, shell,
-                  talking)
+                  talking, with_quick_retry)
 from group import wait_until_whole
 from netconf import stays, wait_for
 
@@ -50,7 +50,8 @@ def diagnosis(member):
 
 
 def configure_bird(site, member, text):
-    (site.folder / f"{member.name}.conf").write_text(text)
+    """The timers must stay as they are, because bird restarts a session whose timers change."""
+    (site.folder / f"{member.name}.conf").write_text(with_quick_retry(text))
     shell(member.node, f"birdc -s {site.folder}/{member.name}.ctl configure")
 
 
@@ -129,7 +130,7 @@ def test_readiness_needs_the_export_of_the_route(site, directors, old, new, foun
         refused = alpha.noria(*command)
         assert refused.status and "bravo is not ready" in refused.err, refused
     assert count_lost(site.connect(10)) == 0
-    assert re.search(f"^FAULT +export +{found}", diagnosis(bravo), re.M)
+    wait_for(lambda: re.search(f"^FAULT +export +{found}", diagnosis(bravo), re.M), found, pause=1)
     wait_for(lambda: "route-not-exported" in bravo.alarms(), "the alarm", pause=1)
     configure_bird(site, bravo, recipe_of(bravo))
 
