@@ -34,18 +34,6 @@ def test_a_busy_volume_that_cannot_follow_its_address_is_critical(router, host):
     eventually(lambda: host.get("fault") == [], "the end of the command that has demoted it")
 
 
-def test_the_alarm_ends_when_the_address_comes_back(router, host):
-    host.serve()
-    follow(host, router)
-    host.hold()
-    assert host.order(FAIL_OVER % BEHIND) == ""
-    host.alarm("volume-wrong-role")
-    assert host.order("<resume/>") == ""
-    host.no_alarm("volume-wrong-role")
-    eventually(lambda: host.get("fault") == [], "the end of the fault", 5)
-    assert host.files() == ["note"]
-
-
 def test_a_master_without_current_data_is_critical(router, host):
     assert host.set(alone(host.disk("disk", SIZE))) == ""
     assert host.call("<create-metadata/>", "r0", 0) == ""

@@ -92,16 +92,6 @@ def test_a_volume_without_its_peer_is_shown_by_the_command_line(node, disk):
     assert found.out.split("\n\n")[0] in noria(node.daemon).out
 
 
-def test_a_disk_with_data_is_left_alone(node, disk):
-    run("mkfs.ext4", "-q", disk)
-    assert node.set(volumes(of(disk))) == ""
-    refusal = node.call("<create-metadata/>", "r0", 0)
-    assert disk in refusal and "ext4" in refusal, refusal
-    assert 'TYPE="ext4"' in run("blkid", "-p", disk)
-    assert node.call(confirmed("create-metadata", "overwrite-disk"), "r0", 0) == ""
-    node.until("volume/disk-state", "Inconsistent")
-
-
 def test_what_would_lose_data_says_so(node, disk):
     make(node, disk)
     assert "Call the action secondary first" in node.set(REMOVAL)

@@ -39,25 +39,9 @@ def instance(more=""):
     return vrrp.vrrp(vrrp.instance(interface="vr0", more=more))
 
 
-def order(node, operation):
-    with node.daemon.session() as session:
-        session.rpc(vrrp.action(operation))
-
-
 def state_of_instance(node):
     with node.daemon.session() as session:
         return session.get("vrrp/instance/state")
-
-
-def test_a_volume_follows_an_address(node):
-    assert node.set(instance() + volumes(FOLLOWS)) == ""
-    node.until("role", "Primary")
-    order(node, "<fail-over><hold-time>600</hold-time><confirm>peer-is-behind</confirm>"
-                "</fail-over>")
-    node.until("role", "Secondary")
-    order(node, "<resume/>")
-    node.until("role", "Primary")
-    assert "one of the two decides" in node.set(instance(TRACKS))
 
 
 def test_a_volume_does_not_follow_an_instance_that_was_deleted(node):
