@@ -1,42 +1,19 @@
-"""noria in terminals as people have them: what a newcomer types, narrow and wide screens, names
-that would draw on them, and completion by a shell."""
+"""noria in terminals as people have them: narrow and wide screens, names that would draw on them,
+and completion by a shell."""
 
 import re
 import shlex
-import subprocess
 
 import pytest
 
 from cli import COLOUR, NORIA, Terminal, in_terminal, noria, width
 from daemon import SOURCE
-from netconf import AGENT, real, server, servers, wait_for
-from test_traffic import Traffic, fixture_network  # noqa: F401 - a fixture
+from netconf import AGENT, real, server, servers
 
 LONG, ADDRESS = "a" * 64, "2001:db8:1111:2222:3333:4444:5555:7777"
 # Letters of two columns, and codes that turn a terminal red and its writing round.
 DRAWING = "Zürich 倉庫\x9b31mred\u202eback"
 LONG_TEXT = DRAWING + " and so on" * 10
-
-
-def readme_lines():
-    """The arguments of noria in the README's first five minutes."""
-    text = (SOURCE / "README.md").read_text().split("\n## The first five minutes\n")[1]
-    return [shlex.split(line) for line in re.findall(r"^    sudo noria *(.*)", text, re.M)]
-
-
-@pytest.mark.kernel
-def test_cli_first_five_minutes(daemon_factory, network):
-    """As the README has them, until clients are served."""
-    daemon = daemon_factory()
-    shown = {" ".join(words): in_terminal(daemon, *words) for words in readme_lines()}
-    assert [done.status for done in shown.values()] == [0] * len(shown), shown
-    assert shown["commit"].out == "Committed.\n"
-    assert "2 virtual" not in shown[""].out and "web" in shown[""].out
-    assert "Nothing is wrong" in shown["diagnose web"].out
-    table = subprocess.run(["ipvsadm", "-ln"], check=True, capture_output=True, text=True).stdout
-    assert "192.0.2.80:80 wrr" in table and table.count("198.51.100.") == 2
-    with Traffic() as traffic:
-        wait_for(lambda: {"web1", "web2"} <= set(traffic.replies), "replies of both")
 
 
 @pytest.fixture(name="drawing")

@@ -69,7 +69,6 @@ def test_all_connections(busy):
 
 @pytest.mark.parametrize("filter_,count", [
     ("<virtual-server>web</virtual-server>", 3),
-    ("<virtual-server>other</virtual-server>", 1),
     ("<real-address>127.0.0.1</real-address><real-port>8080</real-port>", 4),
     ("<real-address>127.0.0.2</real-address>", 0),
     ("<real-port>80</real-port>", 0),

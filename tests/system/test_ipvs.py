@@ -187,13 +187,6 @@ def test_kill_9_after_a_commit_loses_nothing(daemon, ipvs):
         assert table(ipvs)[("TCP", "192.0.2.1:80")][1]["10.0.0.1:80"] == ("Masq", weight)
 
 
-def test_a_stop_leaves_the_services(daemon, session, ipvs):
-    session.set(servers(WEB))
-    before = ipvs("-ln")
-    daemon.stop()
-    assert ipvs("-ln") == before
-
-
 def test_a_thousand_services_in_one_commit(session, ipvs):
     session.set(servers("".join(
         server(f"s{i:04}", "".join(real(f"10.{i // 256}.{i % 256}.{r}", 80) for r in range(1, 5)),

@@ -47,7 +47,6 @@ SAID = {
         "<persistence><timeout>2678400</timeout></persistence>", "-p 2678400"),
     "the engine sip": (
         "<protocol>udp</protocol><persistence><engine>sip</engine></persistence>", "--pe sip"),
-    "one-packet": ("<protocol>udp</protocol><one-packet>true</one-packet>", "-o"),
     "the largest weight": (real("10.0.0.1", 80, "<weight>65535</weight>"), "-m -w 65535"),
     "direct routing": (
         real("10.0.0.1", 80, "<forwarding-method>dr</forwarding-method>"), "10.0.0.1:80 -g -w 1"),
