@@ -34,8 +34,11 @@ def test_a_veto_in_the_group_names_the_member_and_changes_nothing(trio):
     path = "/noria-null:null/item[name='veto']/prepare"
     row = f"""<group-sync xmlns="urn:noria:yang:noria-group-sync"><member-value><path>{path}</path>
               <member>bravo</member><value>refuse</value></member-value></group-sync>"""
+    logged = len(alpha.log())
     reply = edit(alpha, item("veto") + row)
     assert "On bravo:" in reply, reply
+    line, = (line for line in alpha.log()[logged:].splitlines() if "did not take a commit" in line)
+    assert "by root on alpha" in line and "On bravo: " in line
     assert not any("veto" in items(member) for member in trio)
     assert "<ok/>" in edit(bravo, item("after-veto"))
 

@@ -7,7 +7,7 @@ import pytest
 
 from cli import advice_of
 from group import fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
-from group_sync import SYNC, edit, in_sync, item, lose_journal, obey, server, weight
+from group_sync import edit, lose_journal, obey, server, weight
 from netconf import stays, wait_for
 from verdict import Verdict, wait_until_not_well, wait_until_well
 from vrrp import Node, instance, vrrp
@@ -127,13 +127,3 @@ def test_the_verdict_is_not_well_while_a_member_or_corosync_hangs(group_factory)
         wait_until_not_well(session)
         os.kill(corosync, signal.SIGKILL)
     well(alpha, bravo)
-
-
-def test_the_verdict_of_the_group_on_a_commit_is_in_the_log(group_factory):
-    alpha, bravo = group_factory(2)
-    in_sync(alpha, bravo)
-    assert "On bravo" in edit(alpha, item("picky") + f"""<group-sync xmlns="{SYNC}"><member-value>
-        <path>/noria-null:null/item[name='picky']/prepare</path><member>bravo</member>
-        <value>refuse</value></member-value></group-sync>""")
-    line, = (line for line in alpha.log().splitlines() if "did not take a commit" in line)
-    assert "by root on alpha" in line and "On bravo: " in line

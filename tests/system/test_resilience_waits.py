@@ -349,6 +349,7 @@ def test_resilience_silent_children_are_named_and_replaced(daemon_factory):
             wait_for(lambda: not any(map(status_of, processes)), "their end", 120, 1)
         wait_for(lambda: all(children(daemon.process.pid, name) for name in names)
                  and not stalls(session), "the next processes")
+    wait_for_snmp(daemon)
 
 
 @AS_ROOT

@@ -62,15 +62,6 @@ def test_all_goes_on_after_a_crash(daemon, receivers):
     assert "noria-snmp was ended by signal 9" in daemon.log()
 
 
-@pytest.mark.once
-def test_a_process_that_hangs_is_replaced(daemon):
-    [process] = children(daemon.process.pid, NAME)
-    os.kill(process, signal.SIGSTOP)
-    wait_for(lambda: children(daemon.process.pid, NAME) not in ([], [process]), "the next process",
-             120)
-    wait_for_snmp(daemon)
-
-
 def test_the_start_is_told_to_targets_that_are_configured(daemon_factory, receivers):
     """Although the agent starts before the process that sends."""
     receiver = receivers().start()

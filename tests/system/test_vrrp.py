@@ -67,13 +67,6 @@ def fixture_pair(nodes):
     return first, second
 
 
-def test_the_address_moves_when_the_master_dies(pair):
-    first, second = pair
-    first.daemon.kill()
-    first.kill_keepalived()
-    wait_for(lambda: second.state() == "master" and second.holds(), "the second to take over")
-
-
 def test_instances_with_one_vrid_have_elections_of_their_own(nodes):
     first, second = nodes(1), nodes(2)
     more = "<id-space>1</id-space><multicast-destination>224.0.0.20</multicast-destination>"
@@ -112,27 +105,6 @@ def test_keepalived_is_taken_over_without_the_file_that_names_it(nodes):
     assert f"took over a running keepalived (process {pid})" in node.daemon.log()
     assert "started keepalived" in node.daemon.log().split("took over")[0]
     assert "started keepalived" not in node.daemon.log().split("took over")[1]
-
-
-@pytest.mark.once
-def test_a_keepalived_that_hangs_is_told(nodes):
-    node = nodes(1)
-    node.set(instance())
-    wait_for(lambda: node.state() == "master", "the state")
-    processes = [int((node.daemon.run / "vrrp" / name).read_text())
-                 for name in ("keepalived.pid", "vrrp.pid")]
-
-    def reasons():
-        with node.daemon.session() as session:
-            return session.get("agent/backend/reason")
-    for process in processes:
-        os.kill(process, signal.SIGSTOP)
-    wait_for(lambda: any(f"keepalived (process {processes[0]}) has not answered" in reason
-                         for reason in reasons()), "it to be noticed")
-    for process in processes:
-        os.kill(process, signal.SIGCONT)
-    wait_for(lambda: not reasons(), "it to answer again")
-    assert node.keepalived() == processes[0] and node.state() == "master"
 
 
 @pytest.mark.once

@@ -39,6 +39,8 @@ def test_the_verdict_is_not_well_while_keepalived_hangs(pair):
             os.kill(pid, signal.SIGCONT)
         for session in (first, second):
             wait_until_well(session)
+    assert [pair[0].keepalived(), pid_of(pair[1], "vrrp.pid")] == pids
+    assert pair[0].state() == "master"
 
 
 def test_the_verdict_is_not_well_while_keepalived_is_killed_and_removed(nodes, tmp_path):
