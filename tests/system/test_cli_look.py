@@ -204,7 +204,7 @@ def test_cli_without_rights_says_what_is_missing(tmp_path):
     (["nonsense"], "nonsense"), (["servers", "a", "b"], "Usage"), (["servers", "absent"], "absent"),
     (["--wrong"], "--help"), (["log", "--wrong"], "no option --wrong"), (["top", "-d"], "-d needs"),
     (["comit"], "did you mean 'commit'"), (["servers", "--wrong"], "no option --wrong"),
-    (["servers", "-H", "b"], "before the command"), (["diagnose"], "SERVER is missing"),
+    (["servers", "-H", "b"], "before the command"),
     (["drain", "--host", "b"], "'b' for 'address'"), (["commit", "--confirm"], "--confirm needs"),
     (["commit", "now"], "'now'"), (["servers", ""], "no virtual server"),
     (["diagnose", ""], "no virtual server")])

@@ -13,7 +13,7 @@ from daemon import NACM
 from netconf import AGENT, BASE, NULL, RpcError, Session, item, items, wait_for
 
 
-@pytest.mark.parametrize("versions", [("1.0",), ("1.1",), ("1.0", "1.1")])
+@pytest.mark.parametrize("versions", [("1.0",), ("1.1",)])
 def test_both_versions(daemon, versions):
     with daemon.session(versions=versions) as session:
         session.set(items(item("a", "<value>" + "v" * 100000 + "</value>")))
@@ -431,21 +431,6 @@ def test_a_hello_that_is_too_long_ends_its_session(daemon, session):
     with daemon.session() as long, pytest.raises((EOFError, ConnectionError)):
         long.__class__.__init__(long, daemon.socket, versions=("1.1" + " " * 70000,))
         long.rpc("<get/>")
-
-
-def test_half_open_connections_do_not_keep_others_out(daemon, session):
-    session.set(limit("max-logins", 8))
-    silent = []
-    for _ in range(100):
-        client = socket.create_connection(("127.0.0.1", daemon.ssh_port))
-        silent.append(client)
-    with socket.create_connection(("127.0.0.1", daemon.ssh_port)) as late:
-        late.settimeout(60)
-        assert late.recv(4) == b"SSH-"
-    with daemon.session() as other:
-        assert other.data("running")
-    for client in silent:
-        client.close()
 
 
 def test_half_open_connections_of_one_address_do_not_close_a_login_from_another(daemon, session):

@@ -66,8 +66,9 @@ SEEN = {  # what is seen of a set apply (to its default), an unset revert, a set
 }
 
 
-@pytest.mark.parametrize("operation", ["running", "candidate", "get", "new", "xpath"])
-@pytest.mark.parametrize("name", SEEN)
+@pytest.mark.parametrize("name, operation", [(None, "running"), (None, "get")] + [
+    (name, operation) for name in SEEN if name
+    for operation in ("running", "candidate", "get", "new", "xpath")])
 def test_modes(session, name, operation):
     edit = items(item("a", "<apply>accept</apply><delay>1</delay>"))
     session.edit(edit)

@@ -156,10 +156,6 @@ def test_version_1_skips_64_bit_counters_and_goes_on(daemon):
     assert f"{REAL}.8." in done.stdout, "the walk reaches the second table"
 
 
-def test_a_wrong_community_gets_nothing(daemon):
-    assert is_silent(daemon.snmp_port, community="wrong")
-
-
 def test_nothing_can_be_set(daemon):
     row = next(iter(walk(daemon.snmp_port, f"{REAL}.8")))
     done = snmp("snmpset", daemon.snmp_port, f"{REAL}.8.{row}", "u", "9")

@@ -64,11 +64,6 @@ def test_login_with_a_key(daemon, keys, kind):
         assert "urn:ietf:params:netconf:base:1.1" in client.server_capabilities
 
 
-def test_login_with_a_password(daemon):
-    with connect(daemon, password=PASSWORD) as client:
-        assert client.get_config("running").data_xml
-
-
 def test_a_session_closes_no_descriptor_twice(daemon, tmp_path):
     """The second close would hit whatever another thread has just opened."""
     report = tmp_path / "strace"

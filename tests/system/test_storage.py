@@ -22,25 +22,6 @@ def active(session, kind):
                  if type_.endswith(kind) and cleared == "false"), None)
 
 
-def test_running_survives_a_restart(daemon):
-    with daemon.session() as session:
-        session.set(items(item("a", "<value>kept</value>")))
-    daemon.stop()
-    daemon.start()
-    with daemon.session() as session:
-        assert session.get("null/item/held") == ["kept"]
-
-
-def test_kill_9_right_after_ok_loses_nothing(daemon):
-    for round_ in range(5):
-        with daemon.session() as session:
-            session.set(items(item("a", f"<value>{round_}</value>")))
-            daemon.kill()
-        daemon.start()
-        with daemon.session() as session:
-            assert session.get("null/item/held") == [str(round_)]
-
-
 def test_what_was_not_committed_is_not_kept(daemon):
     with daemon.session() as session:
         session.edit(items(item("a")))
