@@ -10,13 +10,15 @@
 #define LONG_LIST "/noria-virtual-server:virtual-servers/virtual-server"
 
 /*
- * A sample virtual server, with one instance of each inner list that shares its defaults. libyang
- * adds the default nodes to this sample.
+ * A sample virtual server, with one instance of each inner list and container that shares its
+ * defaults. libyang adds the default nodes to this sample. The type of a check must keep its own
+ * defaults, because the checkers get it as XML.
  */
 #define SAMPLE                                                                                     \
     "<virtual-servers xmlns='urn:noria:yang:noria-virtual-server'><virtual-server><name>x</name>"  \
     "<real-server><address>192.0.2.1</address><port>0</port></real-server>"                        \
     "<sorry-server><address>192.0.2.1</address><port>0</port></sorry-server>"                      \
+    "<health xmlns='urn:noria:yang:noria-health'><check><name>x</name></check></health>"           \
     "</virtual-server></virtual-servers>"
 
 static struct lysc_node *long_list(const struct ly_ctx *ctx)
@@ -56,8 +58,8 @@ static bool is_constant(const struct lysc_node *schema)
 }
 
 /*
- * Move the constant default nodes of `instance`, a list instance in the SAMPLE tree, to the list's
- * schema node, where all instances share them. Do the same for nested list instances.
+ * Move the constant default nodes of `instance`, a node that SAMPLE names, to its schema node,
+ * where all instances share them. Do the same for the nodes that SAMPLE names below it.
  */
 static bool share_from(struct lyd_node *instance)
 {
@@ -65,7 +67,7 @@ static bool share_from(struct lyd_node *instance)
     struct lyd_node *child, *next;
     LY_LIST_FOR_SAFE(lyd_child(instance), next, child)
     {
-        if (child->schema->nodetype == LYS_LIST && !share_from(child))
+        if (!(child->flags & LYD_DEFAULT) && !share_from(child))
             return false;
         if (child->schema->parent != instance->schema || !is_implicit(child->schema) ||
             !is_constant(child->schema))
@@ -112,14 +114,17 @@ bool defaults_share(const struct ly_ctx *ctx)
     return shared;
 }
 
+static LY_ERR free_shared(struct lysc_node *schema, void *arg, ly_bool *skip)
+{
+    lyd_free_siblings(schema->priv);
+    return LY_SUCCESS;
+}
+
 void defaults_free(const struct ly_ctx *ctx)
 {
     const struct lysc_node *list = long_list(ctx);
-    if (!list)
-        return;
-    for (const struct lysc_node *child = lysc_node_child(list); child; child = child->next)
-        lyd_free_siblings(child->priv);
-    lyd_free_siblings(list->priv);
+    if (list)
+        lysc_tree_dfs_full(list, free_shared, NULL);
 }
 
 /* Return the first node with the given schema among `node` and its following siblings, or NULL. */

@@ -2,11 +2,11 @@
  * Default values that all instances of a very long list share, to save memory.
  *
  * Two thirds of the nodes of a typical virtual server are defaults. Its stored tree omits the
- * defaults that do not depend on other configuration, both in the virtual server itself and in the
- * lists directly below it. The schema keeps one shared node for each of these defaults, and
- * child_node() and leaf_value() find it there. A shared node has no parent, and so no path. Loops
- * over children and libyang's searches do not see shared nodes, so they must work on a copy from
- * entry_copy().
+ * defaults that do not depend on other configuration: those of the virtual server itself, of its
+ * real servers and sorry servers, and of its health settings and their checks.
+ * The schema keeps one shared node for each of these defaults, and child_node() and leaf_value()
+ * find it there. A shared node has no parent, and so no path. Loops over children and libyang's
+ * searches do not see shared nodes, so they must work on a copy from entry_copy().
  *
  * The shared nodes are created with the schema and never change, so any thread may read them.
  */
