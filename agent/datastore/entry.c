@@ -16,9 +16,6 @@
 #include "agent/datastore/xml.h"
 #include "agent/schema/defaults.h"
 
-/* A search by name passes so many children before it looks for a quicker way. */
-#define USUAL_CHILDREN 16
-
 struct entry *entry_ref(const struct entry *entry)
 {
     struct entry *shared = (struct entry *)entry; /* the count is all that ever changes */
@@ -554,17 +551,14 @@ static const struct lyd_node *search_many(const struct lyd_node *node, const cha
 
 /*
  * The first of some siblings that the first step of a path names. A load of 10,000 virtual servers
- * compares millions of names, and most differ in their first letter.
+ * compares millions of names, and most differ in their first letter. The instances of a list lie
+ * far apart in memory, so the search does not visit each.
  * @param[out] length Of the step.
  */
 static const struct lyd_node *sibling_at(const struct lyd_node *node, const char *path,
                                          size_t *length)
 {
-    for (size_t passed = 0; node; node = node->next) {
-        if (++passed == USUAL_CHILDREN) {
-            *length = strcspn(path, "/");
-            return search_many(node, path, *length);
-        }
+    for (; node; node = node->next) {
         const char *name = node->schema ? node->schema->name : "/";
         size_t same = 0;
         while (name[same] && name[same] == path[same])
@@ -572,6 +566,10 @@ static const struct lyd_node *sibling_at(const struct lyd_node *node, const char
         if (!name[same] && (!path[same] || path[same] == '/')) {
             *length = same;
             break;
+        }
+        if (node->next && node->next->schema == node->schema) {
+            *length = strcspn(path, "/");
+            return search_many(node, path, *length);
         }
     }
     return node;
