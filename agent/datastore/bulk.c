@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang.h"
 #include "base/array.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -149,10 +150,8 @@ static struct entry *read_alone(struct cutter *cutter, const struct unit *unit, 
     text_add_string(alone, "</");
     text_add_string(alone, unit->top->name);
     text_add_string(alone, ">");
-    if (!alone->failed &&
-        !lyd_parse_data_mem(cutter->schema->ctx, alone->data, LYD_XML,
-                            LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0, &tree) &&
-        tree && entry_new_checked(cutter->schema, unit, tree, NULL, &entry, NULL) == DONE &&
+    if (!alone->failed && !libyang_parse_data(cutter->schema->ctx, alone->data, &tree) && tree &&
+        entry_new_checked(cutter->schema, unit, tree, NULL, &entry, NULL) == DONE &&
         entry->valid && !needs_edit(entry->node))
         return entry;
     ly_err_clean(cutter->schema->ctx, NULL);

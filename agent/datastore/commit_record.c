@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agent/datastore/references.h"
+#include "agent/schema/libyang.h"
 #include "base/array.h"
 
 /* What a note begins with, as no key does. */
@@ -269,9 +270,7 @@ static enum outcome make_entry(struct replay *replay, const struct unit *unit, c
     bool restores = replay->trusted && !schema->rules[unit->rank].whole;
     struct lyd_node *tree = NULL;
     struct entry *bare;
-    if (lyd_parse_data_mem(schema->ctx, xml, LYD_XML, LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0,
-                           &tree) ||
-        !tree)
+    if (libyang_parse_data(schema->ctx, xml, &tree) || !tree)
         return schema_refuse(schema, NULL, err, "The data cannot be read.");
     if (restores)
         return entry_restore(unit, tree, stand_in, entry, err);

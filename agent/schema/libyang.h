@@ -43,6 +43,13 @@ LY_ERR libyang_parse_operation(const struct ly_ctx *ctx, const char *xml, enum l
                                struct lyd_node **tree, struct lyd_node **operation);
 
 /**
+ * Parse XML like lyd_parse_data_mem() with LYD_PARSE_ONLY and LYD_PARSE_STRICT. It is quickest if
+ * the elements have the order of the schema.
+ * @param[out] tree The caller frees it. NULL on failure.
+ */
+LY_ERR libyang_parse_data(const struct ly_ctx *ctx, const char *xml, struct lyd_node **tree);
+
+/**
  * Add an anydata or anyxml node to the output of an operation.
  * @param value A value of the given type. On success, the new node takes ownership of it.
  */

@@ -102,6 +102,11 @@ LY_ERR libyang_parse_operation(const struct ly_ctx *ctx, const char *xml, enum l
     return result;
 }
 
+LY_ERR libyang_parse_data(const struct ly_ctx *ctx, const char *xml, struct lyd_node **tree)
+{
+    return lyd_parse_data_mem(ctx, xml, LYD_XML, LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0, tree);
+}
+
 LY_ERR libyang_add_any(struct lyd_node *output, const char *name, void *value,
                        LYD_ANYDATA_VALUETYPE type)
 {
