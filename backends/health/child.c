@@ -18,6 +18,9 @@
 /* The lowest port that an unprivileged process can bind. */
 #define FIRST_FREE_PORT 1024
 
+/* The longest XML of a check that fits into one message, beside its addresses and numbers. */
+#define CONFIG_MAX (IPC_TEXT_MAX - 512)
+
 /* A queued message that has not been sent to the child process yet. */
 struct waiting {
     struct waiting *next;
@@ -119,15 +122,14 @@ static void send_number(struct health_child *child, enum child_message kind, uin
     send_message(child, &child->message);
 }
 
-/* Encode a check into child->message. Return false if it is too long to be sent. */
-static bool write_check(struct health_child *child, const struct child_check *check)
+/* Encode a check into child->message. */
+static void write_check(struct health_child *child, const struct child_check *check)
 {
     const struct check_job *job = check->job;
     const struct check_target *target = job->target;
     uint64_t late = check->interval / CHILD_LATE_PART;
     unsigned milliseconds = (unsigned)((late < CHILD_LATE_MAX ? late : CHILD_LATE_MAX) / HEALTH_MS);
     char address[INET6_ADDRSTRLEN], source[INET6_ADDRSTRLEN] = "", numbers[4][16];
-    bool whole = true;
     if (target->source.any.sa_family != AF_UNSPEC)
         check_address_text(&target->source, source);
     snprintf(numbers[0], sizeof(numbers[0]), "%" PRIu16, check_address_port(&target->address));
@@ -140,9 +142,8 @@ static bool write_check(struct health_child *child, const struct child_check *ch
                            numbers[2],         numbers[3],
                            check->config};
     ipc_begin(&child->message, CHILD_CHECK, check->number);
-    for (size_t i = 0; i < sizeof(texts) / sizeof(*texts) && whole; i++)
-        whole = ipc_add(&child->message, texts[i]);
-    return whole;
+    for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
+        ipc_add(&child->message, texts[i]);
 }
 
 /* Receiving results from the child process. */
@@ -352,9 +353,7 @@ bool health_child_add(struct health_child *child, struct child_check *check, str
 {
     *check = (struct child_check){
         .child = child, .awaited = true, .job = job, .interval = interval, .config = config};
-    bool whole = write_check(child, check);
-    explicit_bzero(child->message.texts, child->message.length); /* the texts may hold passwords */
-    if (!whole || !start_process(child) || !give_number(child, check)) {
+    if (strlen(config) > CONFIG_MAX || !start_process(child) || !give_number(child, check)) {
         *check = (struct child_check){0};
         return false;
     }

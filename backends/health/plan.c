@@ -315,8 +315,8 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
     server->weight = leaf_number_or(real, "weight", 1);
     server->inhibit = inhibits(own, server->service->inhibit);
     server->timer.run = server_tick;
-    server->checks =
-        calloc(count_checks(inherited) + count_checks(own) + 1, sizeof(*server->checks));
+    const size_t count = count_checks(inherited) + count_checks(own);
+    server->checks = calloc(count ? count : 1, sizeof(*server->checks));
     if (server->service->flap_rule.changes)
         server->flap = calloc(1, sizeof(*server->flap));
     if (!server->address || !server->checks ||

@@ -14,6 +14,7 @@
 #include "backends/health/source.h"
 #include "backends/health/virtual_way.h"
 #include "base/clock.h"
+#include "base/text.h"
 
 /* How much earlier than due a run may begin: this, and no more than such a part of the interval. */
 #define EARLY_MAX (25 * HEALTH_MS)
@@ -41,7 +42,8 @@ struct health_probe {
     struct tls_files *files;   /* Or NULL. */
     struct virtual_way *way;   /* NULL: it goes straight. */
     struct child_check child;  /* Its number is 0 if it runs in this process. */
-    char *text;
+    const char *key; /* See write_key(). It lies behind `state`. */
+    size_t key_size;
     char *names[NAMES]; /* texts of the job, for checkers that are alone */
     unsigned refs;
     struct probe_subscriber *subscribers;
@@ -361,25 +363,31 @@ static bool by_way(const struct probe_wish *wish)
     return wish->target.toward.any.sa_family != AF_UNSPEC;
 }
 
-/* All that tells one probe from another. */
-static char *text_of(const struct probe_wish *wish)
+/*
+ * Write all that tells one probe from another. The key has zero bytes inside, and ends with the XML
+ * of the check.
+ */
+static void write_key(struct text *key, const struct probe_wish *wish)
 {
     const struct check_target *target = &wish->target;
-    char address[INET6_ADDRSTRLEN], source[INET6_ADDRSTRLEN] = "", *text = NULL;
-    bool named = wish->checker->alone || by_way(wish);
-    if (target->source.any.sa_family != AF_UNSPEC)
-        check_address_text(&target->source, source);
-    if (asprintf(&text,
-                 "%s %" PRIu16 " %s %" PRIu16 " %s %" PRIu32 " %" PRIu64 " %" PRIu64 " %" PRIu64
-                 " %s %s %s %s %s %d %s",
-                 check_address_text(&target->address, address),
-                 check_address_port(&target->address), source, check_address_port(&target->source),
-                 target->interface, target->mark, wish->timing.interval, wish->timing.timeout,
-                 wish->timing.retry, named ? wish->server : "", named ? wish->server_port : "",
-                 named ? wish->virtual_name : "", named ? wish->virtual_address : "",
-                 named ? wish->virtual_port : "", wish->tunnel, wish->xml) < 0)
-        text = NULL;
-    return text;
+    const uint64_t numbers[] = {target->mark, wish->tunnel, wish->timing.interval,
+                                wish->timing.timeout, wish->timing.retry};
+    const char *names[NAMES] = {wish->server, wish->server_port, wish->virtual_name,
+                                wish->virtual_address, wish->virtual_port};
+    text_add(key, (const char *)numbers, sizeof(numbers));
+    text_add(key, (const char *)&target->address, check_address_size(&target->address));
+    text_add(key, (const char *)&target->source, check_address_size(&target->source));
+    text_add(key, target->interface, strlen(target->interface) + 1);
+    for (size_t i = 0; i < NAMES && (wish->checker->alone || by_way(wish)); i++)
+        text_add(key, names[i], strlen(names[i]) + 1);
+    text_add_string(key, wish->xml);
+}
+
+static bool has_key(const void *thing, const void *wanted)
+{
+    const struct health_probe *probe = thing;
+    const struct text *key = wanted;
+    return probe->key_size == key->length && !memcmp(probe->key, key->data, key->length);
 }
 
 static void free_probe(struct health_probe *probe)
@@ -390,7 +398,6 @@ static void free_probe(struct health_probe *probe)
     virtual_way_free(probe->way);
     tls_files_free(probe->files);
     lyd_free_all(probe->unparsed);
-    free(probe->text);
     for (size_t i = 0; i < NAMES; i++)
         free(probe->names[i]);
     free(probe->status.error);
@@ -409,20 +416,18 @@ static bool copy_names(struct health_probe *probe, const struct probe_wish *wish
     return true;
 }
 
-/* Takes text. */
 static struct health_probe *new_probe(struct health_engine *engine, const struct probe_wish *wish,
-                                      char *text)
+                                      const struct text *key)
 {
-    struct health_probe *probe = calloc(1, sizeof(*probe) + wish->checker->state);
-    if (!probe) {
-        free(text);
+    struct health_probe *probe = calloc(1, sizeof(*probe) + wish->checker->state + key->length + 1);
+    if (!probe)
         return NULL;
-    }
     probe->engine = engine;
     probe->timer.run = run;
     probe->target = wish->target;
     probe->timing = wish->timing;
-    probe->text = text;
+    probe->key = memcpy((char *)probe->state + wish->checker->state, key->data, key->length);
+    probe->key_size = key->length;
     probe->status.counting_since = clock_now();
     probe->job = (struct check_job){
         .checker = wish->checker,
@@ -473,23 +478,20 @@ static enum outcome parse(struct health_probe *probe, const struct lyd_node *con
     return DONE;
 }
 
-enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish *wish,
-                           struct health_probe **result, struct error *err)
+static enum outcome acquire(struct health_engine *engine, const struct probe_wish *wish,
+                            const struct text *key, struct health_probe **result, struct error *err)
 {
-    char *text = text_of(wish);
-    struct health_probe *probe = text ? hash_table_find_text(&engine->probes, text) : NULL;
+    const uint64_t hash = hash_bytes(0, key->data, key->length);
+    struct health_probe *probe = hash_table_find(&engine->probes, hash, has_key, key);
     if (probe) {
-        free(text);
         probe->refs++;
         *result = probe;
         return DONE;
     }
     enum outcome outcome = need_library(engine, wish, err);
-    if (outcome != DONE) {
-        free(text);
+    if (outcome != DONE)
         return outcome;
-    }
-    probe = text ? new_probe(engine, wish, text) : NULL;
+    probe = new_probe(engine, wish, key);
     if (!probe || !health_shares_get(&engine->shares, wish->checker, engine->poller,
                                      engine->backend->loop, &probe->job.shared)) {
         if (probe)
@@ -508,15 +510,26 @@ enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish
     }
     if (!probe->unparsed && health_child_may_run(wish) &&
         health_child_add(engine->child, &probe->child, &probe->job, wish->timing.interval,
-                         strchr(probe->text, '<')) &&
+                         probe->key + key->length - strlen(wish->xml)) &&
         probe->parameters) {
         wish->checker->free_parameters(probe->parameters); /* it was to find faults in them */
         probe->parameters = NULL;
     }
     probe->job.parameters = probe->parameters;
-    hash_table_add_text(&engine->probes, &probe->link, probe->text);
+    hash_table_add(&engine->probes, &probe->link, hash);
     *result = probe;
     return DONE;
+}
+
+enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish *wish,
+                           struct health_probe **result, struct error *err)
+{
+    struct text key = {0};
+    write_key(&key, wish);
+    const enum outcome outcome =
+        key.failed ? fail_memory(err) : acquire(engine, wish, &key, result, err);
+    text_free(&key);
+    return outcome;
 }
 
 void probe_release(struct health_probe *probe)
