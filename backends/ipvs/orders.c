@@ -137,12 +137,8 @@ static void note_zero(struct ipvs_engine *engine, struct ipvs_service_id *ids, s
     struct ipvs_table held = {0};
     int error =
         ids ? ipvs_engine_read(engine, ids, count, &held) : ipvs_read_table(engine->sock, &held);
-    for (size_t i = 0; i < held.count; i++) {
-        const struct ipvs_service *service = &held.services[i];
-        ipvs_since_set(engine->since, &service->id, NULL);
-        for (size_t d = 0; d < service->count; d++)
-            ipvs_since_set(engine->since, &service->id, &service->destinations[d].id);
-    }
+    for (size_t i = 0; i < held.count; i++)
+        ipvs_since_set_all(engine->since, &held.services[i]);
     ipvs_table_clear(&held);
     ipvs_cache_expire(engine->cache);
     if (error)

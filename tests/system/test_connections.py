@@ -123,6 +123,22 @@ def since(session):
     return session.get("virtual-servers/virtual-server/statistics/discontinuity-time")
 
 
+def test_a_real_server_counts_since_it_was_added_or_zeroed(session):
+    def times():
+        path = "virtual-servers/virtual-server/real-server/statistics/discontinuity-time"
+        return since(session) + session.get(path)
+
+    session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.80", 80)))
+    session.set(servers(server("web", real("10.0.0.2", 80))))
+    service, first, second = times()
+    assert service == first < second
+    session.rpc(f'<action xmlns="urn:ietf:params:xml:ns:yang:1"><virtual-servers xmlns="{SERVERS}">'
+                f'<virtual-server><name>web</name><zero-statistics xmlns="{OPERATIONS}"/>'
+                "</virtual-server></virtual-servers></action>")
+    zeroed, *reals = times()
+    assert zeroed > second and reals == [zeroed, zeroed]
+
+
 def test_one_virtual_server_begins_to_count_from_zero(busy):
     wait_for(lambda: sorted(counted(busy)) == ["0", "1", "3"], "the kernel to add up")
     names = busy.get("virtual-servers/virtual-server/name")

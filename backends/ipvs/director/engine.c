@@ -326,7 +326,9 @@ static void note_since(struct ipvs_since *since, const struct ipvs_operation *op
     const struct ipvs_destination_id *destination =
         ipvs_on_destination(operation) ? ipvs_destination_of(operation) : NULL;
 
-    if (operation->verb == IPVS_ADD)
+    if (operation->verb == IPVS_ADD && !destination)
+        ipvs_since_set_all(since, operation->service);
+    else if (operation->verb == IPVS_ADD && old)
         ipvs_since_set(since, operation->id, destination);
     if (operation->verb != IPVS_DELETE)
         return;

@@ -14,6 +14,7 @@ struct row {
     int64_t time;
     uint64_t counts[2]; /* What was seen last, in sum; [1]: of a group. */
     uint64_t looked[2]; /* When, by uv_hrtime(). */
+    uint64_t set;       /* When ipvs_since_set() was called, by uv_hrtime(). */
 };
 
 struct ipvs_since {
@@ -68,14 +69,25 @@ void ipvs_since_free(struct ipvs_since *since)
     free(since);
 }
 
-/* The row of a key, made if there is none; NULL for want of memory. The lock is held. */
+static struct row *find_row(const struct ipvs_since *since, const struct row *key)
+{
+    return hash_table_find(&since->rows, key->link.hash, is_row, key);
+}
+
+/*
+ * Return the row of a key, or NULL if out of memory. A missing row is made with the time of its
+ * service. The lock is held.
+ */
 static struct row *row_of(struct ipvs_since *since, const struct row *key)
 {
-    struct row *row = hash_table_find(&since->rows, key->link.hash, is_row, key);
+    struct row *row = find_row(since, key);
     if (row || !(row = malloc(sizeof *row)))
         return row;
+    const struct row service_key = key_of(&key->service, NULL);
+    const struct row *service = find_row(since, &service_key);
     *row = *key;
-    row->time = since->start;
+    row->time = service ? service->time : since->start;
+    row->looked[0] = row->looked[1] = service ? service->set : 0;
     hash_table_add(&since->rows, &row->link, key->link.hash);
     return row;
 }
@@ -89,7 +101,7 @@ void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *serv
     if (row) {
         row->time = clock_now();
         row->counts[0] = row->counts[1] = 0;
-        row->looked[0] = row->looked[1] = uv_hrtime();
+        row->looked[0] = row->looked[1] = row->set = uv_hrtime();
     }
     uv_mutex_unlock(&since->lock);
 }
@@ -99,11 +111,18 @@ void ipvs_since_drop(struct ipvs_since *since, const struct ipvs_service_id *ser
 {
     struct row key = key_of(service, destination);
     uv_mutex_lock(&since->lock);
-    struct row *row = hash_table_find(&since->rows, key.link.hash, is_row, &key);
+    struct row *row = find_row(since, &key);
     if (row)
         hash_table_remove(&since->rows, &row->link);
     uv_mutex_unlock(&since->lock);
     free(row);
+}
+
+void ipvs_since_set_all(struct ipvs_since *since, const struct ipvs_service *service)
+{
+    ipvs_since_set(since, &service->id, NULL);
+    for (size_t i = 0; i < service->count; i++)
+        ipvs_since_drop(since, &service->id, &service->destinations[i].id);
 }
 
 /* A reading that was begun before the last one was looked at may be older than that. */

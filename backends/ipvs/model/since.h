@@ -30,6 +30,9 @@ void ipvs_since_free(struct ipvs_since *since);
 void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *service,
                     const struct ipvs_destination_id *destination);
 
+/** Record that the counters of a service and of all its destinations start now. */
+void ipvs_since_set_all(struct ipvs_since *since, const struct ipvs_service *service);
+
 /** Forget a start time. `destination` is NULL for the service itself. */
 void ipvs_since_drop(struct ipvs_since *since, const struct ipvs_service_id *service,
                      const struct ipvs_destination_id *destination);
