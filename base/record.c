@@ -11,6 +11,7 @@
 #include <zlib.h>
 
 #include "base/file.h"
+#include "base/text.h"
 
 static const char magic[8] = {'N', 'O', 'R', 'I', 'A', '1', '\r', '\n'};
 
@@ -33,19 +34,27 @@ void record_header(unsigned char header[RECORD_HEADER_SIZE], const char *payload
     make_header(header, length, (uint32_t)crc32_z(0, (const unsigned char *)payload, length));
 }
 
+static ssize_t add_piece(void *cookie, const char *data, size_t size)
+{
+    struct text *text = cookie;
+    text_add(text, data, size);
+    return text->failed ? 0 : (ssize_t)size;
+}
+
+/* open_memstream() would copy and clear its whole buffer each time that it grows. */
 enum outcome record_frame(char **data, size_t *size, bool (*write_payload)(FILE *, const void *),
                           const void *arg, struct error *err)
 {
     unsigned char header[RECORD_HEADER_SIZE] = {0};
-    FILE *stream = open_memstream(data, size);
+    struct text text = {0};
+    FILE *stream = fopencookie(&text, "w", (cookie_io_functions_t){.write = add_piece});
     if (!stream)
         return fail_memory(err);
     bool whole = fwrite(header, sizeof(header), 1, stream) == 1 && write_payload(stream, arg);
-    if (fclose(stream) || !whole) {
-        free(*data);
-        *data = NULL;
+    text.failed |= fclose(stream) || !whole;
+    *size = text.length;
+    if (!(*data = text_take(&text)))
         return fail_memory(err);
-    }
     if (*size - RECORD_HEADER_SIZE > UINT32_MAX) {
         free(*data);
         *data = NULL;
