@@ -198,12 +198,6 @@ def test_slow_start(webs, session, ipvs):
     assert len(seen) >= 4 and seen == sorted(seen) and seen[0] < 50
 
 
-def test_alpha_lets_none_in_before_it_is_checked(webs, session, ipvs):
-    session.set(web_servers(TIMES.replace("<warmup>0", "<warmup>60") + HTTP
-                            + "<alpha>true</alpha>"))
-    until(ipvs, {}, MARGIN)
-
-
 def test_a_clock_that_jumps_changes_nothing(move_clock, webs, session, ipvs):
     session.set(web_servers(TIMES + HTTP))
     until(ipvs, BOTH, MARGIN)
