@@ -151,8 +151,8 @@ static struct entry *read_alone(struct cutter *cutter, const struct unit *unit, 
     text_add_string(alone, unit->top->name);
     text_add_string(alone, ">");
     if (!alone->failed && !libyang_parse_data(cutter->schema->ctx, alone->data, &tree) && tree &&
-        entry_new_checked(cutter->schema, unit, tree, NULL, &entry, NULL) == DONE &&
-        entry->valid && !needs_edit(entry->node))
+        entry_new_checked(cutter->schema, unit, tree, NULL, &entry, NULL) == DONE && entry->valid &&
+        !needs_edit(entry->node))
         return entry;
     ly_err_clean(cutter->schema->ctx, NULL);
     entry_unref(entry);

@@ -567,7 +567,7 @@ static const struct lyd_node *sibling_at(const struct lyd_node *node, const char
             *length = same;
             break;
         }
-        if (node->next && node->next->schema == node->schema) {
+        if (node->schema && node->next && node->next->schema == node->schema) {
             *length = strcspn(path, "/");
             return search_many(node, path, *length);
         }

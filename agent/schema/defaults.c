@@ -1,6 +1,6 @@
 /*
- * Default values that the instances of a list share. The `priv` pointer of the list's schema node
- * points to them.
+ * Default values that the instances of a list or container share. The `priv` pointer of its schema
+ * node points to them.
  */
 #include "agent/schema/defaults.h"
 

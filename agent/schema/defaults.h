@@ -3,10 +3,10 @@
  *
  * Two thirds of the nodes of a typical virtual server are defaults. Its stored tree omits the
  * defaults that do not depend on other configuration: those of the virtual server itself, of its
- * real servers and sorry servers, and of its health settings and their checks.
- * The schema keeps one shared node for each of these defaults, and child_node() and leaf_value()
- * find it there. A shared node has no parent, and so no path. Loops over children and libyang's
- * searches do not see shared nodes, so they must work on a copy from entry_copy().
+ * real servers and sorry servers, and of its health settings and their checks. The schema keeps one
+ * shared node for each of these defaults, and child_node() and leaf_value() find it there. A shared
+ * node has no parent, and so no path. Loops over children and libyang's searches do not see shared
+ * nodes, so they must work on a copy from entry_copy().
  *
  * The shared nodes are created with the schema and never change, so any thread may read them.
  */
@@ -33,8 +33,8 @@ static inline bool defaults_are_shared(const struct lysc_node *list)
 }
 
 /**
- * Return the first of the default nodes that all instances of this node's list share, or NULL if
- * there is none. The others are linked by `next`.
+ * Return the first of the default nodes that all instances of this list or container share, or NULL
+ * if there is none. The others are linked by `next`.
  */
 static inline const struct lyd_node *defaults_of(const struct lyd_node *node)
 {

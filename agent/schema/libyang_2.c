@@ -9,6 +9,12 @@
 #include "agent/schema/yang_log.h"
 #include "base/array.h"
 
+/*
+ * The length from which libyang_parse_data() parses in the usual way. Appending takes quadratic
+ * time if the instances of two lists alternate.
+ */
+#define APPENDED_MAX 65536
+
 void libyang_begin_log(void)
 {
     ly_set_log_clb(yang_log, 1);
@@ -124,10 +130,13 @@ static bool put_in_order(struct lyd_node *parent)
 LY_ERR libyang_parse_data(const struct ly_ctx *ctx, const char *xml, struct lyd_node **tree)
 {
     const uint32_t options = LYD_PARSE_ONLY | LYD_PARSE_STRICT;
-    if (!lyd_parse_data_mem(ctx, xml, LYD_XML, options | LYD_PARSE_ORDERED, 0, tree) && *tree &&
+    *tree = NULL;
+    if (strnlen(xml, APPENDED_MAX) < APPENDED_MAX &&
+        !lyd_parse_data_mem(ctx, xml, LYD_XML, options | LYD_PARSE_ORDERED, 0, tree) && *tree &&
         !(*tree)->next && put_in_order(*tree))
         return LY_SUCCESS;
     lyd_free_all(*tree);
+    *tree = NULL;
     ly_err_clean((struct ly_ctx *)ctx, NULL);
     return lyd_parse_data_mem(ctx, xml, LYD_XML, options, 0, tree);
 }

@@ -81,7 +81,7 @@ struct health_engine {
     struct announcements *announcements;
     struct snapshot *running;   /**< A reference to the configuration that was applied last. */
     struct notify_fifos *fifos; /**< Owned. NULL until the backend has started. */
-    /** The running checks (probes), keyed by a text that describes the check. */
+    /** The running checks (probes), keyed by all that describes the check. */
     struct hash_table probes;
     struct hash_table services; /**< Keyed by name. Guarded by `lock`. */
     /** The start-up configuration has been loaded, so further changes come from commits. */

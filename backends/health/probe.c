@@ -42,7 +42,7 @@ struct health_probe {
     struct tls_files *files;   /* Or NULL. */
     struct virtual_way *way;   /* NULL: it goes straight. */
     struct child_check child;  /* Its number is 0 if it runs in this process. */
-    const char *key; /* See write_key(). It lies behind `state`. */
+    const char *key;           /* See write_key(). It lies behind `state`. */
     size_t key_size;
     char *names[NAMES]; /* texts of the job, for checkers that are alone */
     unsigned refs;

@@ -4,6 +4,7 @@ import re
 import socket
 import subprocess
 import threading
+import time
 
 import pytest
 
@@ -123,15 +124,17 @@ def since(session):
     return session.get("virtual-servers/virtual-server/statistics/discontinuity-time")
 
 
-def test_a_real_server_counts_since_it_was_added_or_zeroed(session):
+def test_a_real_server_counts_since_it_was_added_or_zeroed(ipvs, session):
     def times():
         path = "virtual-servers/virtual-server/real-server/statistics/discontinuity-time"
         return since(session) + session.get(path)
 
     session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.80", 80)))
+    time.sleep(0.01)  # the times have milliseconds
     session.set(servers(server("web", real("10.0.0.2", 80))))
     service, first, second = times()
     assert service == first < second
+    time.sleep(0.01)
     session.rpc(f'<action xmlns="urn:ietf:params:xml:ns:yang:1"><virtual-servers xmlns="{SERVERS}">'
                 f'<virtual-server><name>web</name><zero-statistics xmlns="{OPERATIONS}"/>'
                 "</virtual-server></virtual-servers></action>")

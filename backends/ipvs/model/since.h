@@ -14,8 +14,8 @@
 struct ipvs_since;
 
 /**
- * Create an empty record of counter start times. The time of this call is the default for every
- * counter whose start is never recorded.
+ * Create an empty record of counter start times. A service without a recorded start has the time of
+ * this call. A destination without one has the time of its service.
  * @return To be freed with ipvs_since_free(). NULL if out of memory.
  */
 struct ipvs_since *ipvs_since_new(void);
@@ -24,7 +24,7 @@ struct ipvs_since *ipvs_since_new(void);
 void ipvs_since_free(struct ipvs_since *since);
 
 /**
- * Record that counters start now. If out of memory, they keep the time of ipvs_since_new().
+ * Record that counters start now. If out of memory, nothing is recorded.
  * @param destination NULL for the service itself.
  */
 void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *service,
