@@ -10,7 +10,7 @@ import xml.etree.ElementTree as ElementTree
 import pytest
 
 from daemon import NACM
-from netconf import AGENT, BASE, NULL, RpcError, Session, item, items, wait_for
+from netconf import AGENT, BASE, NULL, RpcError, item, items, wait_for
 
 
 @pytest.mark.parametrize("versions", [("1.0",), ("1.1",)])

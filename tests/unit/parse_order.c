@@ -60,12 +60,14 @@ static unsigned compare_orders(const char *elements[ELEMENTS], size_t first)
 
 static void leaves_and_lists_come_in_any_order(void **state)
 {
+    static const char disordered[] =
+        "<real-server><address>10.0.0.2</address><port>80</port><lower-threshold>1"
+        "</lower-threshold><upper-threshold>2</upper-threshold><weight>3</weight></real-server>";
     const char *elements[ELEMENTS] = {
         "<name>web</name>",
         "<port>80</port><address>192.0.2.1</address>",
         "<description>shop</description><tunnel/>",
-        "<real-server><address>10.0.0.2</address><port>80</port><lower-threshold>1"
-        "</lower-threshold><upper-threshold>2</upper-threshold><weight>3</weight></real-server>",
+        disordered,
         "<real-server><address>10.0.0.1</address><port>80</port></real-server>",
         "<extra-port>82</extra-port><extra-port>81</extra-port>"};
     assert_int_equal(compare_orders(elements, 0), 720);
