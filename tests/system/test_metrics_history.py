@@ -227,6 +227,42 @@ def test_metrics_history_goes_on_in_memory_while_the_disk_is_full(program, tmp_p
         subprocess.run(["umount", "-l", tmp_path / "files"], check=True)
 
 
+@pytest.mark.parametrize("crash", [True, False])
+@pytest.mark.parametrize("runs, samples", [(3, 20), (6, 200)])
+def test_metrics_history_keeps_the_journal_of_what_is_not_written(program, tmp_path, crash, runs,
+                                                                  samples):
+    """The last 360 samples outlive failed flushes and restarts, in a journal of limited size."""
+    def journal():
+        return sum(file.read_text().count("\nend\n") for file in it.folder.glob("journal*"))
+
+    def put(number):
+        it.put(NOW + number * 10, number, 1000)
+        it.ask("read", "none", "none", "none", "AVERAGE", 1, 2, 10)  # a flush runs between requests
+
+    obstacle, total = tmp_path / "files" / "virtual-server", runs * samples
+    obstacle.parent.mkdir()
+    obstacle.write_text("this is no folder")
+    for run in range(runs):
+        it = program("--gather=60", archives=["10:1500"])
+        for i in range(run * samples, (run + 1) * samples):
+            put(i)
+        assert it.told().startswith("trouble ")
+        if crash:
+            it.process.kill()
+            it.process.wait(30)
+        else:
+            it.end()
+        assert min(i + 1, 360) <= journal() <= 2 * (360 + 6)
+    obstacle.unlink()
+    it = program("--gather=60", archives=["10:1500"])
+    known = it.read(NOW, NOW + total * 10)
+    kept = range(max(total - 360, 0) + 1, total)  # the first sample only begins an interval
+    assert [known.get(NOW + i * 10) for i in kept] == list(kept)
+    for i in range(total, total + 20):
+        put(i)
+    assert it.told() == "well" and journal() <= 2 * 6
+
+
 def test_metrics_history_has_a_limit_of_size(program):
     it = program("--gather=1", "--size=100000")
     for i in range(10):

@@ -40,9 +40,9 @@ static void take_lines(struct text *lines, void (*take)(char *line))
 /*
  * Pass the lines of one journal file to take(), and return whether all checksums are right. A
  * checksum line follows the lines of each write. An earlier release wrote no checksums; its lines
- * end at an empty line or at the end of the file.
+ * end at an empty line or at the end of the file. Add the number of samples to `count`.
  */
-static bool read_file(FILE *file, void (*take)(char *line))
+static bool read_file(FILE *file, void (*take)(char *line), size_t *count)
 {
     struct text lines = {0};
     char *line = NULL, right[CHECKED_LINE_SIZE];
@@ -50,6 +50,7 @@ static bool read_file(FILE *file, void (*take)(char *line))
     ssize_t length;
     bool whole = true;
     while ((length = getline(&line, &room, file)) > 0 && line[length - 1] == '\n') {
+        *count += !strcmp(line, "end\n");
         if (length == 1)
             take_lines(&lines, take);
         if (length != CHECKED_LINE_SIZE - 1 || !checked_text_has_line(line)) {
@@ -68,17 +69,19 @@ static bool read_file(FILE *file, void (*take)(char *line))
     return whole;
 }
 
-void journal_read(const char *folder, void (*take)(char *line), void (*damaged)(const char *path))
+size_t journal_read(const char *folder, void (*take)(char *line), void (*damaged)(const char *path))
 {
     static const char *const names[] = {BEFORE, NAME};
+    size_t counts[2] = {0};
     for (size_t i = 0; i < 2; i++) {
         char path[PATH_SIZE];
         FILE *file = fopen(path_of(folder, names[i], path), "re");
-        if (file && !read_file(file, take))
+        if (file && !read_file(file, take, &counts[i]))
             damaged(path);
         if (file)
             fclose(file);
     }
+    return counts[1];
 }
 
 void journal_add(struct journal *journal, const char *line)
@@ -116,16 +119,20 @@ void journal_write(struct journal *journal)
     if (journal->begun)
         append(journal, &journal->sample);
     journal->sample.length = 0;
+    journal->count++;
 }
 
-void journal_turn(struct journal *journal)
+void journal_turn(struct journal *journal, size_t kept)
 {
     char path[PATH_SIZE], before[PATH_SIZE];
-    if (journal->fd >= 0)
-        close(journal->fd);
     path_of(journal->folder, NAME, path);
     path_of(journal->folder, BEFORE, before);
+    if (journal->count < kept && !access(before, F_OK))
+        return;
+    if (journal->fd >= 0)
+        close(journal->fd);
     rename(path, before);
+    journal->count = 0;
     journal_open(journal, journal->folder);
     journal->begun = append(journal, &journal->groups);
 }

@@ -4,7 +4,7 @@
  *
  * The RRD files are flushed only every few minutes, and each sample is appended to the journal at
  * once; both are cheap. Each flush of the RRD files starts a new journal file. The previous journal
- * file is removed when the flush has finished. One thread.
+ * file is removed when a flush has written everything. One thread.
  */
 #ifndef NORIA_HISTORY_JOURNAL_H
 #define NORIA_HISTORY_JOURNAL_H
@@ -22,6 +22,7 @@ struct journal {
     struct text groups;
     struct text sample; /**< The lines of the current sample, buffered until it is complete. */
     bool begun;         /**< The text in `groups` has been written to the current file. */
+    size_t count;       /**< The number of samples since the current file was started. */
 };
 
 /** Open the journal for appending, keeping its contents. Call it after journal_read(). */
@@ -31,8 +32,10 @@ void journal_open(struct journal *journal, const char *folder);
  * Pass each line of the journal files to a function, oldest first. The last sample may be
  * incomplete.
  * @param damaged Called for each file in which samples are skipped because of a wrong checksum.
+ * @return The number of samples in the current file.
  */
-void journal_read(const char *folder, void (*take)(char *line), void (*damaged)(const char *path));
+size_t journal_read(const char *folder, void (*take)(char *line),
+                    void (*damaged)(const char *path));
 
 /** Add a line to the buffered sample. */
 void journal_add(struct journal *journal, const char *line);
@@ -40,8 +43,13 @@ void journal_add(struct journal *journal, const char *line);
 /** Write the buffered lines, which must form a complete sample. */
 void journal_write(struct journal *journal);
 
-/** Start a new journal file. The previous file stays until journal_drop(). */
-void journal_turn(struct journal *journal);
+/**
+ * Start a new journal file. The previous file stays until journal_drop(), or until a later turn
+ * replaces it.
+ * @param kept While a previous file exists, nothing is done until the current file has this many
+ *     samples. The journal thus keeps that many unwritten samples, and grows to about twice that.
+ */
+void journal_turn(struct journal *journal, size_t kept);
 
 /** Remove the previous journal file, after its samples have been written to the RRD files. */
 void journal_drop(const struct journal *journal);

@@ -190,7 +190,7 @@ static bool run_request(struct client *client, char **words, size_t count)
         report_trouble();
         if (!writing && store_is_due(store)) {
             writing = true;
-            journal_turn(&journal);
+            journal_turn(&journal, HELD_MAX);
         }
     } else if (!strcmp(words[0], "group") && count == 4) {
         if (client)
@@ -296,7 +296,8 @@ static void serve(int listener)
         alarm(HANG_SECONDS);
         if (writing && !store_write(store)) {
             writing = false;
-            journal_drop(&journal);
+            if (store_is_flushed(store))
+                journal_drop(&journal);
         }
         for (size_t i = count; i; i--)
             if (waits[i - 1].revents && !take_input(&clients[i - 1]))
@@ -396,7 +397,7 @@ int main(int argc, char **argv)
     }
     checksums_verify(options.folder, report_damage);
     replaying = true;
-    journal_read(options.folder, take_again, report_damage);
+    journal.count = journal_read(options.folder, take_again, report_damage);
     replaying = false;
     journal_open(&journal, options.folder);
     serve(listener);

@@ -16,7 +16,6 @@
 
 #define PATH_SIZE 4096
 #define GROUPS_MAX 64
-#define HELD_MAX 360     /* the most samples buffered for one resource while it cannot be written */
 #define RETRY_SECONDS 60 /* the delay before retrying a file that could not be written */
 #define LEAP_SECONDS 60  /* a wall-clock change of more than this counts as a jump */
 #define TROUBLE_SIZE 512
@@ -71,6 +70,7 @@ struct store {
     /* When a jump of the clock was first seen, from steady(); 0 if none is pending. */
     time_t jumped;
     unsigned round;           /* The number of the current flush of all files. */
+    bool flushed;             /* That flush has not failed for any file. */
     time_t written;           /* When the last flush began, on the clock of `now`. */
     char wrong[TROUBLE_SIZE]; /* The last error of any file. */
     char trouble[TROUBLE_SIZE];
@@ -470,6 +470,7 @@ bool store_is_due(struct store *store)
         return false;
     store->written = store->now;
     store->round++;
+    store->flushed = true;
     return true;
 }
 
@@ -481,12 +482,17 @@ bool store_write(struct store *store)
         if (series->round == store->round)
             continue;
         series->round = store->round;
-        write_series(store, series);
+        store->flushed &= write_series(store, series);
         clock_gettime(CLOCK_MONOTONIC, &now);
         if ((now.tv_sec - begun.tv_sec) * 1000 + (now.tv_nsec - begun.tv_nsec) / 1000000 > TURN_MS)
             return true;
     }
     return false;
+}
+
+bool store_is_flushed(const struct store *store)
+{
+    return store->flushed;
 }
 
 const char *store_trouble(const struct store *store)

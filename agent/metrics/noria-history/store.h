@@ -17,6 +17,9 @@
 #define ARCHIVES_MAX 16
 #define METRICS_MAX 32
 
+/** The most samples that are buffered for one resource while its file cannot be written. */
+#define HELD_MAX 360
+
 /** If writing one file takes longer than this, the process gets SIGALRM. */
 #define HANG_SECONDS 30
 
@@ -84,6 +87,9 @@ bool store_is_due(struct store *store);
  * @return false when the flush has tried every file.
  */
 bool store_write(struct store *store);
+
+/** Whether the last flush has written the samples of every file that it has tried. */
+bool store_is_flushed(const struct store *store);
 
 /** Return a description of the current problem, or "" if there is none. */
 const char *store_trouble(const struct store *store);
