@@ -45,7 +45,7 @@ def alarms(agent):
 
 
 def test_a_pool_that_is_configured_runs_jobs(pool, agent):
-    assert pool.head.run("srun", "-N", "3", "hostname").split().sort() == ["n1", "n2", "n3"].sort()
+    assert sorted(pool.head.run("srun", "-N", "3", "hostname").split()) == ["n1", "n2", "n3"]
     found = node(agent, "n2")
     assert found["address"] == "10.77.0.2" and found["cpus"] == "1" and found["serves"] == "true"
     partition = rows(agent, "partition")["all"]
