@@ -115,9 +115,10 @@ def test_metrics_page_follows_what_happens(browser, url, daemon, session):
 def test_metrics_page_is_used_by_keyboard(browser, url):
     browser.look_at(390, 700)
     browser.open(url)
-    # An alarm that comes later would draw the page anew, and move its sections.
-    wait_for(lambda: "real-server-down" in browser.run(TEXT), "the alarm on the page")
-    wait_for(lambda: browser.run("return document.querySelectorAll('nav a').length") > 2, "links")
+    # Until both real servers are checked, the alarm is missing or a section of notes follows it.
+    links = "return [...document.querySelectorAll('nav a')].map(each => each.hash)"
+    wait_for(lambda: "real-server-down" in browser.run(TEXT)
+             and browser.run(links)[:2] == ["#alarms", "#servers"], "the first checks on the page")
     browser.run("document.activeElement.blur()")
     browser.press("\ue004", "\ue004")  # Tab
     focused = "const a = document.activeElement; return [a.hash, getComputedStyle(a).outlineStyle]"
