@@ -44,8 +44,10 @@ void page_begin_section(struct page_writer *page, const char *id, const char *ti
                         const char *count)
 {
     html_put(&page->links, "<li><a href=\"#%s\">%s</a></li>", id, title);
-    html_put(&page->body, "<section class=\"%s\" id=\"%s\" aria-labelledby=\"%s-title\">", id, id,
-             id);
+    /* With a tabindex, a link moves the focus to its section, where a redraw can restore it. */
+    html_put(&page->body,
+             "<section class=\"%s\" id=\"%s\" aria-labelledby=\"%s-title\" tabindex=\"-1\">", id,
+             id, id);
     html_put(&page->body, "<h2 id=\"%s-title\">%s", id, title);
     if (count)
         html_put(&page->body, " <span class=\"count\">%s</span>", count);

@@ -112,7 +112,7 @@ def test_metrics_page_follows_what_happens(browser, url, daemon, session):
              "the page to go on")
 
 
-def test_metrics_page_is_used_by_keyboard(browser, url):
+def test_metrics_page_is_used_by_keyboard(browser, url, session):
     browser.look_at(390, 700)
     browser.open(url)
     # Until both real servers are checked, the alarm is missing or a section of notes follows it.
@@ -126,6 +126,11 @@ def test_metrics_page_is_used_by_keyboard(browser, url):
     browser.press("\ue007")  # Enter
     wait_for(lambda: browser.run("return Math.abs(document.getElementById('servers')"
                                  ".getBoundingClientRect().top) < 200"), "the section in view")
+    browser.run("window.old = document.getElementById('servers')")
+    session.set(servers(server("late", "", "192.0.2.2", 80)))
+    wait_for(lambda: browser.run("return !window.old.isConnected"), "the page to be drawn anew")
+    browser.press("\ue004")  # Tab goes on in that section
+    assert browser.run("return document.activeElement.matches('#servers summary')")
 
 
 def test_metrics_page_needs_no_javascript(browser, url):
