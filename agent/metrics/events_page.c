@@ -36,15 +36,21 @@ static void take_events(struct follower *follower)
         event_unref(event);
 }
 
+/*
+ * A change is announced twice, because the first reload may get a page that status_page.c has
+ * rendered just before the change.
+ */
 static void follow(void *arg)
 {
     struct follower *follower = arg;
     struct pollfd waits = {.fd = follower->wake, .events = POLLIN};
     int64_t number = 0;
+    bool changed = false;
     uv_mutex_lock(&follower->lock);
     while (!follower->ending) {
         uv_mutex_unlock(&follower->lock);
-        if (poll(&waits, 1, QUIET_MS) > 0)
+        changed = poll(&waits, 1, changed ? REST_MS : QUIET_MS) > 0;
+        if (changed)
             take_events(follower);
         exchanges_notify_change(follower->exchanges, ++number);
         uv_mutex_lock(&follower->lock);

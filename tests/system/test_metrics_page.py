@@ -206,9 +206,10 @@ def test_metrics_page_tells_of_changes(session, port):
         stream = connection.getresponse()
         assert stream.getheader("Content-Type") == "text/event-stream"
         assert stream.readline() == b"retry: 3000\n"
+        assert "192.0.2.1" not in page(port)  # this page is reused for a second
         begun = time.monotonic()
         session.set(servers(server("web", "", "192.0.2.1", 80)))
-        while not stream.readline().startswith(b"data: "):
+        while not (stream.readline().startswith(b"data: ") and "192.0.2.1" in page(port)):
             pass
         assert time.monotonic() - begun < 10  # without a change, 15 s pass
 
