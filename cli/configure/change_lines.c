@@ -109,6 +109,17 @@ enum status configure_set(struct session *session, int argc, char **argv)
 }
 
 /*
+ * End a filter at the first container that leads to another container. If the inner one is unset,
+ * a reply to the whole filter lacks the outer one too, and the error would name the wrong one.
+ */
+static void end_at_outer_container(struct lyd_node *path)
+{
+    for (struct lyd_node *inner; (inner = lyd_child_no_keys(path)) && inner->schema; path = inner)
+        if (path->schema->nodetype == LYS_CONTAINER && inner->schema->nodetype == LYS_CONTAINER)
+            return lyd_free_tree(inner);
+}
+
+/*
  * Read the part of the candidate that the words select, copy it into `draft`, and apply the
  * deletion to the copy.
  * @param[out] old The part as it was read, before the deletion.
@@ -118,6 +129,7 @@ static enum outcome delete_words(struct session *session, char *const *words, si
 {
     struct lyd_node *path = NULL;
     enum outcome outcome = draft_path(draft->ctx, words, count, &path, err);
+    end_at_outer_container(path);
     if (outcome == DONE)
         outcome = candidate_read(session, NC_DATASTORE_CANDIDATE, path, old, err);
     if (outcome == DONE && *old &&

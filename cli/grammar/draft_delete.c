@@ -75,8 +75,9 @@ static enum outcome go_into(struct walk *walk, const struct lysc_node *node, str
      * If the container is missing and the next words name a list entry inside it, report that entry
      * as missing. The container may be absent only because it has no entries.
      */
-    const struct lysc_node *list =
-        walk->count > 1 ? lys_find_child(node, node->module, *walk->words, 0, LYS_LIST, 0) : NULL;
+    const struct place inside = {.ctx = walk->place.ctx, .in = node};
+    const struct lysc_node *next = walk->count > 1 ? place_find(&inside, *walk->words) : NULL;
+    const struct lysc_node *list = next && next->nodetype == LYS_LIST ? next : NULL;
     if (!found && list && place_is_secret(list))
         return refuse(err, TAG_DATA_MISSING, NULL, "There is no such %s.", list->name);
     if (!found && list)

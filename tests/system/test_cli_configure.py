@@ -70,6 +70,20 @@ def test_cli_deletes_what_is_there(daemon):
                                                    "port 25\n")
 
 
+def test_cli_delete_names_the_first_part_that_is_missing(daemon):
+    do(daemon, "set virtual-server web health check tcp")
+    for words, said in [("health flap-damping", "There is no 'flap-damping' in 'health'."),
+                        ("health flap-damping window", "There is no 'flap-damping' in 'health'."),
+                        ("health timeout", "'timeout' is not set in 'health'."),
+                        ("health check other", "There is no check 'other'."),
+                        ("tunnel type", "There is no 'tunnel' in 'virtual-server'.")]:
+        assert said in refused(daemon, f"delete virtual-server web {words}")
+    before = do(daemon, "compare")
+    do(daemon, "set virtual-server web health flap-damping hold 9")
+    do(daemon, "delete virtual-server web health flap-damping")
+    assert do(daemon, "compare") == before
+
+
 def test_cli_refuses_wrong_words_and_changes_nothing(daemon):
     for line, said in [("set virtual-server web adress 1.2.3.4", "did you mean 'address'"),
                        ("set virtual-server name web", "Leave out 'name'"),
