@@ -128,6 +128,15 @@ static enum outcome check_nodes(const struct load *load, const struct lyd_node *
     return outcome;
 }
 
+/* Return the number of the line that has the last of the first `length` bytes of a text. */
+static unsigned line_at(const char *text, size_t length)
+{
+    unsigned line = 1;
+    for (size_t i = 0; i + 1 < length && text[i]; i++)
+        line += text[i] == '\n';
+    return line;
+}
+
 static enum outcome read_data(struct load *load, LYD_FORMAT format, struct error *err)
 {
     struct ly_ctx *ctx = (struct ly_ctx *)load->draft.ctx;
@@ -140,11 +149,19 @@ static enum outcome read_data(struct load *load, LYD_FORMAT format, struct error
         !lyd_parse_data_mem(ctx, load->text, format, LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0,
                             &load->draft.tree);
     ly_err_clean(ctx, NULL);
-    if (!is_read && lyd_parse_data_mem(ctx, load->text, format, LYD_PARSE_ONLY | LYD_PARSE_OPAQ, 0,
-                                       &load->draft.tree)) {
+    struct ly_in *in = NULL;
+    if (ly_in_new_memory(load->text, &in))
+        return fail_memory(err);
+    const bool is_wrong =
+        !is_read && lyd_parse_data(ctx, NULL, in, format, LYD_PARSE_ONLY | LYD_PARSE_OPAQ, 0,
+                                   &load->draft.tree);
+    const size_t parsed = ly_in_parsed(in);
+    ly_in_free(in, 0);
+    if (is_wrong) {
         const char *reason = ly_errmsg(ctx);
-        refuse(err, TAG_INVALID_VALUE, NULL, "%s is not well-formed %s: %s Nothing was changed.",
-               load->name, format == LYD_XML ? "XML" : "JSON",
+        refuse(err, TAG_INVALID_VALUE, NULL,
+               "%s is not well-formed %s in line %u: %s Nothing was changed.", load->name,
+               format == LYD_XML ? "XML" : "JSON", line_at(load->text, parsed),
                reason ? reason : "it cannot be read.");
         ly_err_clean(ctx, NULL);
         return REFUSED;

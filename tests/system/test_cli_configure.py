@@ -204,6 +204,15 @@ def test_cli_loads_what_noria_import_writes(daemon, tmp_path):
     assert not do(daemon, "compare")
 
 
+def test_cli_load_names_the_line_of_a_syntax_error(daemon):
+    do(daemon, "load -", text="".join(f"virtual-server {name} port 80\n" for name in "abc"))
+    for form, right, wrong in [("xml", ">b</name>", ">b</nane>"), ("json", '"b",', "b,")]:
+        text = "\n\n" + do(daemon, f"config --candidate --{form}")
+        line = text[:text.index(right)].count("\n") + 1
+        assert f"not well-formed {form.upper()} in line {line}: " in refused(
+            daemon, "load -", text=text.replace(right, wrong))
+
+
 def test_cli_shows_and_sets_all_paths_of_access_rules(daemon):
     """A rule whose path is left out of a saved configuration would be one for everything."""
     rules = ["nacm rule-list own rule user path '/noria-agent:netconf-server/user[name=$USER]'",
