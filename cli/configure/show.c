@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cli/configure/configure.h"
+#include "cli/configure/named_leaf.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/lines.h"
 #include "cli/grammar/renamed.h"
@@ -46,6 +47,7 @@ enum status configure_config(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
     struct lyd_node *path = NULL, *tree = NULL;
+    struct path_end end = {0};
     const bool candidate = command_take_option(&argc, argv, "--candidate");
     const bool xml = command_take_option(&argc, argv, "--xml");
     const char *member = group_take_member(&argc, argv);
@@ -54,20 +56,22 @@ enum status configure_config(struct session *session, int argc, char **argv)
     char *const *words = argv + first;
     size_t count = (size_t)argc - first;
     const struct ly_ctx *ctx = session_schema(session, &err);
-    enum outcome outcome = ctx ? draft_path(ctx, words, count, &path, &err) : FAILED;
+    enum outcome outcome = ctx ? draft_path_to_leaf(ctx, words, count, &path, &end, &err) : FAILED;
     if (outcome == DONE && member)
         outcome = group_read_for_member(session, member, candidate, path, &tree, &err);
     else if (outcome == DONE)
         outcome = candidate_read(session, candidate ? NC_DATASTORE_CANDIDATE : NC_DATASTORE_RUNNING,
                                  path, &tree, &err);
     bool absent = outcome == DONE && path && !tree;
+    if (outcome == DONE && end.leaf)
+        named_leaf_keep(path, &end, &tree);
     if (outcome == DONE && (xml || terminal.json))
         print_data(tree, xml ? LYD_XML : LYD_JSON);
     else if (outcome == DONE)
         (terminal.secrets ? lines_write_with_secrets : lines_write)(stdout, tree);
     if (outcome == DONE && path && !member && !xml && !terminal.json)
-        absent = !group_print_rows(session, candidate, path) && absent;
-    if (absent)
+        absent = !group_print_rows(session, candidate, path, end.leaf) && absent;
+    if (absent && !end.leaf)
         terminal_error("nothing is configured there");
     lyd_free_all(path);
     lyd_free_all(tree);

@@ -367,7 +367,7 @@ enum outcome draft_set(struct draft *draft, char *const *words, size_t count, st
 }
 
 static enum outcome find_path(struct draft draft, char *const *words, size_t count,
-                              struct lyd_node **tree, struct error *err)
+                              struct lyd_node **tree, struct path_end *end, struct error *err)
 {
     struct respelt respelt;
     struct named named = {0};
@@ -380,6 +380,8 @@ static enum outcome find_path(struct draft draft, char *const *words, size_t cou
     struct walk walk = walk_begin(&draft, respelt.lines->list, respelt.lines->count);
     while (outcome == DONE && walk.count) {
         outcome = look_up(&walk, *walk.words, &node, err);
+        if (outcome == DONE && node->nodetype & LYD_NODE_TERM && end)
+            *end = (struct path_end){.leaf = node, .has_more = walk.count > 1};
         if (outcome != DONE || node->nodetype & LYD_NODE_TERM)
             break;
         if (node->nodetype != LYS_LIST || walk.count > 1) {
@@ -404,11 +406,18 @@ static enum outcome find_path(struct draft draft, char *const *words, size_t cou
 enum outcome draft_path(const struct ly_ctx *ctx, char *const *words, size_t count,
                         struct lyd_node **tree, struct error *err)
 {
-    return find_path((struct draft){.ctx = ctx}, words, count, tree, err);
+    return find_path((struct draft){.ctx = ctx}, words, count, tree, NULL, err);
+}
+
+enum outcome draft_path_to_leaf(const struct ly_ctx *ctx, char *const *words, size_t count,
+                                struct lyd_node **tree, struct path_end *end, struct error *err)
+{
+    *end = (struct path_end){0};
+    return find_path((struct draft){.ctx = ctx}, words, count, tree, end, err);
 }
 
 enum outcome draft_path_to_call(const struct ly_ctx *ctx, char *const *words, size_t count,
                                 struct lyd_node **tree, struct error *err)
 {
-    return find_path((struct draft){.ctx = ctx, .calls = true}, words, count, tree, err);
+    return find_path((struct draft){.ctx = ctx, .calls = true}, words, count, tree, NULL, err);
 }

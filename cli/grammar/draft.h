@@ -87,6 +87,16 @@ enum outcome draft_read(struct draft *draft, const char *text, unsigned *line, s
 enum outcome draft_path(const struct ly_ctx *ctx, char *const *words, size_t count,
                         struct lyd_node **tree, struct error *err);
 
+/** The words that draft_path() leaves out of its filter. */
+struct path_end {
+    const struct lysc_node *leaf; /**< The leaf or leaf-list that they begin with, or NULL. */
+    bool has_more;                /**< Whether words follow the leaf's name. */
+};
+
+/** Like draft_path(), but also return the final leaf in `end`. */
+enum outcome draft_path_to_leaf(const struct ly_ctx *ctx, char *const *words, size_t count,
+                                struct lyd_node **tree, struct path_end *end, struct error *err);
+
 /** Like draft_path(), but for words that name an RPC or action. */
 enum outcome draft_path_to_call(const struct ly_ctx *ctx, char *const *words, size_t count,
                                 struct lyd_node **tree, struct error *err);

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/schema/libyang_fields.h"
 #include "base/array.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/place.h"
@@ -100,18 +99,12 @@ static char *describe_node(const struct lysc_node *node, bool with_type)
     if (type)
         fprintf(out, "%s: ", type);
     write_sentence(out, node->dsc);
-    const struct lysc_node_leaf *leaf = (const struct lysc_node_leaf *)node;
-    char quantity[QUANTITY_SIZE];
     if (!type && value_units(node))
         fprintf(out, ", in %s", quantity_name(value_units(node)));
-    if (libyang_has_default(node)) {
-        const char *value = libyang_default(node, 0);
-        const char *colon = value_type(node)->basetype == LY_TYPE_IDENT ? strchr(value, ':') : NULL;
-        if (quantity_write(value, leaf->units, quantity))
-            value = quantity;
-        if (*value)
-            fprintf(out, " (default: %s)", colon ? colon + 1 : value);
-    }
+    char *preset = value_default(node);
+    if (preset)
+        fprintf(out, " (default: %s)", preset);
+    free(preset);
     free(type);
     if (!fclose(out))
         return text;

@@ -131,6 +131,18 @@ void value_write(FILE *out, const struct lyd_node *leaf)
     word_write(out, value);
 }
 
+char *value_default(const struct lysc_node *node)
+{
+    char quantity[QUANTITY_SIZE];
+    if (!libyang_has_default(node))
+        return NULL;
+    const char *value = libyang_default(node, 0);
+    const char *colon = value_type(node)->basetype == LY_TYPE_IDENT ? strchr(value, ':') : NULL;
+    if (quantity_write(value, value_units(node), quantity))
+        value = quantity;
+    return *value ? strdup(colon ? colon + 1 : value) : NULL;
+}
+
 static bool add_name(const struct lysc_ident *identity, void *arg)
 {
     FILE *out = arg;

@@ -122,9 +122,11 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
  * Print, as "--member" lines, the settings at or below a node that apply only to some group members
  * (member-value and placement entries).
  * @param path The node, as a tree from draft_path().
+ * @param leaf A child of that node, to print only its lines. May be NULL.
  * @return Whether there are any.
  */
-bool group_print_rows(struct session *session, bool candidate, const struct lyd_node *path);
+bool group_print_rows(struct session *session, bool candidate, const struct lyd_node *path,
+                      const struct lysc_node *leaf);
 
 /* join.c */
 

@@ -2,6 +2,7 @@
  * The option --member of set, delete and config, which handles the settings in which one member
  * differs from the group.
  */
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -141,7 +142,17 @@ static char *innermost_path(const struct lyd_node *node)
     return lyd_path(node, LYD_PATH_STD, NULL, 0);
 }
 
-bool group_print_rows(struct session *session, bool candidate, const struct lyd_node *path)
+/* Return whether the rest of a path, such as "/weight" or "/module:group[.='a']", names a leaf. */
+static bool names_leaf(const char *rest, const struct lysc_node *leaf)
+{
+    const char *end = strchrnul(rest, '['), *colon = memchr(rest, ':', (size_t)(end - rest));
+    const char *name = (colon ? colon : rest) + 1;
+    const size_t length = strlen(leaf->name);
+    return end - name == (ptrdiff_t)length && !strncmp(name, leaf->name, length);
+}
+
+bool group_print_rows(struct session *session, bool candidate, const struct lyd_node *path,
+                      const struct lysc_node *leaf)
 {
     struct lyd_node *rows = NULL, *row, *next;
     char *part = innermost_path(path);
@@ -150,7 +161,8 @@ bool group_print_rows(struct session *session, bool candidate, const struct lyd_
     LY_LIST_FOR_SAFE(lyd_child(rows), next, row)
     {
         const char *named = data_text(row, "path");
-        if (!part || strncmp(named, part, strlen(part)) != 0 || !strchr("/[", named[strlen(part)]))
+        if (!part || strncmp(named, part, strlen(part)) != 0 ||
+            !strchr("/[", named[strlen(part)]) || (leaf && !names_leaf(named + strlen(part), leaf)))
             lyd_free_tree(row);
     }
     const bool any = lyd_child(rows);

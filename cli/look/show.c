@@ -8,6 +8,7 @@
 
 #include "agent/schema/libyang_fields.h"
 #include "cli/configure/candidate.h"
+#include "cli/configure/named_leaf.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
@@ -105,9 +106,9 @@ static bool add_state(struct lyd_node *at, char **words, size_t count)
  * draft_path() accepts only configuration nodes.
  */
 static bool find_place(const struct ly_ctx *ctx, char **words, size_t count,
-                       struct lyd_node **place, struct error *err)
+                       struct lyd_node **place, struct path_end *end, struct error *err)
 {
-    if (draft_path(ctx, words, count, place, err) == DONE)
+    if (draft_path_to_leaf(ctx, words, count, place, end, err) == DONE)
         return true;
     size_t known = count - 1;
     while (known && draft_path(ctx, words, known, place, NULL) != DONE)
@@ -121,15 +122,16 @@ static bool find_place(const struct ly_ctx *ctx, char **words, size_t count,
 /*
  * Build the filter for the arguments of 'noria show'. They are either a single path without the
  * leading '/', or words as 'noria config' takes them.
+ * @param[out] place, end Set for words, as by draft_path_to_leaf(). The caller frees `place`.
  * @return The filter, which the caller frees, or NULL with err set.
  */
-static char *make_filter(const struct ly_ctx *ctx, char **words, size_t count, struct error *err)
+static char *make_filter(const struct ly_ctx *ctx, char **words, size_t count,
+                         struct lyd_node **place, struct path_end *end, struct error *err)
 {
-    struct lyd_node *place = NULL;
     char *filter = count == 1 ? complete(ctx, words[0]) : NULL;
-    if (!filter && find_place(ctx, words, count, &place, err) && !(filter = candidate_xml(place)))
+    if (!filter && find_place(ctx, words, count, place, end, err) &&
+        !(filter = candidate_xml(*place)))
         fail_memory(err);
-    lyd_free_all(place);
     return filter;
 }
 
@@ -187,7 +189,8 @@ static const struct command *command_behind_show(const char *word)
 enum status look_show(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct lyd_node *data = NULL;
+    struct lyd_node *data = NULL, *place = NULL;
+    struct path_end end = {0};
     const struct command *other = argc > 1 ? command_behind_show(argv[1]) : NULL;
     if (other)
         return command_check(other, argc - 1, argv + 1)
@@ -203,10 +206,14 @@ enum status look_show(struct session *session, int argc, char **argv)
      */
     const bool untyped = whole && !lists && terminal.secrets && !terminal.json;
     const struct ly_ctx *ctx = untyped ? NULL : session_schema(session, &err);
-    char *filter = ctx && !whole ? make_filter(ctx, argv + 1, (size_t)argc - 1, &err) : NULL;
+    char *filter =
+        ctx && !whole ? make_filter(ctx, argv + 1, (size_t)argc - 1, &place, &end, &err) : NULL;
     const bool read = (ctx || untyped) && (whole || filter) &&
                       session_get(session, whole ? argv[1] : filter, &data, &err) == DONE;
     free(filter);
+    if (read && end.leaf)
+        named_leaf_keep(place, &end, &data);
+    lyd_free_all(place);
     if (!read)
         return command_failed(&err), STATUS_UNKNOWN;
     const bool hidden = look_hide_secrets(&data);
@@ -216,7 +223,7 @@ enum status look_show(struct session *session, int argc, char **argv)
         show_tree(data, 0);
     if (hidden && !lists)
         terminal_error(SECRETS_LEFT_OUT);
-    else if (!data)
+    else if (!data && !end.leaf)
         terminal_error("there are no data there");
     lyd_free_all(data);
     return STATUS_WELL;

@@ -84,6 +84,30 @@ def test_cli_delete_names_the_first_part_that_is_missing(daemon):
     assert do(daemon, "compare") == before
 
 
+def test_cli_shows_only_the_leaf_that_is_named(daemon):
+    do(daemon, "set virtual-server web address 192.0.2.80 port 80 health retry 3 timeout 2")
+    do(daemon, "set virtual-server web health check tcp")
+    do(daemon, "set netconf-server user olga password $6$salt$hidden-hash")
+    do(daemon, "commit")
+    assert do(daemon, "config virtual-server web health timeout") == (
+        "virtual-server web health timeout 2s\n")
+    assert do(daemon, "show virtual-server web health timeout").split() == [
+        "virtual-servers", "virtual-server", "name", "web", "health", "timeout", "2s"]
+    for command in ("config", "show"):
+        for words, said in [
+                ("scheduler", "'scheduler' is not set in 'virtual-server'; its default is wlc"),
+                ("health delay-loop", "'delay-loop' is not set in 'health'; its default is 10s"),
+                ("description", "'description' is not set in 'virtual-server'"),
+                ("persistence timeout", "nothing is configured there"),
+                ("real-server 10.0.0.9:80 weight", "nothing is configured there")]:
+            done = noria(daemon, command, *WEB, *words.split())
+            assert (done.status, done.out, done.err) == (0, "", f"noria: {said}\n")
+        done = noria(daemon, command, *WEB, "port", "address")
+        assert "port 80" in done.out and "the words after 'port' are ignored" in done.err
+        assert "hidden" not in do(daemon, f"{command} netconf-server user olga password")
+    assert "nothing is configured" in refused(daemon, "config virtual-server wab port")
+
+
 def test_cli_refuses_wrong_words_and_changes_nothing(daemon):
     for line, said in [("set virtual-server web adress 1.2.3.4", "did you mean 'address'"),
                        ("set virtual-server name web", "Leave out 'name'"),

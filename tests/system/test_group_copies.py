@@ -188,6 +188,10 @@ def test_group_config_of_a_part_has_its_member_lines(pair):
         assert re.search("^--member bravo .* weight 7$",
                          alpha.do("config", "--candidate", *part.split()), re.MULTILINE), part
     assert "--member" not in alpha.do("config", "--candidate", "device-group")
+    assert "--member" not in alpha.do("config", "--candidate", *real.split(), "upper-threshold")
+    clients = ["virtual-server", "web", "allowed-client"]
+    alpha.do("set", "--member", "bravo", *clients, "2001:db8::/32")
+    assert "--member bravo" in alpha.do("config", "--candidate", *clients)
     assert "weight 7" not in alpha.do("config", "virtual-server", "web")
     alpha.do("discard")
 
