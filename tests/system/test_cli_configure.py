@@ -70,6 +70,44 @@ def test_cli_deletes_what_is_there(daemon):
                                                    "port 25\n")
 
 
+def test_cli_delete_names_the_first_part_that_is_missing(daemon):
+    do(daemon, "set virtual-server web health check tcp")
+    for words, said in [("health flap-damping", "There is no 'flap-damping' in 'health'."),
+                        ("health flap-damping window", "There is no 'flap-damping' in 'health'."),
+                        ("health timeout", "'timeout' is not set in 'health'."),
+                        ("health check other", "There is no check 'other'."),
+                        ("tunnel type", "There is no 'tunnel' in 'virtual-server'.")]:
+        assert said in refused(daemon, f"delete virtual-server web {words}")
+    before = do(daemon, "compare")
+    do(daemon, "set virtual-server web health flap-damping hold 9")
+    do(daemon, "delete virtual-server web health flap-damping")
+    assert do(daemon, "compare") == before
+
+
+def test_cli_shows_only_the_leaf_that_is_named(daemon):
+    do(daemon, "set virtual-server web address 192.0.2.80 port 80 health retry 3 timeout 2")
+    do(daemon, "set virtual-server web health check tcp")
+    do(daemon, "set netconf-server user olga password $6$salt$hidden-hash")
+    do(daemon, "commit")
+    assert do(daemon, "config virtual-server web health timeout") == (
+        "virtual-server web health timeout 2s\n")
+    assert do(daemon, "show virtual-server web health timeout").split() == [
+        "virtual-servers", "virtual-server", "name", "web", "health", "timeout", "2s"]
+    for command in ("config", "show"):
+        for words, said in [
+                ("scheduler", "'scheduler' is not set in 'virtual-server'; its default is wlc"),
+                ("health delay-loop", "'delay-loop' is not set in 'health'; its default is 10s"),
+                ("description", "'description' is not set in 'virtual-server'"),
+                ("persistence timeout", "nothing is configured there"),
+                ("real-server 10.0.0.9:80 weight", "nothing is configured there")]:
+            done = noria(daemon, command, *WEB, *words.split())
+            assert (done.status, done.out, done.err) == (0, "", f"noria: {said}\n")
+        done = noria(daemon, command, *WEB, "port", "address")
+        assert "port 80" in done.out and "the words after 'port' are ignored" in done.err
+        assert "hidden" not in do(daemon, f"{command} netconf-server user olga password")
+    assert "nothing is configured" in refused(daemon, "config virtual-server wab port")
+
+
 def test_cli_refuses_wrong_words_and_changes_nothing(daemon):
     for line, said in [("set virtual-server web adress 1.2.3.4", "did you mean 'address'"),
                        ("set virtual-server name web", "Leave out 'name'"),
@@ -188,6 +226,15 @@ def test_cli_loads_what_noria_import_writes(daemon, tmp_path):
     assert "weight" in refused(daemon, "load -", text=wrapped.format("many"))
     assert "well-formed" in refused(daemon, "load -", text=wrapped[:-20])
     assert not do(daemon, "compare")
+
+
+def test_cli_load_names_the_line_of_a_syntax_error(daemon):
+    do(daemon, "load -", text="".join(f"virtual-server {name} port 80\n" for name in "abc"))
+    for form, right, wrong in [("xml", ">b</name>", ">b</nane>"), ("json", '"b",', "b,")]:
+        text = "\n\n" + do(daemon, f"config --candidate --{form}")
+        line = text[:text.index(right)].count("\n") + 1
+        assert f"not well-formed {form.upper()} in line {line}: " in refused(
+            daemon, "load -", text=text.replace(right, wrong))
 
 
 def test_cli_shows_and_sets_all_paths_of_access_rules(daemon):
