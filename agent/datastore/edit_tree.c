@@ -11,6 +11,7 @@
 #include "agent/schema/libyang_fields.h"
 
 #define NETCONF_NAMESPACE "urn:ietf:params:xml:ns:netconf:base:1.0"
+#define GIVEN_TWICE "This %s is given twice in one edit."
 
 static enum edit_operation operation_named(const char *name, enum edit_operation inherited)
 {
@@ -412,15 +413,47 @@ static enum outcome edit_tagged(struct lyd_node *held, const struct lyd_node *ed
     return remove_node(held, edit, edit->schema, EDIT_REMOVE, err);
 }
 
-/* One entry, or a leaf, given twice in one edit has no clear meaning. */
+/* Whether a sibling is the same leaf, container or list entry. */
 static bool is_twice(const struct lyd_node *edit)
 {
     struct lyd_node *first = NULL;
-    if (edit->schema->nodetype == LYS_LEAF)
+    if (edit->schema->nodetype & (LYS_LEAF | LYS_CONTAINER))
         lyd_find_sibling_val(lyd_first_sibling(edit), edit->schema, NULL, 0, &first);
     else if (edit->schema->nodetype == LYS_LIST)
         lyd_find_sibling_first(lyd_first_sibling(edit), edit, &first);
     return first && first != edit;
+}
+
+/* Copy the descendants of an edit's node into `seen`, and refuse a leaf that is there already. */
+static enum outcome note_leaves(struct lyd_node *seen, const struct lyd_node *edit,
+                                struct error *err)
+{
+    enum outcome outcome = DONE;
+    for (edit = lyd_child_no_keys(edit); edit && outcome == DONE; edit = edit->next) {
+        if (!edit->schema || !(edit->schema->flags & LYS_CONFIG_W))
+            continue;
+        struct lyd_node *twin = edit_twin(edit, seen);
+        if (twin && edit->schema->nodetype == LYS_LEAF)
+            return edit_refuse(edit, TAG_BAD_ELEMENT, err, GIVEN_TWICE, LYD_NAME(edit));
+        if (!twin && lyd_dup_single(edit, (struct lyd_node_inner *)seen, LYD_DUP_NO_META, &twin))
+            return fail_memory(err);
+        outcome = note_leaves(twin, edit, err);
+    }
+    return outcome;
+}
+
+/* A node's children may repeat a container, but the repetitions may not give the same leaf. */
+static enum outcome check_repeated(const struct lyd_node *edit, struct error *err)
+{
+    const struct lyd_node *child = lyd_child(edit);
+    while (child && !(child->schema && child->schema->nodetype == LYS_CONTAINER && is_twice(child)))
+        child = child->next;
+    if (!child)
+        return DONE;
+    struct lyd_node *seen = bare_copy(edit);
+    const enum outcome outcome = seen ? note_leaves(seen, edit, err) : fail_memory(err);
+    lyd_free_tree(seen);
+    return outcome;
 }
 
 /* A container without presence that an edit has made, and put nothing into, is none. */
@@ -438,9 +471,9 @@ static enum outcome edit_node(struct lyd_node *target, const struct lyd_node *ed
     if (!(edit->schema->flags & LYS_CONFIG_W))
         return edit_refuse(edit, TAG_BAD_ELEMENT, err,
                            "<%s> is state: it can be read but not configured.", LYD_NAME(edit));
-    if (is_twice(edit))
-        return edit_refuse(edit, TAG_BAD_ELEMENT, err, "This %s is given twice in one edit.",
-                           LYD_NAME(edit));
+    /* One entry, or a leaf, given twice in one edit has no clear meaning. */
+    if (edit->schema->nodetype != LYS_CONTAINER && is_twice(edit))
+        return edit_refuse(edit, TAG_BAD_ELEMENT, err, GIVEN_TWICE, LYD_NAME(edit));
     struct lyd_node *held = edit_twin(edit, target);
     enum edit_operation operation = edit_operation_of(edit, inherited);
     bool leaf = !(edit->schema->nodetype & (LYS_CONTAINER | LYS_LIST));
@@ -512,5 +545,5 @@ enum outcome edit_children(struct lyd_node *target, const struct lyd_node *edit,
             if (outcome != DONE)
                 return outcome;
         }
-    return DONE;
+    return check_repeated(edit, err);
 }

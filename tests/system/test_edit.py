@@ -178,6 +178,33 @@ def test_two_operations_on_one_entry_are_refused(daemon_factory, others):
         assert "10.0.0.1<" not in session.data("running")
 
 
+CHECK = "<check><name>a</name>{}</check>"
+REPEATED = {  # the contents of two <health>, and the leaf that both give
+    "/retry": ("<retry>3</retry>", "<retry>7</retry>"),
+    "/flap-damping/hold": ("<flap-damping><hold>5</hold></flap-damping>",
+                           "<flap-damping><hold>9</hold></flap-damping>"),
+    "/check[name='a']/retry": (CHECK.format("<retry>3</retry><tcp/>"),
+                               CHECK.format("<retry>7</retry>")),
+}
+
+
+@pytest.mark.parametrize("others", [0, 200])  # so many take the way of large edits
+def test_repeated_containers_may_not_give_one_leaf_twice(session, others):
+    def edit(first, second):
+        content = HEALTH.format(first) + "<enabled>true</enabled>" + HEALTH.format(second)
+        session.edit(servers(many + server("a", content, "192.0.2.1", 80)))
+    many = "".join(server(f"s{i}", real("10.0.0.2", 80), f"10.1.0.{i}", 80) for i in range(others))
+    for path, contents in REPEATED.items():
+        with pytest.raises(RpcError, match="given twice in one edit") as refused:
+            edit(*contents)
+        assert refused.value.path.endswith("health" + path)
+    assert "virtual-server" not in session.data("candidate")
+    edit("<retry>3</retry>" + CHECK.format("<tcp/>"),
+         "<quorum>2</quorum>" + CHECK.format("<retry>7</retry>"))
+    data = session.data("candidate")
+    assert all(part in data for part in ("<retry>3<", "<tcp/>", "<quorum>2<", "<retry>7<"))
+
+
 def test_test_only_says_without_doing(session):
     session.edit(items(item("a")), extra="<test-option>test-only</test-option>")
     assert "<item>" not in session.data("candidate")
