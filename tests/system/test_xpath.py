@@ -9,7 +9,8 @@ from lxml import etree
 from daemon import NACM, PERMIT_ADMIN, Daemon
 from netconf import SERVERS, RpcError, real, server, servers
 
-SPACES = {"n": NACM, "v": SERVERS}
+DEFAULTS = "urn:ietf:params:xml:ns:yang:ietf-netconf-with-defaults"
+SPACES = {"n": NACM, "v": SERVERS, "m": "urn:noria:yang:noria-mail"}
 KEYS = {"rule-list": ["name"], "rule": ["name"], "group": ["name"], "virtual-server": ["name"],
         "real-server": ["address", "port"]}
 WEB = "/v:virtual-servers/v:virtual-server[v:name='web']"
@@ -26,7 +27,9 @@ PATHS = ["/n:nacm/n:rule-list[n:name='admin']/n:rule[n:module-name='*']/n:action
          f"{WEB}/v:description/text() | //n:action", f"{WEB}/v:real-server//text()",
          f"({WEB}/v:real-server)[1]", f"{WEB}/v:description/..",
          "v:virtual-servers/v:virtual-server[v:name='mail']", "./n:nacm/n:groups",
-         "n:nacm/n:groups | v:virtual-servers/v:virtual-server/v:description"]
+         "n:nacm/n:groups | v:virtual-servers/v:virtual-server/v:description",
+         "//v:virtual-server[not(v:tunnel)]/v:name", f"{WEB}/v:tunnel | //n:action",
+         f"{WEB}/v:real-server[count(*) = 3]", "/n:nacm[count(/*) = 2]/n:groups"]
 
 
 @pytest.fixture(name="session", scope="module")
@@ -39,10 +42,12 @@ def fixture_session(tmp_path_factory):
         daemon.stop()
 
 
-def read(session, select=None):
+def read(session, select=None, mode=None, source="running"):
     spaces = "".join(f' xmlns:{prefix}="{space}"' for prefix, space in SPACES.items())
     asked = f'<filter type="xpath"{spaces} select={quoteattr(select)}/>' if select else ""
-    return etree.fromstring(f"<data>{session.data('running', asked)}</data>")
+    if mode:
+        asked += f'<with-defaults xmlns="{DEFAULTS}">{mode}</with-defaults>'
+    return etree.fromstring(f"<data>{session.data(source, asked)}</data>")
 
 
 def name_of(element):
@@ -72,6 +77,18 @@ def test_a_filter_selects_what_lxml_does(session, select):
     assert found or "other" in select
     assert leaves(read(session, select)) == leaves(
         node.getparent() if isinstance(node, str) else node for node in found)
+
+
+@pytest.mark.parametrize("source", ["running", "get"])
+@pytest.mark.parametrize("mode", ["explicit", "trim", "report-all"])
+def test_a_container_of_defaults_matches_only_if_the_mode_shows_it(session, mode, source):
+    assert bool(leaves(read(session, f"{WEB}[v:tunnel]/v:name", mode, source))) == (
+        mode == "report-all")
+
+
+def test_a_container_with_only_state_matches(session):
+    select = f"{WEB}[/m:mail]/v:name"
+    assert leaves(read(session, select, source="get")) and not leaves(read(session, select))
 
 
 @pytest.mark.parametrize("select", [

@@ -222,17 +222,24 @@ static bool prune(const struct ly_set *set, struct lyd_node *node)
     return any;
 }
 
-/* Remove what is no data to the filter; containers that hold nothing else tell nothing. */
-static void hide_defaults(const struct filter *filter, struct lyd_node *node)
+/*
+ * Remove the siblings and descendants that the with-defaults mode does not show. One top-level node
+ * always stays, because libyang needs a tree to check the expression.
+ * @return The first sibling that is left.
+ */
+static struct lyd_node *hide_defaults(const struct filter *filter, struct lyd_node *first)
 {
-    struct lyd_node *child, *next;
-    LY_LIST_FOR_SAFE(lyd_child(node), next, child)
+    struct lyd_node *node, *next, *left = NULL;
+    LY_LIST_FOR_SAFE(first, next, node)
     {
-        if (child->schema && child->schema->nodetype & LYD_NODE_TERM && !filter_sees(filter, child))
-            lyd_free_tree(child);
-        else
-            hide_defaults(filter, child);
+        if (filter_sees(filter, node) || !(node->parent || left || next)) {
+            hide_defaults(filter, lyd_child(node));
+            left = left ? left : node;
+        } else {
+            lyd_free_tree(node);
+        }
     }
+    return left;
 }
 
 /* libyang returns only elements: the root is asked for apart, and stands for its children. */
@@ -261,10 +268,8 @@ enum outcome filter_xpath_prune(const struct filter *filter, struct lyd_node **t
     struct lyd_node *node, *next, *left = NULL;
     if (!*tree)
         return DONE;
-    LY_LIST_FOR(filter->defaults == LYD_PRINT_WD_ALL ? NULL : *tree, node)
-    {
-        hide_defaults(filter, node);
-    }
+    if (filter->defaults != LYD_PRINT_WD_ALL)
+        *tree = hide_defaults(filter, *tree);
     if (find_selected(filter, *tree, &set)) {
         ly_set_free(set, NULL);
         return schema_refuse(filter->schema, NULL, err, "The XPath expression is wrong.");
