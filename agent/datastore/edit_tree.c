@@ -163,6 +163,12 @@ enum outcome edit_refuse_opaque(const struct lyd_node *node, struct error *err)
             err->detail = strdup(namespace);
         return REFUSED;
     }
+    const struct lysc_node *parent = node->parent ? node->parent->schema : NULL;
+    while (parent && (schema = lys_getnext(schema, parent, NULL, 0)))
+        if (schema->flags & LYS_CONFIG_W && !strcmp(schema->name, LYD_NAME(node)))
+            return edit_refuse(node, TAG_UNKNOWN_ELEMENT, err,
+                               "There is no element <%s> here: it needs xmlns=\"%s\".",
+                               schema->name, schema->module->ns);
     return edit_refuse(node, TAG_UNKNOWN_ELEMENT, err, "There is no element <%s> here%s.",
                        LYD_NAME(node),
                        !namespace || !*namespace ? ": it has no namespace, add xmlns"

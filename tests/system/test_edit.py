@@ -138,6 +138,8 @@ SAID = {
     "an address": (HEALTH.format("<check><name>a</name><connect-address>www.example"
                                  "</connect-address><tcp/></check>"),
                    "It may be an address of IPv4 or IPv6."),
+    "a namespace": ("<health><retry>3</retry></health>",
+                    'no element <health> here: it needs xmlns="urn:noria:yang:noria-health".'),
     "a boolean": ("<enabled>no</enabled>", "It may be true or false."),
     "what is missing": (HEALTH.format("<check><name>a</name><tcp/></check>"
                                       "<check><name>b</name><mysql/></check>"),
