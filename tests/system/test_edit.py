@@ -138,6 +138,8 @@ SAID = {
     "an address": (HEALTH.format("<check><name>a</name><connect-address>www.example"
                                  "</connect-address><tcp/></check>"),
                    "It may be an address of IPv4 or IPv6."),
+    "a namespace": ("<health><retry>3</retry></health>",
+                    'no element <health> here: it needs xmlns="urn:noria:yang:noria-health".'),
     "a boolean": ("<enabled>no</enabled>", "It may be true or false."),
     "what is missing": (HEALTH.format("<check><name>a</name><tcp/></check>"
                                       "<check><name>b</name><mysql/></check>"),
@@ -176,6 +178,33 @@ def test_two_operations_on_one_entry_are_refused(daemon_factory, others):
         assert session.data("running") == session.data("candidate") == before
         session.set(servers(many + given("a")).replace(" xmlns=", ' nc:operation="replace" xmlns='))
         assert "10.0.0.1<" not in session.data("running")
+
+
+CHECK = "<check><name>a</name>{}</check>"
+REPEATED = {  # the contents of two <health>, and the leaf that both give
+    "/retry": ("<retry>3</retry>", "<retry>7</retry>"),
+    "/flap-damping/hold": ("<flap-damping><hold>5</hold></flap-damping>",
+                           "<flap-damping><hold>9</hold></flap-damping>"),
+    "/check[name='a']/retry": (CHECK.format("<retry>3</retry><tcp/>"),
+                               CHECK.format("<retry>7</retry>")),
+}
+
+
+@pytest.mark.parametrize("others", [0, 200])  # so many take the way of large edits
+def test_repeated_containers_may_not_give_one_leaf_twice(session, others):
+    def edit(first, second):
+        content = HEALTH.format(first) + "<enabled>true</enabled>" + HEALTH.format(second)
+        session.edit(servers(many + server("a", content, "192.0.2.1", 80)))
+    many = "".join(server(f"s{i}", real("10.0.0.2", 80), f"10.1.0.{i}", 80) for i in range(others))
+    for path, contents in REPEATED.items():
+        with pytest.raises(RpcError, match="given twice in one edit") as refused:
+            edit(*contents)
+        assert refused.value.path.endswith("health" + path)
+    assert "virtual-server" not in session.data("candidate")
+    edit("<retry>3</retry>" + CHECK.format("<tcp/>"),
+         "<quorum>2</quorum>" + CHECK.format("<retry>7</retry>"))
+    data = session.data("candidate")
+    assert all(part in data for part in ("<retry>3<", "<tcp/>", "<quorum>2<", "<retry>7<"))
 
 
 def test_test_only_says_without_doing(session):
