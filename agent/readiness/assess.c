@@ -8,6 +8,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/event/published.h"
+#include "agent/node/vrrp_addresses.h"
 #include "agent/readiness/gateways.h"
 #include "agent/readiness/judge.h"
 
@@ -256,14 +257,12 @@ static bool is_in_range(const char *address, const char *first, const char *last
  */
 static bool is_reached_by(const struct lyd_node *target, const struct lyd_node *instance)
 {
-    static const char *const lists[] = {"virtual-address", "excluded-address"};
     const char *first = leaf_value(target, "address"), *last = leaf_value(target, "last-address");
     if (!first)
         return child_node(target, "firewall-mark");
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
-        CHILDREN(instance, lists[i], address)
-            if (is_in_range(leaf_value(address, "address"), first, last))
-                return true;
+    EACH_VRRP_ADDRESS(instance, address)
+        if (is_in_range(leaf_value(address, "address"), first, last))
+            return true;
     return false;
 }
 

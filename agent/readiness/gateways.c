@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/node/vrrp_addresses.h"
 #include "base/array.h"
 
 struct address {
@@ -92,18 +93,16 @@ static int family_of(const struct lyd_node *node)
 static bool shares_link(const struct gateway_links *links, const struct lyd_node *instance,
                         const struct lyd_node *real)
 {
-    static const char *const lists[] = {"virtual-address", "excluded-address"};
     const char *interface = leaf_value_or(instance, "interface", "");
     struct address address = {.family = family_of(real)};
     if (inet_pton(address.family, leaf_value(real, "address"), address.octets) != 1)
         return false;
-    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
-        CHILDREN(instance, lists[i], gateway) {
-            const struct gateway_subnet *subnet =
-                find_subnet(links, leaf_value_or(gateway, "interface", interface), &address);
-            if (subnet && family_of(gateway) == address.family)
-                return memcmp(subnet->own.octets, address.octets, sizeof address.octets) != 0;
-        }
+    EACH_VRRP_ADDRESS(instance, gateway) {
+        const struct gateway_subnet *subnet =
+            find_subnet(links, leaf_value_or(gateway, "interface", interface), &address);
+        if (subnet && family_of(gateway) == address.family)
+            return memcmp(subnet->own.octets, address.octets, sizeof address.octets) != 0;
+    }
     return false;
 }
 

@@ -5,6 +5,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/node/vrrp_addresses.h"
 #include "backends/health/engine.h"
 #include "base/array.h"
 
@@ -30,24 +31,15 @@ struct health_sources {
     size_t count, room;
 };
 
-static bool has_in_list(const struct lyd_node *instance, const char *list,
-                        const union check_address *address)
-{
-    union check_address placed;
-    CHILDREN(instance, list, entry)
-        if (check_address_parse(leaf_value(entry, "address"), 0, &placed) &&
-            check_address_same(&placed, address))
-            return true;
-    return false;
-}
-
 static bool is_placed_by_vrrp(const struct schema *schema, const struct snapshot *running,
                               const union check_address *address)
 {
-    EACH_ENTRY(schema, running, INSTANCES, entry)
-        if (has_in_list(entry->node, "virtual-address", address) ||
-            has_in_list(entry->node, "excluded-address", address))
-            return true;
+    union check_address placed;
+    EACH_ENTRY(schema, running, INSTANCES, instance)
+        EACH_VRRP_ADDRESS(instance->node, entry)
+            if (check_address_parse(leaf_value(entry, "address"), 0, &placed) &&
+                check_address_same(&placed, address))
+                return true;
     return false;
 }
 

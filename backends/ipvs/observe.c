@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/node/vrrp_addresses.h"
 #include "agent/orders/orders.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/steering.h"
@@ -462,12 +463,12 @@ static void observe_director(struct ipvs_engine *engine, const struct snapshot *
 }
 
 /* Add a VRRP instance's addresses. The address owner (priority 255) ignores accept-mode. */
-static bool add_addresses(struct moving *moving, const struct lyd_node *instance, const char *list)
+static bool add_addresses(struct moving *moving, const struct lyd_node *instance)
 {
     const bool drops =
         leaf_is(instance, "accept-mode", "false") && !leaf_is(instance, "priority", "255");
     struct ipvs_prefix prefix;
-    CHILDREN(instance, list, entry)
+    EACH_VRRP_ADDRESS(instance, entry)
         if (ipvs_prefix_parse(leaf_value(entry, "address"), &prefix) &&
             (!ipvs_prefixes_add(&moving->all, &prefix) ||
              (drops && !ipvs_prefixes_add(&moving->dropped, &prefix))))
@@ -479,13 +480,9 @@ static bool add_addresses(struct moving *moving, const struct lyd_node *instance
 static bool find_moving(const struct schema *schema, const struct snapshot *running,
                         struct moving *moving)
 {
-    EACH_ENTRY(schema, running, INSTANCES, entry) {
-        const struct lyd_node *instance = entry->node;
-        if (!leaf_is(instance, "enabled", "false") &&
-            !(add_addresses(moving, instance, "virtual-address") &&
-              add_addresses(moving, instance, "excluded-address")))
+    EACH_ENTRY(schema, running, INSTANCES, entry)
+        if (!leaf_is(entry->node, "enabled", "false") && !add_addresses(moving, entry->node))
             return false;
-    }
     ipvs_prefixes_sort(&moving->all);
     ipvs_prefixes_sort(&moving->dropped);
     return true;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/node/vrrp_addresses.h"
 #include "backends/vrrp/model/configured.h"
 
 enum {
@@ -256,9 +257,7 @@ static void judge_item(const struct vrrp_observation *seen, struct judgement *ju
                               "It is learning the master's connections.");
         hold_unknown(seen, judgement);
     }
-    CHILDREN(seen->node, "virtual-address", address)
-        judge_address(seen, address, judgement);
-    CHILDREN(seen->node, "excluded-address", address)
+    EACH_VRRP_ADDRESS(seen->node, address)
         judge_address(seen, address, judgement);
 }
 

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/node/vrrp_addresses.h"
 #include "backends/vrrp/judge.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/configured.h"
@@ -71,9 +72,7 @@ static void remove_addresses(struct vrrp *vrrp, struct vrrp_item *item, const st
                              const struct lyd_node *node)
 {
     bool gone = true;
-    CHILDREN(node, "virtual-address", address)
-        gone &= remove_address(vrrp, item, links, address);
-    CHILDREN(node, "excluded-address", address)
+    EACH_VRRP_ADDRESS(node, address)
         gone &= remove_address(vrrp, item, links, address);
     if (gone && (item->stripped || item->abandoned)) {
         *item->rival = '\0';

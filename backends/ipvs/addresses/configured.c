@@ -7,6 +7,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/node/vrrp_addresses.h"
 #include "agent/steering/standing.h"
 #include "backends/ipvs/kernel/prefixes.h"
 
@@ -61,11 +62,9 @@ static bool is_twin(const struct lyd_node *entry, const struct ipvs_address *hel
 
 static bool has_twin(const struct lyd_node *instance, const struct ipvs_address *held)
 {
-    static const char *const lists[] = {"virtual-address", "excluded-address"};
-    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
-        CHILDREN(instance, lists[i], entry)
-            if (is_twin(entry, held))
-                return true;
+    EACH_VRRP_ADDRESS(instance, entry)
+        if (is_twin(entry, held))
+            return true;
     return false;
 }
 

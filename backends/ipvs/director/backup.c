@@ -8,6 +8,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/node/vrrp_addresses.h"
 #include "agent/steering/standing.h"
 #include "agent/transaction/transaction.h"
 #include "backends/ipvs/director/directors.h"
@@ -92,15 +93,12 @@ static int read_links(struct ipvs_prefixes *own, struct ipvs_prefixes *reachable
 static bool add_instance(struct ipvs_prefixes *set, const struct lyd_node *instance,
                          const struct ipvs_prefixes *reachable, bool unknown)
 {
-    static const char *const lists[] = {"virtual-address", "excluded-address"};
     struct ipvs_prefix address;
-    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
-        CHILDREN(instance, lists[i], entry)
-            if (ipvs_prefix_parse(leaf_value(entry, "address"), &address) &&
-                !((unknown || leaf_flag(entry, "shared")) &&
-                  ipvs_prefixes_have(reachable, &address)) &&
-                !ipvs_prefixes_add(set, &address))
-                return false;
+    EACH_VRRP_ADDRESS(instance, entry)
+        if (ipvs_prefix_parse(leaf_value(entry, "address"), &address) &&
+            !((unknown || leaf_flag(entry, "shared")) && ipvs_prefixes_have(reachable, &address)) &&
+            !ipvs_prefixes_add(set, &address))
+            return false;
     return true;
 }
 
