@@ -139,6 +139,12 @@ static bool is_elsewhere(const struct addresses *addresses, const struct lyd_nod
     return child_node(server, "member") || has(&addresses->elsewhere, server);
 }
 
+/* Return whether a real server gets packets that still have the virtual address (dr or tun). */
+static bool is_direct(const struct lyd_node *real, const char *server_method)
+{
+    return strcmp(leaf_value_or(real, "forwarding-method", server_method), "nat") != 0;
+}
+
 static const struct lyd_node *find_own_real(const struct addresses *addresses,
                                             const struct lyd_node *server)
 {
@@ -146,8 +152,7 @@ static const struct lyd_node *find_own_real(const struct addresses *addresses,
         return NULL;
     const char *method = leaf_value_or(server, "forwarding-method", "nat");
     CHILDREN(server, "real-server", real)
-        if (strcmp(leaf_value_or(real, "forwarding-method", method), "nat") != 0 &&
-            ipvs_desired_enabled(real) && has(&addresses->own, real))
+        if (is_direct(real, method) && ipvs_desired_enabled(real) && has(&addresses->own, real))
             return real;
     return NULL;
 }
@@ -227,11 +232,30 @@ static void on_role(void *arg, const char *kind, const char *name)
         uv_timer_start(&backup->review, on_review, 0, 0);
 }
 
+/*
+ * Return whether a change of an entry needs a review. VRRP and "bind-address" change the addresses,
+ * and dr or tun needs current ones.
+ */
+static bool needs_review(const struct entry *entry)
+{
+    if (!entry)
+        return false;
+    const char *method = leaf_value_or(entry->node, "forwarding-method", "nat");
+    CHILDREN(entry->node, "real-server", real)
+        if (is_direct(real, method))
+            return true;
+    return child_node(entry->node, "bind-address") ||
+           !strcmp(entry->node->schema->module->name, "noria-vrrp");
+}
+
 static void on_commit(void *arg, const struct change_set *changes)
 {
     struct ipvs_backup *backup = arg;
-    if (changes)
-        uv_timer_start(&backup->review, on_review, 0, 0);
+    for (size_t i = 0; changes && i < changes->count; i++)
+        if (needs_review(changes->changes[i].after) || needs_review(changes->changes[i].before)) {
+            uv_timer_start(&backup->review, on_review, 0, 0);
+            return;
+        }
 }
 
 struct ipvs_backup *ipvs_backup_begin(struct ipvs_directors *directors,
