@@ -12,10 +12,13 @@ from bridge_hosts import REAL, add_host, remove_host
 from cli import noria
 from daemon import SOURCE
 from netconf import real, server, servers, stays, wait_for
+from test_readiness import directors, instance as preferring_alpha
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
 from vrrp import ADDRESS, instance, run, vrrp
 
 pytestmark = pytest.mark.kernel
+
+NETWORK6 = "2001:db8:9::"
 
 ECHO = """
 import select, socket
@@ -76,11 +79,11 @@ def program(namespace, text, *arguments):
 
 
 @contextlib.contextmanager
-def serving(namespace):
-    """A real server of dr, with the virtual address on its loopback."""
+def serving(namespace, device="lo"):
+    """A real server with the virtual address: on its loopback for dr, on a tunnel for tun."""
     run("ip", "netns", "exec", namespace, "sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=1",
         "net.ipv4.conf.all.arp_announce=2")
-    run("ip", "-n", namespace, "addr", "add", f"{ADDRESS}/32", "dev", "lo")
+    run("ip", "-n", namespace, "addr", "add", f"{ADDRESS}/32", "dev", device)
     with program(namespace, ECHO) as process:
         process.stdout.readline()
         yield
@@ -118,9 +121,10 @@ def commit(node, *blocks):
     assert done.status == 0, done
 
 
-def make_pair(nodes, *addresses):
+def make_pair(nodes, *addresses, method="dr"):
     pair = [nodes(number, null=False) for number in (1, 2)]
-    web = servers(server("web", "<forwarding-method>dr</forwarding-method><scheduler>rr</scheduler>"
+    web = servers(server("web", f"<forwarding-method>{method}</forwarding-method>"
+                         "<scheduler>rr</scheduler>"
                          + "".join(real(address, 80) for address in addresses), ADDRESS, 80))
     for node, priority in zip(pair, (150, 100)):
         with node.daemon.session() as session:
@@ -192,17 +196,29 @@ def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, as
 def weights(node):
     """Those of the real servers in the kernel's table, by the last number of their address."""
     return {int(host): int(weight) for host, weight in re.findall(
-        r"-r 10.9.0.(\d+):80 .*-w (\d+)", run(*inside(node), "ipvsadm", "-Sn"))}
+        r"-r \S+[.:](\d+)]?:80 .*-w (\d+)", run(*inside(node), "ipvsadm", "-Sn"))}
 
 
 def wait_for_weights(node, wanted):
     wait_for(lambda: weights(node) == wanted, f"the weights {wanted} on {node.name}", pause=0.2)
 
 
-def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask):
-    def has_learnt(node):
-        return run(*inside(node), "ipvsadm", "-Lnc").count("ESTABLISHED") == 8
+def move_there_and_back(first, second, ask):
+    """Both nodes are real servers, and the first is master. Eight connections survive each move."""
+    wait_for_weights(second, {11: 0, 12: 1})
+    assert ask("connect 30") == ask("pause 0.05") == 8
+    wait_for(lambda: run(*inside(second), "ipvsadm", "-Lnc").count("ESTABLISHED") == 8,
+             "the synchronisation", pause=0.5)
+    for command, master, backup, own in (("fail-over", second, first, {11: 1, 12: 0}),
+                                         ("resume", first, second, {11: 0, 12: 1})):
+        assert noria(first.daemon, "call", "vrrp", "instance", "web", command, "force",
+                     *["until-resume"] * (command == "fail-over")).status == 0
+        wait_for_weights(master, {11: 1, 12: 1})
+        wait_for_weights(backup, own)
+        assert ask("count") == ask("count") == 8
 
+
+def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask):
     daemons, _ = read_recipes()
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12")
     with serving(first.name), serving(second.name):
@@ -210,16 +226,7 @@ def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask)
         commit(second, daemons, "set director main parameters backup-only true\n")
         follow_advice(second, "backup-only")
         assert not diagnose(first, "backup-only") + diagnose(second, "backup-only")
-        wait_for_weights(second, {11: 0, 12: 1})
-        assert ask("connect 30") == ask("pause 0.05") == 8
-        wait_for(lambda: has_learnt(second), "the synchronisation", pause=0.5)
-        for command, master, backup, own in (("fail-over", second, first, {11: 1, 12: 0}),
-                                             ("resume", first, second, {11: 0, 12: 1})):
-            assert noria(first.daemon, "call", "vrrp", "instance", "web", command, "force",
-                         *["until-resume"] * (command == "fail-over")).status == 0
-            wait_for_weights(master, {11: 1, 12: 1})
-            wait_for_weights(backup, own)
-            assert ask("count") == ask("count") == 8
+        move_there_and_back(first, second, ask)
 
         first.daemon.kill()  # its kernel and its real server go on
         first.kill_keepalived()
@@ -227,6 +234,93 @@ def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask)
         run(*inside(first), "ip", "addr", "flush", "dev", "eth0", "to", ADDRESS)
         wait_for_weights(second, {11: 1, 12: 1})
         assert ask("count") == ask("count") == 8
+
+
+def test_failover_keeps_connections_where_directors_are_ends_of_tunnels(nodes, ask):
+    daemons, _ = read_recipes()
+    first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12", method="tun")
+    for node in (first, second):
+        run(*inside(node), "sh", "-ec", "modprobe ipip || true; ip link set tunl0 up; "
+            "sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.tunl0.rp_filter=0")
+        commit(node, daemons)
+    wait_for(lambda: runs_daemon(first, "master") and runs_daemon(second, "backup"),
+             "the sync daemons", pause=0.2)
+    with serving(first.name, "tunl0"), serving(second.name, "tunl0"):
+        move_there_and_back(first, second, ask)
+
+
+def web_on_nodes(method, network="10.9.0."):
+    """The commands for a virtual server whose real servers are the two nodes."""
+    web, *reals = (f"[{network}{number}]:80" if ":" in network else f"{network}{number}:80"
+                   for number in (1, 11, 12))
+    return (f"set virtual-server web address {web} forwarding-method {method} scheduler rr\n"
+            + "".join(f"set virtual-server web real-server {one}\n" for one in reals))
+
+
+@pytest.fixture(name="backup")
+def fixture_backup(nodes):
+    """A node that cannot become master of the instance 'web', whose link has no carrier."""
+    node = nodes(1, null=False)
+    run(*inside(node), "sh", "-ec", "ip link add eth1 type veth peer name peer1; "
+        "ip link set eth1 up; ip addr add 10.9.1.11/24 dev eth1")
+    node.set(instance(interface="eth1"))
+    wait_for(lambda: node.state() == "fault", "the fault")
+    return node
+
+
+def test_failover_backup_follows_commits(backup):
+    commit(backup, web_on_nodes("nat"))
+    assert weights(backup) == {11: 1, 12: 1}
+    run("ip", "-n", backup.name, "addr", "add", "10.9.0.13/24", "dev", "eth0")
+    commit(backup, "set virtual-server web real-server 10.9.0.13:80 forwarding-method tun\n")
+    wait_for_weights(backup, {11: 0, 12: 0, 13: 1})
+    commit(backup, "set vrrp instance web virtual-address 10.9.0.2/24\n"
+           f"delete vrrp instance web virtual-address {ADDRESS}\n")
+    wait_for_weights(backup, {11: 1, 12: 1, 13: 1})
+    commit(backup, f"set vrrp instance web excluded-address {ADDRESS}/24\n")
+    wait_for_weights(backup, {11: 0, 12: 0, 13: 1})
+
+
+@pytest.mark.parametrize("method", ["dr", "tun"])
+def test_failover_changes_the_weights_of_ipv6(backup, method):
+    """No client connects: after such traffic, Linux may never finish the removal of the link."""
+    run("ip", "-n", backup.name, "addr", "add", f"{NETWORK6}11/64", "dev", "eth0", "nodad")
+    commit(backup, web_on_nodes(method, NETWORK6),
+           "set vrrp instance six interface eth0 vrid 52 advertise-interval 20 address-family ipv6 "
+           f"virtual-address {NETWORK6}1/64\n")
+    wait_for(lambda: backup.state("six") == "master", "the election")
+    wait_for_weights(backup, {11: 1, 12: 1})
+    commit(backup, "set vrrp instance six track-interface peer1\n")
+    wait_for_weights(backup, {11: 1, 12: 0})
+
+
+def test_failover_master_of_a_shared_address_is_no_backup(backup):
+    shared = f"virtual-address {ADDRESS}/24 shared true\n"
+    commit(backup, web_on_nodes("dr"), f"set vrrp instance web {shared}")
+    wait_for_weights(backup, {11: 1, 12: 0})
+    commit(backup, f"set vrrp instance twin interface eth0 vrid 52 advertise-interval 20 {shared}")
+    wait_for(lambda: backup.state("twin") == "master", "the election")
+    wait_for_weights(backup, {11: 1, 12: 1})
+    commit(backup, "set vrrp instance twin track-interface peer1\n")
+    wait_for_weights(backup, {11: 1, 12: 0})
+
+
+def test_failover_backup_is_ready_only_with_its_service_in_the_kernel(tmp_path):
+    with directors(tmp_path, null=False) as (alpha, bravo):
+        def ipvsadm(*words):
+            return run(*bravo.node.prefix, "ipvsadm", *words)
+
+        alpha.commit("set director main reconciliation mode report",
+                     "set virtual-server web address 192.0.2.100:80 forwarding-method dr",
+                     *(f"set virtual-server web real-server {member.address}:80"
+                       for member in (alpha, bravo)),
+                     *preferring_alpha("web", 51, "192.0.2.100"))
+        wait_for(lambda: alpha.holds() and f"{alpha.address}:80 -g -w 0" in ipvsadm("-Sn"),
+                 "the backup's weights", pause=0.2)
+        bravo.wait_until("ready", alpha)
+        ipvsadm("-C")
+        bravo.wait_until("not-ready", alpha)
+        assert "The kernel's table lacks the virtual server" in bravo.noria().out
 
 
 def test_failover_backup_serves_what_the_master_sends(nodes, ask):
