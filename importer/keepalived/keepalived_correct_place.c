@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash_table.h"
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
@@ -240,8 +241,15 @@ static void correct_rules(struct import *import, struct statement *block, unsign
 
 /* Applying the corrections to whole blocks. */
 
-static bool is_same_line(const struct statement *a, const struct statement *b)
+/* An element of the hash table of a block's lines. */
+struct seen_line {
+    struct hash_link link;
+    const struct statement *line;
+};
+
+static bool is_same_line(const void *seen, const void *line)
 {
+    const struct statement *a = ((const struct seen_line *)seen)->line, *b = line;
     bool same = a->count == b->count;
     for (size_t i = 0; same && i < a->count; i++)
         same = !strcmp(a->words[i], b->words[i]);
@@ -251,12 +259,25 @@ static bool is_same_line(const struct statement *a, const struct statement *b)
 /* Drop each line that repeats an earlier one. The kernel keeps such an address once. */
 static void drop_repeated(struct statement *block)
 {
-    for (struct statement *line = block->child; line; line = line->next)
-        for (struct statement **at = &line->next; *at;)
-            if (is_same_line(line, *at))
-                statement_drop(at);
-            else
-                at = &(*at)->next;
+    struct hash_table table = {0};
+    size_t count = 0;
+    for (const struct statement *line = block->child; line; line = line->next)
+        count++;
+    struct seen_line *seen = import_need(calloc(count + 1, sizeof(*seen))), *unused = seen;
+    for (struct statement **at = &block->child; *at;) {
+        uint64_t hash = 0;
+        for (size_t i = 0; i < (*at)->count; i++)
+            hash = hash_text(hash, (*at)->words[i]);
+        if (hash_table_find(&table, hash, is_same_line, *at)) {
+            statement_drop(at);
+            continue;
+        }
+        unused->line = *at;
+        hash_table_add(&table, &unused++->link, hash);
+        at = &(*at)->next;
+    }
+    hash_table_clear(&table);
+    free(seen);
 }
 
 static void correct_block(struct import *import, struct statement *block, unsigned next[2])
