@@ -301,8 +301,12 @@ def test_failover_master_of_a_shared_address_is_no_backup(backup):
     commit(backup, f"set vrrp instance twin interface eth0 vrid 52 advertise-interval 20 {shared}")
     wait_for(lambda: backup.state("twin") == "master", "the election")
     wait_for_weights(backup, {11: 1, 12: 1})
+    # The address lingers, as it does when keepalived reports a role before it removes addresses.
+    run("ip", "-n", backup.name, "addr", "add", f"{ADDRESS}/32", "dev", "eth0")
     commit(backup, "set vrrp instance twin track-interface peer1\n")
     wait_for_weights(backup, {11: 1, 12: 0})
+    commit(backup, f"set vrrp static-address {ADDRESS}/32 interface eth0 shared true\n")
+    wait_for_weights(backup, {11: 1, 12: 1})
 
 
 def test_failover_backup_is_ready_only_with_its_service_in_the_kernel(tmp_path):

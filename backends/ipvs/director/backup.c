@@ -18,6 +18,7 @@
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define INSTANCES "/noria-vrrp:vrrp/instance"
+#define STATIC_ADDRESSES "/noria-vrrp:vrrp/static-address"
 #define RETRY_MS 1000
 
 /* Sorted sets of addresses. Both are empty if this node is no backup. */
@@ -85,47 +86,70 @@ static int read_links(struct ipvs_prefixes *own, struct ipvs_prefixes *reachable
     return complete ? 0 : ENOMEM;
 }
 
-/*
- * Add the addresses of an instance that is not known to be master. Return false if out of memory.
- * An address that is on this node is left out if the instance's role is unknown, or if another
- * instance shares the address.
- */
-static bool add_instance(struct ipvs_prefixes *set, const struct lyd_node *instance,
-                         const struct ipvs_prefixes *reachable, bool unknown)
+static int role_of(const struct agent *agent, const struct entry *instance)
+{
+    return standing_get(agent, STANDING_INSTANCE, leaf_value(instance->node, "name"),
+                        STANDING_UNKNOWN);
+}
+
+static bool is_standby(const struct agent *agent, const struct entry *instance)
+{
+    return role_of(agent, instance) != STANDING_MASTER &&
+           !leaf_is(instance->node, "enabled", "false");
+}
+
+/* Add the address of a list entry to a set. Return false if out of memory. */
+static bool add_address(struct ipvs_prefixes *set, const struct lyd_node *entry)
 {
     struct ipvs_prefix address;
-    EACH_VRRP_ADDRESS(instance, entry)
-        if (ipvs_prefix_parse(leaf_value(entry, "address"), &address) &&
-            !((unknown || leaf_flag(entry, "shared")) && ipvs_prefixes_have(reachable, &address)) &&
-            !ipvs_prefixes_add(set, &address))
-            return false;
-    return true;
+    return !ipvs_prefix_parse(leaf_value(entry, "address"), &address) ||
+           ipvs_prefixes_add(set, &address);
 }
 
 /*
- * Return 0 or an errno. While a role is unknown, as after a restart of the agent, the interfaces
- * show whether this node has the address.
+ * Find the addresses that VRRP keeps on this node. Return false if out of memory.
+ *
+ * A known role decides, because keepalived may report it before it has moved the addresses. While a
+ * role is unknown, as after a restart of the agent, the interfaces decide.
  */
+static bool find_here(const struct agent *agent, const struct ipvs_prefixes *reachable,
+                      struct ipvs_prefixes *here)
+{
+    bool complete = true;
+    EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance) {
+        const int role = role_of(agent, instance);
+        EACH_VRRP_ADDRESS(instance->node, entry)
+            if (role == STANDING_MASTER || (role == STANDING_UNKNOWN && has(reachable, entry)))
+                complete &= add_address(here, entry);
+    }
+    EACH_ENTRY(agent->schema, agent->running, STATIC_ADDRESSES, entry)
+        if (has(reachable, entry->node))
+            complete &= add_address(here, entry->node);
+    ipvs_prefixes_sort(here);
+    return complete;
+}
+
+/* Return 0 or an errno. */
 static int read_addresses(const struct agent *agent, struct addresses *addresses)
 {
-    struct ipvs_prefixes reachable = {0};
-    bool read = false;
-    int error = 0;
-    EACH_ENTRY(agent->schema, agent->running, INSTANCES, entry) {
-        const int role = standing_get(agent, STANDING_INSTANCE, leaf_value(entry->node, "name"),
-                                      STANDING_UNKNOWN);
-        if (error || role == STANDING_MASTER || leaf_is(entry->node, "enabled", "false"))
-            continue;
-        if (!read)
-            error = read_links(&addresses->own, &reachable);
-        read = true;
-        if (!error &&
-            !add_instance(&addresses->elsewhere, entry->node, &reachable, role == STANDING_UNKNOWN))
-            error = ENOMEM;
+    struct ipvs_prefixes reachable = {0}, here = {0};
+    bool any = false;
+    EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance)
+        any = any || is_standby(agent, instance);
+    const int error = any ? read_links(&addresses->own, &reachable) : 0;
+    if (!any || error) {
+        ipvs_prefixes_clear(&reachable);
+        return error;
     }
+    bool complete = find_here(agent, &reachable, &here);
+    EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance)
+        if (is_standby(agent, instance))
+            EACH_VRRP_ADDRESS(instance->node, entry)
+                complete &= has(&here, entry) || add_address(&addresses->elsewhere, entry);
     ipvs_prefixes_sort(&addresses->elsewhere);
     ipvs_prefixes_clear(&reachable);
-    return error;
+    ipvs_prefixes_clear(&here);
+    return complete ? 0 : ENOMEM;
 }
 
 /* The rule. */
