@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/node/vrrp_addresses.h"
 #include "backends/vrrp/model/generate.h"
 #include "base/array.h"
 
@@ -52,17 +53,12 @@ static bool add(struct owners *owners, const struct lyd_node *node)
 
 static bool add_instance(struct owners *owners, const struct lyd_node *instance)
 {
-    const struct lyd_node *child;
-    bool added = true;
     if (!leaf_flag(instance, "enabled"))
         return true;
-    LY_LIST_FOR(lyd_child(instance), child)
-    {
-        const char *name = child->schema ? child->schema->name : "";
-        if (!strcmp(name, "virtual-address") || !strcmp(name, "excluded-address"))
-            added = added && add(owners, child);
-    }
-    return added;
+    EACH_VRRP_ADDRESS(instance, address)
+        if (!add(owners, address))
+            return false;
+    return true;
 }
 
 static bool add_all(struct owners *owners, const struct schema *schema,
