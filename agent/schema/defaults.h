@@ -33,8 +33,8 @@ static inline bool defaults_are_shared(const struct lysc_node *list)
 }
 
 /**
- * Return the first of the default nodes that all instances of this list or container share, or NULL
- * if there is none. The others are linked by `next`.
+ * Return the first default node that all instances of this list or container share, or NULL. The
+ * further shared default nodes follow by `next`.
  */
 static inline const struct lyd_node *defaults_of(const struct lyd_node *node)
 {

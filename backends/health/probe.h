@@ -2,8 +2,8 @@
  * A probe runs one check against one address repeatedly, and passes the results to its subscribers.
  *
  * Checks with the same settings, address and timing share one probe, however many virtual servers
- * have them. A probe's key contains all of these. Core thread, except for the
- * results, which health_engine.lock guards.
+ * have them. A probe's key contains all of these. Core thread, except for the results, which
+ * health_engine.lock guards.
  */
 #ifndef NORIA_HEALTH_PROBE_H
 #define NORIA_HEALTH_PROBE_H

@@ -92,7 +92,7 @@ static int role_of(const struct agent *agent, const struct entry *instance)
                         STANDING_UNKNOWN);
 }
 
-static bool is_standby(const struct agent *agent, const struct entry *instance)
+static bool is_not_master(const struct agent *agent, const struct entry *instance)
 {
     return role_of(agent, instance) != STANDING_MASTER &&
            !leaf_is(instance->node, "enabled", "false");
@@ -135,7 +135,7 @@ static int read_addresses(const struct agent *agent, struct addresses *addresses
     struct ipvs_prefixes reachable = {0}, here = {0};
     bool any = false;
     EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance)
-        any = any || is_standby(agent, instance);
+        any = any || is_not_master(agent, instance);
     const int error = any ? read_links(&addresses->own, &reachable) : 0;
     if (!any || error) {
         ipvs_prefixes_clear(&reachable);
@@ -143,7 +143,7 @@ static int read_addresses(const struct agent *agent, struct addresses *addresses
     }
     bool complete = find_here(agent, &reachable, &here);
     EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance)
-        if (is_standby(agent, instance))
+        if (is_not_master(agent, instance))
             EACH_VRRP_ADDRESS(instance->node, entry)
                 complete &= has(&here, entry) || add_address(&addresses->elsewhere, entry);
     ipvs_prefixes_sort(&addresses->elsewhere);
