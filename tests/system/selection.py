@@ -28,6 +28,8 @@ def pytest_addoption(parser):
     parser.addoption("--sample", type=int, default=1,
                      help="of the tests in each file run every fourth, say: 4")
     parser.addoption("--seed", default="", help="any text; it chooses the sample")
+    parser.addoption("--alone", action="store_true",
+                     help="run the tests that share fixtures, and give each test new ones")
 
 
 def sampled(items, every, seed):
@@ -54,9 +56,15 @@ def is_wanted(item, word):
     return word in f"system/{item.nodeid}" and (not named or named.args == (word,))
 
 
+def shares_fixtures(item):
+    return any(found[-1].scope == "module" for found in item._fixtureinfo.name2fixturedefs.values())
+
+
 def pytest_collection_modifyitems(config, items):
     sample = sampled(items, config.getoption("--sample"), config.getoption("--seed"))
     kept = [item for item in sample if is_wanted(item, config.getoption("--word"))]
+    if config.getoption("--alone"):
+        kept = list(filter(shares_fixtures, kept))
     config.hook.pytest_deselected(items=list(set(items) - set(kept)))
     items[:] = kept
 
@@ -88,7 +96,7 @@ def pytest_runtest_makereport(item, call):
 @pytest.hookimpl(trylast=True)
 def pytest_runtest_teardown(item):
     """A failed test may have spoiled the fixtures of its file, so the next test gets new ones."""
-    if item.stash.get(FAILED, False):
+    if item.stash.get(FAILED, False) or item.config.getoption("--alone"):
         item.session._setupstate.teardown_exact(item.session)
 
 
