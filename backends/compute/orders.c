@@ -23,6 +23,11 @@ struct sight {
     const char *state; /* The state's name, or NULL if Slurm does not show the object. */
     /* Only for a job: how many of its tasks are in each state. A job array has several tasks. */
     unsigned waiting, held, running;
+    /*
+     * Tasks that their nodes are still ending, and that are not held. Slurm does not show whether
+     * such a task has finished or was requeued, so only its answer to a command can tell.
+     */
+    unsigned completing;
 };
 
 struct action;
@@ -89,12 +94,12 @@ static bool has_state(const struct action *action, const struct sight *sight)
 
 static bool is_held(const struct action *action, const struct sight *sight)
 {
-    return sight->waiting && sight->held >= sight->waiting;
+    return sight->waiting && sight->held >= sight->waiting && (action->given || !sight->completing);
 }
 
 static bool is_released(const struct action *action, const struct sight *sight)
 {
-    return !sight->held && (sight->waiting || sight->running);
+    return !sight->held && (sight->waiting || sight->running || sight->completing);
 }
 
 static bool is_queued(const struct action *action, const struct sight *sight)
@@ -141,6 +146,9 @@ static void end(struct action *action, enum outcome outcome)
 static void on_line(void *arg, const char *line)
 {
     struct action *action = arg;
+    /* This answer to "requeue" says that the job is in the queue already. */
+    if (action->verb->holds == is_queued && strstr(line, "Job is pending execution"))
+        return;
     const char *error_text = compute_error_text(line);
     if (!error_text && (!strncmp(line, "Invalid ", 8) || strstr(line, " for job ")))
         error_text = line;
@@ -240,15 +248,16 @@ static void see_jobs(char *answer, struct sight *sight)
         if (strncmp(line, "   JobState=", 12) != 0)
             continue;
         char *state = line + 12;
-        bool requeued = strstr(state, "Reason=BeginTime") && !strncmp(state, "COMPLETING", 10);
         state[strcspn(state, " ")] = '\0';
+        bool completes = !strcmp(state, "COMPLETING");
         bool waits = !strcmp(state, "PENDING") || !strncmp(state, "REQUEUE", 7) ||
-                     !strcmp(state, "SPECIAL_EXIT") || requeued;
+                     !strcmp(state, "SPECIAL_EXIT") || (completes && held);
         bool runs = !strcmp(state, "RUNNING") || !strcmp(state, "SUSPENDED") ||
                     !strcmp(state, "CONFIGURING");
         sight->state = state;
         sight->waiting += waits;
         sight->running += runs;
+        sight->completing += completes && !held;
         sight->held += held && (waits || runs);
     }
 }
@@ -301,7 +310,7 @@ static void judge(struct action *action, const struct sight *sight)
         end(action,
             fail(err, TAG_OPERATION_FAILED, NULL, "Slurm has taken the order, but the %s %s is %s.",
                  verb->list, action->target, sight->state));
-    else if (verb->holds == is_held && !sight->waiting)
+    else if (verb->holds == is_held && !sight->waiting && !sight->completing)
         end(action, refuse(err, TAG_INVALID_VALUE, NULL,
                            "The job %s is %s: only a job that waits can be held.", action->target,
                            sight->state));

@@ -10,6 +10,7 @@ from cli import noria
 from compute import COMPUTE, SETTINGS, Pool, node
 from daemon import Daemon
 from netconf import RpcError, item, items, wait_for
+from test_cluster_status import hanging
 from test_compute import order
 from test_compute_files import commit
 
@@ -76,6 +77,10 @@ class Site:
         wait_for(lambda: not self.pool.head.run("squeue", "-h"), "the jobs to end")
 
 
+def serving(agent):
+    return [node(agent, name).get("serves") for name in ("n1", "n2")]
+
+
 @pytest.fixture(name="shared", scope="module")
 def fixture_shared(tmp_path_factory):
     settings = SETTINGS.replace("SlurmdTimeout=10", "SlurmdTimeout=600")
@@ -85,7 +90,7 @@ def fixture_shared(tmp_path_factory):
             commit(agent.start(), pool.configuration(nodes=TWO))
             for machine in pool.nodes[:2]:
                 pool.start_node(machine)
-            wait_for(lambda: pool.idle() == 2, "the nodes")
+            wait_for(lambda: serving(agent) == ["true"] * 2, "the nodes")
             yield Site(pool, agent)
         finally:
             agent.stop()
@@ -418,12 +423,25 @@ def test_orders_look_before_and_after(site):
     assert site.runs(fixed)
 
 
+def test_a_requeued_job_takes_orders_while_its_node_ends_it(site):
+    job, cancelled = site.running("-w", "n1"), site.running("-w", "n1")
+    with hanging(site.pool.nodes[0], "slurmd"):
+        for verb, held in (("requeue", False), ("requeue", False), ("release", False),
+                           ("hold", True), ("hold", True), ("release", False)):
+            site.do(f"call {verb}-job job {job}")
+            shown = site.scontrol(f"show job {job}")
+            assert "JobState=COMPLETING" in shown and ("Priority=0 " in shown) == held
+        assert "Restarts=1" in shown
+        site.do(f"call cancel-job job {cancelled}")
+        assert site.noria(f"call hold-job job {cancelled}").status == 1
+    wait_for(lambda: site.pool.job_state(job).startswith("PENDING"), "the job to wait")
+
+
 def test_nodes_that_take_no_jobs_do_not_serve(site):
     site.scontrol("update nodename=n2 state=fail reason=memory")
     site.scontrol("create reservation reservationname=work starttime=now duration=60 users=root "
                   "flags=maint,ignore_jobs nodes=n1")
-    wait_for(lambda: [node(site.agent, name).get("serves") for name in ("n1", "n2")]
-             == ["false"] * 2, "the nodes to take no jobs")
+    wait_for(lambda: serving(site.agent) == ["false"] * 2, "the nodes to take no jobs")
     status = site.noria("status")
     assert status.status == 1 and "No node of the pool takes jobs" in status.out
     site.scontrol("delete reservationname=work")
