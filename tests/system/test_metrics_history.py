@@ -219,9 +219,16 @@ def test_metrics_history_goes_on_in_memory_while_the_disk_is_full(program, tmp_p
     try:
         it = program("--gather=1")
         for i in range(5):
-            it.put(NOW + i * 10, i, 1000)
+            it.put(NOW + i * 10, i, 1000 + i)
         assert re.match("trouble .*(space|write|file)", it.told())
-        assert it.read(NOW, NOW + 40)[NOW + 40] == 4
+        it.say("group", 2, "virtual-server", "servers_up")  # a further metric costs no sample
+        it.say("at", NOW + 50)
+        it.say("put", 2, "web", "3")
+        it.say("end")
+        for metric, first in (("connections", 0), ("in_bytes", 1000)):
+            known = it.read(NOW, NOW + 50, metric)
+            assert known == {NOW + i * 10: first + i for i in range(1, 5)}
+        assert it.read(NOW, NOW + 50, "servers_up") == {NOW + 50: 3}
         it.end()
     finally:
         subprocess.run(["umount", "-l", tmp_path / "files"], check=True)

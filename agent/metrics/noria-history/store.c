@@ -295,19 +295,32 @@ static struct kind *find_kind(struct store *store, const char *name)
     return kind;
 }
 
-/*
- * Call this before a metric is added to a kind of resource. It writes the buffered samples to the
- * RRD files in their old layout, and marks the files to be rebuilt.
- */
-static void forget_layout(struct store *store, const struct kind *kind)
+/* Give each buffered sample one more value, which is unknown. Return false if out of memory. */
+static bool widen(struct series *series)
 {
+    const size_t before = series->width, width = before + 1;
+    double *values = realloc(series->values, series->room * width * sizeof(*values));
+    if (!values)
+        return false;
+    for (size_t i = series->count; i-- > 0;) {
+        memmove(values + i * width, values + i * before, before * sizeof(*values));
+        values[i * width + before] = (double)NAN;
+    }
+    series->values = values;
+    series->width = width;
+    return true;
+}
+
+/* Add a metric to a kind of resource. The files get their new layout before the next write. */
+static void add_metric(struct store *store, struct kind *kind, const char *metric)
+{
+    strcpy(kind->metrics[kind->count++], metric);
     for (struct series *series = NULL; (series = hash_table_next(&store->series, series));) {
         if (series->kind != kind)
             continue;
-        if (series->checked)
-            write_series(store, series);
         series->checked = false;
-        series->count = series->room = 0;
+        if (series->room && !widen(series))
+            series->count = series->room = 0;
     }
 }
 
@@ -325,10 +338,8 @@ bool store_define(struct store *store, unsigned number, const char *name, char *
             column++;
         if (column == METRICS_MAX || strlen(metric) >= METRIC_NAME_SIZE)
             return false;
-        if (column == kind->count) {
-            forget_layout(store, kind);
-            strcpy(kind->metrics[kind->count++], metric);
-        }
+        if (column == kind->count)
+            add_metric(store, kind, metric);
         group->columns[group->count++] = column;
     }
     return true;
