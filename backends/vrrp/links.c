@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "backends/vrrp/model/owners.h"
+
 static const struct sockaddr_ll *find_link(const struct ifaddrs *links, const char *name)
 {
     for (; name && links; links = links->ifa_next)
@@ -64,19 +66,6 @@ static enum outcome add_hardware(const struct ifaddrs *links, struct lyd_node *n
     return state_add(node, "phys-address", text, err);
 }
 
-static bool is_virtual(const struct lyd_node *instance, const char *address)
-{
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(instance), child)
-    {
-        const char *name = child->schema ? child->schema->name : "";
-        if ((!strcmp(name, "virtual-address") || !strcmp(name, "excluded-address")) &&
-            !strcmp(leaf_value(child, "address"), address))
-            return true;
-    }
-    return false;
-}
-
 /* The text of an address that can be a source of advertisements; of IPv6 those are of the link. */
 static bool source_of(const struct sockaddr *address, int family, char *text)
 {
@@ -101,7 +90,7 @@ static enum outcome add_primary(const struct ifaddrs *links, struct lyd_node *no
         return state_add(node, "primary-address", configured, err);
     for (; links; links = links->ifa_next)
         if (!strcmp(links->ifa_name, interface) && source_of(links->ifa_addr, family, text) &&
-            !is_virtual(node, text))
+            !vrrp_owns_address(node, text))
             return state_add(node, "primary-address", text, err);
     return DONE;
 }

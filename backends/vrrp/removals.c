@@ -16,7 +16,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/vrrp/model/area.h"
-#include "backends/vrrp/model/generation.h"
+#include "backends/vrrp/model/owners.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/clock.h"
 #include "base/process.h"
@@ -51,28 +51,6 @@ static bool is_foreign(uint32_t port)
     return port && port <= INT32_MAX && strcmp(process_read((pid_t)port).name, "keepalived") != 0;
 }
 
-/* Compare two addresses in canonical form, because an IPv6 address can be written in many ways. */
-static bool is_same(const char *configured, int family, const char *address)
-{
-    unsigned char binary[16];
-    char text[INET6_ADDRSTRLEN];
-    return inet_pton(family, configured, binary) == 1 &&
-           inet_ntop(family, binary, text, sizeof(text)) && !strcmp(text, address);
-}
-
-static bool has_address(const struct lyd_node *instance, const char *address)
-{
-    int family = strchr(address, ':') ? AF_INET6 : AF_INET;
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(instance), child)
-    {
-        if ((vrrp_is_child(child, "virtual-address") || vrrp_is_child(child, "excluded-address")) &&
-            is_same(leaf_value(child, "address"), family, address))
-            return true;
-    }
-    return false;
-}
-
 static void note(struct vrrp *vrrp, const char *address)
 {
     for (size_t i = 0; i < vrrp->states.count; i++) {
@@ -81,7 +59,7 @@ static void note(struct vrrp *vrrp, const char *address)
             item->group || !item->told_master || item->stripped
                 ? NULL
                 : lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
-        if (!instance || !has_address(instance, address))
+        if (!instance || !vrrp_owns_address(instance, address))
             continue;
         item->removed_at = clock_now();
         snprintf(item->removed, sizeof(item->removed), "%s", address);

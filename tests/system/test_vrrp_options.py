@@ -12,6 +12,7 @@ from vrrp import instance, run, vrrp
 
 @pytest.mark.parametrize("content, words", [
     (instance() + instance("other", address="10.9.0.2"), "the same interface"),
+    (instance() + instance("other", vrid=52), "an address has one owner"),
     (instance(address="fe80::1"), "family"),
     (instance(more="<version>vrrp-v2</version>"), "whole seconds"),
     (instance(more="<authentication><password>secret</password></authentication>"), "Version 3"),
@@ -25,8 +26,8 @@ from vrrp import instance, run, vrrp
     ("<script-user>nobody-here</script-user>"
      + "<script><name>s</name><command>/bin/true</command></script>"
      + instance(more="<track-script><script>s</script></track-script>"), "script uid/gid"),
-], ids=["same-vrid", "family", "interval", "authentication", "parameter", "braces", "script",
-        "injection", "two-groups", "user"])
+], ids=["same-vrid", "same-address", "family", "interval", "authentication", "parameter", "braces",
+        "script", "injection", "two-groups", "user"])
 def test_what_cannot_be_is_refused(nodes, content, words):
     node = nodes(1)
     with node.daemon.session() as session:

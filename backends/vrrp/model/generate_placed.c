@@ -7,6 +7,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/vrrp/model/generation.h"
+#include "backends/vrrp/model/owners.h"
 
 /* Addresses. */
 
@@ -52,11 +53,8 @@ static bool is_virtual(const struct generation *generation, const struct in_addr
     char text[INET_ADDRSTRLEN];
     inet_ntop(AF_INET, address, text, sizeof(text));
     EACH_ENTRY(generation->schema, generation->snapshot, VRRP_INSTANCE, entry)
-        for (const struct lyd_node *child = lyd_child(entry->node); child; child = child->next)
-            if ((vrrp_is_child(child, "virtual-address") ||
-                 vrrp_is_child(child, "excluded-address")) &&
-                leaf_is(child, "address", text))
-                return true;
+        if (vrrp_owns_address(entry->node, text))
+            return true;
     return false;
 }
 

@@ -3,6 +3,7 @@
  */
 #include "backends/vrrp/model/owners.h"
 
+#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -35,6 +36,19 @@ static int compare(const void *a, const void *b)
     const struct owned *first = a, *second = b;
     int order = strcmp(first->address, second->address);
     return order ? order : strcmp(first->interface, second->interface);
+}
+
+bool vrrp_owns_address(const struct lyd_node *instance, const char *address)
+{
+    const int family = strchr(address, ':') ? AF_INET6 : AF_INET;
+    struct in6_addr wanted = {0}, own = {0};
+    if (inet_pton(family, address, &wanted) != 1)
+        return false;
+    EACH_VRRP_ADDRESS(instance, entry)
+        if (inet_pton(family, leaf_value(entry, "address"), &own) == 1 &&
+            IN6_ARE_ADDR_EQUAL(&own, &wanted))
+            return true;
+    return false;
 }
 
 static bool add(struct owners *owners, const struct lyd_node *node)

@@ -1,10 +1,13 @@
 /*
- * Check that each address belongs to only one instance. Pure function. Any thread.
+ * Which instance an address belongs to. Pure functions. Any thread.
  */
 #ifndef NORIA_VRRP_OWNERS_H
 #define NORIA_VRRP_OWNERS_H
 
 #include "agent/datastore/snapshot.h"
+
+/** Return whether an address is a virtual or excluded one of an instance, in any notation. */
+bool vrrp_owns_address(const struct lyd_node *instance, const char *address);
 
 /**
  * Check that no address is used by two enabled instances, or both by an instance and as a static
