@@ -90,6 +90,25 @@ static void unwrap(struct lyd_node **tree)
     }
 }
 
+/* Set `reason` to the first key of an unmatched list entry that is missing or invalid. */
+static void check_keys(const struct lysc_node *list, const struct lyd_node *entry,
+                       struct error *reason)
+{
+    for (const struct lysc_node *key = lysc_node_child(list); lysc_is_key(key) && !reason->message;
+         key = key->next) {
+        const struct lyd_node *given = lyd_child(entry);
+        char *value = NULL;
+        while (given && strcmp(LYD_NAME(given), key->name) != 0)
+            given = given->next;
+        if (!given)
+            refuse(reason, TAG_MISSING_ELEMENT, NULL, "An entry of '%s' lacks its key '%s'.",
+                   list->name, key->name);
+        else
+            value_check(key, lyd_get_value(given) ? lyd_get_value(given) : "", &value, reason);
+        free(value);
+    }
+}
+
 /*
  * Refuse nodes that libyang could not match to the schema.
  * @param lenient Accept unmatched nodes that are valid in a NETCONF edit, such as an empty leaf
@@ -109,9 +128,12 @@ static enum outcome check_nodes(const struct load *load, const struct lyd_node *
     const struct lysc_node *known = NULL;
     const char *word = lyd_get_value(node) ? lyd_get_value(node) : "";
     char *value = NULL, *path = parent ? lyd_path(parent, LYD_PATH_STD, NULL, 0) : NULL;
-    if (place_look_up(&place, LYD_NAME(node), &known, lenient ? NULL : &reason) == DONE &&
-        known->nodetype & LYD_NODE_TERM && (*word || !lenient))
+    const bool found =
+        place_look_up(&place, LYD_NAME(node), &known, lenient ? NULL : &reason) == DONE;
+    if (found && known->nodetype & LYD_NODE_TERM && (*word || !lenient))
         value_check(known, word, &value, &reason);
+    else if (found && known->nodetype == LYS_LIST && !lenient)
+        check_keys(known, node, &reason);
     enum outcome outcome = DONE;
     if (reason.message)
         outcome = refuse(err, reason.tag, path, "%s: %s Nothing was changed.", load->name,

@@ -237,6 +237,16 @@ def test_cli_load_names_the_line_of_a_syntax_error(daemon):
             daemon, "load -", text=text.replace(right, wrong))
 
 
+@pytest.mark.parametrize("port, said", [(None, "'real-server' lacks its key 'port'"),
+                                        (70000, "70000")])
+def test_cli_load_names_the_key_that_is_missing_or_wrong(daemon, port, said):
+    real = {"address": "192.0.2.1", **({"port": port} if port else {})}
+    text = json.dumps({"noria-virtual-server:virtual-servers": {
+        "virtual-server": [{"name": "web", "real-server": [real]}]}})
+    error = " ".join(refused(daemon, "load -", text=text).split())
+    assert said in error and "at virtual-server web" in error
+
+
 def test_cli_shows_and_sets_all_paths_of_access_rules(daemon):
     """A rule whose path is left out of a saved configuration would be one for everything."""
     rules = ["nacm rule-list own rule user path '/noria-agent:netconf-server/user[name=$USER]'",
