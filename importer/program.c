@@ -143,13 +143,19 @@ static bool has_open_folder(const char *path)
     return open;
 }
 
-/* Escape a path so that the shell reads it as one word. @return A string that the caller frees. */
-static char *quote(const char *path)
+char *program_quote(const char *text)
 {
-    char *word = import_need(malloc(2 * strlen(path) + 1)), *to = word;
-    for (; *path; *to++ = *path++)
-        if (strchr(" \t\"'\\$`&|;<>()*?[]{}!#~", *path))
+    char *word = import_need(malloc(3 * strlen(text) + sizeof("''"))), *to = word;
+    if (!*text)
+        to = stpcpy(to, "''");
+    for (; *text; text++) {
+        if (strchr(" \t\"'\\$`&|;<>()*?[]{}!#~", *text))
             *to++ = '\\';
+        if (*text == '\n') /* a backslash would remove it */
+            to = stpcpy(to, "'\n'");
+        else
+            *to++ = *text;
+    }
     *to = '\0';
     return word;
 }
@@ -161,7 +167,7 @@ static char *quote(const char *path)
  */
 char *program_advise_protection(const char *path)
 {
-    char *real = realpath(path, NULL), *word = quote(path), *advice = NULL;
+    char *real = realpath(path, NULL), *word = program_quote(path), *advice = NULL;
     if (real && (has_open_folder(path) || has_open_folder(real)))
         advice = program_advise_copy(path, "755");
     else if (has_on_path(path, (struct identity){0}, is_open_to_others))
@@ -173,7 +179,7 @@ char *program_advise_protection(const char *path)
 
 char *program_advise_copy(const char *path, const char *mode)
 {
-    char *word = quote(path);
+    char *word = program_quote(path);
     const char *slash = strrchr(word, '/');
     char *advice = import_text(
         "run 'install -D -m %s %s /etc/noria/%s', name the copy in this line, and import again",

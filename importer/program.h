@@ -44,6 +44,9 @@ bool program_is_missing(const char *path);
  */
 char *program_find_denial(const char *path, uid_t user, gid_t group);
 
+/** Escape a text so that the shell reads it as one word. The caller frees the result. */
+char *program_quote(const char *text);
+
 /**
  * Check that only root can modify a program and its folders, as keepalived's enable_script_security
  * demands.

@@ -30,6 +30,7 @@ void import_keepalived(struct import *import, const char *text, const char *file
         else if (!elsewhere[i])
             keepalived_left(import, one);
     }
+    keepalived_separate_servers(import);
     keepalived_vrrp(import, all);
     keepalived_mail(import, all);
     statements_free(all);

@@ -79,6 +79,12 @@ void keepalived_virtual_server(struct import *import, const struct statement *al
 void keepalived_vrrp(struct import *import, const struct statement *all);
 
 /**
+ * Leave each address, port and mark to the first virtual server that has it, and report the others.
+ * A range keeps its other addresses. Call it after all virtual servers have been imported.
+ */
+void keepalived_separate_servers(struct import *import);
+
+/**
  * Import a FIFO that the agent writes, with the program that reads it.
  * @param script The statement that names the program, or NULL.
  * @param parent, list Where the FIFO's entry goes.

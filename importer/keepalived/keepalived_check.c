@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "importer/check.h"
 #include "importer/keepalived/keepalived.h"
 #include "importer/keepalived/keepalived_tokens.h"
 
@@ -119,8 +120,10 @@ static void take_url(const struct reading *reading, const struct statement *stat
     struct lyd_node *url =
         import_entry(reading->import, path->place, reading->node, "url", key, NULL);
     free(key);
-    if (!url)
+    if (!url) {
+        import_left(reading->import, path->place, "path: the check asks for / instead");
         return;
+    }
     if (!valid)
         import_leaf(reading->import, path->place, url, "request-target", value);
     take_keywords(reading->import, statement, url, keywords);
@@ -148,7 +151,7 @@ static void take_web(struct import *import, const struct source *source, struct 
         {"url", .why = ""},
         {"http_protocol", .why = ""},
         {"virtualhost", .why = ""},
-        {"enable_sni", .why = ""},    /* a name is sent always */
+        {"enable_sni", .why = ""},
         {"fast_recovery", .why = ""}, /* each path has a check of its own */
         {NULL},
     };
@@ -191,8 +194,14 @@ static void take_https(struct import *import, const struct source *source, struc
     };
     take_web(import, source, node, "https");
     const struct statement *ssl = statement_find(source->all, "SSL", NULL);
+    struct lyd_node *https = import_find(node, "https");
     if (ssl)
-        take_keywords(import, ssl, import_find(node, "https"), keywords);
+        take_keywords(import, ssl, https, keywords);
+    /* Noria names the virtual host in the handshake, unless the server-name is an address. */
+    if (!statement_on(statement_find(source->check->child, "enable_sni", NULL), false) &&
+        (import_find(https, "virtual-host") ||
+         import_find(import_find(https, "url"), "virtual-host")))
+        import_leaf(import, source->check->place, https, "server-name", "0.0.0.0");
 }
 
 static void take_smtp(struct import *import, const struct source *source, struct lyd_node *node)
@@ -226,8 +235,8 @@ static void take_command(struct import *import, const struct statement *path,
 {
     struct words words = {0};
     words_quoted(path->words[1], &words);
-    for (size_t i = 0; i < words.count; i++)
-        import_leaf(import, path->place, command, i ? "argument" : "path", words.list[i]);
+    import_command(import, path->place, path->words[0], command, words.list, words.count,
+                   IMPORT_TOLD_NOTHING);
     words_clear(&words);
 }
 

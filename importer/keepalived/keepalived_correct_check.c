@@ -1,10 +1,11 @@
 /*
- * Correct keepalived's health checks that lack required settings.
+ * Correct keepalived's health checks, and report where their results can differ in Noria.
  */
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "importer/check.h"
 #include "importer/keepalived/keepalived_correct.h"
 
 /* The number of hexadecimal digits in an MD5 digest. */
@@ -18,15 +19,36 @@ static bool is_digest(const char *text)
     return digits == DIGITS && !text[digits];
 }
 
-static void correct_url(struct import *import, struct statement *url)
+static void correct_digest(struct import *import, const struct statement *check,
+                           struct statement *url)
 {
     const struct statement *digest = statement_find(url->child, "digest", NULL);
-    if (!digest || (digest->count > 1 && is_digest(digest->words[1])))
+    const char *protocol = statement_argument(statement_find(check->child, "http_protocol", NULL));
+    if (!digest)
         return;
-    import_left(import, digest->place,
-                "digest: it must have 32 hexadecimal digits; keepalived "
-                "ignores it");
-    statement_drop_all(&url->child, "digest");
+    if (digest->count < 2 || !is_digest(digest->words[1])) {
+        import_left(import, digest->place,
+                    "digest: it must have 32 hexadecimal digits; keepalived ignores it");
+        statement_drop_all(&url->child, "digest");
+    } else if (protocol && !strcmp(protocol, "1.1")) {
+        import_left(import, digest->place,
+                    "digest: with http_protocol 1.1, keepalived also hashes the framing of a "
+                    "chunked answer, but Noria only the body; if 'curl -s URL | md5sum' prints "
+                    "another digest, use that one, or the check fails");
+    }
+}
+
+static void correct_path(struct import *import, struct statement *url)
+{
+    struct statement *path = (struct statement *)statement_find(url->child, "path", NULL);
+    char *encoded = import_encode_url(path->words[1]);
+    if (strcmp(encoded, path->words[1]) != 0) {
+        import_left(import, path->place,
+                    "path: keepalived sends blanks and characters outside ASCII unchanged; Noria "
+                    "sends them percent-encoded, such as %%20 for a blank");
+        statement_set(path, 1, encoded);
+    }
+    free(encoded);
 }
 
 /* Correct an HTTP_GET or SSL_GET check. Return whether it has any URL to request. */
@@ -40,7 +62,8 @@ static bool correct_web(struct import *import, struct statement *check)
         if (strcmp(now->words[0], "url") != 0) {
             at = &now->next;
         } else if (statement_argument(statement_find(now->child, "path", NULL))) {
-            correct_url(import, now);
+            correct_path(import, now);
+            correct_digest(import, check, now);
             any = true;
             at = &now->next;
         } else {
@@ -74,6 +97,18 @@ static bool correct_check(struct import *import, struct statement *check)
     return statement_argument(path); /* A misc_path without a value has already been reported. */
 }
 
+static void note_dynamic_weights(struct import *import, const struct statement *real)
+{
+    size_t count = 0;
+    for (const struct statement *check = real->child; check; check = check->next) {
+        const struct statement *dynamic = statement_find(check->child, "misc_dynamic", NULL);
+        if (dynamic && count++)
+            import_left(import, dynamic->place,
+                        "misc_dynamic: keepalived adds up what several checks change of the "
+                        "weight, but Noria takes the lowest weight; let one script compute it");
+    }
+}
+
 void correct_checks(struct import *import, struct statement *server)
 {
     for (struct statement *real = server->child; real; real = real->next) {
@@ -83,5 +118,6 @@ void correct_checks(struct import *import, struct statement *server)
                 at = &(*at)->next;
             else
                 statement_drop(at);
+        note_dynamic_weights(import, real);
     }
 }

@@ -319,8 +319,10 @@ static void correct_persistence(const struct server *server)
     if (has_port_0(server))
         import_left(server->import, statement->place,
                     "virtual_server: all ports need persistence; keepalived takes 360 seconds");
-    else if (!statement_find(statement->child, "persistence_granularity", NULL))
+    else if (!statement_find(statement->child, "persistence_granularity", NULL)) {
+        drop(server, "persistence_engine", "it has no effect without persistence_timeout");
         return;
+    }
     statement_add(&statement->child, statement->place, "persistence_timeout", NULL);
 }
 

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "importer/check.h"
 #include "importer/ldirectord/ldirectord.h"
 #include "importer/program.h"
 
@@ -117,6 +118,17 @@ static void set_exchange(const struct source *source, struct lyd_node *web, stru
     }
 }
 
+/* The path is percent-encoded, as LWP does it for ldirectord. @return NULL if it is refused. */
+static struct lyd_node *add_url(const struct source *source, struct lyd_node *web, const char *path)
+{
+    char *encoded = import_encode_url(path);
+    struct lyd_node *url = import_entry(source->import, source->place, web, "url", encoded, NULL);
+    if (!url)
+        import_left(source->import, source->place, "request: the check asks for / instead");
+    free(encoded);
+    return url;
+}
+
 static void take_web(const struct source *source, const struct kind *kind, struct lyd_node *check)
 {
     const char *request = source->request ? source->request : "";
@@ -126,8 +138,7 @@ static void take_web(const struct source *source, const struct kind *kind, struc
         import_left(source->import, source->place,
                     "request: the real server is asked; set connect-address and connect-port of "
                     "its check, and virtual-host");
-    struct lyd_node *url = import_entry(source->import, source->place, web, "url",
-                                        strstr(request, "://") ? "/" : path, NULL);
+    struct lyd_node *url = add_url(source, web, strstr(request, "://") ? "/" : path);
     set_exchange(source, web, url);
     if (source->receive)
         set(source, web, "max-redirects", REDIRECTS);
@@ -145,7 +156,7 @@ static void take_proxy(const struct source *source, const struct kind *kind, str
     bool whole = !strncmp(request, "http://", strlen("http://"));
     char *url = whole ? import_text("%s%s", request, strchr(request + 7, '/') ? "" : "/")
                       : import_text("%s%s", request[0] == '/' ? "" : "/", request);
-    struct lyd_node *entry = import_entry(source->import, source->place, web, "url", url, NULL);
+    struct lyd_node *entry = add_url(source, web, url);
     set_exchange(source, web, entry);
     set(source, web, "virtual-host", ldirectord_value(source->section, "virtualhost", NULL));
     set_login(source, web);
@@ -285,19 +296,18 @@ static void take_command(const struct source *source, bool perl, struct lyd_node
     struct lyd_node *command = import_container(source->import, source->place, check, "command");
     char *line =
         import_need(strdup(ldirectord_value(source->section, "checkcommand", "/bin/true")));
-    char *rest = line, *word;
-    const char *leaf = perl ? "argument" : "path";
+    char **words = import_need(calloc(strlen(line) + 1, sizeof(*words))), *rest = line, *word;
+    size_t count = 0;
     if (perl)
-        set(source, command, "path", "/usr/bin/perl");
+        words[count++] = "/usr/bin/perl";
     else
         program_note_fault(source->import, source->place, "checkcommand", line);
-    while ((word = strsep(&rest, " \t"))) {
-        if (!*word)
-            continue;
-        set(source, command, leaf, word);
-        leaf = "argument";
-    }
-    set(source, command, "arguments", perl ? "ldirectord-after" : "ldirectord");
+    while ((word = strsep(&rest, " \t")))
+        if (*word)
+            words[count++] = word;
+    import_command(source->import, source->place, "checkcommand", command, words, count,
+                   perl ? IMPORT_TOLD_LAST : IMPORT_TOLD_FIRST);
+    free(words);
     free(line);
 }
 
