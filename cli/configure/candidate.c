@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/grammar/implied_type.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
@@ -146,18 +147,56 @@ enum outcome candidate_update(struct session *session, struct error *err)
         NULL, err);
 }
 
+/*
+ * Read the candidate's version of some entries of an edit. Unlike candidate_read(), this loads no
+ * further YANG modules, which would invalidate the edit.
+ */
+static enum outcome read_entries(struct session *session, const struct ly_set *entries,
+                                 struct lyd_node **present, struct error *err)
+{
+    struct lyd_node *path = NULL;
+    if (entries->count == 1) /* Otherwise one request for everything is faster. */
+        lyd_dup_single(entries->dnodes[0], NULL, LYD_DUP_WITH_PARENTS, &path);
+    while (lyd_parent(path))
+        path = lyd_parent(path);
+    char *filter = path ? candidate_xml(path) : NULL;
+    const enum outcome outcome =
+        session_get_config(session, NC_DATASTORE_CANDIDATE, filter, present, err);
+    free(filter);
+    lyd_free_all(path);
+    return outcome;
+}
+
+/* Print an edit, with the types that the names of its entries imply. The caller frees `xml`. */
+static enum outcome print_edit(struct session *session, const struct lyd_node *edit, char **xml,
+                               struct error *err)
+{
+    struct ly_set entries = {0};
+    struct lyd_node *present = NULL, *settled = NULL;
+    enum outcome outcome = implied_type_entries(edit, &entries, err);
+    if (outcome == DONE && entries.count)
+        outcome = read_entries(session, &entries, &present, err);
+    if (outcome == DONE && entries.count)
+        outcome = implied_type_settle(edit, &entries, present, &settled, err);
+    if (outcome == DONE && !(*xml = candidate_xml(settled ? settled : edit)))
+        outcome = fail_memory(err);
+    ly_set_erase(&entries, NULL);
+    lyd_free_all(present);
+    lyd_free_all(settled);
+    return outcome;
+}
+
 enum outcome candidate_edit(struct session *session, const struct lyd_node *edit, struct error *err)
 {
-    if (!edit)
-        return DONE;
-    char *xml = candidate_xml(edit);
+    char *xml = NULL;
+    enum outcome outcome = edit ? print_edit(session, edit, &xml, err) : DONE;
     if (!xml)
-        return fail_memory(err);
-    enum outcome outcome = session_send(
-        session,
-        nc_rpc_edit(NC_DATASTORE_CANDIDATE, NC_RPC_EDIT_DFLTOP_MERGE, NC_RPC_EDIT_TESTOPT_UNKNOWN,
-                    NC_RPC_EDIT_ERROPT_UNKNOWN, xml, NC_PARAMTYPE_CONST),
-        NULL, err);
+        return outcome;
+    outcome = session_send(session,
+                           nc_rpc_edit(NC_DATASTORE_CANDIDATE, NC_RPC_EDIT_DFLTOP_MERGE,
+                                       NC_RPC_EDIT_TESTOPT_UNKNOWN, NC_RPC_EDIT_ERROPT_UNKNOWN, xml,
+                                       NC_PARAMTYPE_CONST),
+                           NULL, err);
     free(xml);
     if (outcome != DONE && err)
         company_explain(session, err);

@@ -64,7 +64,7 @@ enum outcome candidate_update(struct session *session, struct error *err);
 
 /**
  * Send an edit to the candidate. It is applied completely or not at all. If `edit` is NULL, nothing
- * is done.
+ * is done. An entry without a type gets the one that it is named after (implied_type.h).
  */
 enum outcome candidate_edit(struct session *session, const struct lyd_node *edit,
                             struct error *err);

@@ -3,7 +3,6 @@
  */
 #include "cli/grammar/draft.h"
 
-#include <ctype.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -11,8 +10,8 @@
 #include <string.h>
 
 #include "base/array.h"
-#include "cli/grammar/endpoint.h"
 #include "cli/grammar/respell.h"
+#include "cli/grammar/slips.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/walk.h"
 
@@ -240,54 +239,6 @@ static enum outcome set_leaf(struct walk *walk, const struct lysc_node *node, st
     return outcome;
 }
 
-/*
- * Return whether the user has written a key's name in place of its value, as in "virtual-server
- * name web".
- */
-static bool key_is_its_name(const struct walk *walk)
-{
-    const struct lysc_node *list = walk->place.in;
-    const struct lyd_node *key = walk->at ? lyd_child(walk->at) : NULL;
-    return key && list && list->nodetype == LYS_LIST && walk->at->schema == list &&
-           lysc_is_key(key->schema) && !strcmp(lyd_get_value(key), key->schema->name);
-}
-
-/*
- * Look a name up among the children of the current schema node. Two common mistakes get an error
- * that says what to write instead: a name that belongs to an enclosing node, and a key value that
- * is preceded by the key's name.
- */
-static enum outcome look_up(const struct walk *walk, const char *name,
-                            const struct lysc_node **node, struct error *err)
-{
-    struct place above = walk->place;
-    if ((*node = place_find(&walk->place, name)))
-        return DONE;
-    while (above.in) {
-        above.in = lysc_data_parent(above.in);
-        if (above.in && place_find(&above, name))
-            return refuse(err, TAG_UNKNOWN_ELEMENT, NULL,
-                          "'%s' is not known in '%s', but in '%s': put it in front of '%s', or in "
-                          "a line of its own.",
-                          name, place_called(&walk->place), above.in->name, walk->place.in->name);
-    }
-    if (key_is_its_name(walk))
-        return refuse(err, TAG_UNKNOWN_ELEMENT, NULL,
-                      "'%s' is not known in %s. Leave out '%s': the %s of '%s' stands behind it "
-                      "without a name.",
-                      name, place_called(&walk->place), lyd_get_value(lyd_child(walk->at)),
-                      LYD_NAME(lyd_child(walk->at)), walk->place.in->name);
-    struct endpoint_address address;
-    if (walk->at && !strcmp(LYD_NAME(walk->at), "virtual-server") &&
-        isdigit((unsigned char)*name) &&
-        endpoint_read_address(lyd_get_value(lyd_child(walk->at)), &address))
-        return refuse(
-            err, TAG_UNKNOWN_ELEMENT, NULL,
-            "A virtual server has a name: write 'virtual-server NAME address %s port %s'.",
-            address.address, name);
-    return place_look_up(&walk->place, name, node, err);
-}
-
 /* Enter the node's container if the line has omitted the container's name. */
 static enum outcome set_unnamed(struct walk *walk, const struct lysc_node *node,
                                 struct named *named, struct error *err)
@@ -301,7 +252,7 @@ static enum outcome set_next(struct walk *walk, struct named *named, struct erro
     const struct lysc_node *node;
     if (password_follows(walk))
         return set_password(walk, err);
-    enum outcome outcome = look_up(walk, *walk->words, &node, err);
+    enum outcome outcome = slips_look_up(walk, &node, err);
     if (outcome != DONE)
         return outcome;
     walk->words++;
@@ -323,7 +274,9 @@ static bool says_nothing(const struct walk *walk)
     if (walk->place.calls && !(in && (place_is_operation(in) || in->flags & LYS_IS_INPUT)))
         return true;
     const struct lyd_node *key = in && in->nodetype == LYS_LIST ? lyd_child(walk->at) : NULL;
-    if (key && !key->next && place_named_case(&walk->place, lyd_get_value(key)))
+    const struct lysc_node *type =
+        key && !key->next ? place_named_case(&walk->place, lyd_get_value(key)) : NULL;
+    if (type && !strcmp(type->name, lyd_get_value(key)))
         /* The key names a case of a choice, which respell() will then add to the line. */
         return true;
     return in && in->nodetype == LYS_CONTAINER && !(in->flags & LYS_PRESENCE) &&
@@ -362,6 +315,7 @@ enum outcome draft_set(struct draft *draft, char *const *words, size_t count, st
                                    RESPELL_SET, words, count, &respelt, err);
     for (size_t i = 0; outcome == DONE && i < respelt.count; i++)
         outcome = draft_set_literally(draft, respelt.lines[i].list, respelt.lines[i].count, err);
+    slips_report_missing_name(draft, words, count, &respelt, outcome, err);
     respelt_clear(&respelt);
     return outcome;
 }
@@ -379,7 +333,7 @@ static enum outcome find_path(struct draft draft, char *const *words, size_t cou
         return outcome;
     struct walk walk = walk_begin(&draft, respelt.lines->list, respelt.lines->count);
     while (outcome == DONE && walk.count) {
-        outcome = look_up(&walk, *walk.words, &node, err);
+        outcome = slips_look_up(&walk, &node, err);
         if (outcome == DONE && node->nodetype & LYD_NODE_TERM && end)
             *end = (struct path_end){.leaf = node, .has_more = walk.count > 1};
         if (outcome != DONE || node->nodetype & LYD_NODE_TERM)

@@ -74,7 +74,8 @@ enum outcome draft_delete(struct draft *draft, char *const *words, size_t count,
 /**
  * Apply all lines of a text. A line that begins with "delete" goes to draft_delete(), and any other
  * to draft_set(). A leading "set" is optional. A warning is added if two lines give a leaf
- * different values, or if a quoted string spans several lines.
+ * different values, or if a quoted string spans several lines. At the end, an entry without a
+ * type gets the one that it is named after (implied_type.h).
  * @param[out] line On an error, the number of the wrong line.
  */
 enum outcome draft_read(struct draft *draft, const char *text, unsigned *line, struct error *err);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/grammar/draft.h"
+#include "cli/grammar/implied_type.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/member_line.h"
 
@@ -89,5 +90,5 @@ enum outcome draft_read(struct draft *draft, const char *text, unsigned *line, s
     }
     *line = words.line;
     line_clear(&words);
-    return outcome;
+    return outcome == DONE ? implied_type_add(draft->tree, err) : outcome;
 }

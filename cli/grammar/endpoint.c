@@ -149,3 +149,13 @@ bool endpoint_read_address(const char *word, struct endpoint_address *address)
     return inet_pton(family, host, &octets) == 1 &&
            inet_ntop(family, &octets, address->address, sizeof(address->address));
 }
+
+bool endpoint_read_unbracketed(const char *word, struct endpoint_address *address)
+{
+    const char *colon = strrchr(word, ':');
+    char text[80];
+    return colon && colon != strchr(word, ':') &&
+           snprintf(text, sizeof(text), "[%.*s]%s", (int)(colon - word), word, colon) <
+               (int)sizeof(text) &&
+           endpoint_read_address(text, address) && *address->port;
+}

@@ -47,4 +47,10 @@ struct endpoint_address {
  */
 bool endpoint_read_address(const char *word, struct endpoint_address *address);
 
+/**
+ * Parse an IPv6 address that ends in a port but lacks the brackets, such as "2001:db8::9:80".
+ * @return false if the word cannot be read in this way.
+ */
+bool endpoint_read_unbracketed(const char *word, struct endpoint_address *address);
+
 #endif

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/like.h"
+#include "cli/grammar/vocabulary.h"
 
 /* The maximum number of names that a message lists. */
 #define NAMES_MAX 30
@@ -266,11 +267,11 @@ static const struct lysc_node *find_holder(const struct place *place, const char
  * Print a hint that shows how to use an unknown word: as the name of a list entry, or as a setting
  * further down. Return whether there is such a hint.
  */
-static bool suggest_entry(FILE *out, const struct place *place, const char *word)
+static bool suggest_entry(FILE *out, const struct place *place, const char *word, const char *entry)
 {
     const struct lysc_node *list = main_list(place);
     const struct lysc_node *holder = place->in ? find_holder(place, word) : NULL;
-    const char *top = place->in ? "vrrp " : "";
+    const char *top = strcmp(place_called(place), "vrrp") ? "" : "vrrp ";
     if (place->calls)
         return false;
     if (strpbrk(word, "={}"))
@@ -282,18 +283,15 @@ static bool suggest_entry(FILE *out, const struct place *place, const char *word
     else if (holder)
         fprintf(out, ". It belongs further down, as in '%s%s %s'.", holder->name,
                 holder->nodetype == LYS_LIST ? " ..." : "", word);
-    else if (list && place->in)
-        fprintf(out, ". An entry is named as in 'vrrp instance %s'.", word);
-    else if (list)
-        fprintf(out, ". An entry is named as in 'virtual-server %s' or 'vrrp instance %s'.", word,
-                word);
+    else if (entry)
+        fprintf(out, ". An entry is named as in %s.", entry);
     else
         return false;
     return true;
 }
 
 /* Suggest the name that is closest to a mistyped word, if there is one, and then list all names. */
-static void suggest_names(FILE *out, const struct place *place, const char *word)
+static void suggest_names(FILE *out, const struct place *place, const char *word, const char *entry)
 {
     const struct lysc_node *like = NULL;
     size_t least = like_limit(word);
@@ -304,13 +302,19 @@ static void suggest_names(FILE *out, const struct place *place, const char *word
         like = NULL; /* Do not suggest "foo" for "nofoo", which means the opposite. */
     if (like)
         fprintf(out, "; did you mean '%s'?", like->name);
-    const bool hinted = like || suggest_entry(out, place, word);
+    const bool hinted = like || suggest_entry(out, place, word, entry);
     fputs(hinted ? " There can be " : "; there can be ", out);
     list_all_names(out, place);
 }
 
 enum outcome place_look_up(const struct place *place, const char *name,
                            const struct lysc_node **node, struct error *err)
+{
+    return place_look_up_entry(place, name, NULL, node, err);
+}
+
+enum outcome place_look_up_entry(const struct place *place, const char *name, const char *entry,
+                                 const struct lysc_node **node, struct error *err)
 {
     const struct lysc_node *other;
     *node = find(place, name, &other);
@@ -322,7 +326,7 @@ enum outcome place_look_up(const struct place *place, const char *name,
     if (!out)
         return fail_memory(err);
     if (!*node)
-        suggest_names(out, place, name);
+        suggest_names(out, place, name, entry);
     else if (!place->in && is_inside(place, *node))
         fprintf(out, "'%s %s' or '%s %s'", lysc_data_parent(other)->name, name,
                 lysc_data_parent(*node)->name, name);
@@ -374,12 +378,35 @@ const struct lysc_node *place_key(const struct lysc_node *list, size_t number)
     return child && child->flags & LYS_KEY ? child : NULL;
 }
 
+const char *place_usual_key(const struct lysc_node *list)
+{
+    return strcmp(list->name, "director") ? NULL : "main";
+}
+
+bool place_is_case(const struct lysc_node *node)
+{
+    const struct lysc_node *choice = node->parent ? node->parent->parent : NULL;
+    return choice && choice->nodetype == LYS_CHOICE && choice->flags & LYS_MAND_TRUE;
+}
+
+bool place_is_type(const struct lysc_node *node)
+{
+    return node->nodetype == LYS_CONTAINER && place_is_case(node) && lysc_data_parent(node) &&
+           place_keys(lysc_data_parent(node)) == 1;
+}
+
 const struct lysc_node *place_named_case(const struct place *place, const char *key)
 {
-    const struct lysc_node *node = place_keys(place->in) == 1 ? place_find(place, key) : NULL;
-    const struct lysc_node *choice = node ? node->parent->parent : NULL;
-    const bool is_case = choice && choice->nodetype == LYS_CHOICE && choice->flags & LYS_MAND_TRUE;
-    return is_case && node->nodetype == LYS_CONTAINER ? node : NULL;
+    for (const struct lysc_node *node = NULL; (node = place_next(place, node));) {
+        if (!place_is_type(node))
+            continue;
+        if (vocabulary_same(key, node->name))
+            return node;
+        for (const struct synonym *row = vocabulary_settings; row->words; row++)
+            if (!strcmp(row->means, node->name) && vocabulary_has(row, key, place_called(place)))
+                return node;
+    }
+    return NULL;
 }
 
 static bool is_marked(const struct lysc_node *node)

@@ -54,6 +54,13 @@ enum outcome place_look_up(const struct place *place, const char *name,
                            const struct lysc_node **node, struct error *err);
 
 /**
+ * Like place_look_up(), for a word that may be the name of an entry whose list was left out.
+ * @param entry The right words for the error, such as "'vrrp instance web'". May be NULL.
+ */
+enum outcome place_look_up_entry(const struct place *place, const char *name, const char *entry,
+                                 const struct lysc_node **node, struct error *err);
+
+/**
  * Refuse a line that ends too early. The error lists the names that could follow. Always returns
  * REFUSED.
  */
@@ -88,9 +95,21 @@ size_t place_keys(const struct lysc_node *list);
 /** Return a list's key at an index from 0, or NULL. */
 const struct lysc_node *place_key(const struct lysc_node *list, size_t number);
 
+/** Return the name of the entry that a list has without configuration, or NULL. */
+const char *place_usual_key(const struct lysc_node *list);
+
+/** Return whether a node is in a case of a mandatory choice. */
+bool place_is_case(const struct lysc_node *node);
+
 /**
- * If a list entry's key equals the name of a case in the entry's mandatory choice, return the
- * container of that case, such as 'tcp' for 'check tcp'. Otherwise return NULL.
+ * Return whether a node is the type of a list entry, as 'tcp' is of a check. A type is a container
+ * in a mandatory choice of a list with one key.
+ */
+bool place_is_type(const struct lysc_node *node);
+
+/**
+ * Return the type that a list entry is named after, such as 'tcp' for 'check tcp' and for 'check
+ * TCP_CHECK'. Return NULL if there is none.
  * @param place The list.
  * @param key The value of the entry's only key.
  */

@@ -22,11 +22,13 @@ struct speller {
     enum respell_purpose purpose;
     char *const *words; /* The words that are still to be read. */
     size_t count;
+    size_t taken; /* The number of words that have been read. */
     struct respelt *result;
     struct line way; /* The names and keys on the path to the schema position `place`. */
     /* The line has used a short form for the container `place`, as in "persistence 300". */
     bool shortened;
-    bool failed; /* Memory has run out. */
+    const struct lysc_node *type; /* The entry's type that the line has left, or NULL. */
+    bool failed;                  /* Memory has run out. */
 };
 
 /* The expansion of a typed name: a chain of nested schema nodes, and perhaps a value. */
@@ -80,6 +82,7 @@ static void go_up(struct speller *speller, size_t levels)
 static const char *take(struct speller *speller)
 {
     speller->count--;
+    speller->taken++;
     return *speller->words++;
 }
 
@@ -154,7 +157,7 @@ static bool find_meaning(struct place place, const char *word, struct meaning *m
     return means_opposite(place, word, meaning);
 }
 
-static bool is_name_at(struct place place, const char *word)
+bool respell_knows(struct place place, const char *word)
 {
     struct meaning meaning;
     return password_word(&place, word) || find_meaning(place, word, &meaning);
@@ -168,7 +171,7 @@ static bool name_follows(const struct speller *speller)
 {
     struct place place = speller->place;
     for (; speller->count && place.in; place.in = lysc_data_parent(place.in))
-        if (is_name_at(place, *speller->words))
+        if (respell_knows(place, *speller->words))
             return true;
     return false;
 }
@@ -270,7 +273,13 @@ static bool key_is_named(const struct speller *speller, const struct lysc_node *
 static void take_keys(struct speller *speller, const struct lysc_node *list)
 {
     struct endpoint endpoint = {.count = 0};
-    const struct lysc_node *key;
+    const struct lysc_node *key = place_key(list, 0);
+    if (speller->count && place_keys(list) == 1 && !strcmp(key->name, "name") &&
+        respell_knows(speller->place, *speller->words) &&
+        !place_named_case(&speller->place, *speller->words)) {
+        speller->result->list = list;
+        speller->result->doubtful = speller->taken;
+    }
     for (size_t i = 0; speller->count && (key = place_key(list, i)); i++) {
         if (key_is_named(speller, list, i))
             take(speller);
@@ -313,7 +322,7 @@ static void take_main_leaf(struct speller *speller)
 {
     struct endpoint endpoint;
     const char *word = speller->count ? *speller->words : NULL;
-    if (word && (is_name_at(speller->place, word) || is_like_a_name(&speller->place, word)))
+    if (word && (respell_knows(speller->place, word) || is_like_a_name(&speller->place, word)))
         return;
     for (const struct synonym *row = vocabulary_main_leaves; row->words; row++) {
         const struct lysc_node *leaf =
@@ -344,22 +353,28 @@ static void take_main_leaf(struct speller *speller)
 }
 
 /*
- * If a list entry's key is also the name of a case of its mandatory choice, enter that case, as in
- * "check tcp" or "check http url /health". This is skipped if the line continues with another
- * setting of the entry.
+ * Enter the type of a list entry if the next word is one of its settings, as in "check http url
+ * /health", or if the line ends with the type's exact name, as "check tcp" does. The type is the
+ * one that the line has given earlier, or else the one that the entry is named after. Return
+ * whether it was entered.
  */
-static void take_named_case(struct speller *speller)
+static bool take_type(struct speller *speller)
 {
     struct place inner = speller->place;
-    if (speller->failed || speller->purpose == RESPELL_NAME ||
-        !(inner.in = place_named_case(&speller->place, speller->way.list[speller->way.count - 1])))
-        return;
-    if (speller->count
-            ? is_name_at(speller->place, *speller->words) || !is_name_at(inner, *speller->words)
-            : speller->purpose != RESPELL_SET)
-        return;
+    if (speller->failed || speller->purpose == RESPELL_NAME || !inner.in ||
+        inner.in->nodetype != LYS_LIST)
+        return false;
+    const char *key = speller->way.list[speller->way.count - 1];
+    const bool given = speller->type && lysc_data_parent(speller->type) == inner.in;
+    if (!(inner.in = given ? speller->type : place_named_case(&speller->place, key)))
+        return false;
+    if (speller->count ? respell_knows(speller->place, *speller->words) ||
+                             !respell_knows(inner, *speller->words)
+                       : speller->purpose != RESPELL_SET || strcmp(key, inner.in->name) != 0)
+        return false;
     put_on_way(speller, inner.in->name);
     speller->place = inner;
+    return true;
 }
 
 static void take_meaning(struct speller *speller, const struct meaning *meaning)
@@ -390,7 +405,7 @@ static void take_meaning(struct speller *speller, const struct meaning *meaning)
         const bool has_key = speller->count;
         take_keys(speller, node);
         if (has_key && i + 1 == meaning->count)
-            take_named_case(speller);
+            take_type(speller);
     }
     if (meaning->count && speller->purpose != RESPELL_NAME)
         take_main_leaf(speller);
@@ -398,8 +413,8 @@ static void take_meaning(struct speller *speller, const struct meaning *meaning)
 
 /*
  * Return whether the next word belongs to the parent of the current container. A leaf of the parent
- * is accepted only after a short form such as "persistence 300". So "health port 81" is an error,
- * and does not set the virtual server's port.
+ * is accepted only after an entry's type, or after a short form such as "persistence 300". So
+ * "health port 81" is an error, and does not set the virtual server's port.
  */
 static bool leaves_container(const struct speller *speller)
 {
@@ -410,7 +425,7 @@ static bool leaves_container(const struct speller *speller)
         !(above.in = lysc_data_parent(in)) || above.calls ||
         !find_meaning(above, *speller->words, &meaning) || !meaning.count)
         return false;
-    return speller->shortened || !(meaning.nodes[0]->nodetype & LYD_NODE_TERM);
+    return speller->shortened || place_is_type(in) || !(meaning.nodes[0]->nodetype & LYD_NODE_TERM);
 }
 
 /*
@@ -427,8 +442,8 @@ static bool omits_instance(const struct speller *speller)
     /* 'noria show' also takes the names of state nodes, which place_find() does not know. */
     return !lys_find_child(speller->place.in, inner.in->module, *speller->words, 0, 0, 0) &&
            !is_like_a_name(&speller->place, *speller->words) &&
-           !is_name_at(inner, *speller->words) &&
-           (speller->count > 1 ? is_name_at(inner, speller->words[1])
+           !respell_knows(inner, *speller->words) &&
+           (speller->count > 1 ? respell_knows(inner, speller->words[1])
                                : speller->purpose != RESPELL_SET);
 }
 
@@ -444,11 +459,12 @@ static bool take_next(struct speller *speller)
         take(speller);
         take_meaning(speller, &meaning);
     } else if (leaves_container(speller)) {
+        speller->type = place_is_type(speller->place.in) ? speller->place.in : speller->type;
         go_up(speller, 1);
     } else if (omits_instance(speller) && means_name(speller->place, "instance", &meaning)) {
         take_meaning(speller, &meaning);
     } else {
-        return false;
+        return take_type(speller);
     }
     return true;
 }

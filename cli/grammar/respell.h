@@ -29,6 +29,9 @@ struct respelt {
     struct line *lines; /**< Owned. */
     size_t count;       /**< The number of lines, which is at least 1. */
     size_t room;
+    /** The last list whose entry has been named like one of its own settings, or NULL. */
+    const struct lysc_node *list;
+    size_t doubtful; /**< The index of that name among the typed words. */
 };
 
 /**
@@ -38,6 +41,9 @@ struct respelt {
  */
 enum outcome respell(struct place top, enum respell_purpose purpose, char *const *words,
                      size_t count, struct respelt *result, struct error *err);
+
+/** Return whether a word is a name at a position in the schema, in any spelling. */
+bool respell_knows(struct place place, const char *word);
 
 /** Free the lines, and leave the result empty. */
 void respelt_clear(struct respelt *result);

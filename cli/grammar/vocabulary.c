@@ -62,6 +62,7 @@ const struct synonym vocabulary_settings[] = {
     {"checker_log_all_failures", "log-all-failures", NULL, NULL},
     {"connect_ip", "connect-address", NULL, NULL},
     {"checkport", "connect-port", NULL, NULL},
+    {"port", "connect-port", "check", NULL},
     {"bindto", "bind-address", "health check", NULL},
     {"bind_if", "bind-interface", NULL, NULL},
     {"TCP_CHECK", "tcp", "check", NULL},

@@ -3,9 +3,11 @@
  */
 #include "cli/grammar/walk.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/grammar/endpoint.h"
 #include "cli/grammar/value.h"
 
 /*
@@ -64,6 +66,22 @@ static enum outcome read_key(const struct lysc_node *list, const struct lysc_nod
     return REFUSED;
 }
 
+/* Replace the error about an entry's keys if they are an IPv6 address and a port in one word. */
+static void advise_brackets(const struct walk *walk, const struct lysc_node *list,
+                            struct error *err)
+{
+    const struct lysc_node *port = place_key(list, 1);
+    struct endpoint_address address;
+    if (!port || strcmp(port->name, "port") != 0 || !walk->count ||
+        (walk->count > 1 && isdigit((unsigned char)*walk->words[1])) ||
+        !endpoint_read_unbracketed(*walk->words, &address))
+        return;
+    error_clear(err);
+    refuse(err, TAG_MISSING_ELEMENT, NULL,
+           "'%s' needs its port. An IPv6 address with a port has brackets, as in '[%s]:%s'.",
+           list->name, address.address, address.port);
+}
+
 enum outcome walk_read_keys(struct walk *walk, const struct lysc_node *list,
                             struct lyd_node *scaffold, struct lyd_node **entry, struct error *err)
 {
@@ -80,6 +98,8 @@ enum outcome walk_read_keys(struct walk *walk, const struct lysc_node *list,
         else
             outcome = read_key(list, key, walk->words[i], &keys[i], err);
     }
+    if (outcome == REFUSED)
+        advise_brackets(walk, list, err);
     if (outcome == DONE &&
         lyd_new_list(scaffold, list->module, list->name, 0, entry, keys[0], keys[1], keys[2],
                      keys[3], keys[4], keys[5], keys[6], keys[7]))

@@ -10,6 +10,7 @@
 
 #include "cli/grammar/change.h"
 #include "cli/grammar/draft.h"
+#include "cli/grammar/implied_type.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/next.h"
 
@@ -203,6 +204,7 @@ static void test_no_line_breaks_anything(void **state)
         line_clear(&words);
     }
     assert_true(done > ROUNDS);
+    assert_int_equal(implied_type_add(draft.tree, NULL), DONE); /* as at the end of a text */
     char *lines = lines_of(draft.tree);
     struct lyd_node *again = read_lines(lines), *edit;
     change_drop_secrets(&draft.tree);

@@ -14,6 +14,7 @@
 #include <ctype.h>
 
 #define WEB "virtual-server web "
+#define CHECK WEB "health check "
 #define VRRP "vrrp instance web "
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
@@ -50,6 +51,14 @@ static void test_habitual_lines_mean_the_same(void **state)
          WEB "member a address 10.0.0.1 last-address 10.0.0.9"},
         {WEB "health check c connect_ip 10.0.0.1:81 TCP_CHECK",
          WEB "health check c connect-address 10.0.0.1 connect-port 81 tcp"},
+        {CHECK "tcp port 8080", CHECK "tcp connect-port 8080 tcp"},
+        {CHECK "c tcp port 8080", CHECK "c connect-port 8080 tcp"},
+        {CHECK "tcp connect_timeout 3", CHECK "tcp timeout 3 tcp"},
+        {CHECK "HTTP_GET", CHECK "HTTP_GET http"},
+        {CHECK "http connect-port 8080 url /", CHECK "http connect-port 8080 http url /"},
+        {CHECK "c http timeout 3 url /", CHECK "c timeout 3 http url /"},
+        {CHECK "tcp timeout 3\n" CHECK "tcp ping", CHECK "tcp timeout 3 ping"},
+        {CHECK "tcp ping\n" CHECK "tcp timeout 3", CHECK "tcp timeout 3 ping"},
         {WEB "delay_loop 1m30s lb_algo Round-Robin persistence 5 min lb_kind gate", WEB
          "scheduler rr forwarding-method dr persistence timeout 300\n" WEB "health delay-loop 90"},
         {WEB "persistence_granularity 255.255.0.0 ops",
@@ -112,6 +121,22 @@ static void test_errors_say_the_rule_in_words(void **state)
         {WEB "address 10.0.0.1/24", "an address"},
         {WEB "address 10.0.0.1:80 port 81", "twice"},
         {WEB "health port 81", "put it in front of 'health'"},
+        {CHECK "tcp scheduler rr", "in 'virtual-server': put it in front of 'health'"},
+        {CHECK "tcp address ::1", "did you mean 'connect-address'?"},
+        {CHECK "http url / port 81", "in 'check': put it in front of 'url'"},
+        {"virtual-server scheduler rr", "missing. Write: virtual-server NAME scheduler rr"},
+        {"vrrp instance interface eth0 vrid 52", ": vrrp instance NAME interface eth0 vrid 52"},
+        {"vrrp instance priority 150", ": vrrp instance NAME priority 150"},
+        {"vrrp instance auth_pass hidden", ": vrrp instance NAME auth_pass ..."},
+        {"director sync-daemon master interface eth0", ": director main sync-daemon master"},
+        {WEB "real-server 2001:db8:1::9:80", "'[2001:db8:1::9]:80'"},
+        {WEB "real-server 2001:db8::9:10080 weight 2", "'[2001:db8::9]:10080'"},
+        {WEB "real-server 2001:db8::80", "needs its port: "},
+        {"web scheduler rr", "as in 'virtual-server web'. There"},
+        {"virtual-servers web", "as in 'virtual-server web'. There"},
+        {"VI_1 vrid 5", "as in 'vrrp instance VI_1'. There"},
+        {"sudo noria commit", "the configuration; there can be"},
+        {"- " WEB "port 80", "the configuration; there can be"},
         {WEB "nopersistence", "not known in virtual-server; there can be"},
         {VRRP "virtual-mac transmit-bas", "did you mean 'transmit-base'"},
         {"vrrp script s command check.sh", "path"},
@@ -126,7 +151,7 @@ static void test_errors_say_the_rule_in_words(void **state)
     }
 }
 
-static void test_a_bare_number_that_is_hardly_meant_gets_a_warning(void **state)
+static void test_what_is_hardly_meant_gets_a_warning(void **state)
 {
     static const char *const cases[][2] = {
         {VRRP "advertise-interval 1", "'advertise-interval 1' is 10ms"},
@@ -137,6 +162,12 @@ static void test_a_bare_number_that_is_hardly_meant_gets_a_warning(void **state)
         {VRRP "advertise-interval 1 s", NULL},
         {VRRP "advert_int 1", NULL},
         {WEB "health timeout 3", NULL},
+        {"virtual-server address 192.0.2.9:80", "'virtual-server NAME address 192.0.2.9:80'"},
+        {"virtual-server real-server 10.0.0.1:80", "'real-server' is taken as the name"},
+        {"virtual-server address address 192.0.2.9:80", NULL},
+        {"virtual-server tunnel address 192.0.2.9:80", NULL},
+        {"vrrp instance mail vrid 5", NULL},
+        {CHECK "http url /", NULL},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct line doubts = {0};
@@ -329,7 +360,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_habitual_lines_mean_the_same),
         cmocka_unit_test(test_errors_say_the_rule_in_words),
-        cmocka_unit_test(test_a_bare_number_that_is_hardly_meant_gets_a_warning),
+        cmocka_unit_test(test_what_is_hardly_meant_gets_a_warning),
         cmocka_unit_test(test_every_leaf_takes_the_spellings_of_its_type),
         cmocka_unit_test(test_the_vocabulary_names_settings_that_exist),
         cmocka_unit_test(test_values_are_written_with_their_units),
