@@ -11,6 +11,7 @@
 #include "cli/configure/complete_options.h"
 #include "cli/configure/configure.h"
 #include "cli/guesses.h"
+#include "cli/look/display.h"
 #include "cli/terminal.h"
 
 /*
@@ -52,6 +53,21 @@ static enum outcome read_state(struct session *session, const struct lyd_node *p
     return outcome;
 }
 
+/* Copy the words, and replace the address of a virtual server or VRRP instance by its name. */
+static enum outcome name_entry(struct session *session, NC_DATASTORE source, char *const *words,
+                               size_t count, struct line *named, struct error *err)
+{
+    enum outcome outcome = DONE;
+    for (size_t i = 0; outcome == DONE && i < count; i++) {
+        const char *list = i == 1 ? "virtual-server" : "instance", *name = NULL;
+        struct format room;
+        if (i && i <= 2 && !strcmp(words[i - 1], list))
+            name = look_entry_name(session, source, list, words[i], &room);
+        outcome = line_add(named, name ? name : words[i], err);
+    }
+    return outcome;
+}
+
 enum outcome complete_configuration(struct session *session, const char *command,
                                     char *const *words, size_t count, struct next *next,
                                     struct error *err)
@@ -70,14 +86,17 @@ enum outcome complete_configuration(struct session *session, const char *command
     /* The commands with a `list` act on what is running. */
     const NC_DATASTORE source = purposes[i].list ? NC_DATASTORE_RUNNING : NC_DATASTORE_CANDIDATE;
     const struct ly_ctx *ctx = session_schema(session, err);
-    enum outcome outcome =
-        ctx ? next_filter(ctx, purposes[i].purpose, words, count, &filter, err) : FAILED;
+    struct line named = {0};
+    enum outcome outcome = ctx ? name_entry(session, source, words, count, &named, err) : FAILED;
+    if (outcome == DONE)
+        outcome = next_filter(ctx, purposes[i].purpose, named.list, count, &filter, err);
     if (outcome == DONE && filter && purposes[i].purpose == NEXT_CALL)
         outcome = read_state(session, filter, &tree, err);
     else if (outcome == DONE && (filter || purposes[i].purpose == NEXT_EXISTS))
         outcome = candidate_read(session, source, filter, &tree, err);
     if (outcome == DONE)
-        outcome = next_find(ctx, tree, purposes[i].purpose, words, count, next, err);
+        outcome = next_find(ctx, tree, purposes[i].purpose, named.list, count, next, err);
+    line_clear(&named);
     lyd_free_all(filter);
     lyd_free_all(tree);
     return outcome;

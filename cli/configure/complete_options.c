@@ -1,5 +1,6 @@
 #include "cli/configure/complete_options.h"
 
+#include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -217,15 +218,30 @@ static bool is_among(const char *words, const char *word)
     return !strchr(word, ' ') && strstr(words, spaced);
 }
 
-/* Offer the names in a tree. Duplicates do no harm, because the shell drops them. */
+static int compare_names(const void *one, const void *other)
+{
+    return strcmp(one, other);
+}
+
+static void keep_name(void *name)
+{
+}
+
+/*
+ * Offer each name in a tree once.
+ * @param offered The names so far, as a tree of tsearch(3). They are borrowed from `node`.
+ */
 static void offer_entries(const struct source *source, const struct lyd_node *node,
-                          const char *begin)
+                          const char *begin, void **offered)
 {
     for (; node; node = node->next) {
-        if (!strcmp(LYD_NAME(node), source->list))
-            complete_offer(data_text(node, source->leaf), source->about, begin);
-        else
-            offer_entries(source, lyd_child(node), begin);
+        if (strcmp(LYD_NAME(node), source->list) != 0) {
+            offer_entries(source, lyd_child(node), begin, offered);
+            continue;
+        }
+        const char *name = data_text(node, source->leaf);
+        if (!tfind(name, offered, compare_names) && tsearch(name, offered, compare_names))
+            complete_offer(name, source->about, begin);
     }
 }
 
@@ -240,7 +256,9 @@ void complete_names(struct session *session, const char *command, const char *wo
             (source->commands && !is_among(source->commands, command)))
             continue;
         session_get(session, source->filter, &data, NULL);
-        offer_entries(source, data, begin);
+        void *offered = NULL;
+        offer_entries(source, data, begin, &offered);
+        tdestroy(offered, keep_name);
         lyd_free_all(data);
     }
 }

@@ -329,6 +329,30 @@ static enum outcome follow(struct course *course, enum next_purpose purpose, cha
 
 /* Offering keys and names. */
 
+static void add_unless_there(struct next *next, const char *word, const char *description)
+{
+    for (size_t i = 0; i < next->count; i++)
+        if (next->words[i].word && !strcmp(next->words[i].word, word))
+            return;
+    add(next, strdup(word), sentence(description));
+}
+
+/* Offer the names that have a meaning: that of the main director, and the types of an entry. */
+static void add_usual_keys(struct next *next, const struct lysc_node *list)
+{
+    const struct place entry = {.ctx = list->module->ctx, .in = list};
+    if (place_usual_key(list))
+        add_unless_there(next, place_usual_key(list), "");
+    for (const struct lysc_node *node = NULL; (node = place_next(&entry, node));)
+        if (place_is_type(node) && value_fits(place_key(list, 0), node->name))
+            add_unless_there(next, node->name, node->dsc);
+}
+
+static bool is_leafref(const struct lysc_node *node)
+{
+    return ((const struct lysc_node_leaf *)node)->type->basetype == LY_TYPE_LEAFREF;
+}
+
 static void add_keys(struct next *next, const struct course *course, const struct lyd_node *tree,
                      enum next_purpose purpose)
 {
@@ -336,7 +360,8 @@ static void add_keys(struct next *next, const struct course *course, const struc
     const struct lyd_node *sibling;
     if (!key)
         return;
-    LY_LIST_FOR(course->at, sibling)
+    /* The targets of a leafref include the existing keys. */
+    LY_LIST_FOR(purpose == NEXT_SET && is_leafref(key) ? NULL : course->at, sibling)
     {
         if (sibling->schema != course->wanted || !has_keys(sibling, course))
             continue;
@@ -349,6 +374,7 @@ static void add_keys(struct next *next, const struct course *course, const struc
     if (purpose != NEXT_SET)
         return;
     add_values(next, tree, key, ((const struct lysc_node_leaf *)key)->type);
+    add_usual_keys(next, course->wanted);
     if (!is_closed(key))
         add(next, NULL, describe_node(key, true));
 }
@@ -449,8 +475,8 @@ static struct lyd_node *add_way(const struct ly_ctx *ctx, const struct lysc_node
     if ((above && !parent) ||
         lyd_new_opaq2(parent, ctx, node->name, NULL, NULL, node->module->ns, &made))
         return NULL;
-    if (!above)
-        *filter = made;
+    if (!above && lyd_insert_sibling(*filter, made, filter))
+        return lyd_free_tree(made), NULL;
     return made;
 }
 
@@ -488,12 +514,14 @@ enum outcome next_filter(const struct ly_ctx *ctx, enum next_purpose purpose, ch
     const bool keys = wanted && wanted->nodetype == LYS_LIST;
     if (outcome == DONE && keys)
         outcome = filter_keys(ctx, &course, filter, err);
+    if (keys)
+        wanted = place_key(wanted, course.keys);
     course_clear(&course);
-    if (outcome != DONE || keys)
+    if (outcome != DONE || (keys && purpose != NEXT_SET))
         return outcome;
     if (purpose == NEXT_EXISTS)
         return draft_path(ctx, words, count, filter, err);
-    if (wanted && ((const struct lysc_node_leaf *)wanted)->type->basetype == LY_TYPE_LEAFREF)
+    if (wanted && is_leafref(wanted))
         target = target_of(wanted);
     if (target && !add_way(ctx, target, filter)) {
         lyd_free_all(*filter);
