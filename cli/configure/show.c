@@ -6,12 +6,14 @@
 #include <string.h>
 
 #include "cli/configure/configure.h"
+#include "cli/configure/named_entry.h"
 #include "cli/configure/named_leaf.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/lines.h"
 #include "cli/grammar/renamed.h"
 #include "cli/grammar/withheld.h"
 #include "cli/group/group.h"
+#include "cli/guesses.h"
 #include "cli/look/display.h"
 #include "cli/terminal.h"
 
@@ -48,7 +50,9 @@ enum status configure_config(struct session *session, int argc, char **argv)
     struct error err = {0};
     struct lyd_node *path = NULL, *tree = NULL;
     struct path_end end = {0};
+    struct line meant = {0};
     const bool candidate = command_take_option(&argc, argv, "--candidate");
+    const NC_DATASTORE source = candidate ? NC_DATASTORE_CANDIDATE : NC_DATASTORE_RUNNING;
     const bool xml = command_take_option(&argc, argv, "--xml");
     const char *member = group_take_member(&argc, argv);
     /* Users of pcs type "config show". */
@@ -57,11 +61,13 @@ enum status configure_config(struct session *session, int argc, char **argv)
     size_t count = (size_t)argc - first;
     const struct ly_ctx *ctx = session_schema(session, &err);
     enum outcome outcome = ctx ? draft_path_to_leaf(ctx, words, count, &path, &end, &err) : FAILED;
+    if (outcome == REFUSED && named_entry_words(session, source, words, count, &meant, &err))
+        outcome = draft_path_to_leaf(ctx, meant.list, meant.count, &path, &end, &err);
+    line_clear(&meant);
     if (outcome == DONE && member)
         outcome = group_read_for_member(session, member, candidate, path, &tree, &err);
     else if (outcome == DONE)
-        outcome = candidate_read(session, candidate ? NC_DATASTORE_CANDIDATE : NC_DATASTORE_RUNNING,
-                                 path, &tree, &err);
+        outcome = candidate_read(session, source, path, &tree, &err);
     bool absent = outcome == DONE && path && !tree;
     if (outcome == DONE && end.leaf)
         named_leaf_keep(path, &end, &tree);
@@ -75,9 +81,13 @@ enum status configure_config(struct session *session, int argc, char **argv)
         terminal_error("nothing is configured there");
     lyd_free_all(path);
     lyd_free_all(tree);
-    if (outcome != DONE)
-        return command_failed(&err);
-    return absent ? STATUS_WARNING : STATUS_WELL;
+    if (outcome == DONE)
+        return absent ? STATUS_WARNING : STATUS_WELL;
+    const enum status status = command_failed(&err);
+    /* command_perform() prints the advice only for a wrong command line. */
+    if (status == STATUS_WARNING && guess_argument("config", argv[1]))
+        terminal_error("%s", guess_argument("config", argv[1]));
+    return status;
 }
 
 enum status configure_compare(struct session *session, int argc, char **argv)
