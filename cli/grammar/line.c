@@ -96,6 +96,12 @@ static const char *read_quoted(const char *at, char kind, FILE *out, bool *close
     return *at ? at + 1 : at;
 }
 
+/* Return the length of a backslash and the line end that it escapes, or 0 if there is none. */
+static size_t continuation_at(const char *at)
+{
+    return !strncmp(at, "\\\n", 2) ? 2 : !strncmp(at, "\\\r\n", 3) ? 3 : 0;
+}
+
 /* Read one word, and return the position after it. */
 static const char *read_word(const char *at, FILE *out, bool *closed)
 {
@@ -104,6 +110,8 @@ static const char *read_word(const char *at, FILE *out, bool *closed)
             at = read_quoted(at + 1, *at, out, closed);
         } else if (*at == '$' && at[1] == '\'') {
             at = read_quoted(at + 2, '$', out, closed);
+        } else if (continuation_at(at)) {
+            at += continuation_at(at);
         } else {
             at += *at == '\\' && at[1] ? 1 : 0;
             fputc(*at++, out);
@@ -119,14 +127,13 @@ static const char *skip_to_word(const char *at, unsigned *line, bool has_words)
 {
     for (;;) {
         at += strspn(at, " \t\r");
-        if (*at == '\\' && at[1] == '\n') /* A backslash continues the line. */
-            at++;
-        else if (*at == '#')
+        if (*at == '#')
             at += strcspn(at, "\n");
-        if (*at != '\n' || (has_words && at[-1] != '\\'))
+        const size_t line_end = *at == '\n' ? !has_words : continuation_at(at);
+        if (!line_end)
             return at;
         (*line)++;
-        at++;
+        at += line_end;
     }
 }
 
