@@ -14,12 +14,7 @@
 
 #define MARK "\xEF\xBB\xBF"
 
-/*
- * Return a file's encoding (XML 1.0, appendix F). It is detected from the byte-order mark or the
- * first "<", or else taken from the XML declaration.
- * @param room The buffer for a name from the declaration.
- */
-static const char *encoding_of(const char *octets, size_t size, char room[41])
+const char *xml_file_encoding(const char *octets, size_t size, char room[XML_ENCODING_SIZE])
 {
     if (size >= 2 && (!memcmp(octets, "\xFF\xFE", 2) || !memcmp(octets, "<\0", 2)))
         return "UTF-16LE";
@@ -31,7 +26,7 @@ static const char *encoding_of(const char *octets, size_t size, char room[41])
         return "UTF-8";
     name += strcspn(name, "'\"?");
     size_t length = *name == '?' ? 0 : strcspn(name + 1, "'\"?");
-    if (!length || length > 40)
+    if (!length || length >= XML_ENCODING_SIZE)
         return "UTF-8";
     memcpy(room, name + 1, length);
     room[length] = '\0';
@@ -82,9 +77,9 @@ static void drop_beginning(char *xml, size_t *length)
 
 enum outcome xml_file_read(const char *octets, size_t size, char **xml, struct error *err)
 {
-    char room[41];
+    char room[XML_ENCODING_SIZE];
     size_t length = 0;
-    const char *encoding = encoding_of(octets, size, room);
+    const char *encoding = xml_file_encoding(octets, size, room);
     enum outcome outcome = convert(octets, size, encoding, xml, &length, err);
     if (outcome == DONE) {
         drop_beginning(*xml, &length);

@@ -9,6 +9,16 @@
 
 #include "base/outcome.h"
 
+#define XML_ENCODING_SIZE 41
+
+/**
+ * Return a file's encoding (XML 1.0, appendix F). It is detected from the byte-order mark or the
+ * first "<", or else taken from the XML declaration.
+ * @param octets The content, followed by a zero byte.
+ * @param room The buffer for a name from the declaration.
+ */
+const char *xml_file_encoding(const char *octets, size_t size, char room[XML_ENCODING_SIZE]);
+
 /**
  * Convert a file's content into XML that libyang can parse: UTF-8 without byte-order mark, XML
  * declaration, comments and processing instructions.

@@ -2,17 +2,24 @@
  * noria-import: other programs' files become a configuration of Noria.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "agent/core/backends.h"
+#include "base/file.h"
 #include "distribution.h"
+#include "importer/foreign_file.h"
 #include "importer/import.h"
 #include "importer/input.h"
 
 enum status { ALL = 0, SYNTAX = 1, USAGE = 2, SOME_LEFT = 3 };
+
+/* The largest file, in bytes, that is read only to guess its format. */
+#define RECOGNISED_MAX (16 << 20)
 
 /* A format has no reader if its engine is left out of the build. */
 #ifdef WITHOUT_CLUSTER
@@ -93,6 +100,25 @@ static int wrong(const char *what, const char *which)
     return USAGE;
 }
 
+/* Refuse a word that is no format. If it names a file, say what to do with that. */
+static int refuse_format(const char *word)
+{
+    struct stat about;
+    if (stat(word, &about) || !S_ISREG(about.st_mode))
+        return wrong("nothing is known of ", word);
+    char *text = file_read_at(AT_FDCWD, word, RECOGNISED_MAX, NULL);
+    const struct foreign_file *foreign = text ? foreign_file_of(text, NULL) : NULL;
+    free(text);
+    if (!foreign)
+        return wrong("name the format before the file: noria-import FORMAT ", word);
+    if (foreign->format)
+        fprintf(stderr, "noria-import: name the format before the file: noria-import %s %s\n",
+                foreign->format, word);
+    else
+        fprintf(stderr, "noria-import: %s is %s: %s\n", word, foreign->kind, foreign->advice);
+    return USAGE;
+}
+
 /* @return A status, or -1 to go on. */
 static int read_options(int argc, char **argv, struct options *options)
 {
@@ -127,7 +153,7 @@ static int read_options(int argc, char **argv, struct options *options)
         if (!strcmp(argv[optind], formats[i].name))
             options->format = &formats[i];
     if (!options->format)
-        return wrong("nothing is known of ", argv[optind]);
+        return refuse_format(argv[optind]);
     if (!options->format->read)
         return wrong("this program was built without the engine for the format ", argv[optind]);
     options->file = argc > optind + 1 ? argv[optind + 1] : NULL;
@@ -163,15 +189,21 @@ static struct schema *load(const char *dirs, struct error *err)
 }
 
 /* What was imported goes to standard output. @return A status. */
-static int write_output(struct import *import, const struct options *options)
+static int write_output(struct import *import, const struct options *options, const char *text)
 {
     struct error err = {0};
     int status = SYNTAX;
+    const char *file = options->file ? options->file : "standard input";
     enum outcome outcome = import_finish(import, &err);
     if (outcome == DONE && !import->tree && !import->leftover_count)
-        import_left(import, (struct place){options->file ? options->file : "standard input", 1},
+        import_left(import, (struct place){file, 1},
                     "there is nothing in it that could be carried over");
-    for (size_t i = 0; i < import->leftover_count; i++)
+    /* For a file of another format, one line replaces the complaints about each of its lines. */
+    const struct foreign_file *foreign =
+        import->tree ? NULL : foreign_file_of(text, options->format->name);
+    if (foreign)
+        fprintf(stderr, "%s:1: this is %s: %s\n", file, foreign->kind, foreign->advice);
+    for (size_t i = 0; !foreign && i < import->leftover_count; i++)
         fprintf(stderr, "%s:%u: %s\n", import->leftovers[i].place.file,
                 import->leftovers[i].place.line, import->leftovers[i].text);
     if (outcome != DONE)
@@ -200,7 +232,7 @@ static int run(const struct options *options, const struct schema *schema, FILE 
     char *text = input_take(&import, stream, file);
     if (text) {
         options->format->read(&import, text, file);
-        status = write_output(&import, options);
+        status = write_output(&import, options, text);
     } else {
         fprintf(stderr, "noria-import: cannot read %s: %s\n", file, strerror(errno));
     }

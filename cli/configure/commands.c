@@ -39,7 +39,8 @@ static const char compare_help[] =
 static const char load_help[] =
     "FILE, or '-' for standard input, has lines as 'noria config' prints them; lines\n"
     "that begin with 'delete' delete. If one is wrong, nothing is changed. FILE can\n"
-    "also be JSON or XML, as 'noria config' and noria-import write them.\n"
+    "also be JSON or XML, as 'noria config', noria-import, NETCONF's get-config and\n"
+    "RESTCONF write them.\n"
     "  --replace  FILE is the whole configuration: what it lacks is deleted, apart\n"
     "             from passwords and keys\n";
 
