@@ -244,6 +244,11 @@ static void add_port(struct session *session, NC_DATASTORE source, int argc, cha
             port = data_text(real, "port");
     if (at && !count && !strcmp(*argv, "set") && !*(port = port_in_line(argv, key, at, &own)))
         port = data_text(server, "port");
+    struct endpoint_address split;
+    if (*port && !count && endpoint_read_unbracketed(argv[at], &split) && !strcmp(split.port, port))
+        terminal_error("warning: all of %s is taken as the address. If %s is the port, write "
+                       "'[%s]:%s'.",
+                       argv[at], port, split.address, port);
     if (*port && count < 2) {
         snprintf(room->text, sizeof(room->text), "[%s]:%.20s", address.address, port);
         argv[at] = room->text;

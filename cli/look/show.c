@@ -8,6 +8,7 @@
 
 #include "agent/schema/libyang_fields.h"
 #include "cli/configure/candidate.h"
+#include "cli/configure/named_entry.h"
 #include "cli/configure/named_leaf.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/quantity.h"
@@ -208,6 +209,11 @@ enum status look_show(struct session *session, int argc, char **argv)
     const struct ly_ctx *ctx = untyped ? NULL : session_schema(session, &err);
     char *filter =
         ctx && !whole ? make_filter(ctx, argv + 1, (size_t)argc - 1, &place, &end, &err) : NULL;
+    struct line meant = {0};
+    if (ctx && !whole && !filter && !place &&
+        named_entry_words(session, NC_DATASTORE_RUNNING, argv + 1, (size_t)argc - 1, &meant, &err))
+        filter = make_filter(ctx, meant.list, meant.count, &place, &end, &err);
+    line_clear(&meant);
     const bool read = (ctx || untyped) && (whole || filter) &&
                       session_get(session, whole ? argv[1] : filter, &data, &err) == DONE;
     free(filter);

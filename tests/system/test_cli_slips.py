@@ -80,3 +80,17 @@ def test_cli_completes_the_names_that_the_agent_knows(daemon):
                         ("set vrrp instance shop track-script", ["alive"]),
                         ("set virtual-server 192.0.2.80:80 real-server", ["198.51.100.11"])):
         assert sorted(offered(line)) == words, line
+
+
+def test_cli_shows_an_entry_that_is_named_without_its_list(daemon):
+    for word in ("web", "192.0.2.80:80"):
+        shown = do(daemon, f"show {word}")
+        assert "name web" in shown and "shop" not in shown
+    assert "is named" not in noria(daemon, "show", "version").err
+
+
+def test_cli_warns_of_a_port_that_became_part_of_an_ipv6_address(daemon):
+    do(daemon, "set virtual-server web real-server 2001:db8::80")
+    do(daemon, "set virtual-server web real-server 2001:db8::9:81")
+    taken = noria(daemon, *"set virtual-server web real-server 2001:db8:1::9:80".split())
+    assert taken.status == 0 and "'[2001:db8:1::9]:80'" in taken.err
