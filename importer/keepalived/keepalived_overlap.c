@@ -3,10 +3,10 @@
  * service with the real servers of all. In Noria a service has one virtual server: the first.
  */
 #include <arpa/inet.h>
+#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/array.h"
 #include "importer/keepalived/keepalived.h"
 
 enum { OCTETS = 16 };
@@ -18,12 +18,6 @@ struct span {
     const char *protocol; /* "" for a mark */
     unsigned long number; /* the port or the mark */
     uint8_t first[OCTETS], last[OCTETS];
-};
-
-/* What the virtual servers so far serve. */
-struct served {
-    struct span *spans;
-    size_t count, room;
 };
 
 static const char *value_of(const struct lyd_node *node, const char *leaf)
@@ -59,17 +53,19 @@ static bool read_span(const struct lyd_node *node, struct span *span)
     return true;
 }
 
-static const struct span *find_rival(const struct served *served, const struct span *span)
+/* Order spans for tsearch(3). Spans that overlap are equal. */
+static int compare_spans(const void *a, const void *b)
 {
-    for (size_t i = 0; i < served->count; i++) {
-        const struct span *other = &served->spans[i];
-        if (other->number == span->number && other->family == span->family &&
-            memcmp(other->first, span->last, OCTETS) <= 0 &&
-            memcmp(span->first, other->last, OCTETS) <= 0 &&
-            !strcmp(other->protocol, span->protocol))
-            return other;
-    }
-    return NULL;
+    const struct span *one = a, *other = b;
+    if (one->number != other->number)
+        return one->number < other->number ? -1 : 1;
+    if (one->family != other->family)
+        return one->family - other->family;
+    if (strcmp(one->protocol, other->protocol) != 0)
+        return strcmp(one->protocol, other->protocol);
+    if (memcmp(one->last, other->first, OCTETS) < 0)
+        return -1;
+    return memcmp(one->first, other->last, OCTETS) > 0;
 }
 
 static void report(struct import *import, const struct span *span, const struct span *rival)
@@ -120,23 +116,25 @@ static void add_rest(struct import *import, struct lyd_node *member, struct span
     free(text);
 }
 
-/* Record a span as served, or report its rival. Return the rival, or NULL. */
-static const struct span *claim(struct import *import, struct served *served,
-                                const struct span *span)
+/*
+ * Record a span as served, or report its rival. Return the rival, or NULL.
+ * @param served A tree of tsearch(3), which owns its spans. No two of them overlap.
+ */
+static const struct span *claim(struct import *import, void **served, const struct span *span)
 {
-    const struct span *rival = find_rival(served, span);
-    if (rival && rival->server != span->server)
+    struct span *copy = import_need(malloc(sizeof(*copy)));
+    *copy = *span;
+    const struct span *rival = *(struct span **)import_need(tsearch(copy, served, compare_spans));
+    if (rival == copy)
+        return NULL;
+    free(copy);
+    if (rival->server != span->server)
         report(import, span, rival);
-    if (rival)
-        return rival;
-    if (!array_grow(&served->spans, served->count, &served->room, sizeof(*served->spans)))
-        import_need(NULL);
-    served->spans[served->count++] = *span;
-    return NULL;
+    return rival;
 }
 
 /* Take from a virtual server what is served already. Return false if nothing remains. */
-static bool separate(struct import *import, struct served *served, struct lyd_node *server)
+static bool separate(struct import *import, void **served, struct lyd_node *server)
 {
     struct span own = {.server = server};
     const bool single = read_span(server, &own);
@@ -164,7 +162,7 @@ static bool separate(struct import *import, struct served *served, struct lyd_no
 
 void keepalived_separate_servers(struct import *import)
 {
-    struct served served = {0};
+    void *served = NULL;
     struct lyd_node *top, *server, *next;
     LY_LIST_FOR(import->tree, top)
     {
@@ -175,5 +173,5 @@ void keepalived_separate_servers(struct import *import)
                 lyd_free_tree(server);
         }
     }
-    free(served.spans);
+    tdestroy(served, free);
 }
