@@ -102,7 +102,10 @@ static void add_values(struct lyd_node *edit, const struct lyd_node *node,
     free(path);
 }
 
-/* Name a node, or the innermost one around it that tells no secret. */
+/*
+ * Name a node, or the innermost one around it that tells no secret.
+ * @param before What it replaces. For a created list entry: the entry under its former name.
+ */
 static void add_node(struct edits *edits, const struct lyd_node *node,
                      const struct lyd_node *before, const char *operation)
 {
@@ -118,7 +121,9 @@ static void add_node(struct edits *edits, const struct lyd_node *node,
         operation = "merge";
     char *path = lyd_path(told, LYD_PATH_STD, NULL, 0);
     struct lyd_node *edit = add_edit(edits, path, operation);
-    if (edit && strcmp(operation, "merge") != 0)
+    if (edit && before && !strcmp(operation, "create"))
+        add_values(edit, lyd_child(node), lyd_child(before), operation, &(size_t){0});
+    else if (edit && strcmp(operation, "merge") != 0)
         add_values(edit, node, before, operation, &(size_t){0});
     free(path);
 }
@@ -184,7 +189,8 @@ static void add_difference(struct edits *edits, const struct lyd_node *before,
         return;
     }
     while ((schema = lys_getnext(schema, after->schema, NULL, 0)))
-        add_children(edits, schema, before, after);
+        if (!lysc_is_key(schema))
+            add_children(edits, schema, before, after);
 }
 
 static void add_changed(struct edits *edits, const struct change *change)
@@ -193,6 +199,14 @@ static void add_changed(struct edits *edits, const struct change *change)
     add_difference(edits, given(change->before->node), given(change->after->node));
     if (edits->count == before)
         add_node(edits, change->after->node, NULL, "merge");
+}
+
+/* The deletion, directly followed by the creation, and then what else differs in the entry. */
+static void add_rename(struct edits *edits, const struct change *change)
+{
+    add_node(edits, change->before->node, NULL, "delete");
+    add_node(edits, change->after->node, change->before->node, "create");
+    add_difference(edits, change->before->node, change->after->node);
 }
 
 bool notice_add_edits(struct lyd_node *notification, const struct change_set *changes)
@@ -208,6 +222,8 @@ bool notice_add_edits(struct lyd_node *notification, const struct change_set *ch
             add_node(&edits, change->after->node, NULL, "create");
         else if (!change->after)
             add_node(&edits, change->before->node, NULL, "delete");
+        else if (strcmp(change->before->key, change->after->key) != 0)
+            add_rename(&edits, change);
         else
             add_changed(&edits, change);
     }

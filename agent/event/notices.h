@@ -33,6 +33,7 @@ enum confirmed_commit {
  * Emit netconf-config-change, which reports that a datastore has changed.
  * @param origin NULL if the agent itself made the change.
  * @param datastore "running" or "startup".
+ * @param changes A change whose two entries differ in their keys is reported as a rename.
  */
 void event_config_change(struct agent *agent, const struct origin *origin, const char *datastore,
                          const struct change_set *changes);

@@ -182,8 +182,12 @@ static void publish(struct transaction *transaction)
                             .protocol = transaction->request->protocol,
                             .session = transaction->request->session,
                             .host = transaction->request->host};
+    struct change_set joined;
+    const bool is_joined = renames_join(&transaction->changes, &joined, NULL) == DONE;
+    joined.note = transaction->changes.note;
     if (transaction->changes.count)
-        event_config_change(agent, &origin, "running", &transaction->changes);
+        event_config_change(agent, &origin, "running", is_joined ? &joined : &transaction->changes);
+    change_set_free(&joined);
 }
 
 static void transaction_free(struct transaction *transaction)

@@ -55,6 +55,7 @@ const struct command look_commands[] = {
      .summary = "Events of the last day, or since another time",
      .run = look_log,
      .help = "With NAME, only the events that name it: a virtual server, an address, a user.\n"
+             "The events of a renamed object under its former name are included.\n"
              "  -a, --all        also sessions, backends, and all changes of large commits\n"
              "  -n COUNT         only the last COUNT events, however old they are\n"
              "  -f, --follow     wait for new events and show them\n"

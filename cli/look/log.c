@@ -22,6 +22,14 @@
 /* The width of the time column. An event's text stays to the right of it. */
 #define INDENT 21
 
+/* A past event that waits for the end of the replay. It owns its members. */
+struct held {
+    char *line;
+    char *sentence;          /* The text in which names are searched, or NULL. */
+    struct lyd_node *rename; /* A copy of the event if it renames an entry, or NULL. */
+    bool chosen;
+};
+
 /* The selection of events to show. */
 struct choice {
     bool all;
@@ -30,10 +38,11 @@ struct choice {
     size_t name_count;
     size_t last; /* The number of past events to show, or SIZE_MAX for all. */
     /*
-     * The lines of past events. They are buffered until the replay ends, because only the last ones
-     * are shown.
+     * Whether past events are buffered until the replay ends. That is needed to show only the last
+     * ones, and to learn the former names of an entry.
      */
-    char **held;
+    bool holds;
+    struct held *held;
     size_t count, room;
 };
 
@@ -103,54 +112,77 @@ static bool has_word(const char *text, const char *word)
     return false;
 }
 
-static bool is_chosen(const struct choice *choice, const struct lyd_node *event)
+/*
+ * Return whether an event is left out without --all. In JSON, which is for programs, only the
+ * events about NETCONF sessions count as noise, including those about this session. The text output
+ * also leaves out events that repeat another event.
+ */
+static bool is_noise(const struct lyd_node *event)
 {
-    const char *name = LYD_NAME(event);
-    /*
-     * Leave out noise. In JSON, which is for programs, only the events about NETCONF sessions count
-     * as noise, including those about this session. The text output also leaves out events that
-     * repeat another event.
-     */
-    const bool noise = terminal.json
-                           ? !strncmp(name, "netconf-session-", strlen("netconf-session-"))
-                           : sentence_is_noise(event);
-    bool chosen = !choice->name_count && (choice->all || !noise);
-    char *sentence =
-        choice->name_count && (choice->all || !noise) ? sentence_of_event(event, true) : NULL;
-    for (size_t i = 0; i < choice->name_count; i++)
-        chosen |=
-            !strcmp(choice->names[i], name) || (sentence && has_word(sentence, choice->names[i]));
-    free(sentence);
-    return chosen;
+    return terminal.json ? !strncmp(LYD_NAME(event), "netconf-session-", strlen("netconf-session-"))
+                         : sentence_is_noise(event);
+}
+
+static void held_clear(struct held *held)
+{
+    free(held->line);
+    free(held->sentence);
+    lyd_free_all(held->rename);
 }
 
 static void take_event(struct choice *choice, const char *when, const struct lyd_node *event)
 {
-    char *line = is_chosen(choice, event) ? make_line(when, event, choice->all) : NULL;
-    if (line && choice->last != SIZE_MAX &&
+    if (!choice->all && is_noise(event))
+        return;
+    struct held one = {.line = make_line(when, event, choice->all),
+                       .sentence = choice->name_count ? sentence_of_event(event, true) : NULL,
+                       .chosen = !choice->name_count};
+    for (size_t i = 0; i < choice->name_count; i++)
+        one.chosen |= !strcmp(choice->names[i], LYD_NAME(event)) ||
+                      (one.sentence && has_word(one.sentence, choice->names[i]));
+    if (one.line && choice->holds &&
         array_grow(&choice->held, choice->count, &choice->room, sizeof(*choice->held))) {
-        choice->held[choice->count++] = line;
+        if (sentence_former_name(event, NULL))
+            lyd_dup_single(event, NULL, LYD_DUP_RECURSIVE, &one.rename);
+        choice->held[choice->count++] = one;
         return;
     }
-    if (line)
-        show_line(line);
-    free(line);
+    if (one.line && one.chosen)
+        show_line(one.line);
+    held_clear(&one);
 }
 
-/*
- * End the replay of past events: print the final `choice->last` buffered lines, and stop buffering.
+/* Go back in time, and also choose the events that mention an entry by the name that it had then.
+ */
+static void choose_former(struct choice *choice, const char *name)
+{
+    const char *former = NULL;
+    for (size_t i = choice->count; i--;) {
+        struct held *held = &choice->held[i];
+        const char *earlier = sentence_former_name(held->rename, former ? former : name);
+        held->chosen |= former && held->sentence && has_word(held->sentence, former);
+        former = earlier ? earlier : former;
+    }
+}
+
+/* End the replay of past events: print the final `choice->last` chosen lines, and stop buffering.
  */
 static void show_held(struct choice *choice)
 {
+    size_t left = 0;
+    for (size_t i = 0; i < choice->name_count; i++)
+        choose_former(choice, choice->names[i]);
+    for (size_t i = 0; i < choice->count; i++)
+        left += choice->held[i].chosen;
     for (size_t i = 0; i < choice->count; i++) {
-        if (choice->count - i <= choice->last)
-            show_line(choice->held[i]);
-        free(choice->held[i]);
+        if (choice->held[i].chosen && left-- <= choice->last)
+            show_line(choice->held[i].line);
+        held_clear(&choice->held[i]);
     }
     free(choice->held);
     choice->held = NULL;
     choice->count = choice->room = 0;
-    choice->last = SIZE_MAX;
+    choice->holds = false;
 }
 
 /*
@@ -229,6 +261,7 @@ enum status look_log(struct session *session, int argc, char **argv)
     }
     choice.names = argv + optind;
     choice.name_count = (size_t)(argc - optind);
+    choice.holds = choice.name_count || choice.last != SIZE_MAX;
     struct format name; /* Events carry a virtual server's name, not its address. */
     if (choice.name_count == 1 && strchr(*choice.names, ':') &&
         look_entry_name(session, NC_DATASTORE_RUNNING, "virtual-server", argv[optind], &name) ==

@@ -225,6 +225,27 @@ static void write_change(struct changes *changes, const struct lyd_node *change)
         write_setting(changes->out, " to ", leaf, now);
 }
 
+/*
+ * A rename is an edit that deletes an entry, followed by an edit that creates it with a changed
+ * name. Return that change if `edit` is the second of the two, and otherwise NULL.
+ */
+static const struct lyd_node *find_rename(const struct lyd_node *edit)
+{
+    return data_is(edit, "operation", "create") && data_find(edit, "change/old-value")
+               ? data_find(edit, "change")
+               : NULL;
+}
+
+const char *sentence_former_name(const struct lyd_node *event, const char *name)
+{
+    DATA_FOR(event, "edit", edit) {
+        const struct lyd_node *change = find_rename(edit);
+        if (change && (!name || data_is(change, "new-value", name)))
+            return data_text(change, "old-value");
+    }
+    return NULL;
+}
+
 static void write_commit(FILE *out, const struct lyd_node *event, bool whole)
 {
     struct changes changes = {.out = out, .most = whole ? SIZE_MAX : CHANGES_MAX};
@@ -236,6 +257,11 @@ static void write_commit(FILE *out, const struct lyd_node *event, bool whole)
     else
         template_write(out, " committed[ revision {revision}][ \"{comment}\"]", write_leaf, event);
     DATA_FOR(event, "edit", edit) {
+        const struct lyd_node *renamed = find_rename(data_next(edit));
+        if (renamed && begin_change(&changes, "renamed", data_text(edit, "target")))
+            write_setting(out, " to ", NULL, data_text(renamed, "new-value"));
+        if (renamed || find_rename(edit))
+            continue;
         DATA_FOR(edit, "change", change) {
             write_change(&changes, change);
         }

@@ -18,6 +18,13 @@
 char *sentence_of_event(const struct lyd_node *event, bool whole);
 
 /**
+ * If an event is a commit that has renamed an entry to `name`, return the former name, which
+ * belongs to the event. Otherwise return NULL.
+ * @param name NULL matches any name.
+ */
+const char *sentence_former_name(const struct lyd_node *event, const char *name);
+
+/**
  * Return whether an event is of no interest to people: it is about a session, or it repeats what
  * another event reports.
  */
