@@ -28,7 +28,7 @@ const struct command_group command_groups[] = {
 const char command_common_options[] =
     "  -H, --host [USER@]HOST    an agent elsewhere, through ssh\n"
     "      --socket FILE         the socket of an agent here\n"
-    "      --member NAME         another member of that agent's device group\n"
+    "      --member NAME         run on another member of that agent's device group\n"
     "      --private             configure or edit in a candidate of your own\n"
     "      --json                write data as JSON (RFC 7951)\n"
     "      --show-secrets        also write passwords, keys and communities\n"
@@ -72,11 +72,19 @@ enum status command_usage(const char *name, const char *format, ...)
     return STATUS_UNKNOWN;
 }
 
+static enum status refuse_option(const char *command, const char *word)
+{
+    if (!strcmp(word, "--member"))
+        return command_usage(command, "--member has to stand before the command, which then runs "
+                                      "on that member");
+    return command_usage(command, "there is no option %s", word);
+}
+
 enum status command_option(int option, char **argv)
 {
     const char *word = argv[optind - 1];
-    return command_usage(argv[0], option == ':' ? "%s needs a value" : "there is no option %s",
-                         word);
+    return option == ':' ? command_usage(argv[0], "%s needs a value", word)
+                         : refuse_option(argv[0], word);
 }
 
 const struct command *command_look_up(const char *name)
@@ -121,7 +129,7 @@ static bool check_words(const struct command *command, int argc, char **argv)
         if (!strcmp(word, "-H") || !strcmp(word, "--host") || !strcmp(word, "--socket"))
             return command_usage(argv[0], "%s has to stand before the command", word), false;
         if (*word == '-' && word[1])
-            return command_usage(argv[0], "there is no option %s", word), false;
+            return refuse_option(argv[0], word), false;
         if (i > most)
             return command_usage(argv[0], "unexpected argument '%s'", word), false;
     }
@@ -140,10 +148,11 @@ bool command_check(const struct command *command, int argc, char **argv)
 enum status command_perform(const struct command *command, struct session *session, int argc,
                             char **argv)
 {
-    struct format words[2];
+    struct format words[2], member;
     /* Look the advice up first, because a command may reorder its arguments. */
     const char *advice = guess_argument(command->name, argv[1]);
     progress_name(command->work ? command->work : "Waiting for the agent");
+    group_name_member(session, argc, argv, &member);
     const enum status status =
         !command->names_entries || look_name_entry(session, argc, argv, words)
             ? command->run(session, argc, argv)

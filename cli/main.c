@@ -9,6 +9,7 @@
 
 #include "cli/command.h"
 #include "cli/configure/complete.h"
+#include "cli/group/group.h"
 #include "cli/guesses.h"
 #include "cli/look/display.h"
 #include "cli/subsystem.h"
@@ -145,12 +146,26 @@ static void fill_descriptors(void)
         close(fd);
 }
 
+/*
+ * Return whether --member means the same after the command as before it. That is true of the
+ * commands that only look, apart from 'show': 'show config' has a --member of its own.
+ */
+static bool takes_common_member(const struct command *command)
+{
+    const struct command *one;
+    for (size_t i = 0; (one = command_at(&command_groups[0], i)); i++)
+        if (!strcmp(one->name, command->name))
+            return !command->names_entries;
+    return false;
+}
+
 static int run(int argc, char **argv)
 {
     static char *status_alone[] = {"status", NULL};
     struct options options = {0};
     struct session *session = NULL;
     struct error err = {0};
+    struct format member;
     int status = read_options(argc, argv, &options);
     if (status >= 0)
         return status;
@@ -179,6 +194,8 @@ static int run(int argc, char **argv)
             command_help(command);
         return STATUS_WELL;
     }
+    if (!options.member && takes_common_member(command))
+        options.member = group_take_member(&count, words);
     if (!command_check(command, count, words))
         return STATUS_UNKNOWN;
     if (options.with_private && !command->may_be_private) {
@@ -194,7 +211,9 @@ static int run(int argc, char **argv)
         }
         error_clear(&err);
     }
-    if (session && options.member && session_forward(session, options.member, &err) != DONE) {
+    if (session && options.member &&
+        session_forward(session, group_member_name(session, options.member, &member), &err) !=
+            DONE) {
         command_failed(&err);
         session_close(session);
         return STATUS_UNKNOWN;

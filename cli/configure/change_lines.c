@@ -101,8 +101,10 @@ enum status configure_set(struct session *session, int argc, char **argv)
         outcome = group_set_for_member(session, member, &draft.tree, &err);
     enum status status = configure_finish(session, outcome, draft.tree, &err);
     configure_warn(&doubts, status == STATUS_WELL);
-    if (status == STATUS_WELL)
+    if (status == STATUS_WELL) {
+        group_warn_of_forwarding(session, "set", member);
         group_warn_of_rows(session, draft.tree, member);
+    }
     passwords_clear(&passwords);
     lyd_free_all(draft.tree);
     return status;
@@ -179,8 +181,10 @@ enum status configure_delete(struct session *session, int argc, char **argv)
     enum status status = configure_finish(session, outcome, edit, &err);
     if (missing)
         terminal_error("'noria config --candidate' prints what there is");
-    if (status == STATUS_WELL)
+    if (status == STATUS_WELL) {
+        group_warn_of_forwarding(session, "delete", member);
         warn_of_deletion(old, draft.tree);
+    }
     lyd_free_all(old);
     lyd_free_all(draft.tree);
     lyd_free_all(edit);

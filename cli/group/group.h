@@ -45,6 +45,20 @@ const struct lyd_node *group_read(struct session *session, struct lyd_node **dat
  */
 bool group_wait_until_whole(struct session *session, bool only_key);
 
+/* by_address.c */
+
+/**
+ * Return the name of the member that has the address `word`; the name is stored in `room`. Return
+ * `word` itself if it is a member's name, if no member has it, or if the group cannot be read.
+ */
+const char *group_member_name(struct session *session, const char *word, struct format *room);
+
+/**
+ * In a command's arguments, replace a member's address by its name, which is stored in `room`.
+ * @param session May be NULL.
+ */
+void group_name_member(struct session *session, int argc, char **argv, struct format *room);
+
 /* members.c */
 
 enum status group_invite_command(struct session *session, int argc, char **argv);
@@ -90,6 +104,13 @@ enum outcome group_set_for_member(struct session *session, const char *member,
  * @param member The value of the line's --member, or NULL.
  */
 void group_warn_of_rows(struct session *session, const struct lyd_node *edit, const char *member);
+
+/**
+ * After "noria --member NAME set" or "delete", warn that the option has chosen a candidate, and has
+ * not limited the edit to that member.
+ * @param member The value of the --member that follows the command, or NULL.
+ */
+void group_warn_of_forwarding(struct session *session, const char *command, const char *member);
 
 /**
  * Describe, in one line each, the configuration entries that no remaining member will have after a

@@ -132,6 +132,19 @@ void group_warn_of_rows(struct session *session, const struct lyd_node *edit, co
     lyd_free_all(data);
 }
 
+void group_warn_of_forwarding(struct session *session, const char *command, const char *member)
+{
+    const char *there = session_member(session);
+    if (there)
+        terminal_error("the edit is in the candidate of %s: see 'noria --member %s compare'", there,
+                       there);
+    if (there && !member)
+        terminal_error(
+            "it is for all members, unless the setting is local; 'noria %s --member %s ...' "
+            "is for %s alone",
+            command, there, there);
+}
+
 /*
  * Return the path of a filter's innermost node. The caller frees it. Return NULL if out of memory.
  */

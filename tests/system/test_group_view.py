@@ -113,6 +113,26 @@ def test_group_forwards_commands_to_a_member(pair):
         wait_for(lambda: "self-test" in session.receive(), "bravo's event")
 
 
+def test_group_finds_a_member_by_its_address(pair):
+    alpha, bravo = pair
+    for address in bravo.addresses:
+        assert "bravo (this)" in alpha.do("--member", address, "group")
+    assert alpha.do("config", "--member", bravo.address) == alpha.do("config", "--member", "bravo")
+    assert "Nothing differs" in alpha.do("group", "sync", "--dry-run", "--from", bravo.address)
+    assert "bravo" in alpha.do("group", "take-back", bravo.address)
+    assert "no member 192.0.2.99" in alpha.noria("servers", "--member", "192.0.2.99").err
+    assert alpha.do("servers", "--member", bravo.address) == bravo.do("servers")
+
+
+def test_group_says_whose_candidate_a_forwarded_edit_is_in(pair):
+    alpha, _ = pair
+    for line in ("set device-group away-alarm-delay 77", "delete device-group away-alarm-delay"):
+        done = alpha.noria("--member", "bravo", *line.split())
+        assert done.status == 0 and "candidate of bravo" in done.err and "all members" in done.err
+        assert f"'noria {line.split()[0]} --member bravo ...'" in done.err
+    alpha.do("--member", "bravo", "discard")
+
+
 def test_group_member_checks_the_access_of_a_forwarded_user(pair):
     alpha, _ = pair
     hashed = on_node(alpha, "openssl", "passwd", "-6", "apple").strip()
@@ -149,7 +169,8 @@ def test_group_member_that_is_away_is_an_alarm_whose_advice_works(group_factory)
         assert "bravo is away" in alarm(alpha, "group-member-away")
         status = alpha.noria("status")
         assert status.status == 1 and "bravo away" in status.out
-        assert "bravo is away" in alpha.noria("--member", "bravo", "servers").err
+        for name in ("bravo", bravo.address):
+            assert "bravo is away" in alpha.noria("--member", name, "servers").err
     no_alarm(bravo, "group-transport-down")
     no_alarm(alpha, "group-member-away")
 
