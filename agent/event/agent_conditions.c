@@ -30,7 +30,7 @@ static const struct condition_kind kinds[] = {
     [AGENT_HOOK_FAILED] = {"hook-failed", "hook failed", .severity = ALARM_MINOR, .alarm = true,
                            .over = "The command has succeeded."},
     [AGENT_MAIL_FAILED] = {"mail-failed", "cannot send", .severity = ALARM_MINOR, .alarm = true,
-                           .advice = "Look at /noria-mail:mail and at the mail server.",
+                           .advice = "Look at 'noria show mail' and at the mail server.",
                            .over = "A message was sent."},
     [AGENT_HISTORY_NOT_KEPT] = {"noria-metrics-history:history-not-kept", "not kept",
                                 .severity = ALARM_MINOR, .alarm = true},

@@ -35,8 +35,8 @@ enum outcome history_client_open(struct agent *agent, unsigned limit_ms,
         return DONE;
     history_client_close(client);
     return fail(err, TAG_OPERATION_FAILED, NULL,
-                "No history is kept: set /metrics-history/enabled to true, and look at the alarms "
-                "and the log if it is.");
+                "No history is kept: use 'noria set metrics-history enabled true', and commit. If "
+                "it is enabled, look at the alarms and the log.");
 }
 
 /* Read until the end of a line. What follows it stays in the socket. */

@@ -49,7 +49,7 @@ static enum outcome find_metric(struct agent *agent, const char *name, struct as
     metric_sources_each(agent, match_metric, asked);
     return asked->metric ? DONE
                          : refuse(err, TAG_INVALID_VALUE, NULL,
-                                  "There is no metric \"%s\": /noria-metrics:metrics/metric lists "
+                                  "There is no metric \"%s\": 'noria show metrics/metric' lists "
                                   "them.",
                                   name);
 }

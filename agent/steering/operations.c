@@ -145,14 +145,18 @@ static enum outcome check(struct backend_call *call, const struct steering_key *
                       (unsigned)key->port);
     if (!kind && now.order.host)
         return refuse(&call->error, TAG_IN_USE, NULL,
-                      "All of the host %s drains: use resume-host for that, or force-up for this "
-                      "real server alone.",
-                      key->address);
+                      "All of the host %s drains: 'noria resume --host %s' ends that. For this "
+                      "real server alone, use 'noria call virtual-server %s real-server %s %u "
+                      "force-up'.",
+                      key->address, key->address, key->virtual_server, key->address,
+                      (unsigned)key->port);
     if (!kind && now.order.configured)
         return refuse(&call->error, TAG_IN_USE, NULL,
                       "The configuration has %s port %u in maintenance: delete its container "
-                      "maintenance instead.",
-                      key->address, (unsigned)key->port);
+                      "maintenance instead, by 'noria delete virtual-server %s real-server %s %u "
+                      "maintenance' and 'noria commit'.",
+                      key->address, (unsigned)key->port, key->virtual_server, key->address,
+                      (unsigned)key->port);
     return DONE;
 }
 

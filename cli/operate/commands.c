@@ -11,7 +11,7 @@
 #include "view/format.h"
 
 static const char drain_help[] =
-    "REAL is a real server of the virtual server SERVER: 10.0.0.1:80,\n"
+    "REAL is a real server of the virtual server SERVER: 10.0.0.1:80, 10.0.0.1 80,\n"
     "[2001:db8::1]:80, or its address alone. Without REAL, all real servers drain.\n"
     "  --host ADDRESS     in place of SERVER: all real servers with this address,\n"
     "                     also those that are configured later\n"

@@ -2,6 +2,7 @@
  * noria drain and noria resume: drain real servers, or cancel an operator's order such as a drain.
  * The target is one real server, all real servers of a virtual server, or a host.
  */
+#include <ctype.h>
 #include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -24,6 +25,10 @@
 #define OPERATIONS "urn:noria:yang:noria-operations"
 #define HOST "/noria-operations:drain-host/"
 #define HOST_ORDERS "<host-orders xmlns=\"" OPERATIONS "\"/>"
+#define ORDERS_AT                                                                                  \
+    "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server><name/>"       \
+    "<real-server><address>%s</address><port/><order xmlns=\"" OPERATIONS "\"/></real-server>"     \
+    "</virtual-server></virtual-servers>"
 #define SERVER_NAMES                                                                               \
     "<virtual-servers "                                                                            \
     "xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server><name/></virtual-server></"     \
@@ -39,6 +44,7 @@ struct target {
     struct format timeout;   /* in seconds; empty if not given */
     struct format host_text; /* The buffer that `host` points to. */
     struct format server_text;
+    struct format real_text; /* The real server as the user has named it, in one word. */
     /*
      * A description of another user's order (such as an earlier drain) that this drain replaces, or
      * "".
@@ -169,6 +175,14 @@ static enum status read_target(struct session *session, int argc, char **argv,
     target->reason = values['r'];
     target->wait = values['w'];
     int words = argc - optind;
+    const char *real = words > 1 ? argv[optind + 1] : "", *port = words > 2 ? argv[optind + 2] : "";
+    const bool has_port = isdigit((unsigned char)*port) && !strpbrk(port, ".:");
+    snprintf(target->real_text.text, sizeof(target->real_text.text),
+             !has_port           ? "%s%s"
+             : strchr(real, ':') ? "[%s]:%s"
+                                 : "%s:%s",
+             real, port);
+    words -= has_port;
     if (target->host ? words != 0 : words < 1 || words > 2)
         return command_usage(argv[0], "name a virtual server, or a host by --host");
     if (values['t'] && !quantity_seconds(values['t'], 0, &(double){0}))
@@ -193,7 +207,7 @@ static enum status read_target(struct session *session, int argc, char **argv,
     }
     target->orders = count_orders(server.server);
     enum status status =
-        words == 2 ? find_real(server.server, argv[optind + 1], target) : STATUS_WELL;
+        words == 2 ? find_real(server.server, target->real_text.text, target) : STATUS_WELL;
     if (status == STATUS_WELL && drains)
         note_replaced_of_server(session, server.server, target);
     lyd_free_all(server.data);
@@ -350,6 +364,22 @@ static enum status wait_for_all(struct session *session, const struct target *ta
     return status;
 }
 
+/* Name the drains that real servers of a host have on their own, and how to end each. */
+static void mention_single_drains(struct session *session, const char *host)
+{
+    struct lyd_node *data = NULL;
+    char filter[sizeof(ORDERS_AT) + FORMAT_SIZE];
+    snprintf(filter, sizeof(filter), ORDERS_AT, host); /* An address needs no XML escaping. */
+    session_get(session, filter, &data, NULL);
+    DATA_FOR(data, "virtual-server", server)
+        DATA_FOR(server, "real-server", real)
+            if (data_is(real, "order/kind", "drain") && !data_is(real, "order/configured", "true"))
+                terminal_error("it is drained in %s: 'noria resume %s %s %s' takes that back",
+                               data_text(server, "name"), data_text(server, "name"), host,
+                               data_text(real, "port"));
+    lyd_free_all(data);
+}
+
 static enum status order(struct session *session, int argc, char **argv, struct target *target)
 {
     struct lyd_node *reply = NULL;
@@ -380,7 +410,7 @@ enum status operate_drain(struct session *session, int argc, char **argv)
         terminal_print(PLAIN,
                        "No new clients from now on. 'noria resume %s%s%s%s' takes it back.\n",
                        target.host ? "--host " : "", target.host ? target.host : target.server,
-                       target.address ? " " : "", target.address ? argv[argc - 1] : "");
+                       target.address ? " " : "", target.real_text.text);
         fflush(stdout);
         if (target.wait)
             status = wait_for_all(session, &target);
@@ -431,6 +461,8 @@ enum status operate_resume(struct session *session, int argc, char **argv)
     enum status status = order(session, argc, argv, &target);
     if (status == STATUS_WELL)
         print_resumed(session, &target);
+    else if (status == STATUS_WARNING && target.host)
+        mention_single_drains(session, target.host);
     target_clear(&target);
     return status;
 }

@@ -1,5 +1,7 @@
 """noria drain and resume: a real server, a virtual server, a host."""
 
+import re
+
 import pytest
 
 from cli import Terminal, advice_of, follow_advice, noria
@@ -28,6 +30,39 @@ def test_cli_drains_a_real_server_and_gives_it_back(daemon, session):
         assert sum_of(session, TWO) == -1
         follow_advice(advice_of(done.out, "noria"), daemon)
         assert sum_of(session, address) == -1
+
+
+def test_cli_names_the_single_drains_of_a_host(daemon, session):
+    for words in (("web", ONE, "80"), ("mail", ONE, "465"), ("web", "2001:db8::1", "80")):
+        assert noria(daemon, "drain", *words).status == 0
+    assert sum_of(session, ONE, 465, "mail") == sum_of(session, "2001:db8::1") == 0
+    refused = noria(daemon, "resume", "--host", ONE)
+    lines = re.findall("'(noria .*)'", refused.err)
+    assert refused.status == 1 and len(lines) == 2
+    follow_advice("; ".join(lines), daemon)
+    assert sum_of(session, ONE) == sum_of(session, ONE, 465, "mail") == -1
+
+
+def test_cli_refuses_a_resume_with_advice_that_works(daemon, session):
+    def advised():
+        return re.findall("'(noria .*?)'", noria(daemon, "resume", "web", ONE).err)
+
+    follow_advice(f"noria set virtual-server web real-server {ONE} 80 maintenance order drain; "
+                  "noria commit", daemon)
+    follow_advice("; ".join(advised()), daemon)
+    wait_for(lambda: sum_of(session, ONE) == -1, "the maintenance to end")
+    assert noria(daemon, "drain", "--host", ONE).status == 0
+    whole, alone = advised()
+    follow_advice(alone, daemon)
+    assert (sum_of(session, ONE), sum_of(session, ONE, 25, "mail")) == (-1, 0)
+    follow_advice(whole, daemon)
+    assert sum_of(session, ONE, 25, "mail") == -1
+
+
+def test_cli_graph_gives_advice_that_works(daemon):
+    for words in (["-m", "nothing"], []):
+        follow_advice(advice_of(noria(daemon, "graph", *words).err, "noria"), daemon)
+    assert "+ metrics-history" in noria(daemon, "compare").out
 
 
 def test_cli_drains_a_virtual_server(daemon, session):
@@ -59,6 +94,8 @@ def test_cli_says_that_a_drain_was_taken_back(daemon):
 def test_cli_says_what_is_wrong_with_an_order(daemon, session):
     for words, status, said in (
             (["drain"], 3, "name a virtual server"),
+            (["drain", "web", ONE, TWO], 3, "name a virtual server"),
+            (["drain", "web", "--member", "bravo"], 3, "--member has to stand before"),
             (["drain", "wab"], 3, "no virtual server 'wab'"),
             (["drain", "web", "10.9.9.9"], 3, "no real server of web"),
             (["drain", "mail", ONE], 3, "name the port, too"),

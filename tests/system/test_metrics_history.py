@@ -366,7 +366,7 @@ def known(session, **more):
 
 
 def test_metrics_history_is_read_and_drawn(daemon, session, tmp_path):
-    with pytest.raises(RpcError, match="No history is kept: set /metrics-history/enabled"):
+    with pytest.raises(RpcError, match="No history is kept: use 'noria set metrics-history "):
         values(session)
     session.set(history())
     wait_for(lambda: len(known(session)) > 3, "values in the history")

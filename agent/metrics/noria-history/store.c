@@ -468,7 +468,7 @@ void store_end(struct store *store)
     else if (counts[NO_ROOM])
         snprintf(store->trouble, sizeof(store->trouble),
                  "The files have reached their limit of %llu MiB, and %zu resources have none: "
-                 "raise /metrics-history/size-limit",
+                 "raise metrics-history size-limit",
                  (unsigned long long)(store->options.size_max >> 20), counts[NO_ROOM]);
     else
         *store->trouble = '\0';
