@@ -152,8 +152,7 @@ static void take_event(struct choice *choice, const char *when, const struct lyd
     held_clear(&one);
 }
 
-/* Go back in time, and also choose the events that mention an entry by the name that it had then.
- */
+/* Go back in time, and also choose the events that mention an entry by its name of that time. */
 static void choose_former(struct choice *choice, const char *name)
 {
     const char *former = NULL;
@@ -165,8 +164,7 @@ static void choose_former(struct choice *choice, const char *name)
     }
 }
 
-/* End the replay of past events: print the final `choice->last` chosen lines, and stop buffering.
- */
+/* End the replay: print the final `choice->last` chosen lines, and stop buffering. */
 static void show_held(struct choice *choice)
 {
     size_t left = 0;
