@@ -5,6 +5,7 @@
 
 #include <ctype.h>
 #include <glob.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,11 +20,12 @@
 enum {
     DEPTH = 32,               /* of blocks, of files in files, of definitions in definitions */
     EXPANSIONS = 100000,      /* lines that definitions may come to */
+    REFERENCES = 1024,        /* that one line may come to */
     LINE_MAX_LENGTH = 1 << 16 /* of a line after its definitions are put in */
 };
 
 struct definition {
-    char *name, *value;
+    char *name, *value; /* no value: keepalived computes it, see value_of() */
     struct definition *next;
 };
 
@@ -59,7 +61,7 @@ static void define(struct reader *reader, const char *name, size_t length, const
         reader->definitions = one;
     }
     free(one->value);
-    one->value = import_need(strdup(value));
+    one->value = value ? import_need(strdup(value + strspn(value, " \t\n"))) : NULL;
 }
 
 static size_t name_length(const char *text)
@@ -70,98 +72,188 @@ static size_t name_length(const char *text)
     return isdigit((unsigned char)*text) ? 0 : length;
 }
 
+/* "$NAME", "${NAME}" or "${_RANDOM 1 9}" in a text. */
+struct reference {
+    const struct definition *definition;
+    const char *begin, *numbers, *end;
+};
+
 /*
- * The first reference in a text to something that is defined.
- * @param[out] begin, end Where it stands.
+ * Find the first reference to something that is defined, in the first line of a text. A definition
+ * of several lines counts only at the end of the line.
  */
-static const struct definition *find_reference(const struct reader *reader, const char *text,
-                                               const char **begin, const char **end)
+static bool find_reference(const struct reader *reader, const char *text, struct reference *found)
 {
-    for (const char *at = text; (at = strchr(at, '$')); at++) {
-        bool braced = at[1] == '{';
-        const char *name = at + 1 + braced;
-        size_t length = name_length(name);
-        char after = name[length];
-        if (!length || (braced ? after != '}' : after && !isspace((unsigned char)after)))
+    for (const char *at = text; *(at += strcspn(at, "$\n")) == '$'; at++) {
+        const bool braced = at[1] == '{';
+        const char *name = at + 1 + braced, *numbers = name + name_length(name), *end = numbers;
+        const struct definition *one = find_definition(reader, name, (size_t)(end - name));
+        if (one && braced && !one->value && !strcmp(one->name, "_RANDOM"))
+            end += strspn(end, " 0123456789");
+        if (!one || (braced ? *end++ != '}' : !strchr(" \t\n,)", *end)) ||
+            (one->value && strchr(one->value, '\n') && *end && *end != '\n'))
             continue;
-        const struct definition *one = find_definition(reader, name, length);
-        if (!one)
-            continue;
-        *begin = at;
-        *end = name + length + braced;
-        return one;
+        *found = (struct reference){one, at, numbers, end};
+        return true;
     }
-    return NULL;
+    return false;
+}
+
+/* keepalived's ID is that of --config-id, or the node's name. @param[out] node Holds the name. */
+static const char *find_id(const struct reader *reader, struct utsname *node)
+{
+    if (reader->import->config_id)
+        return reader->import->config_id;
+    if (uname(node))
+        return "";
+    node->nodename[strcspn(node->nodename, ".")] = '\0';
+    return node->nodename;
+}
+
+/* ${_PWD}: the folder of the file that is being read. @return To be freed. */
+static char *find_folder(struct import *import, struct place place)
+{
+    struct stat state;
+    char *file = import_text("%s", place.file);
+    char *real =
+        !stat(file, &state) && S_ISREG(state.st_mode) ? realpath(dirname(file), NULL) : NULL;
+    char *folder = real ? real : import_text("/etc/keepalived");
+    if (!real || import->other_node)
+        import_left(import, place, "_PWD: keepalived's folder is not known, so %s is used", folder);
+    free(file);
+    return folder;
+}
+
+/* ${_RANDOM [LOWEST [HIGHEST]]}. @return To be freed. */
+static char *choose_number(struct import *import, struct place place, const char *numbers)
+{
+    char *rest, *end;
+    const unsigned long lowest = strtoul(numbers, &rest, 10);
+    if (strtoul(rest, &end, 10) != lowest || end == rest)
+        import_left(import, place,
+                    "_RANDOM: keepalived draws a number at each start; the lowest, %lu, is used",
+                    lowest);
+    return import_text("%lu", lowest);
+}
+
+/* What a reference stands for. @return To be freed. */
+static char *value_of(struct reader *reader, struct place place, const struct reference *reference)
+{
+    const struct definition *one = reference->definition;
+    if (one->value)
+        return import_text("%s", one->value);
+    if (!strcmp(one->name, "_PWD"))
+        return find_folder(reader->import, place);
+    if (!strcmp(one->name, "_RANDOM"))
+        return choose_number(reader->import, place,
+                             reference->begin[1] == '{' ? reference->numbers : "");
+    struct utsname node;
+    const char *id = find_id(reader, &node);
+    if (!reader->import->config_id)
+        import_left(reader->import, place,
+                    "_INSTANCE: %s is used, which is this node's name; another one is chosen by "
+                    "--config-id",
+                    id);
+    return import_text("%s", id);
+}
+
+/* Count one more expansion. Return false, and note that once, if it is beyond a limit. */
+static bool may_expand(struct reader *reader, struct place place, bool fits)
+{
+    if (fits && ++reader->expansions <= EXPANSIONS)
+        return true;
+    if (!reader->full)
+        import_left(reader->import, place, "definitions come to too much");
+    reader->full = true;
+    return false;
+}
+
+/*
+ * Replace the references in a line, and those in their values. A value that begins with '~' ends
+ * that, because it defines what follows it.
+ * @return One line or several, to be freed; NULL if they come to too much.
+ */
+static char *expand(struct reader *reader, struct place place, const char *line)
+{
+    char *text = import_text("%s", line);
+    struct reference found;
+    bool repeats = false;
+    for (size_t from = 0, count = 0; !repeats && find_reference(reader, text + from, &found);) {
+        if (!may_expand(reader, place, ++count <= REFERENCES && strlen(text) <= LINE_MAX_LENGTH)) {
+            free(text);
+            return NULL;
+        }
+        from = (size_t)(found.begin - text);
+        char *value = value_of(reader, place, &found);
+        char *longer = import_text("%.*s%s%s", (int)from, text, value, found.end);
+        repeats = *value == '~';
+        free(value);
+        free(text);
+        text = longer;
+    }
+    return text;
 }
 
 /* Lines. */
 
 static void take_line(struct reader *reader, struct place place, const char *line, unsigned level);
 
-/*
- * "@ID rest" or "@^ID rest": whether it holds. Without --config-id the ID is the node's name.
- * @param[in,out] line The rest of the line.
- */
+/* "@ID rest" or "@^ID rest": whether it holds. @param[in,out] line The rest of the line. */
 static bool condition_holds(struct reader *reader, struct place place, const char **line)
 {
-    struct utsname node = {0};
-    const char *wanted = reader->import->config_id;
-    if (!wanted && !uname(&node)) {
-        node.nodename[strcspn(node.nodename, ".")] = '\0';
-        wanted = node.nodename;
-        if (!reader->chosen)
-            import_left(reader->import, place,
-                        "conditional lines: those for %s hold, which is this node's name; another "
-                        "one is chosen by --config-id",
-                        wanted);
-        reader->chosen = true;
-    }
+    struct utsname node;
+    const char *wanted = find_id(reader, &node);
+    if (!reader->import->config_id && !reader->chosen)
+        import_left(reader->import, place,
+                    "conditional lines: those for %s hold, which is this node's name; another "
+                    "one is chosen by --config-id",
+                    wanted);
+    reader->chosen = true;
     bool not_it = (*line)[1] == '^';
     const char *id = *line + 1 + not_it;
     size_t length = strcspn(id, " \t");
     *line = id + length + strspn(id + length, " \t");
-    bool same = wanted && strlen(wanted) == length && !strncmp(wanted, id, length);
+    bool same = strlen(wanted) == length && !strncmp(wanted, id, length);
     return same != not_it;
 }
 
-/* Put the value of a definition in place of a reference, and take the lines that this comes to. */
+/* Take the lines that a line with references comes to. A value may begin a comment. */
 static void take_expanded(struct reader *reader, struct place place, const char *line,
-                          const char *begin, const char *end, const char *value, unsigned level)
+                          unsigned level)
 {
-    if (level == DEPTH || ++reader->expansions > EXPANSIONS ||
-        strlen(line) + strlen(value) > LINE_MAX_LENGTH) {
-        if (!reader->full)
-            import_left(reader->import, place, "definitions come to too much");
-        reader->full = true;
-        return;
-    }
-    char *text = import_text("%.*s%s%s", (int)(begin - line), line, value, end), *rest = text, *one;
-    while ((one = strsep(&rest, "\n")))
+    char *text = may_expand(reader, place, level < DEPTH) ? expand(reader, place, line) : NULL;
+    for (char *rest = text, *one; (one = strsep(&rest, "\n"));) {
+        if (one == text)
+            words_decomment(one, true);
         take_line(reader, place, one, level + 1);
+    }
     free(text);
 }
 
-/* "~SEQ(...) line", "~LST(...) line". */
+/* "~SEQ(...) line", "~LST(...) line". The numbers of ~SEQ may be references. */
 static void take_repeated(struct reader *reader, struct place place, const char *line,
                           unsigned level)
 {
+    const char *end = !strncmp(line, "~SEQ", strlen("~SEQ")) ? strchrnul(line, ')') : line;
+    char *given = import_text("%.*s", (int)(end - line), line);
+    char *head = expand(reader, place, given);
+    char *text = import_text("%s%s", head ? head : given, end);
     struct repeat repeat;
-    bool fits = level < DEPTH;
-    if (!repeat_read(line, &repeat))
+    const bool understood = repeat_read(text, &repeat);
+    if (!understood)
         import_left(reader->import, place, "%.*s: not understood; write its lines out",
                     (int)strcspn(line, "( \t"), line);
-    for (size_t i = 0; i < repeat.count && fits; i++) {
+    for (size_t i = 0; understood && i < repeat.count && may_expand(reader, place, level < DEPTH);
+         i++) {
         for (size_t k = 0; k < repeat.name_count; k++)
             define(reader, repeat.names[k], strlen(repeat.names[k]),
                    repeat.values[i * repeat.name_count + k]);
-        fits = ++reader->expansions <= EXPANSIONS;
-        if (fits)
-            take_line(reader, place, repeat.rest, level + 1);
+        take_line(reader, place, repeat.rest, level + 1);
     }
-    if (!fits && !reader->full)
-        import_left(reader->import, place, "definitions come to too much");
-    reader->full = reader->full || !fits;
     repeat_clear(&repeat);
+    free(text);
+    free(head);
+    free(given);
 }
 
 /* keepalived takes no folder and no program for a configuration file. */
@@ -190,7 +282,10 @@ static void include(struct reader *reader, struct place place, const char *patte
     if (reader->import->alone || level >= DEPTH / 2 || glob(path, GLOB_BRACE, NULL, &found) ||
         !found.gl_pathc)
         import_left(reader->import, place, "include %s: %s", pattern,
-                    level >= DEPTH / 2 ? "too many files in files" : "there is no such file");
+                    level >= DEPTH / 2 ? "too many files in files"
+                    : *pattern == '"'  ? "keepalived takes the quotes as a part of the name, and "
+                                         "finds no such file"
+                                       : "there is no such file");
     for (size_t i = 0; i < found.gl_pathc; i++) {
         const char *file = found.gl_pathv[i];
         char *text =
@@ -220,31 +315,28 @@ static bool is_include(const char *line)
     return false;
 }
 
+/* The pattern is all the rest of the line. */
 static void take_include(struct reader *reader, struct place place, const char *line,
                          unsigned level)
 {
-    struct words words = {0};
-    words_plain(line, strlen(line), &words);
-    if (words.count > 1)
-        include(reader, place, words.list[1], level);
-    words_clear(&words);
+    line += strcspn(line, " \t\r\f\v");
+    include(reader, place, line + strspn(line, " \t\r\f\v"), level);
 }
 
 static void take_line(struct reader *reader, struct place place, const char *line, unsigned level)
 {
-    const char *begin, *end;
+    struct reference found;
     line += strspn(line, " \t\r\f\v");
     while (*line == '@')
         if (!condition_holds(reader, place, &line))
             return;
     size_t length = *line == '$' ? name_length(line + 1) : 0;
-    const struct definition *one = find_reference(reader, line, &begin, &end);
     if (length && line[1 + length] == '=')
         define(reader, line + 1, length, line + length + 2);
     else if (*line == '~')
         take_repeated(reader, place, line, level);
-    else if (one)
-        take_expanded(reader, place, line, begin, end, one->value, level);
+    else if (find_reference(reader, line, &found))
+        take_expanded(reader, place, line, level);
     else if (is_include(line))
         take_include(reader, place, line, level);
     else
@@ -270,7 +362,7 @@ static char *next_line(struct reader *reader, const char **text, struct place *p
         char *line = import_need(strndup(*text, length));
         *text += length + ((*text)[length] == '\n');
         place->line++;
-        more = words_decomment(line);
+        more = words_decomment(line, false);
         if (more && !joined && !is_definition(line)) {
             import_left(reader->import, *place,
                         "a '\\' at the end of a line is a part of its last word for keepalived, "
@@ -307,8 +399,9 @@ static void define_known(struct reader *reader)
 {
     define(reader, "_HASH", strlen("_HASH"), "#");
     define(reader, "_BANG", strlen("_BANG"), "!");
-    if (reader->import->config_id)
-        define(reader, "_INSTANCE", strlen("_INSTANCE"), reader->import->config_id);
+    define(reader, "_INSTANCE", strlen("_INSTANCE"), NULL);
+    define(reader, "_PWD", strlen("_PWD"), NULL);
+    define(reader, "_RANDOM", strlen("_RANDOM"), NULL);
 }
 
 struct statement *keepalived_read(struct import *import, const char *text, const char *file,

@@ -3,8 +3,8 @@
  * the block that the line opens.
  *
  * The parser handles comments, quotes, continuation lines, definitions ($NAME=...), conditional
- * lines (@ID), repeated lines (~SEQ, ~LST) and included files. It does not support random numbers,
- * and reports them.
+ * lines (@ID), repeated lines (~SEQ, ~LST) and included files. A random number becomes its
+ * lowest value, which is reported.
  */
 #ifndef NORIA_IMPORT_KEEPALIVED_READ_H
 #define NORIA_IMPORT_KEEPALIVED_READ_H

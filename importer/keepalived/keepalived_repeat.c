@@ -77,19 +77,20 @@ static bool count_up(struct repeat *repeat, const struct parts *parts, bool hexa
     char *end;
     for (size_t i = 0; i < given && given <= 3; i++) {
         numbers[i] = strtol(parts->list[i + 1], &end, 0);
-        if (end == parts->list[i + 1] || *end || labs(numbers[i]) > 1000000000)
+        if (end == parts->list[i + 1] || *end || numbers[i] > 1000000000 ||
+            numbers[i] < -1000000000)
             return false;
     }
     if (!given || given > 3 || !is_name(parts->list[0]))
         return false;
-    long last = numbers[given - 1], first = given > 1 ? numbers[0] : last > 0 ? 1 : -1;
+    long last = numbers[given - 1], first = given > 1 ? numbers[0] : last < 0 ? -1 : 1;
     long step = given > 2 ? numbers[1] : last >= first ? 1 : -1;
     if (!step || (last - first) / step > REPEAT_MAX)
         return false;
     repeat->names[repeat->name_count++] = import_text("%s", parts->list[0]);
     for (long at = first; step > 0 ? at <= last : at >= last; at += step)
         add_value(repeat, repeat->count++, import_text(hexadecimal ? "%lx" : "%ld", at));
-    return true;
+    return repeat->count;
 }
 
 /* "{A, B}" or "A": its parts. @return How many; 0 if they are too many. */
@@ -120,10 +121,15 @@ static bool go_through(struct repeat *repeat, const struct parts *parts)
         repeat->names[repeat->name_count++] = import_text("%s", words[i]);
     }
     for (size_t i = 1; i < parts->count && names; i++) {
-        if (take_group(parts->list[i], words) != names)
+        const size_t given = take_group(parts->list[i], words);
+        if (!given || given > names)
             return false;
+        for (size_t k = 0; k < given; k++)
+            if (strpbrk(words[k], " \t"))
+                return false;
         for (size_t k = 0; k < names; k++)
-            add_value(repeat, repeat->count * names + k, import_text("%s", words[k]));
+            add_value(repeat, repeat->count * names + k,
+                      import_text("%s", k < given ? words[k] : ""));
         repeat->count++;
     }
     return repeat->count;
@@ -133,11 +139,11 @@ bool repeat_read(const char *line, struct repeat *repeat)
 {
     struct parts parts = {0};
     *repeat = (struct repeat){0};
-    size_t word = strcspn(line, "(");
-    const char *end = strchr(line, ')');
-    if (!end || line[word] != '(')
+    size_t word = strcspn(line, "( \t");
+    const char *open = line + word + strspn(line + word, " \t"), *end = strchr(open, ')');
+    if (!end || *open != '(')
         return false;
-    parts.text = import_text("%.*s", (int)(end - line - (long)word - 1), line + word + 1);
+    parts.text = import_text("%.*s", (int)(end - open - 1), open + 1);
     cut(parts.text, &parts);
     repeat->rest = end + 1;
     bool understood = false;

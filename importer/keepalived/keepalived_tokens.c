@@ -26,22 +26,27 @@ void words_add(struct words *words, char *word)
     words->list[words->count] = NULL;
 }
 
-bool words_decomment(char *line)
+bool words_decomment(char *line, bool expanded)
 {
     bool quoted = false, goes_on = false;
     char *to = line;
     for (const char *from = line; *from; from++) {
-        if (*from == '\\' && !from[1]) {
+        if (*from == '\\' && !from[1] && !expanded) {
             goes_on = true;
             break;
         }
-        bool escaped = *from == '\\';
+        bool escaped = *from == '\\' && from[1];
         char next = from[escaped];
+        const bool comment = !quoted && (next == '#' || next == '!');
+        if (comment && escaped && expanded) {
+            *to++ = *++from;
+            continue;
+        }
         /*
-         * A backslash does not escape '#', because keepalived scans its unescaped copy of the line
-         * again.
+         * In a file, a backslash does not escape '#', because keepalived scans its unescaped copy
+         * of the line again.
          */
-        if (!quoted && (next == '#' || next == '!')) {
+        if (comment) {
             goes_on = from[strlen(from) - 1] == '\\';
             break;
         }

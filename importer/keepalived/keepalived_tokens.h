@@ -21,11 +21,12 @@ void words_clear(struct words *words);
 void words_add(struct words *words, char *word);
 
 /**
- * Remove a line's comment and trailing blanks. A comment begins only outside double quotes, and a
- * backslash does not escape the comment character.
+ * Remove a line's comment and trailing blanks. A comment begins only outside double quotes.
+ * @param expanded The line is the result of definitions. Only then does a backslash escape the
+ *     comment character, and a backslash at the end stays.
  * @return Whether the line ends with a continuation backslash, which is removed too.
  */
-bool words_decomment(char *line);
+bool words_decomment(char *line, bool expanded);
 
 /** Return a pointer to the first brace outside double quotes, or to the end of the text. */
 const char *words_brace(const char *text);

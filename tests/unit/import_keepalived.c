@@ -90,7 +90,24 @@ static void definitions(void **state)
                         "x{y 1;};x{y 2;};");
     assert_string_equal(read_as("$A=$B\n$B=$A\nc $A\n", NULL), "");
     assert_int_equal(lefts, 1); /* without an end */
-    assert_string_equal(read_as("a ${_HASH}b\n", NULL), "a #b;");
+    assert_string_equal(read_as("a b${_HASH}c\na \\${_HASH} \"${_BANG}\"\n", NULL), "a b;a # !;");
+    assert_string_equal(read_as("$A= \t1\nb x${A} $A,$A) \"$A\"\n", NULL), "b x1 1,1) $A;");
+    assert_string_equal(read_as("$A= \\\n x \\\n y\nb $A\nb $A c\n", NULL), "b x;y;b $A c;");
+    assert_string_equal(read_as("$N=1\n$A1=2\nb ${A${N}}\n", NULL), "b 2;");
+    assert_string_equal(read_as("$S=~SEQ(N, 2) a $N\n$N=7\n$S\n", NULL), "a 1;a 2;");
+    assert_string_equal(read_as("$A=1\n$B=${A}${A}${A}${A}\n$C=${B}${B}${B}\nd $C $C $C", NULL),
+                        "d 111111111111 111111111111 111111111111;");
+    assert_int_equal(lefts, 0);
+}
+
+static void computed_definitions(void **state)
+{
+    assert_string_equal(read_as("a ${_RANDOM 7 7} $_INSTANCE\n", "x"), "a 7 x;");
+    assert_string_equal(read_as("$_PWD=/p\na $_PWD ${_HASH 1}\n", NULL), "a /p ${_HASH 1};");
+    assert_int_equal(lefts, 0);
+    assert_string_equal(read_as("a ${_RANDOM 3 9}\na $_RANDOM 5 5\na ${_PWD}\n", NULL),
+                        "a 3;a 0 5 5;a /etc/keepalived;");
+    assert_int_equal(lefts, 3);
 }
 
 static void repeated_lines(void **state)
@@ -104,17 +121,22 @@ static void repeated_lines(void **state)
         "a 8.10.1;a 10.10.1;a 8.20.4;a 10.20.4;");
     assert_string_equal(read_as("$L= \\\nx { \\\n y ${N} \\\n}\n~LST(N, 1, 2) $L\n", NULL),
                         "x{y 1;};x{y 2;};");
+    assert_string_equal(read_as("$M=2\n~SEQ (N, $M, ${M}) ~LST({A, B}, {1}) a $N $A $B", NULL),
+                        "a 2 1;");
     assert_int_equal(lefts, 0);
     static const char *const wrong[] = {"~SEQ(N) a\n",
                                         "~SEQ(N, 1, 0, 3) a\n",
                                         "~SEQ(1, 3) a\n",
                                         "~SEQ(N, x) a\n",
+                                        "~SEQ(N, -9223372036854775808, 1) a\n",
                                         "~SEQ(N, 1, 2, 3, 4) a\n",
                                         "~SEQ(N, 3 a\n",
                                         "~SEQ a\n",
                                         "~LST(N) a\n",
                                         "~LST({}, {}) a\n",
-                                        "~LST({A, B}, {1}) a\n",
+                                        "~LST({A, B}, {1, 2, 3}) a\n",
+                                        "~LST(A, 1, 2 3) a\n",
+                                        "~SEQ(N, 3, 1, 1) a\n",
                                         "~NEW(N, 1) a\n",
                                         "~SEQ(N, 0, 999999999) a\n",
                                         "~LST(,) a\n"};
@@ -148,13 +170,10 @@ static void lines_that_go_on(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(words_quotes_and_comments),
-        cmocka_unit_test(blocks),
-        cmocka_unit_test(braces_with_a_grammar),
-        cmocka_unit_test(definitions),
-        cmocka_unit_test(repeated_lines),
-        cmocka_unit_test(conditional_lines),
-        cmocka_unit_test(lines_that_go_on),
+        cmocka_unit_test(words_quotes_and_comments), cmocka_unit_test(blocks),
+        cmocka_unit_test(braces_with_a_grammar),     cmocka_unit_test(definitions),
+        cmocka_unit_test(computed_definitions),      cmocka_unit_test(repeated_lines),
+        cmocka_unit_test(conditional_lines),         cmocka_unit_test(lines_that_go_on),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
