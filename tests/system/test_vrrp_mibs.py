@@ -62,7 +62,7 @@ vrrp_track_process sleepers {{
   quorum 1
 }}
 vrrp_track_process others {{
-  process nothing-of-this-name
+  process "nothing: of this" "a name" x
   quorum 2
   delay 1
 }}
@@ -261,7 +261,7 @@ def noria(folder):
         "<rise>3</rise><fall>2</fall></script>"
         f"<file><name>load</name><file>{folder}/load</file></file>"
         "<process><name>sleepers</name><command>norias-sleeper</command></process>"
-        "<process><name>others</name><command>nothing-of-this-name</command><quorum>2</quorum>"
+        "<process><name>others</name><command>\"nothing: of this\" \"a name\" x</command><quorum>2</quorum>"
         "<start-delay>1</start-delay><end-delay>1</end-delay></process>"
         "<static-address><address>10.9.1.77</address><prefix-length>28</prefix-length>"
         "<interface>eth1</interface><scope>link</scope><broadcast>10.9.1.79</broadcast>"

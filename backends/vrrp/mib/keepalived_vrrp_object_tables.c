@@ -7,8 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/mib/keepalived_vrrp.h"
 #include "backends/vrrp/mib/tables.h"
+#include "backends/vrrp/model/configured.h"
 
 #define COLUMNS(list) .columns = list, .column_count = sizeof(list) / sizeof(*(list))
 #define OBJECTS(table_name, number, list)                                                          \
@@ -64,23 +66,29 @@ const struct snmp_table keepalived_vrrp_bfd_table = {
     COLUMNS(sessions),
 };
 
+/* A part of a command, without its quotes. */
+static bool unquoted(const char *from, const char *end, struct snmp_value *value)
+{
+    for (value->length = 0; from < end && value->length < SNMP_TEXT_MAX; from++)
+        if (*from != '"')
+            value->text[value->length++] = *from;
+    return true;
+}
+
 /* The program is the first word of the command. */
 static bool program(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *command = leaf_value(row, "command");
 
-    if (!keepalived_vrrp_text(command, value))
-        return false;
-    value->length = strcspn(command, " ");
-    return true;
+    return command && unquoted(command, vrrp_process_arguments(command), value);
 }
 
 static bool parameters(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *command = leaf_value(row, "command");
-    const char *blank = command ? strchr(command, ' ') : NULL;
+    const char *rest = vrrp_process_arguments(command ? command : "");
 
-    return keepalived_vrrp_text(blank ? blank + 1 : "", value);
+    return unquoted(rest + (*rest == ' '), strchr(rest, '\0'), value);
 }
 
 /* none(0), exact(1), partial(2), initial(3): of no parameters, none. */
@@ -90,8 +98,16 @@ static bool match(const struct lyd_node *row, struct snmp_value *value)
     const char *command = leaf_value(row, "command");
 
     value->number = 0;
-    if (command && strchr(command, ' '))
+    if (command && *vrrp_process_arguments(command))
         value->number = !how || !strcmp(how, "exact") ? 1 : !strcmp(how, "partial") ? 2 : 3;
+    return true;
+}
+
+/* true(1), false(2): parameters imply it. */
+static bool whole_command(const struct lyd_node *row, struct snmp_value *value)
+{
+    match(row, value);
+    value->number = value->number || leaf_flag(row, "whole-command") ? 1 : 2;
     return true;
 }
 
@@ -132,7 +148,7 @@ static const struct snmp_column processes[] = {
     {9, READ_ONLY, KIND_INTEGER, "maximum", NULL, unlimited},
     {10, READ_ONLY, KIND_UNSIGNED, NULL, NULL, start_delay},
     {11, READ_ONLY, KIND_UNSIGNED, NULL, NULL, end_delay},
-    {12, READ_ONLY, KIND_TRUTH, "whole-command", NULL, keepalived_two},
+    {12, READ_ONLY, KIND_INTEGER, NULL, NULL, whole_command},
     {13, READ_ONLY, KIND_INTEGER, "running", NULL, keepalived_zero},
     {14, READ_ONLY, KIND_TRUTH, "quorum-met", NULL, keepalived_two},
 };

@@ -58,6 +58,12 @@ uint64_t vrrp_interval_ms(const struct lyd_node *instance)
     return 10 * leaf_number(instance, "advertise-interval");
 }
 
+const char *vrrp_process_arguments(const char *command)
+{
+    const char *quote = *command == '"' ? strchr(command + 1, '"') : NULL;
+    return quote ? quote + 1 : command + strcspn(command, " \"");
+}
+
 unsigned vrrp_highest_priority(const struct schema *schema, const struct snapshot *snapshot,
                                const struct lyd_node *node)
 {

@@ -27,6 +27,9 @@ uint64_t vrrp_interval_ms(const struct lyd_node *instance);
  */
 uint64_t vrrp_microseconds(const struct lyd_node *node, const char *leaf);
 
+/** Return what follows the first word in a tracked process's command. It may be empty. */
+const char *vrrp_process_arguments(const char *command);
+
 /** The members of all sync groups, sorted by name. The nodes are borrowed from the snapshot. */
 struct vrrp_members {
     const struct lyd_node **nodes; /**< The caller frees the array. */

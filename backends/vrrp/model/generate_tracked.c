@@ -5,6 +5,7 @@
 
 #include "agent/datastore/child_index.h"
 #include "agent/datastore/lookup.h"
+#include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/model/generation.h"
 
@@ -45,7 +46,7 @@ static void write_process(const struct generation *generation, const struct lyd_
     const char *command = leaf_value(node, "command"), *match = leaf_value(node, "match");
     fprintf(generation->out, "vrrp_track_process \"%s\" {\n", leaf_value(node, "name"));
     vrrp_write_line(generation, node, "command", "process %s", command);
-    if (strchr(command, ' ') || leaf_flag(node, "whole-command"))
+    if (*vrrp_process_arguments(command) || leaf_flag(node, "whole-command"))
         vrrp_write_line(generation, node, "whole-command", "full_command");
     if (strcmp(match, "exact") != 0)
         vrrp_write_line(generation, node, "match", "param_match %s", match);
