@@ -37,6 +37,20 @@ char *import_explain(const struct lysc_node *node, const char *message)
     return why;
 }
 
+char *import_instead(const char *why, const struct lysc_node *node, const struct lyd_node *kept)
+{
+    const bool sentence = *why && why[strlen(why) - 1] == '.';
+    const char *begin = sentence ? " The result" : "; the result", *end = sentence ? "." : "";
+    const bool leaf = node && node->nodetype == LYS_LEAF;
+    const struct lyd_value *fallback = leaf ? ((const struct lysc_node_leaf *)node)->dflt : NULL;
+    if (leaf && kept)
+        return import_text("%s keeps %s%s", begin, lyd_get_value(kept), end);
+    if (fallback)
+        return import_text("%s has the default, %s%s", begin,
+                           lyd_value_get_canonical(node->module->ctx, fallback), end);
+    return import_text("%s is without it%s", begin, end);
+}
+
 bool import_is_text(const char *value)
 {
     return yang_string_length(value, SIZE_MAX) == strlen(value);

@@ -176,8 +176,10 @@ static bool take_out(struct import *import, struct lyd_node *node, const char *w
         return false;
     const struct lyd_node *key = node->schema->nodetype == LYS_LIST ? lyd_child(node) : node;
     const char *value = strcmp(node->schema->name, "password") ? lyd_get_value(key) : NULL;
-    import_left(import, import_place(node), "%s%s%s: %s", node->schema->name, value ? " " : "",
-                value ? value : "", why);
+    char *instead = import_instead(why, node->schema, NULL);
+    import_left(import, import_place(node), "%s%s%s: %s%s", node->schema->name, value ? " " : "",
+                value ? value : "", why, node->schema->nodetype == LYS_LEAF ? instead : "");
+    free(instead);
     take_out_alike(node);
     if (import->tree == node)
         import->tree = node->next;

@@ -287,10 +287,12 @@ static bool set_leaf(struct import *import, struct place place, struct lyd_node 
         const struct lysc_node *schema =
             lys_find_child(parent->schema, module ? module : parent->schema->module, name, 0, 0, 0);
         char *why = import_explain(schema, ly_errmsg(import->schema->ctx));
+        char *instead = import_instead(why, schema, import_find(parent, name));
         if (secret)
             import_left(import, place, "%s: it is not a value that Noria takes here", name);
         else
-            import_left(import, place, "%s %s: %s", name, value, why);
+            import_left(import, place, "%s %s: %s%s", name, value, why, instead);
+        free(instead);
         free(why);
         ly_err_clean(import->schema->ctx, NULL);
         return false;

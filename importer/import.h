@@ -136,6 +136,13 @@ enum outcome import_finish(struct import *import, struct error *err);
  */
 char *import_explain(const struct lysc_node *node, const char *message);
 
+/**
+ * Say what the result has in place of a refused value, as a text to append to the reason `why`.
+ * @param kept The leaf with an earlier value, or NULL.
+ * @return The text, which the caller frees.
+ */
+char *import_instead(const char *why, const struct lysc_node *node, const struct lyd_node *kept);
+
 /** Return whether a value contains only characters that a YANG string allows. */
 bool import_is_text(const char *value);
 

@@ -209,6 +209,19 @@ static bool is_ipv6(const struct statement *line)
     return false;
 }
 
+/* Remove sport or dport if its value is no range. keepalived places the rule without it. */
+static void correct_ports(struct import *import, struct statement *line, const char *keyword)
+{
+    const char *ports = statement_value(line, keyword);
+    if (!ports || strchr(ports, '-'))
+        return;
+    import_left(import, line->place,
+                "%s %s: keepalived ignores what is no range, such as 80-80, so the rule holds for "
+                "all ports",
+                keyword, ports);
+    statement_remove(line, keyword, 1);
+}
+
 static void correct_rules(struct import *import, struct statement *block, unsigned next[2])
 {
     for (struct statement **at = &block->child; *at;) {
@@ -227,6 +240,8 @@ static void correct_rules(struct import *import, struct statement *block, unsign
             statement_drop(at);
             continue;
         }
+        correct_ports(import, line, "sport");
+        correct_ports(import, line, "dport");
         if (!has_preference(line)) {
             char preference[16];
             snprintf(preference, sizeof(preference), "%u", next[is_ipv6(line)]--);

@@ -297,6 +297,10 @@ static bool take_route_words(struct import *import, const struct statement *line
     return understood;
 }
 
+/* The types of routes that keepalived has, and Noria has not. */
+static const struct word other_types[] = {{"local"},     {"broadcast"}, {"brd"},      {"anycast"},
+                                          {"multicast"}, {"nat"},       {"xresolve"}, {NULL}};
+
 /* A route that is not understood to its end is left out: it would lead elsewhere. */
 static void take_route(struct import *import, const struct statement *line, struct lyd_node *parent,
                        const char *list, const char *block)
@@ -309,6 +313,13 @@ static void take_route(struct import *import, const struct statement *line, stru
             gateway = strcmp(line->words[i], "inet6") ? line->words[i + 1] : ":";
     if (at == line->count) {
         import_left(import, line->place, "%s: a route needs its destination", block);
+        return;
+    }
+    if (find_word(other_types, line->words[at])) {
+        import_left(
+            import, line->place,
+            "%s: Noria has no route of the type %s, so it is left out; a script can place it",
+            block, line->words[at]);
         return;
     }
     char *destination = prefix_of(line->words[at], gateway);

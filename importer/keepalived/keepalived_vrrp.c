@@ -59,9 +59,19 @@ static void take_state(const struct reading *reading, const struct statement *st
                 strcmp(statement->words[1], "MASTER") ? "backup" : "master");
 }
 
+/* The model has the range of version 3, whereas version 2 goes up to 255 seconds. */
 static void take_interval(const struct reading *reading, const struct statement *statement)
 {
-    keepalived_vrrp_scaled(reading, statement, "advertise-interval", 100);
+    if (strtod(statement->words[1], NULL) < 41) {
+        keepalived_vrrp_scaled(reading, statement, "advertise-interval", 100);
+        return;
+    }
+    import_number(reading->import, statement->place, reading->node, "advertise-interval", 4000);
+    import_left(
+        reading->import, statement->place,
+        "advert_int %s: Noria's longest interval, 40, is used; set that on all nodes first, "
+        "or they drop each other's advertisements and all become master",
+        statement->words[1]);
 }
 
 static void take_peers(const struct reading *reading, const struct statement *statement)

@@ -25,15 +25,42 @@ struct lyd_node *keepalived_vrrp_entry(struct import *import, const struct state
     return node;
 }
 
-/* A command of VRRP is in ASCII. keepalived takes octal numbers for other octets. */
+/* Turn '/a/b c' into /a/'b c', because a command begins with its path. */
+static void move_quote(char *command)
+{
+    const char quote = *command;
+    if (quote != '"' && quote != '\'')
+        return;
+    const char *slash = memrchr(command + 1, '/', strcspn(command + 1, " \t\"'\\"));
+    const size_t length = slash ? (size_t)(slash - command) : 0;
+    memmove(command, command + 1, length);
+    command[length] = quote;
+}
+
+/* A command of VRRP is in printable ASCII. keepalived takes octal numbers for other octets. */
 static void set_command(const struct reading *reading, const struct statement *statement,
                         const char *leaf, const char *command)
 {
-    char *text = import_need(malloc(4 * strlen(command) + 1)), *to = text;
-    *to = '\0';
-    for (const unsigned char *at = (const unsigned char *)command; *at; at++)
-        to += snprintf(to, sizeof("\\377"), *at > '~' ? "\\%03o" : "%c", *at);
-    import_leaf(reading->import, statement->place, reading->node, leaf, text);
+    char *text = import_need(calloc(4 * strlen(command) + 1, 1)), *to = text, quote = '\0';
+    for (const char *at = command; *at; at++) {
+        const bool escaped = *at == '\\' && at[1];
+        at += escaped;
+        if (!escaped && (quote ? *at == quote : *at == '"' || *at == '\''))
+            quote = quote ? '\0' : *at;
+        if (!escaped && !quote && strchr("\t\n\v\f\r", *at))
+            *to++ = ' ';
+        else if (*at < ' ' || *at > '~')
+            to += snprintf(to, sizeof("\\377"), "\\%03o", (unsigned char)*at);
+        else
+            to += snprintf(to, sizeof("\\x"), "%s%c", escaped ? "\\" : "", *at);
+    }
+    move_quote(text);
+    if (*text == '/')
+        import_leaf(reading->import, statement->place, reading->node, leaf, text);
+    else
+        import_left(reading->import, statement->place,
+                    "%s %s: Noria runs a program only by its whole path, so it is left out",
+                    statement->words[0], text);
     free(text);
 }
 
@@ -115,11 +142,35 @@ static void take_script(const struct reading *reading, const struct statement *s
     import_leaf(reading->import, statement->place, reading->node, "group", account.group);
 }
 
+/* A word with a blank or another special character gets quotes. */
 static void take_process(const struct reading *reading, const struct statement *statement)
 {
-    char *command = statement_rest(statement, 1);
+    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+                                "0123456789_./@%+=:,-";
+    char *command = import_text("%s", "");
+    for (size_t i = 1; i < statement->count; i++) {
+        const char *word = statement->words[i];
+        const char *quote = !*word || word[strspn(word, plain)] ? "\"" : "";
+        char *longer = import_text("%s%s%s%s%s", command, i > 1 ? " " : "", quote, word, quote);
+        free(command);
+        command = longer;
+    }
     import_leaf(reading->import, statement->place, reading->node, "command", command);
     free(command);
+}
+
+/* 'param_match' alone means exact, which Noria applies only to a command with arguments. */
+static void take_match(const struct reading *reading, const struct statement *statement)
+{
+    const struct statement *process = statement_find(reading->block, "process", NULL);
+    const char *how = statement_argument(statement);
+    import_leaf(reading->import, statement->place, reading->node, "match", how ? how : "exact");
+    if (how || !process || process->count > 2)
+        return;
+    import_leaf(reading->import, statement->place, reading->node, "whole-command", "true");
+    import_left(reading->import, statement->place,
+                "param_match: keepalived counts only processes without arguments; Noria counts "
+                "those with arguments, too");
 }
 
 /* Both delays at once. */
@@ -176,7 +227,7 @@ static const struct keyword process_keywords[] = {
     {"delay", .take = take_delay},
     {"fork_delay", "start-delay"},
     {"terminate_delay", "end-delay"},
-    {"param_match", "match"},
+    {"param_match", .take = take_match},
     {"weight", .why = ""},
     {"full_command", "whole-command", "true"},
     {NULL},
