@@ -96,8 +96,9 @@ def test_the_cluster_is_shown_by_the_command_line(watcher):
     wait_for(lambda: row("web")[1:2] == ["started"], "the resource")
     assert row("node-1")[1:4] == ["(this", "one)", "online"] and row("node-2")[1] == "online"
     assert row("web")[2].startswith("node-")
-    shown = noria(watcher)
-    assert "Cluster lab (pacemaker): quorate" in shown.lines and "node-2" in shown.out
+    wait_for(lambda: "Cluster lab (pacemaker): quorate" in noria(watcher).lines,
+             "the cluster to settle")
+    assert "node-2" in noria(watcher).out
 
 
 def test_changes_of_the_cluster_are_told(cluster, watcher):
