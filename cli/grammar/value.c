@@ -327,6 +327,24 @@ static void write_rule(FILE *out, const struct lysc_node *node, const char *word
     free(may_be);
 }
 
+/* Name the setting that takes a value which users often give to another one. */
+static void write_other_setting(FILE *out, const struct lysc_node *node, const char *word)
+{
+    static const struct {
+        const char *leaf, *signs, *advice;
+    } others[] = {
+        {"port", ",-", "Further ports are written as in 'port 21 extra-port 30000-30100'."},
+        {"source-nat", ".:", "An address is written as 'source-nat-address ADDRESS'."},
+        {"source-nat-address", "-", "A range ends with 'source-nat-last-address ADDRESS'."},
+    };
+    const struct lysc_node *parent = lysc_data_parent(node);
+    if (!parent || strcmp(parent->name, "virtual-server") != 0 || !*word)
+        return;
+    for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
+        if (!strcmp(node->name, others[i].leaf) && strpbrk(word + 1, others[i].signs))
+            fprintf(out, " %s", others[i].advice);
+}
+
 static enum outcome refuse_value(const struct lysc_node *node, const char *word, struct error *err)
 {
     struct ly_ctx *ctx = (struct ly_ctx *)node->module->ctx;
@@ -339,6 +357,7 @@ static enum outcome refuse_value(const struct lysc_node *node, const char *word,
     lyd_value_validate(ctx, node, word, strlen(word), NULL, NULL, NULL);
     const struct ly_err_item *item = ly_err_first(ctx);
     write_rule(out, node, word, item && item->msg ? item->msg : "");
+    write_other_setting(out, node, word);
     ly_err_clean(ctx, NULL);
     enum outcome outcome;
     if (fclose(out))

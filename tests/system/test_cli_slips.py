@@ -1,5 +1,7 @@
 """Slips in lines of configuration: the command does what was meant, or shows the right line."""
 
+import re
+
 import pytest
 
 from cli import noria
@@ -94,3 +96,12 @@ def test_cli_warns_of_a_port_that_became_part_of_an_ipv6_address(daemon):
     do(daemon, "set virtual-server web real-server 2001:db8::9:81")
     taken = noria(daemon, *"set virtual-server web real-server 2001:db8:1::9:80".split())
     assert taken.status == 0 and "'[2001:db8:1::9]:80'" in taken.err
+
+
+def test_cli_names_the_setting_for_ports_and_addresses_of_source_nat(daemon):
+    for slip, setting in [("port 80,443", "extra-port"), ("port 80-90", "extra-port"),
+                          ("source-nat 192.0.2.9", "source-nat-address"),
+                          ("source-nat-address 192.0.2.9-192.0.2.11", "source-nat-last-address")]:
+        said = " ".join(noria(daemon, *f"set virtual-server web {slip}".split()).err.split())
+        advice = re.search(rf"'([^']*{setting} [^']*)'\.$", said)[1]
+        do(daemon, f"set virtual-server web {advice.replace('ADDRESS', '192.0.2.11')}")
