@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/schema/libyang_fields.h"
 #include "base/yang_string.h"
 #include "importer/import.h"
 
@@ -42,12 +43,11 @@ char *import_instead(const char *why, const struct lysc_node *node, const struct
     const bool sentence = *why && why[strlen(why) - 1] == '.';
     const char *begin = sentence ? " The result" : "; the result", *end = sentence ? "." : "";
     const bool leaf = node && node->nodetype == LYS_LEAF;
-    const struct lyd_value *fallback = leaf ? ((const struct lysc_node_leaf *)node)->dflt : NULL;
+    const char *fallback = leaf ? libyang_default(node, 0) : NULL;
     if (leaf && kept)
         return import_text("%s keeps %s%s", begin, lyd_get_value(kept), end);
     if (fallback)
-        return import_text("%s has the default, %s%s", begin,
-                           lyd_value_get_canonical(node->module->ctx, fallback), end);
+        return import_text("%s has the default, %s%s", begin, fallback, end);
     return import_text("%s is without it%s", begin, end);
 }
 
