@@ -300,7 +300,7 @@ static void take_udp(struct import *import, const struct source *source, struct 
                                             {"max_reply_length", "max-reply-length"}};
     struct lyd_node *udp = import_container(import, source->check->place, node, "udp");
     take_keywords(import, source->check, node, keywords);
-    if (statement_find(source->check->child, "require_reply", NULL))
+    if (statement_argument(statement_find(source->check->child, "require_reply", NULL)))
         import_leaf(import, source->check->place, udp, "max-reply-length", "255");
     for (size_t i = 0; i < 4; i++) {
         const struct statement *one = statement_find(source->check->child, leaves[i][0], NULL);
@@ -450,7 +450,10 @@ static void take_file(struct import *import, const struct source *source, struct
 
 static const struct statement *time_of(const struct source *source, const char *keyword)
 {
-    const struct statement *found = statement_find(source->check->child, keyword, NULL);
+    const struct statement *found =
+        source->part ? statement_find(source->part->child, keyword, NULL) : NULL;
+    if (!found)
+        found = statement_find(source->check->child, keyword, NULL);
     if (!found)
         found = statement_find(source->real->child, keyword, NULL);
     return statement_argument(found) ? found : NULL;
@@ -497,8 +500,9 @@ static void set_times(struct import *import, const struct source *source, const 
         return;
     }
     const struct statement *own = statement_find(source->check->child, "misc_timeout", NULL);
+    own = own ? own : statement_find(source->server->child, "delay_loop", NULL);
     import_leaf(import, own ? own->place : source->check->place, node, "timeout",
-                statement_argument(own) ? statement_argument(own) : delay);
+                statement_argument(own) ? statement_argument(own) : "60");
 }
 
 /* Names are those of the types, with a number from the second one on. */

@@ -544,6 +544,8 @@ static void correct_fifos(struct import *import, struct statement **first)
 void keepalived_correct(struct import *import, struct statement **all)
 {
     correct_values(import, all);
+    statement_drop_repeated(import, all, "vrrp_instance");
+    statement_drop_repeated(import, all, "vrrp_sync_group");
     struct statement *settings = merge_settings(all);
     correct_settings(settings);
     if (!import->other_node && !import->alone)

@@ -84,6 +84,13 @@ void statement_drop(struct statement **at);
 void statement_drop_all(struct statement **first, const char *keyword);
 
 /**
+ * Remove each statement whose words repeat those of an earlier one in a list.
+ * @param keyword Remove only the named blocks of this kind, and report them. NULL removes any
+ *     statement, without a report.
+ */
+void statement_drop_repeated(struct import *import, struct statement **first, const char *keyword);
+
+/**
  * Append a statement with a keyword and a value to a list, and return it. The value may be NULL.
  */
 struct statement *statement_add(struct statement **first, struct place place, const char *keyword,

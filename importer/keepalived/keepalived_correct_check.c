@@ -51,6 +51,18 @@ static void correct_path(struct import *import, struct statement *url)
     free(encoded);
 }
 
+/* Report a regex that depends on what comes before the body. */
+static void note_regex(struct import *import, const struct statement *url)
+{
+    const struct statement *regex = statement_find(url->child, "regex", NULL);
+    const char *text = statement_argument(regex);
+    if (text && (strstr(text, "HTTP/") || strstr(text, "200 OK") || strstr(text, "Content-") ||
+                 strstr("200 OK", text)))
+        import_left(import, regex->place,
+                    "regex: keepalived also searches the status line and the headers, but Noria "
+                    "only the body; if the text is not there, delete regex and use status-code");
+}
+
 /* Correct an HTTP_GET or SSL_GET check. Return whether it has any URL to request. */
 static bool correct_web(struct import *import, struct statement *check)
 {
@@ -64,6 +76,7 @@ static bool correct_web(struct import *import, struct statement *check)
         } else if (statement_argument(statement_find(now->child, "path", NULL))) {
             correct_path(import, now);
             correct_digest(import, check, now);
+            note_regex(import, now);
             any = true;
             at = &now->next;
         } else {
@@ -79,12 +92,52 @@ static bool correct_web(struct import *import, struct statement *check)
     return any;
 }
 
+/*
+ * The connection settings of an SMTP_CHECK do not apply to its 'host' blocks. keepalived checks a
+ * further host with them.
+ */
+static void correct_hosts(struct statement *check)
+{
+    struct statement *own = NULL;
+    if (!statement_find(check->child, "host", NULL))
+        return;
+    for (struct statement **at = &check->child; *at;) {
+        const char *keyword = (*at)->words[0];
+        if (strstr(keyword, "connect_") || strstr(keyword, "bind") || !strcmp(keyword, "fwmark")) {
+            statement_add(&own, (*at)->place, keyword, statement_argument(*at));
+            statement_drop(at);
+        } else {
+            at = &(*at)->next;
+        }
+    }
+    if (own)
+        statement_add(&check->child, check->place, "host", NULL)->child = own;
+}
+
+static void correct_lengths(struct import *import, struct statement *check)
+{
+    static const char *const limits[] = {"min_reply_length", "max_reply_length"};
+    if (statement_argument(statement_find(check->child, "require_reply", NULL)))
+        return;
+    for (size_t i = 0; i < sizeof(limits) / sizeof(*limits); i++) {
+        const struct statement *limit = statement_find(check->child, limits[i], NULL);
+        if (limit)
+            import_left(import, limit->place,
+                        "%s: keepalived ignores it unless require_reply has a value", limits[i]);
+        statement_drop_all(&check->child, limits[i]);
+    }
+}
+
 /* Correct one health check. Return whether keepalived runs it. */
 static bool correct_check(struct import *import, struct statement *check)
 {
     const char *keyword = check->words[0];
     if (!strcmp(keyword, "HTTP_GET") || !strcmp(keyword, "SSL_GET"))
         return correct_web(import, check);
+    if (!strcmp(keyword, "SMTP_CHECK"))
+        correct_hosts(check);
+    if (!strcmp(keyword, "UDP_CHECK"))
+        correct_lengths(import, check);
     if (strcmp(keyword, "MISC_CHECK") != 0)
         return true;
     const struct statement *path = statement_find(check->child, "misc_path", NULL);

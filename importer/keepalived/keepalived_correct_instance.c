@@ -104,6 +104,8 @@ static void correct_families(struct instance *instance)
     }
     if (!family.ipv6)
         drop(instance, "native_ipv6", "the instance has IPv4 addresses");
+    else
+        statement_add(&instance->statement->child, instance->statement->place, "native_ipv6", NULL);
     instance->ipv6 = family.ipv6;
 }
 

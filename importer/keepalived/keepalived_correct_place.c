@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/hash_table.h"
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
@@ -149,6 +148,20 @@ static bool mixes_families(const struct statement *line)
     return ipv4 && ipv6;
 }
 
+/*
+ * Remove 'prepend', which is the default, and 'add'. keepalived takes a route with a type as if it
+ * had 'add'. Noria's file names every type but 'unicast'.
+ */
+static void correct_insertion(struct import *import, struct statement *line, const char *block)
+{
+    statement_remove(line, "prepend", 0);
+    if (statement_remove(line, "add", 0) || statement_index(line, "unicast") < line->count)
+        import_left(import, line->place,
+                    "%s: with add or unicast, keepalived gives way to an existing route with the "
+                    "same destination and metric; Noria puts its route in front of that one",
+                    block);
+}
+
 static void correct_routing(struct import *import, struct statement *block)
 {
     for (struct statement **at = &block->child; *at;) {
@@ -163,6 +176,8 @@ static void correct_routing(struct import *import, struct statement *block)
             statement_remove(line, "protocol", 1))
             import_left(import, line->place, "%s: keepalived ignores protocol without no_track",
                         block->words[0]);
+        if (strstr(block->words[0], "routes"))
+            correct_insertion(import, line, block->words[0]);
         /* Drop "inet" or "inet6" after "via": the gateway's address shows the family. */
         for (size_t i = 0; i + 2 < line->count; i++)
             if (!strcmp(line->words[i], "via") && !strncmp(line->words[i + 1], "inet", 4))
@@ -256,45 +271,6 @@ static void correct_rules(struct import *import, struct statement *block, unsign
 
 /* Applying the corrections to whole blocks. */
 
-/* An element of the hash table of a block's lines. */
-struct seen_line {
-    struct hash_link link;
-    const struct statement *line;
-};
-
-static bool is_same_line(const void *seen, const void *line)
-{
-    const struct statement *a = ((const struct seen_line *)seen)->line, *b = line;
-    bool same = a->count == b->count;
-    for (size_t i = 0; same && i < a->count; i++)
-        same = !strcmp(a->words[i], b->words[i]);
-    return same;
-}
-
-/* Drop each line that repeats an earlier one. The kernel keeps such an address once. */
-static void drop_repeated(struct statement *block)
-{
-    struct hash_table table = {0};
-    size_t count = 0;
-    for (const struct statement *line = block->child; line; line = line->next)
-        count++;
-    struct seen_line *seen = import_need(calloc(count + 1, sizeof(*seen))), *unused = seen;
-    for (struct statement **at = &block->child; *at;) {
-        uint64_t hash = 0;
-        for (size_t i = 0; i < (*at)->count; i++)
-            hash = hash_text(hash, (*at)->words[i]);
-        if (hash_table_find(&table, hash, is_same_line, *at)) {
-            statement_drop(at);
-            continue;
-        }
-        unused->line = *at;
-        hash_table_add(&table, &unused++->link, hash);
-        at = &(*at)->next;
-    }
-    hash_table_clear(&table);
-    free(seen);
-}
-
 static void correct_block(struct import *import, struct statement *block, unsigned next[2])
 {
     static const char *const addresses[] = {"static_ipaddress", "virtual_ipaddress",
@@ -305,7 +281,7 @@ static void correct_block(struct import *import, struct statement *block, unsign
     const char *keyword = block->words[0];
     /* In virtual_ipaddress, a repeated line counts: advertisements carry the address twice. */
     if (!strcmp(keyword, "static_ipaddress") || !strcmp(keyword, "virtual_ipaddress_excluded"))
-        drop_repeated(block);
+        statement_drop_repeated(import, &block->child, NULL);
     const bool rules = !strcmp(keyword, "static_rules") || !strcmp(keyword, "virtual_rules");
     if (rules || !strcmp(keyword, "static_routes") || !strcmp(keyword, "virtual_routes"))
         correct_routing(import, block);

@@ -177,7 +177,58 @@ static void correct_targets(struct server *server)
     }
 }
 
+/* Keep only the last sorry_server, and the options below it. */
+static void correct_sorry(const struct server *server)
+{
+    const struct statement *last = statement_find(server->statement->child, "sorry_server", NULL);
+    for (struct statement **at = &server->statement->child; last && *at != last;) {
+        const char *keyword = (*at)->words[0];
+        if (strncmp(keyword, "sorry_server", strlen("sorry_server")) != 0) {
+            at = &(*at)->next;
+            continue;
+        }
+        import_left(server->import, (*at)->place,
+                    "%s: keepalived ignores it, as only the last sorry_server counts, with the "
+                    "options below it",
+                    keyword);
+        statement_drop(at);
+    }
+}
+
+/* If a virtual server has several forwarding methods, give each server the one above it. */
+static void assign_methods(struct statement *block)
+{
+    const struct statement *last = statement_find(block->child, "lvs_method", "lb_kind");
+    const struct statement *above = NULL;
+    for (struct statement *one = block->child; last && one != last; one = one->next) {
+        const bool real = !strcmp(one->words[0], "real_server");
+        if (!strcmp(one->words[0], "lvs_method") || !strcmp(one->words[0], "lb_kind"))
+            above = one;
+        if (!above || (!real && strcmp(one->words[0], "sorry_server") != 0))
+            continue;
+        struct statement **own = real ? &one->child : &block->child;
+        const char *keyword = real ? "lvs_method" : "sorry_server_lvs_method";
+        if (statement_find(*own, keyword, NULL))
+            continue;
+        struct statement *copy = statement_add(own, above->place, keyword, NULL);
+        for (size_t i = 1; i < above->count; i++)
+            statement_set(copy, i, above->words[i]);
+    }
+}
+
 /* Correcting the ports of real servers and sorry servers. */
+
+static void add_port(struct statement *block, const char *port)
+{
+    bool hosts = false;
+    for (struct statement *one = block->child; one; one = one->next)
+        if (!strcmp(one->words[0], "host")) {
+            add_port(one, port);
+            hosts = true;
+        }
+    if (!hosts && !statement_find(block->child, "connect_port", NULL))
+        statement_add(&block->child, block->place, "connect_port", port);
+}
 
 /*
  * Set connect_port explicitly in a real server's health checks. The checks then still use the port
@@ -189,9 +240,8 @@ static void keep_port_of_checks(struct statement *real, const char *port)
                                         "SMTP_CHECK", "DNS_CHECK", "UDP_CHECK"};
     for (struct statement *check = real->child; check; check = check->next)
         for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
-            if (!strcmp(check->words[0], kinds[i]) &&
-                !statement_find(check->child, "connect_port", NULL))
-                statement_add(&check->child, check->place, "connect_port", port);
+            if (!strcmp(check->words[0], kinds[i]))
+                add_port(check, port);
 }
 
 /*
@@ -477,10 +527,13 @@ static bool correct_server(struct server *server)
                     "virtual_server: it has no real server, so that keepalived ignores it");
         return false;
     }
+    statement_drop_repeated(server->import, &statement->child, "real_server");
+    correct_sorry(server);
+    assign_methods(statement);
     correct_settings(server);
+    correct_checks(server->import, statement);
     correct_ports(server);
     correct_marked_group(server);
-    correct_checks(server->import, statement);
     return true;
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash_table.h"
 #include "importer/keepalived/keepalived_correct.h"
 
 void statement_drop(struct statement **at)
@@ -21,6 +22,52 @@ void statement_drop_all(struct statement **first, const char *keyword)
             statement_drop(first);
         else
             first = &(*first)->next;
+}
+
+/* An element of the hash table of a block's lines. */
+struct seen_line {
+    struct hash_link link;
+    const struct statement *line;
+};
+
+static bool is_same_line(const void *seen, const void *line)
+{
+    const struct statement *a = ((const struct seen_line *)seen)->line, *b = line;
+    bool same = a->count == b->count;
+    for (size_t i = 0; same && i < a->count; i++)
+        same = !strcmp(a->words[i], b->words[i]);
+    return same;
+}
+
+void statement_drop_repeated(struct import *import, struct statement **first, const char *keyword)
+{
+    struct hash_table table = {0};
+    size_t count = 0;
+    for (const struct statement *line = *first; line; line = line->next)
+        count++;
+    struct seen_line *seen = import_need(calloc(count + 1, sizeof(*seen))), *unused = seen;
+    for (struct statement **at = first; *at;) {
+        if (keyword && strcmp((*at)->words[0], keyword) != 0) {
+            at = &(*at)->next;
+            continue;
+        }
+        uint64_t hash = 0;
+        for (size_t i = 0; i < (*at)->count; i++)
+            hash = hash_text(hash, (*at)->words[i]);
+        if (hash_table_find(&table, hash, is_same_line, *at)) {
+            if (keyword)
+                import_left(import, (*at)->place,
+                            "%s %s: it is defined above already; keepalived keeps the first one",
+                            keyword, (*at)->words[1]);
+            statement_drop(at);
+            continue;
+        }
+        unused->line = *at;
+        hash_table_add(&table, &unused++->link, hash);
+        at = &(*at)->next;
+    }
+    hash_table_clear(&table);
+    free(seen);
 }
 
 struct statement *statement_add(struct statement **first, struct place place, const char *keyword,

@@ -96,9 +96,9 @@ static void take_vmac(const struct reading *reading, const struct statement *sta
     struct lyd_node *mac =
         import_container(reading->import, statement->place, reading->node, "virtual-mac");
     for (size_t i = 1; i < statement->count; i++) {
-        bool address = strchr(statement->words[i], ':') != NULL;
-        import_leaf(reading->import, statement->place, mac, address ? "address" : "interface",
-                    statement->words[i]);
+        const char *leaf = strchr(statement->words[i], ':') ? "address" : "interface";
+        if (!import_find(mac, leaf)) /* keepalived keeps the first one */
+            import_leaf(reading->import, statement->place, mac, leaf, statement->words[i]);
     }
 }
 
@@ -267,13 +267,6 @@ static const char *version_of(const struct statement *globals, const struct stat
     return ipv6 || !strcmp(version, "3") ? "vrrp-v3" : "vrrp-v2";
 }
 
-static bool has_ipv6(const struct statement *instance)
-{
-    const struct statement *block = statement_find(instance->child, "virtual_ipaddress", NULL);
-    return statement_find(instance->child, "native_ipv6", NULL) ||
-           (block && block->child && strchr(block->child->words[0], ':'));
-}
-
 /* keepalived runs instances with one VRID that do not hear each other. */
 static void choose_id_space(struct import *import, struct lyd_node *instance)
 {
@@ -300,7 +293,7 @@ static void take_instance(struct import *import, const struct statement *all,
     if (!node)
         return;
     struct reading reading = {.import = import, .all = all, .node = node};
-    bool ipv6 = has_ipv6(statement);
+    bool ipv6 = statement_find(statement->child, "native_ipv6", NULL); /* by correct_families() */
     import_leaf(import, statement->place, node, "version", version_of(globals, statement, ipv6));
     if (ipv6)
         import_leaf(import, statement->place, node, "address-family", "ipv6");
