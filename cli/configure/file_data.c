@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agent/schema/secret_keys.h"
 #include "cli/grammar/pairs.h"
 #include "cli/grammar/place.h"
 #include "cli/grammar/value.h"
@@ -190,6 +191,7 @@ static enum outcome check_tree(const struct file_data *file, const struct lyd_no
     while (shown && !shown->schema) /* The path of an unmatched entry has no keys. */
         shown = lyd_parent(shown);
     search.reason.path = shown ? lyd_path(shown, LYD_PATH_STD, NULL, 0) : NULL;
+    secret_keys_remove(search.reason.path);
     unsigned line =
         search.reason.tag == TAG_UNKNOWN_ELEMENT ? line_of_only(file->text, LYD_NAME(node)) : 0;
     if (!line && !node->schema)
