@@ -8,6 +8,7 @@
 #include "agent/datastore/edit_order.h"
 #include "agent/datastore/plain.h"
 #include "agent/event/notices.h"
+#include "agent/transaction/renames.h"
 
 /* Leaves whose values an edit tells at most, and the bytes of a value that is told. */
 #define VALUES_MAX 10
@@ -18,6 +19,7 @@ struct edits {
     struct lyd_node *notification;
     size_t count;
     const struct lysc_node *last_top; /* the last container that was named as a whole */
+    enum { TAKES_ALL, TAKES_DELETIONS, TAKES_OTHERS } takes; /* which edits add_node() adds */
     bool failed;
 };
 
@@ -109,6 +111,8 @@ static void add_values(struct lyd_node *edit, const struct lyd_node *node,
 static void add_node(struct edits *edits, const struct lyd_node *node,
                      const struct lyd_node *before, const char *operation)
 {
+    if (edits->takes == (strcmp(operation, "delete") ? TAKES_DELETIONS : TAKES_OTHERS))
+        return;
     if (edits->count >= NOTICE_EDITS_MAX) {
         add_top(edits, top_of(node->schema));
         return;
@@ -201,12 +205,20 @@ static void add_changed(struct edits *edits, const struct change *change)
         add_node(edits, change->after->node, NULL, "merge");
 }
 
-/* The deletion, directly followed by the creation, and then what else differs in the entry. */
+/*
+ * A rename is a deletion, directly followed by a creation. What else the entry has lost comes
+ * before them, since its path has the former name. The entry's other changes come after them.
+ */
 static void add_rename(struct edits *edits, const struct change *change)
 {
-    add_node(edits, change->before->node, NULL, "delete");
-    add_node(edits, change->after->node, change->before->node, "create");
-    add_difference(edits, change->before->node, change->after->node);
+    const struct lyd_node *before = change->before->node, *after = change->after->node;
+    edits->takes = TAKES_DELETIONS;
+    add_difference(edits, before, after);
+    add_node(edits, before, NULL, "delete");
+    edits->takes = TAKES_OTHERS;
+    add_node(edits, after, before, "create");
+    add_difference(edits, before, after);
+    edits->takes = TAKES_ALL;
 }
 
 bool notice_add_edits(struct lyd_node *notification, const struct change_set *changes)
@@ -222,7 +234,7 @@ bool notice_add_edits(struct lyd_node *notification, const struct change_set *ch
             add_node(&edits, change->after->node, NULL, "create");
         else if (!change->after)
             add_node(&edits, change->before->node, NULL, "delete");
-        else if (strcmp(change->before->key, change->after->key) != 0)
+        else if (change_is_rename(change))
             add_rename(&edits, change);
         else
             add_changed(&edits, change);

@@ -149,13 +149,15 @@ def test_compare_shows_a_rename_and_what_else_has_changed(daemon):
 
 def test_log_tells_a_rename_and_follows_the_former_names(daemon):
     configure(daemon, f"drain {OLD} {ONE} --reason disk", f"rename {OLD} web",
-              "set virtual-server web scheduler sh", "commit", "rename web shop", "commit",
+              "set virtual-server web scheduler sh", "commit", "rename web shop",
+              f"delete virtual-server shop real-server {TWO}:80", "commit",
               "set virtual-server web address 192.0.2.81:80", "commit")
     shown = do(daemon, "log shop")
     assert f"added virtual-server {OLD}" in shown and "disk" in shown
     assert re.search(f": renamed virtual-server {OLD} to web; changed virtual-server web scheduler "
                      r"from \w+ to sh\.$", shown, re.M)
-    assert ": renamed virtual-server web to shop.\n" in shown
+    assert re.search(f": deleted virtual-server web real-server {TWO} 80[^;]*; "
+                     r"renamed virtual-server web to shop\.$", shown, re.M)
     assert "added virtual-server web" not in shown, "that is another virtual server"
     assert do(daemon, "log -n 2 shop").splitlines() == shown.splitlines()[-2:]
     assert len(do(daemon, "log dns").splitlines()) == 1
