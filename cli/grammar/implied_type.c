@@ -25,6 +25,15 @@ static const struct lysc_node *named_type(const struct lyd_node *entry)
     return place_named_case(&place, lyd_get_value(lyd_child(entry)));
 }
 
+/* Return whether an entry has a child with an operation of NETCONF, such as "remove". */
+static bool has_operation(const struct lyd_node *entry)
+{
+    const struct lyd_node *child = lyd_child(entry);
+    while (child && child->schema && !child->meta)
+        child = child->next;
+    return child;
+}
+
 enum outcome implied_type_entries(const struct lyd_node *edit, struct ly_set *entries,
                                   struct error *err)
 {
@@ -33,7 +42,7 @@ enum outcome implied_type_entries(const struct lyd_node *edit, struct ly_set *en
             continue;
         const struct lyd_node *type = type_of(node);
         if (node->schema->nodetype == LYS_LIST && (!type || type->priv == &implied) &&
-            named_type(node) && ly_set_add(entries, (void *)node, 1, NULL))
+            named_type(node) && !has_operation(node) && ly_set_add(entries, (void *)node, 1, NULL))
             return fail_memory(err);
         if (implied_type_entries(lyd_child(node), entries, err) != DONE)
             return FAILED;

@@ -39,7 +39,11 @@ static bool refuse_outer_name(const struct place *place, const char *word, struc
         left = place_is_type(above.in) ? left : above.in;
         above.in = lysc_data_parent(above.in);
     } while (!respell_knows(above, word));
-    if (near)
+    if (!strcmp(left->name, word))
+        refuse(err, TAG_UNKNOWN_ELEMENT, NULL,
+               "'%s' is not known in '%s': give a further '%s' in a line of its own.", word,
+               place_called(place), word);
+    else if (near)
         refuse(err, TAG_UNKNOWN_ELEMENT, NULL,
                "'%s' is not known in '%s'; did you mean '%s'? For the '%s' of '%s', put it in "
                "front of '%s', or in a line of its own.",
