@@ -13,7 +13,7 @@
 /* The first row whose sign matches is used. */
 static const struct foreign_file foreign_files[] = {
     {START "noria backup [0-9]", "a backup of Noria", "use 'noria restore FILE'", NULL},
-    {"^[ \t]*(sudo +)?noria +(set|delete) ", "a shell script",
+    {START "((#.*|set -.*|[ \t\r]*)\n)*[ \t]*(sudo +)?noria +(set|delete) ", "a shell script",
      "run it with 'sh FILE', or keep only what follows 'noria' in its lines of 'set' and 'delete'",
      NULL},
     {"^[ \t]*(<\\?xml[^>]*>)?<([a-z0-9]+:)?(rpc|edit-config)([ \t\r>]|$)", "a request of NETCONF",
@@ -29,11 +29,12 @@ static const struct foreign_file foreign_files[] = {
      CONVERT("drbd")},
     {"^(totem|nodelist) *\\{", "a file of corosync", CONVERT("corosync")},
     {"<cib[ >]", "a CIB of Pacemaker", CONVERT("cib")},
-    {"<cluster [^>]*config_version", "a file of CMAN", CONVERT("cman")},
+    {"<cluster [^<>]*config_version", "a file of CMAN", CONVERT("cman")},
     {"^(auto_failback|deadtime|bcast|ucast)[ \t]", "a file of Heartbeat", CONVERT("heartbeat")},
     {"^[^ \t#]+[ \t].*(IPaddr2?|drbddisk|Filesystem|ldirectord)::", "a file of Heartbeat",
      CONVERT("haresources")},
-    {"^(devices|activation) *\\{", "a file of LVM", CONVERT("lvm")},
+    {"^(devices|activation|config) *\\{|^[ \t]*(locking_type|use_lvmlockd) *=", "a file of LVM",
+     CONVERT("lvm")},
     {"^(UUID=|LABEL=|/dev/)[^ \t]+[ \t]+(/|none|swap)", "a table of file systems",
      CONVERT("fstab")},
     {"^(primitive [^ ]+ +[^ ]+|pcs .* create )", "a script for Pacemaker",

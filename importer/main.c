@@ -198,14 +198,14 @@ static int write_output(struct import *import, const struct options *options, co
     if (outcome == DONE && !import->tree && !import->leftover_count)
         import_left(import, (struct place){file, 1},
                     "there is nothing in it that could be carried over");
-    /* For a file of another format, one line replaces the complaints about each of its lines. */
+    /* A file of another format gets only its first complaint, in case the guess is wrong. */
     const struct foreign_file *foreign =
         import->tree ? NULL : foreign_file_of(text, options->format->name);
-    if (foreign)
-        fprintf(stderr, "%s:1: this is %s: %s\n", file, foreign->kind, foreign->advice);
-    for (size_t i = 0; !foreign && i < import->leftover_count; i++)
+    for (size_t i = 0; i < import->leftover_count && (!foreign || !i); i++)
         fprintf(stderr, "%s:%u: %s\n", import->leftovers[i].place.file,
                 import->leftovers[i].place.line, import->leftovers[i].text);
+    if (foreign)
+        fprintf(stderr, "%s:1: this is %s: %s\n", file, foreign->kind, foreign->advice);
     if (outcome != DONE)
         fprintf(stderr, "%s%s%s\n", err.path ? err.path : "", err.path ? ": " : "",
                 error_message(&err));

@@ -19,7 +19,7 @@
 
 enum {
     DEPTH = 32,               /* of blocks, of files in files, of definitions in definitions */
-    EXPANSIONS = 100000,      /* lines that definitions may come to */
+    EXPANSIONS = 100000,      /* replaced references and repeated lines of a file */
     REFERENCES = 1024,        /* that one line may come to */
     LINE_MAX_LENGTH = 1 << 16 /* of a line after its definitions are put in */
 };
@@ -221,7 +221,8 @@ static bool condition_holds(struct reader *reader, struct place place, const cha
 static void take_expanded(struct reader *reader, struct place place, const char *line,
                           unsigned level)
 {
-    char *text = may_expand(reader, place, level < DEPTH) ? expand(reader, place, line) : NULL;
+    char *text =
+        level < DEPTH || may_expand(reader, place, false) ? expand(reader, place, line) : NULL;
     for (char *rest = text, *one; (one = strsep(&rest, "\n"));) {
         if (one == text)
             words_decomment(one, true);

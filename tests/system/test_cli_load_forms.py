@@ -81,6 +81,8 @@ def test_cli_load_names_the_fault_and_its_line(daemon, load):
         assert status == 1 and said.startswith(f"noria: FILE:{line}: " if word else "noria: FILE: ")
         assert cause in said and "Nothing was changed." in said, said
     assert "given twice" in load(as_json(servers(good, good)), "--replace")[1]
+    said = load(as_json({"noria-agent:snmp-agent": {"community": [{"name": "s3cret"}] * 2}}))[1]
+    assert "given twice" in said and "s3cret" not in said
     assert "not well-formed JSON in line 2" in load("{}\n" + as_json(servers(good)))[1]
     assert not noria(daemon, "compare").out
 
@@ -96,7 +98,8 @@ def test_cli_load_names_other_kinds_of_files(daemon, load, tmp_path):
              "</edit-config></rpc>", "a request of NETCONF")):
         status, said = load(text)
         assert status == 1 and f"FILE is {kind}" in said, said
-    assert "FILE:3: " in load("virtual-server web description 'a list:\n- one'\nwrong\n")[1]
+    for line in ("- one", "noria set x"):
+        assert "FILE:3: " in load(f"virtual-server web description 'a list:\n{line}'\nwrong\n")[1]
     assert noria(daemon, "backup", str(tmp_path / "backup")).status == 0
     status, said = load((tmp_path / "backup").read_bytes())
     assert status == 3 and "'noria restore FILE'" in said
@@ -107,13 +110,15 @@ def test_import_names_the_format_of_a_file(tmp_path):
         (tmp_path / "file").write_text(text)
         done = subprocess.run([BUILD / "noria-import", "--yang-dirs", YANG_DIRS, *words, "file"],
                               cwd=tmp_path, capture_output=True, text=True, check=False)
-        assert done.stderr.count("\n") == 1, done.stderr
+        assert done.stderr.count("\n") <= 2, done.stderr
         return done.returncode, done.stderr
 
     for text, words, status, advice in (
             (LDIRECTORD, ["keepalived"], 3, "'noria-import ldirectord FILE"),
             ("frontend www\n  bind *:80\n", ["keepalived"], 3, "a file of HAProxy"),
             ("! Configuration File for keepalived\nglobal\n", ["keepalived"], 3, "no such keyword"),
+            ("include /none/a.conf\nglobal {\n}\n", ["keepalived"], 3, "there is no such file"),
+            ("global {\n locking_type = 1\n}\n", ["lvm"], 3, "vgcfgbackup"),
             (LDIRECTORD, [], 2, "noria-import ldirectord file"),
             ("anything\n", [], 2, "noria-import FORMAT file")):
         found, said = run(text, *words)
