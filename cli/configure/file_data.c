@@ -296,7 +296,8 @@ static bool parse(const struct file_data *file, uint32_t option, struct lyd_node
 
 static bool libyang_says(const struct file_data *file, const char *words)
 {
-    return ly_errmsg(file->ctx) && strstr(ly_errmsg(file->ctx), words);
+    const char *message = ly_errmsg(file->ctx);
+    return message && strstr(message, words);
 }
 
 /* Return whether parse() has failed for a value of the wrong JSON type, such as "80" for 80. */
