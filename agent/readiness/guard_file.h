@@ -3,8 +3,8 @@
  * from other members. noria-guard gives up the node's services if the agent hangs or dies.
  *
  * The file has a header followed by items. The agent touches the file every second, replaces it to
- * change the items, and removes it to make noria-guard exit. If noria-guard has given up services,
- * it also exits when the agent next touches the file.
+ * change the items, and removes it to make noria-guard exit. If noria-guard has written a file
+ * that keepalived tracks, it also exits when the agent next touches the input file.
  */
 #ifndef NORIA_READINESS_GUARD_FILE_H
 #define NORIA_READINESS_GUARD_FILE_H

@@ -224,6 +224,27 @@ def test_readiness_covers_an_agent_that_hangs_but_not_the_death_of_all(site, dir
     alpha.do("configure", text=TRACK.format("false"))
 
 
+@pytest.mark.parametrize("absence", ["hang", "drain"])
+def test_readiness_covers_an_agent_that_dies_as_its_route_returns(site, directors, absence):
+    alpha, bravo = directors
+    alpha.do("configure", text=TRACK.format("true"))
+    wait_for_guards(alpha, bravo)
+    if absence == "hang":
+        with bravo.hanging():
+            site.wait_for_hops(alpha)
+    else:
+        bravo.do("drain", "--director")
+        site.wait_for_hops(alpha)
+        wait_for_guards(bravo)
+        bravo.do("resume", "--director")
+    wait_for(lambda: shell(bravo.node, "ip route show table 110"), "the route", pause=0.01)
+    bravo.kill()
+    wait_for(lambda: not shell(bravo.node, "ip route show table 110"), "the guard", pause=0.5)
+    bravo.start()
+    wait_until_whole(alpha, bravo)
+    alpha.do("configure", text=TRACK.format("false"))
+
+
 def test_readiness_withdraws_by_the_setting_while_another_director_serves(site, directors):
     alpha, bravo = directors
     with not_forwarding(bravo):

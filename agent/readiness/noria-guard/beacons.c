@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "agent/readiness/guard_file.h"
 #include "base/milliseconds.h"
@@ -58,6 +59,13 @@ bool beacons_open(uint64_t cookie)
     for (size_t i = 0; i < 2; i++)
         heard.sockets[i] = (struct pollfd){.fd = open_socket(&families[i]), .events = POLLIN};
     return heard.sockets[0].fd >= 0; /* a node may lack IPv6 */
+}
+
+void beacons_close(void)
+{
+    for (size_t i = 0; i < 2; i++)
+        if (heard.sockets[i].fd >= 0)
+            close(heard.sockets[i].fd);
 }
 
 /*

@@ -15,6 +15,9 @@
  */
 bool beacons_open(uint64_t cookie);
 
+/** Stop receiving. */
+void beacons_close(void);
+
 /**
  * Discard the earlier beacon datagrams, and receive new ones for one second. Return whether any
  * arrived.

@@ -40,9 +40,11 @@ static struct {
     uint64_t token;
     struct timespec touched;
     struct guard_head head;
-    const struct guard_item *items;
-    struct progress *progress; /* One for each item. */
+    char *data;                     /* The input file, as stand_in() has read it. */
+    const struct guard_item *items; /* They lie in `data`. */
+    struct progress *progress;      /* One for each item. */
     size_t count;
+    bool wrote_tracked; /* A file that keepalived tracks has been written. */
 } guard;
 
 /* Log like syslog(3), but never block. syslog() would wait while the journal hangs. */
@@ -88,11 +90,11 @@ static enum agent_state look_at_file(void)
  */
 static bool read_items(void)
 {
-    static char *data;
     size_t size;
-    if (!(data = file_read_at(AT_FDCWD, guard.path, FILE_MAX, &size)) || size < sizeof(guard.head))
+    guard.data = file_read_at(AT_FDCWD, guard.path, FILE_MAX, &size);
+    if (!guard.data || size < sizeof(guard.head))
         return false;
-    guard.items = (const void *)(data + sizeof(guard.head));
+    guard.items = (const void *)(guard.data + sizeof(guard.head));
     guard.count = (size - sizeof(guard.head)) / sizeof(*guard.items);
     return (guard.progress = calloc(guard.count + 1, sizeof(*guard.progress)));
 }
@@ -114,6 +116,7 @@ static bool write_number(const char *path, int number)
     const int fd = open(path, O_WRONLY | O_TRUNC | O_CLOEXEC);
     if (fd < 0)
         return false;
+    guard.wrote_tracked = true;
     const bool written = dprintf(fd, "%d\n", number) > 0;
     return !close(fd) && written;
 }
@@ -174,19 +177,22 @@ static void follow_beacons(bool heard)
 
 /*
  * Give up and resume services according to the other members' beacon datagrams, until the agent is
- * back. This process then exits, and the agent starts a new one.
+ * back. Return false if that is not possible.
  */
-static int stand_in(void)
+static bool stand_in(void)
 {
     if (!read_items() || !beacons_open(guard.head.cookie)) {
         report(LOG_ERR, "noriad is dead or hangs, and all services stay: %s", strerror(errno));
-        return 1;
+        return false;
     }
     report(LOG_WARNING,
            "noriad is dead or hangs: each service stays until a member is ready for it");
     for (bool heard = beacons_receive(); look_at_file() == AGENT_SILENT; heard = beacons_receive())
         follow_beacons(heard);
-    return 0;
+    beacons_close();
+    free(guard.progress);
+    free(guard.data);
+    return true;
 }
 
 int main(int argc, char **argv)
@@ -202,7 +208,16 @@ int main(int argc, char **argv)
         if (state == AGENT_DISMISSES)
             return 0;
         silent = state == AGENT_SILENT ? silent + 1 : 0;
-        if (silent >= guard.head.seconds)
-            return stand_in();
+        if (silent < guard.head.seconds)
+            continue;
+        if (!stand_in())
+            return 1;
+        /*
+         * The kernel tells the agent of a removed route or address. Of a written file the agent
+         * learns by this exit. Otherwise the guard stays, as the agent may die at once.
+         */
+        if (guard.wrote_tracked)
+            return 0;
+        silent = 0;
     }
 }

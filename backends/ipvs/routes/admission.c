@@ -101,10 +101,10 @@ enum ipvs_offer_status ipvs_offer_by_readiness(struct agent *agent, struct ipvs_
 bool ipvs_route_list_services(const struct ipvs_book_route *route, struct guard_list *list)
 {
     bool tracks = false;
-    for (const struct ipvs_claim *claim = route->claims; claim && route->held; claim = claim->next)
+    for (const struct ipvs_claim *claim = route->claims; claim; claim = claim->next)
         tracks |= claim->offer->tracks;
     for (const struct ipvs_claim *claim = route->claims; claim && tracks; claim = claim->next)
-        if (claim->offer->status <= IPVS_OFFER_WAITING)
+        if (!route->held || claim->offer->status <= IPVS_OFFER_WAITING)
             guard_list_service(list, SERVICE_ROUTE, claim->offer->name);
     return tracks;
 }

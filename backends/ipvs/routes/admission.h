@@ -47,7 +47,8 @@ void ipvs_route_tell_serving(struct agent *agent, const struct ipvs_book_route *
 
 /**
  * Return whether noria-guard must remove a route if the agent dies or hangs. If so, add the virtual
- * servers that use the route to the guard's `list`.
+ * servers that use the route to the guard's `list`. A route that is not in the kernel counts too,
+ * because the agent may die just after it has added the route.
  */
 bool ipvs_route_list_services(const struct ipvs_book_route *route, struct guard_list *list);
 
