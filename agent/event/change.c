@@ -8,7 +8,6 @@
 #include "agent/datastore/edit_order.h"
 #include "agent/datastore/plain.h"
 #include "agent/event/notices.h"
-#include "agent/transaction/renames.h"
 
 /* Leaves whose values an edit tells at most, and the bytes of a value that is told. */
 #define VALUES_MAX 10
@@ -234,7 +233,7 @@ bool notice_add_edits(struct lyd_node *notification, const struct change_set *ch
             add_node(&edits, change->after->node, NULL, "create");
         else if (!change->after)
             add_node(&edits, change->before->node, NULL, "delete");
-        else if (change_is_rename(change))
+        else if (strcmp(change->before->key, change->after->key) != 0)
             add_rename(&edits, change);
         else
             add_changed(&edits, change);
