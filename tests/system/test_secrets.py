@@ -319,3 +319,15 @@ def test_secrets_are_nowhere(daemon, http_port, tmp_path):
     found = {name: sorted({one[0] for one in SECRETS.finditer(text)})
              for name, text in places.items()}
     assert not {name: words for name, words in found.items() if words}
+
+
+def test_a_secret_of_the_fence_agent_is_no_open_parameter_too(daemon_factory):
+    daemon = daemon_factory(null="all")
+    begin = "set storage lock-manager "
+    lines = [begin + "fencing agent fence-agent /bin/true",
+             begin + f"fence-secret passwd value {WORD}",
+             begin + "fence-parameter login value root", "commit"]
+    assert noria(daemon, "configure", text="\n".join(lines)).status == 0
+    assert noria(daemon, *(begin + "fence-parameter passwd value x").split()).status == 0
+    done = noria(daemon, "commit")
+    assert done.status == 1 and "name of a fence-secret" in done.err and WORD not in done.err
